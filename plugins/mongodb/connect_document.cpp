@@ -1,5 +1,6 @@
 #include "connect_document.hpp"
 
+#include "changes/loose_json.hpp"
 #include "changes/value_text.hpp"
 #include "row_document.hpp"
 
@@ -133,7 +134,7 @@ document document_of_connect_data(changes::json_parser& json, std::string_view t
     const json_node schema = changes::member(envelope, "schema");
     const json_node payload = changes::member(envelope, "payload");
     if (!schema.exists() || !payload.exists()) throw sdk::rejected("format: connect needs a JSON object with `schema` and `payload`");
-    if (payload.is_string()) return document_of_legacy_json(payload.text);
+    if (payload.is_string()) return document_of_legacy_json(changes::json_of_document(payload.text));
     if (!payload.is_object()) throw sdk::rejected("the record's key or value is neither an object nor a string that contains one");
     return connect_converter(json).container(payload, json.children(schema), 0);
 }

@@ -1,5 +1,6 @@
 #include "connect_mapper.hpp"
 
+#include "changes/loose_json.hpp"
 #include "connect_document.hpp"
 #include "row_document.hpp"
 
@@ -58,7 +59,8 @@ std::vector<change_write> connect_mapper::writes(sdk::message_view message) {
 std::vector<change_write> connect_mapper::event_writes(sdk::message_view message) {
     json_.clear();
     const bool is_quoted = message.text().starts_with('"');
-    const document event = document_of_legacy_json(is_quoted ? json_.parse(message.text()).text : message.text());
+    const std::string_view text = is_quoted ? json_.parse(message.text()).text : message.text();
+    const document event = document_of_legacy_json(changes::json_of_document(text));
     const std::string_view operation = event["operationType"].bytes();
     const value key = event["documentKey"];
     std::vector<change_write> result;
@@ -76,7 +78,7 @@ std::vector<change_write> connect_mapper::event_writes(sdk::message_view message
     } else {
         host_.count("changes_not_applied", 1);
         if (!std::exchange(has_warned_of_events_, true))
-            host_.warn("the event ", broker::quoted(operation), " was skipped. Further ones are counted as changes_not_applied");
+            host_.warn(sdk::join("the event ", broker::quoted(operation), " was skipped. Further ones are counted as changes_not_applied"));
     }
     return result;
 }

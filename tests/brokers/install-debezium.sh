@@ -19,7 +19,7 @@ fetch() { # DIRECTORY GROUP ARTIFACT VERSION
   MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1" mvn -B -q -f "$here/debezium-pom.xml" "-Dfetch.group=$2" "-Dfetch.artifact=$3" \
     "-Dfetch.version=$4" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$jars"
   # A connector must use the worker's copies of these.
-  if [[ $1 == plugins/* ]]; then rm -f "$jars"/{connect-,kafka-clients,jackson-}*.jar; fi
+  if [[ $1 == */* ]]; then rm -f "$jars"/{connect-,kafka-clients,jackson-}*.jar; fi
   touch "$stamp"
 }
 
@@ -32,3 +32,4 @@ fetch plugins/mariadb io.debezium debezium-connector-mariadb 3.7.1.Final
 fetch plugins/mysql io.debezium debezium-connector-mysql 3.7.1.Final
 fetch plugins/mongodb io.debezium debezium-connector-mongodb 3.4.0.Final
 fetch plugins/jdbc io.debezium debezium-connector-jdbc 3.4.0.Final
+fetch scanned/mongodb org.mongodb.kafka mongo-kafka-connect 2.0.1

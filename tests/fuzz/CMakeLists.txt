@@ -150,6 +150,14 @@ if(TARGET plugin_http_bulk)
     mqb_add_fuzz(bulk_results RUNS 10000 LIBS mqb_http_bulk_results SOURCES bulk_results.cpp)
     mqb_add_fuzz(elasticsearch RUNS 10000 LIBS mqb_http_bulk_results SOURCES elasticsearch.cpp)
 endif()
+if(TARGET plugin_mongodb)
+    find_package(PkgConfig REQUIRED)
+    find_package(simdjson REQUIRED)
+    pkg_check_modules(fuzz_bson REQUIRED QUIET IMPORTED_TARGET libbson-1.0)
+    mqb_add_fuzz(connect_document RUNS 20000 LIBS mqb::changes mqb::support PkgConfig::fuzz_bson simdjson::simdjson SOURCES connect_document.cpp
+        ../../plugins/mongodb/connect_document.cpp ../../plugins/mongodb/extended_json.cpp ../../plugins/mongodb/parsed_json.cpp
+        ../../plugins/mongodb/row_document.cpp)
+endif()
 mqb_add_fuzz(grpc_bridge SOURCES grpc_bridge.cpp ../../plugins/grpc/bridge/wire.cpp LIBS mqb::sdk)
 mqb_add_fuzz(cron RUNS 20000 SOURCES cron.cpp ../../plugins/timer/cron.cpp)
 mqb_add_fuzz(object_naming RUNS 20000 LIBS mqb::sdk SOURCES object_naming.cpp ../../plugins/object_store/date_partition.cpp

@@ -5,6 +5,7 @@ add_library(connect_import_base STATIC connector.cpp node.cpp properties.cpp pro
 target_link_libraries(connect_import_base PUBLIC mqb::sdk Boost::json PRIVATE mqb::yaml)
 
 add_library(connect_import STATIC import.cpp translators.cpp
+    connectors/elasticsearch.cpp connectors/mongodb.cpp connectors/s3.cpp
     connectors/file.cpp connectors/ibm_mq.cpp connectors/mirror_maker.cpp
     records/converters.cpp records/records.cpp records/transforms.cpp
 )

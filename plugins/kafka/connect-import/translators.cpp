@@ -11,6 +11,11 @@ constexpr translator translators[] = {
     {"org.apache.kafka.connect.mirror.MirrorSourceConnector", source_class, translate_mirror_source},
     {"com.ibm.eventstreams.connect.mqsource.MQSourceConnector", source_class, translate_mq_source},
     {"com.ibm.eventstreams.connect.mqsink.MQSinkConnector", sink_class, translate_mq_sink},
+    {"io.confluent.connect.elasticsearch.ElasticsearchSinkConnector", sink_class, translate_elasticsearch_sink},
+    {"io.confluent.connect.s3.S3SinkConnector", sink_class, translate_s3_sink},
+    {"com.mongodb.kafka.connect.MongoSourceConnector", source_class, translate_mongodb_source},
+    {"com.mongodb.kafka.connect.MongoSinkConnector", sink_class, translate_mongodb_sink},
+    {"io.debezium.connector.mongodb.MongoDbConnector", source_class, translate_debezium_mongodb},
     {"org.apache.kafka.connect.file.FileStreamSourceConnector", source_class, translate_file_source},
     {"org.apache.kafka.connect.file.FileStreamSinkConnector", sink_class, translate_file_sink},
 };

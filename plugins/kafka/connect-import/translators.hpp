@@ -9,6 +9,11 @@ namespace mqb::connect_import {
 void translate_mirror_source(connector& flow);
 void translate_mq_source(connector& source);
 void translate_mq_sink(connector& sink);
+void translate_elasticsearch_sink(connector& sink);
+void translate_s3_sink(connector& sink);
+void translate_mongodb_source(connector& source);
+void translate_mongodb_sink(connector& sink);
+void translate_debezium_mongodb(connector& source);
 void translate_file_source(connector& source);
 void translate_file_sink(connector& sink);
 

@@ -1,0 +1,15 @@
+// A record of Kafka Connect becomes well-formed BSON, or is rejected.
+#include "mongodb/connect_document.hpp"
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    mqb::changes::json_parser json;
+    try {
+        const auto result = mqb::mongodb::document_of_connect_data(json, {reinterpret_cast<const char*>(data), size});
+        if (!bson_validate(result.get(), BSON_VALIDATE_NONE, nullptr)) std::abort();
+    } catch (const mqb::sdk::failure& error) {
+        if (error.answer != mqb::sdk::status::rejected) std::abort();
+    }
+    return 0;
+}
