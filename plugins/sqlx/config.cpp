@@ -35,13 +35,26 @@ void check_input(const config& with) {
     require(!with.select_query || !(with.publication || with.cursor_column),
             "select_query: applies only to a queue table; to filter a cursor, read from a view");
     require(!with.auto_create_table || !(with.publication || with.cursor_column), "auto_create_table: creates only a queue table");
+    require(!with.reread_interval_ms || with.read_once, "reread_interval_ms: needs read_once");
+    require(!with.connect_record || with.read_once || with.cursor_column, "connect_record: needs cursor_column or read_once");
     if (with.publication) return with.as_capture().check(MQB_SIDE_CONSUMER);
     require(!with.create_publication, "create_publication: needs publication");
     require(!with.checkpoint_store || with.cursor_id, "checkpoint_store: needs cursor_id");
     if (with.checkpoint_store) check_checkpoint_store(with);
 }
 
+void check_field_selection(const config& options) {
+    require(options.columns || options.fields.empty(), "fields: needs columns: auto");
+    if (!options.key_from) return;
+    require(options.columns && !options.mirror, "key_from: needs columns: auto, and cannot be combined with mirror");
+    require(options.key || options.key_from == "none", "key_from: needs key");
+    require(!options.key || options.key_from != "none", "key_from: none cannot be combined with key");
+    require(options.key_from != "kafka_position" || options.key_columns().size() == 3,
+            "key: with key_from: kafka_position, name the three columns for the topic, the partition and the offset");
+}
+
 void check_output(const config& with) {
+    check_field_selection(with);
     const bool inserts = !with.insert_query.text.empty(), looks_up = !with.lookup_query.text.empty();
     require(inserts + looks_up + with.columns.has_value() <= 1, "only one of columns, insert_query and lookup_query can be set");
     require(with.columns || !with.key, "key: needs columns: auto");
@@ -53,6 +66,8 @@ void check_output(const config& with) {
     require(with.columns || with.on_invalid_value == "reject", "on_invalid_value: needs columns: auto");
     require(with.key || !with.version_column, "version_column: needs key");
     require(with.table.has_tokens() || !with.schemas, "schemas: applies only to a templated table");
+    require(with.table.has_tokens() || !with.quote_table,
+            "quote_table: applies only to a templated table; write a fixed name in double quotes");
     require(with.columns || !with.extra_column, "extra_column: needs columns: auto");
     require(!with.auto_create_table || !looks_up, "auto_create_table: cannot create the table of a lookup_query");
     require(!with.bulk_copy || dialect_of(with.url) == dialect::postgres, "bulk_copy: requires PostgreSQL");

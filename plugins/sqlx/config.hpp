@@ -53,9 +53,12 @@ struct config : server_settings {
     std::optional<std::vector<std::string>> schemas;
     std::string slot_name, timestamps, format, on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
-    bool trust_topic_order;
+    bool trust_topic_order, quote_table;
+    std::optional<std::string> connect_record, key_from;
+    std::string numeric_mapping;
+    std::vector<std::string> fields;
     int polling_interval_ms, lease_seconds;
-    std::optional<int> max_polling_interval_ms, cursor_delay_ms;
+    std::optional<int> max_polling_interval_ms, cursor_delay_ms, reread_interval_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
     std::optional<bool> test_before_acquire, shared;
 
@@ -66,6 +69,10 @@ struct config : server_settings {
                 .by_default(false)
                 .consumer_only()
                 .doc("Reads all rows of the table or view once, without changing it, and ends."),
+            option("reread_interval_ms", &config::reread_interval_ms)
+                .at_least(1)
+                .consumer_only()
+                .doc("With `read_once`, reads all rows again this long after each pass, instead of ending."),
             option("delete_after_read", &config::delete_after_read)
                 .by_default(false)
                 .consumer_only()
@@ -120,12 +127,27 @@ struct config : server_settings {
                 .by_default("text")
                 .value("text")
                 .value("rfc3339")
+                .warns(R"([{"with":{"connect_record":"*"},"text":"has no effect with connect_record"}])")
                 .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
             option("bits", &config::bits)
                 .by_default("base64")
                 .value("base64")
                 .value("number")
                 .doc("The format of MySQL's `BIT` values in rows that are read. With `number`, `BIT(1)` is a boolean."),
+            option("connect_record", &config::connect_record)
+                .value("with_schema")
+                .value("without_schema")
+                .consumer_only()
+                .doc("Encodes rows as Kafka Connect's JDBC source and JSON converter do, which drops microseconds. Requires "
+                     "`cursor_column` or `read_once`."),
+            option("numeric_mapping", &config::numeric_mapping)
+                .by_default("none")
+                .value("none")
+                .value("precision_only")
+                .value("best_fit")
+                .consumer_only()
+                .warns(R"([{"without":["connect_record"],"text":"has no effect without connect_record"}])")
+                .doc("The encoding of PostgreSQL's `numeric` with `connect_record`, as the JDBC source's `numeric.mapping`."),
             option("publication", &config::publication)
                 .not_empty()
                 .consumer_only()
@@ -153,6 +175,21 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("The columns of a unique key, as a list or separated by commas, or `auto` for each table's primary key. A row with "
                      "the same key is updated. Requires `columns: auto`."),
+            option("key_from", &config::key_from)
+                .value("message_key")
+                .value("kafka_position")
+                .value("none")
+                .publisher_only()
+                .doc("Fills the columns of `key` from the metadata `key`, or with a Kafka record's topic, partition and offset, instead of "
+                     "from the payload. `none` inserts each message, also where the table's primary key is the default."),
+            option("fields", &config::fields)
+                .by_default_json("[]")
+                .publisher_only()
+                .doc("The fields to write, besides those that `key` names. The default is all fields. Requires `columns: auto`."),
+            option("quote_table", &config::quote_table)
+                .by_default(false)
+                .publisher_only()
+                .doc("Keeps the case of the names that a templated `table` gives, and allows `-` in them."),
             option("mirror", &config::mirror)
                 .by_default(false)
                 .publisher_only()

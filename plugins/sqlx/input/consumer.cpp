@@ -31,6 +31,7 @@ consumer::consumer(const sdk::context& context, const mysql::capture_settings& s
 sdk::promises consumer::promise(const config& with) {
     if (with.publication) return promise(with.as_capture());
     sdk::promises all;
+    if (with.reread_interval_ms) return all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.read_once) return all.acknowledges(sdk::settles::prefix).stable_identity().finite();
     if (!with.cursor_column) {
         all.acknowledges(sdk::settles::message).keeps_position().stable_identity().redelivers_late();

@@ -136,10 +136,7 @@ bool queue_source::add_row(columns names, values row, sdk::batch& to, const sdk:
 }
 
 milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
-    if (scan_) {
-        scan_->take(to, receipts, call);
-        return {};
-    }
+    if (scan_) return scan_->take(to, receipts, call);
     if (polls_.remaining() > milliseconds{}) return polls_.remaining();
     rows_.refresh();
     claimed_.clear();

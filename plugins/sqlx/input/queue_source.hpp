@@ -24,7 +24,7 @@ public:
     void try_permissions() override;
     milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
-    bool is_finite() const noexcept override { return config_.read_once; }
+    bool is_finite() const noexcept override { return config_.read_once && !config_.reread_interval_ms; }
     bool record(const receipt& of) override;
     void give_back(const receipt& of) override;
     void flush() override;

@@ -7,7 +7,9 @@
 namespace mqb::sqlx {
 
 table_rows::table_rows(sdk::host_ref host, const config& settings)
-    : host_(host), settings_(settings), payload_encoder_(settings.timestamps == "rfc3339"), identity_encoder_(payload_encoder_) {}
+    : host_(host), settings_(settings), payload_encoder_(settings.timestamps == "rfc3339"), identity_encoder_(payload_encoder_) {
+    if (settings.connect_record) connect_encoder_.emplace(host, settings);
+}
 
 void table_rows::open(connection& database, table_description table, std::string_view omitted) {
     database_ = &database;
@@ -45,11 +47,12 @@ void table_rows::adopt(table_description table) {
     table_ = std::move(table);
     described_.restart();
     invisible_.clear();
+    if (connect_encoder_) connect_encoder_->adopt(database_->language, table_);
     if (settings_.select_query) return;
     for (const column& source : table_.columns) {
         if (source.is_invisible) invisible_.push_back(quote(database_->language, source.name));
         const bool is_encoded_bit = source.kind == type::binary && source.base_type.starts_with("bit(") && settings_.bits != "number";
-        if (is_encoded_bit && !std::exchange(has_warned_of_bits_, true))
+        if (is_encoded_bit && !connect_encoder_ && !std::exchange(has_warned_of_bits_, true))
             host_.warning("the BIT column ", broker::quoted(source.name),
                           " is read as base64; set `bits: number` for numbers and booleans");
     }
@@ -57,6 +60,7 @@ void table_rows::adopt(table_description table) {
 
 // A query that names a dropped column would fail the route.
 void table_rows::refresh() {
+    if (connect_encoder_) return adopt(database_->require_table(settings_.table));
     if (database_->language != dialect::mariadb) return;
     if (!invisible_.empty() || described_.is_due(std::chrono::seconds(1))) adopt(database_->require_table(settings_.table));
 }
@@ -133,6 +137,10 @@ std::string_view table_rows::encode_with(row_encoder& encoder, columns names, va
 }
 
 std::string_view table_rows::encode(columns names, values row) {
+    if (connect_encoder_) {
+        identity_ = connect_encoder_->encode(names, row.first(row.size() - invisible_.size()));
+        return identity_;
+    }
     warn_of_json_null(names, row);
     const std::string_view payload = encode_with(payload_encoder_, names, row);
     const values printed = database_->library_row();

@@ -1,6 +1,7 @@
 // Selects the rows of a table in pages, and encodes them as messages.
 #pragma once
 
+#include "connect_record.hpp"
 #include "drivers/connection.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
@@ -48,6 +49,7 @@ private:
     std::vector<owned_value> bounds_;
     std::string_view omitted_, identity_;
     row_encoder payload_encoder_, identity_encoder_;
+    std::optional<connect_record_encoder> connect_encoder_;
     broker::pace described_;
     bool has_warned_of_bits_ = false, has_warned_of_format_ = false, has_warned_of_json_null_ = false;
 };

@@ -70,7 +70,23 @@ void table_scan::give_back(const receipt& of) {
     rewind();
 }
 
-void table_scan::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+// A pass begins only when the last one is settled, because a position does not name its pass.
+milliseconds table_scan::await_next_pass() {
+    constexpr milliseconds settlement_poll{20};
+    if (!unsettled_.empty()) return settlement_poll;
+    const auto now = broker::clock::now();
+    if (!next_pass_) next_pass_ = now + milliseconds(settings_.reread_interval_ms.value_or(0));
+    if (now < next_pass_.value()) return std::chrono::ceil<milliseconds>(next_pass_.value() - now);
+    next_pass_.reset();
+    position_.clear();
+    spool_.reset();
+    is_read_ = false;
+    return {};
+}
+
+milliseconds table_scan::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    const bool is_between_passes = is_drained() && settings_.reread_interval_ms && !call.drains();
+    const milliseconds pause = is_between_passes ? await_next_pass() : milliseconds{};
     if (backlog_.size() == 0 && !is_read_) {
         if (key_.empty())
             read_spool();
@@ -78,6 +94,7 @@ void table_scan::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk:
             read_key_range();
     }
     backlog_.move_to(to, receipts, call);
+    return pause;
 }
 
 void table_scan::push(std::string_view payload, std::string position) {
@@ -101,6 +118,7 @@ void table_scan::read_key_range() {
 
 // Each record is a size and a payload.
 void table_scan::fill_spool() {
+    rows_.refresh();
     broker::owned<std::FILE, std::fclose> file(create_spool_file());
     database_->stream(database_->sql(sdk::join("SELECT ", rows_.all_columns(), " FROM ", table_, " t")), [&](columns names, values row) {
         const std::string_view payload = rows_.encode(names, row);

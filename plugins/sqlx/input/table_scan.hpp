@@ -1,4 +1,4 @@
-// Reads all rows of a table or view once.
+// Reads all rows of a table or view, once or at an interval.
 #pragma once
 
 #include "backlog.hpp"
@@ -20,13 +20,15 @@ public:
 
     // For each connection.
     void open(connection& database, const table_description& table);
-    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call);
+    // Returns the time until the next pass.
+    milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call);
     bool is_drained() const noexcept { return is_read_ && backlog_.size() == 0; }
     bool record(const receipt& of) { return unsettled_.erase(of.number) > 0; }
     void give_back(const receipt& of);
 
 private:
     void rewind();
+    milliseconds await_next_pass();
     void read_key_range();
     void fill_spool();
     void read_spool();
@@ -43,6 +45,7 @@ private:
     backlog backlog_;
     page_size page_;
     sdk::metadata_block metadata_;
+    std::optional<broker::clock::time_point> next_pass_;
     bool is_read_ = false;
 };
 

@@ -21,6 +21,11 @@ void table_mapper::plan(const outgoing& item) {
     if (action == operation::truncate) return plan_truncate(item);
     if (action == operation::tombstone) return plan_tombstone(item);
 
+    if (config_.key_from == "none" || config_.key_from == "kafka_position") {
+        if (action != operation::remove) return plan_record(item);
+        if (config_.on_delete.text == "ignore") return;
+        throw sdk::rejected("key_from: a delete cannot find its row; to skip deletes, set on_delete: ignore");
+    }
     if (table_->key.empty() && !prefers_own_key_) {
         if (action != operation::insert) warn_once("captured updates and deletes are inserted as new rows; set `key` to apply them");
         return plan_record(item);
@@ -130,7 +135,7 @@ void table_mapper::plan_removal(const outgoing& item) {
         rows_.assign_identity(fields_.read_object(decoded.new_key), row_);
         if (std::ranges::all_of(table_->key, [&](std::size_t index) { return row_.has_value(index); })) return plan_move(item, decoded.row);
     }
-    rows_.assign_identity(fields_.read_object(decoded.row), row_);
+    rows_.assign_identity(fields_of(item, decoded), row_);
     rows_.require_key(row_);
     actions_.push_back(row_action::remove);
 }

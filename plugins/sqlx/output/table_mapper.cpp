@@ -74,7 +74,7 @@ bool table_mapper::create_table(const outgoing& item) {
     const bool keeps_case = config_.table.has_tokens() && !item.change.table.empty();
     if (keeps_case) name_ = table_id::parse(name_).text();
     const changes::row_values& decoded = item.reader.values();
-    adopt(builder().create({item.message, item.change, fields_.read_object(decoded.row), decoded.key}));
+    adopt(builder().create({item.message, item.change, fields_of(item, decoded), decoded.key}));
     if (output_.positions != nullptr) output_.positions->forget(table_->location, output_.writer.drain());
     return true;
 }
@@ -92,10 +92,14 @@ const changes::row_values& table_mapper::decode(const outgoing& item) const {
     return item.reader.values(target);
 }
 
+field_span table_mapper::fields_of(const outgoing& item, const changes::row_values& decoded) {
+    return selection_.apply(item, fields_.read_object(decoded.row), decoded.key);
+}
+
 // A field without a column may belong to one that was just added. The transaction would notice that too, but has to reconnect.
 const changes::row_values& table_mapper::assign_row(const outgoing& item) {
     const changes::row_values* decoded = &decode(item);
-    field_span fields = fields_.read_object(decoded->row);
+    field_span fields = fields_of(item, *decoded);
     bool has_changed = false;
     if (config_.auto_create_table && builder().extend(*table_, {item.message, item.change, fields, decoded->key})) {
         adopt(output_.writer.drain().require_table(name_));
@@ -105,7 +109,7 @@ const changes::row_values& table_mapper::assign_row(const outgoing& item) {
     }
     if (has_changed) {
         decoded = &decode(item);
-        fields = fields_.read_object(decoded->row);
+        fields = fields_of(item, *decoded);
     }
     rows_.assign_row(fields, decoded->json_nulls, row_);
     return *decoded;
@@ -137,7 +141,7 @@ bool table_mapper::map(const outgoing& item) {
         has_cascading_key_.reset();
         return false;
     }
-    const bool has_source_key = config_.auto_create_table && item.change.action != changes::operation::record;
+    const bool has_source_key = config_.auto_create_table && !config_.key_from && item.change.action != changes::operation::record;
     if (has_source_key && !std::exchange(prefers_own_key_, true)) adopt(static_cast<const table_description&>(*table_));
     mirror_positions* const positions = output_.positions;
     actions_.clear();

@@ -1,6 +1,7 @@
 // Turns messages into writes to one table: by column name with `columns: auto`, and otherwise into the column `payload`.
 #pragma once
 
+#include "field_selection.hpp"
 #include "mirror_positions.hpp"
 #include "row_builder.hpp"
 #include "schema/table_builder.hpp"
@@ -38,6 +39,7 @@ private:
     schema::table_builder& builder();
     const changes::row_values& decode(const outgoing& item) const;
     const changes::row_values& assign_row(const outgoing& item);
+    field_span fields_of(const outgoing& item, const changes::row_values& decoded);
     bool has_children(const outgoing& item);
     bool has_cascading_key();
 
@@ -67,6 +69,7 @@ private:
     std::optional<table_statements> statements_;
     std::optional<schema::table_builder> builder_;
     row_builder rows_;
+    field_selection selection_{config_};
     table_id source_;                    // of the first captured change
     std::vector<std::string> identity_;  // the unique key by which the source identifies rows, if known
     truncate_guard truncates_;
@@ -80,7 +83,7 @@ private:
     std::vector<value> parameters_;
 
     std::optional<bool> has_cascading_key_;  // read when it is needed
-    bool prefers_own_key_ = config_.mirror || config_.format == "debezium";
+    bool prefers_own_key_ = config_.mirror || (config_.format == "debezium" && !config_.key_from);
     bool has_children_ = false, has_several_sources_ = false;
     bool has_checked_identity_ = false, has_checked_cascades_ = false;
 };

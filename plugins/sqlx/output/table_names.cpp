@@ -10,6 +10,11 @@ bool is_system_schema(dialect language, std::string_view schema) {
     return schema == "mysql" || schema == "sys" || schema == "performance_schema";
 }
 
+bool is_hyphenated_name(std::string name) {
+    std::ranges::replace(name, '-', '_');
+    return is_table_name(name);
+}
+
 }  // namespace
 
 // The name of a captured table may have any characters, so only a dot before it ends a schema.
@@ -23,13 +28,13 @@ const std::string& table_names::of(const outgoing& item) {
 
     const std::string folded = lower_case(table.name);
     const bool is_captured = captured_at != none;
-    const bool is_plain = is_table_name(name) && table.name.find('.') == none;
+    const bool is_plain = (config_.quote_table ? is_hyphenated_name(name) : is_table_name(name)) && table.name.find('.') == none;
     const bool is_reserved = folded.starts_with("mqb_") || folded.starts_with("sqlite_") || (folded.starts_with("pg_") && !is_captured);
     if (is_reserved || !(is_plain || is_captured)) template_.reject("is not a valid table name, or is reserved");
     const std::size_t max_bytes = language_ == dialect::postgres ? 63 : 192;
     if (std::max(table.name.size(), table.schema.size()) > max_bytes) template_.reject(sdk::join("has more than ", max_bytes, " bytes"));
     if (dot != none) check_schema(table.schema, name);
-    if (is_plain) return name;
+    if (is_plain && !config_.quote_table) return name;
     quoted_ = table.text();
     return quoted_;
 }

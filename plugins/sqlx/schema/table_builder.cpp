@@ -103,6 +103,7 @@ void table_builder::read_declarations(const sample& row) {
 
 // The key of a plain record need not be unique, so it counts only if the route asks for it.
 std::vector<std::string> table_builder::choose_key(const sample& row) const {
+    if (config_.key_from == "none") return {};
     std::vector<std::string> key = has_explicit_key(config_) ? config_.key_columns() : source_.key;
     const bool is_record = row.change.action == changes::operation::record;
     if (key.empty() && definition_.empty() && !row.key.empty() && (!is_record || config_.key || config_.mirror)) {

@@ -1,0 +1,140 @@
+#include "connect_record.hpp"
+
+#include "events/json_text.hpp"
+#include "schema/sql_type.hpp"
+
+#include <mqb/sdk/broker/values.hpp>
+
+namespace mqb::sqlx {
+
+namespace {
+
+using jdbc_type = events::debezium::field_type;
+using jdbc_encoding = events::debezium::encoding;
+
+jdbc_type jdbc_integer(std::int64_t bits) {
+    if (bits <= 8) return {jdbc_encoding::integer, "int8"};
+    if (bits <= 16) return {jdbc_encoding::integer, "int16"};
+    return {jdbc_encoding::integer, bits <= 32 ? "int32" : "int64"};
+}
+
+// The connector maps only JDBC's NUMERIC, and MySQL's drivers report DECIMAL.
+jdbc_type jdbc_decimal(const schema::sql_type& declared, std::string_view mapping) {
+    const bool is_limited = declared.size != schema::unlimited;
+    const std::int64_t digits = is_limited ? declared.size : 0;
+    const int scale = is_limited ? static_cast<int>(declared.scale) : 0;
+    if (mapping != "none" && declared.language != dialect::mariadb && digits <= 18) {
+        if (scale == 0) return jdbc_integer(digits * 10 / 3 + 2);
+        if (mapping == "best_fit") return {jdbc_encoding::real, "double"};
+    }
+    return {jdbc_encoding::decimal, "bytes", "Decimal", scale,
+            sdk::join(R"("scale":")", scale, R"(","connect.decimal.precision":")", digits, '"')};
+}
+
+// Any other name is taken for an enum, which the driver reports as a string.
+bool has_no_jdbc_type(const schema::sql_type& declared) {
+    constexpr std::string_view names[] = {"interval", "inet",   "cidr",   "macaddr",  "macaddr8",  "point",  "line",
+                                          "lseg",     "box",    "path",   "polygon",  "circle",    "varbit", "tsvector",
+                                          "tsquery",  "pg_lsn", "hstore", "geometry", "geography", "ltree",  "vector"};
+    constexpr std::string_view range_bounds[] = {"int4", "int8", "num", "ts", "tstz", "date"};
+    const auto is_range_of = [&](std::string_view bound) {
+        return declared.name == sdk::join(bound, "range") || declared.name == sdk::join(bound, "multirange");
+    };
+    if (declared.language != dialect::postgres) return false;
+    return declared.is_array || std::ranges::count(names, declared.name) != 0 || std::ranges::any_of(range_bounds, is_range_of);
+}
+
+// Empty for a column that the connector leaves out.
+std::optional<jdbc_type> jdbc_type_of(const schema::sql_type& declared, std::string_view numeric_mapping) {
+    using schema::family;
+    const bool is_sqlite = declared.language == dialect::sqlite;
+    if (has_no_jdbc_type(declared)) return {};
+    if (is_sqlite && declared.name.find("int") != std::string::npos) return jdbc_integer(64);
+    if (declared.name == "boolean") return jdbc_type{jdbc_encoding::boolean, "boolean"};
+    if (declared.name == "money") return jdbc_type{.kind = jdbc_encoding::real, .connect_type = "double", .is_money = true};
+    if (declared.name == "year" || declared.group == family::date) return jdbc_type{jdbc_encoding::date, "int32", "Date"};
+    switch (declared.group) {
+        case family::integer: return jdbc_integer(declared.size * (declared.is_unsigned ? 2 : 1));
+        case family::decimal: return is_sqlite ? jdbc_type{jdbc_encoding::real, "double"} : jdbc_decimal(declared, numeric_mapping);
+        case family::real: return jdbc_type{jdbc_encoding::real, declared.size == 32 ? "float" : "double"};
+        case family::binary: return jdbc_type{jdbc_encoding::base64, "bytes"};
+        case family::time: return jdbc_type{jdbc_encoding::time, "int32", "Time", 3};
+        case family::timestamp: return jdbc_type{jdbc_encoding::timestamp, "int64", "Timestamp", 3};
+        case family::bits:
+            if (declared.language == dialect::mariadb) return jdbc_integer(8);
+            return declared.size == 1 ? jdbc_type{jdbc_encoding::boolean, "boolean"} : jdbc_type{};
+        default: return jdbc_type{};
+    }
+}
+
+void append_jdbc_schema(std::string& schema_text, const column& source, const jdbc_type& target) {
+    events::separate(schema_text);
+    events::append(schema_text, R"({"type":")", target.connect_type, R"(","optional":)", source.is_nullable);
+    if (!target.logical_name.empty())
+        events::append(schema_text, R"(,"name":"org.apache.kafka.connect.data.)", target.logical_name, R"(","version":1)");
+    if (!target.parameters.empty()) events::append(schema_text, R"(,"parameters":{)", target.parameters, '}');
+    events::append(schema_text, R"(,"field":)", events::json_string(source.name), '}');
+}
+
+bool fits_jdbc_integer(std::string_view digits, std::string_view connect_type) {
+    const std::optional<std::int64_t> number = broker::number_in<std::int64_t>(digits);
+    return number && (connect_type != "int8" || std::in_range<std::int8_t>(number.value()));
+}
+
+}  // namespace
+
+void connect_record_encoder::adopt(dialect language, const table_description& table) {
+    fields_.clear();
+    prefix_ = R"({"schema":{"type":"struct","fields":[)";
+    for (const column& source : table.columns) {
+        if (source.is_invisible) continue;
+        const std::optional<jdbc_type> target = jdbc_type_of(schema::type_of_column(language, source), settings_.numeric_mapping);
+        fields_.push_back({source.name, target});
+        if (target)
+            append_jdbc_schema(prefix_, source, target.value());
+        else if (reported_columns_.insert(source.name).second)
+            host_.warning("connect_record: the column ", broker::quoted(source.name), " is left out, as the JDBC connector leaves out ",
+                          source.declared_type, "; to keep it, read a view that casts it to text");
+    }
+    events::append(prefix_, R"(],"optional":false,"name":)", events::json_string(table.location.name), R"(},"payload":)");
+    if (settings_.connect_record != "with_schema") prefix_.clear();
+}
+
+void connect_record_encoder::append_cell(const std::string& name, const jdbc_type& target, value cell) {
+    if (cell.is_null()) {
+        text_ += "null";
+        return;
+    }
+    const bool is_integer = target.kind == jdbc_encoding::integer;
+    const bool is_bits = is_integer && cell.kind == type::binary;
+    const bool is_year = target.kind == jdbc_encoding::date && cell.data.size() == 4;
+    if (is_bits) scratch_ = std::to_string(number_of_bits(cell.data));
+    if (is_year) scratch_ = sdk::join(cell.data, "-01-01");
+    if (is_bits || is_year) cell = {type::text, scratch_};
+
+    const std::size_t start = text_.size();
+    const bool is_written = writer_.append_value(text_, target, cell) <= events::debezium::fidelity::equivalent;
+    if (is_written && (!is_integer || fits_jdbc_integer(std::string_view(text_).substr(start), target.connect_type))) return;
+    throw sdk::bad_config("connect_record: a value of the column ", broker::quoted(name), " does not fit its Connect type ",
+                          target.logical_name.empty() ? target.connect_type : target.logical_name,
+                          "; correct the row, or read a view that casts the column, such as to numeric(20,4) or text");
+}
+
+std::string_view connect_record_encoder::encode(columns names, values row) {
+    if (!std::ranges::equal(names.first(row.size()), fields_, {}, &column::name, &field::name))
+        throw sdk::disconnected("the columns of the table have changed");
+    text_ = prefix_;
+    text_ += '{';
+    for (std::size_t index = 0; index < row.size(); ++index) {
+        const field& target = fields_[index];
+        if (!target.type) continue;
+        events::separate(text_);
+        append_json_string(text_, target.name);
+        text_ += ':';
+        append_cell(target.name, target.type.value(), row[index]);
+    }
+    text_ += prefix_.empty() ? "}" : "}}";
+    return text_;
+}
+
+}  // namespace mqb::sqlx
