@@ -25,3 +25,6 @@ mqb_add_python_test(chaos.mirror_values chaos/mirror_values_test.py PLUGINS sqlx
 mqb_add_python_test(e2e.sqlx_changes brokers/sqlx_changes_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_changes_from_kafka brokers/sqlx_changes_test.py FromKafka PLUGINS sqlx kafka CONFIGURATIONS long)
 mqb_add_python_test(e2e.sqlx_drivers brokers/sqlx_drivers_test.py PLUGINS sqlx COST 40)
+mqb_add_python_test(e2e.sqlx_connect_records brokers/connect_databases_test.py Rows PLUGINS sqlx)
+mqb_add_python_test(e2e.connect_databases brokers/connect_databases_test.py Imported PLUGINS sqlx kafka connect SHARED kafka)
+mqb_add_python_test(e2e.connect_takeover brokers/connect_databases_test.py RealConnect PLUGINS sqlx kafka connect CONFIGURATIONS long)

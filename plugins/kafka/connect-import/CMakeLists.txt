@@ -6,6 +6,7 @@ target_link_libraries(connect_import_base PUBLIC mqb::sdk Boost::json PRIVATE mq
 
 add_library(connect_import STATIC import.cpp translators.cpp
     connectors/elasticsearch.cpp connectors/mongodb.cpp connectors/s3.cpp
+    connectors/debezium.cpp connectors/jdbc_sink.cpp connectors/jdbc_source.cpp connectors/sql_url.cpp
     connectors/file.cpp connectors/ibm_mq.cpp connectors/mirror_maker.cpp
     records/converters.cpp records/records.cpp records/transforms.cpp
 )

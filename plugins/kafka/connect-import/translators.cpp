@@ -9,6 +9,14 @@ constexpr bool sink_class = true;
 
 constexpr translator translators[] = {
     {"org.apache.kafka.connect.mirror.MirrorSourceConnector", source_class, translate_mirror_source},
+    {"io.debezium.connector.postgresql.PostgresConnector", source_class, translate_debezium_postgres},
+    {"io.debezium.connector.mysql.MySqlConnector", source_class, translate_debezium_mysql},
+    {"io.debezium.connector.mariadb.MariaDbConnector", source_class, translate_debezium_mysql},
+    {"io.confluent.connect.jdbc.JdbcSourceConnector", source_class, translate_jdbc_source},
+    {"io.confluent.connect.jdbc.JdbcSinkConnector", sink_class, translate_jdbc_sink},
+    {"io.aiven.connect.jdbc.JdbcSourceConnector", source_class, translate_jdbc_source},
+    {"io.aiven.connect.jdbc.JdbcSinkConnector", sink_class, translate_jdbc_sink},
+    {"io.debezium.connector.jdbc.JdbcSinkConnector", sink_class, translate_debezium_jdbc_sink},
     {"com.ibm.eventstreams.connect.mqsource.MQSourceConnector", source_class, translate_mq_source},
     {"com.ibm.eventstreams.connect.mqsink.MQSinkConnector", sink_class, translate_mq_sink},
     {"io.confluent.connect.elasticsearch.ElasticsearchSinkConnector", sink_class, translate_elasticsearch_sink},

@@ -7,6 +7,11 @@ namespace mqb::connect_import {
 
 // A connector's translator adds routes, and fills the endpoint that is not Kafka. The table in translators.cpp maps classes to them.
 void translate_mirror_source(connector& flow);
+void translate_debezium_postgres(connector& source);
+void translate_debezium_mysql(connector& source);
+void translate_jdbc_source(connector& source);
+void translate_jdbc_sink(connector& sink);
+void translate_debezium_jdbc_sink(connector& sink);
 void translate_mq_source(connector& source);
 void translate_mq_sink(connector& sink);
 void translate_elasticsearch_sink(connector& sink);

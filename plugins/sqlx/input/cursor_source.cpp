@@ -1,5 +1,6 @@
 #include "cursor_source.hpp"
 
+#include <mqb/sdk/broker/headers.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
 
@@ -237,6 +238,7 @@ void cursor_source::add_row(columns names, values row) {
     if (ties || (may_tie && (ordering.front().kind == type::text || ordering.front().kind == type::number)))
         backlog_.last_position().clear();
     metadata_.clear();
+    if (config_.connect_record) metadata_.null(broker::keys::key);
     if (config_.source_metadata)
         metadata_.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(ordering.front()));
     backlog_.push(payload, metadata_.view(), content_id(identity_), std::move(position));

@@ -2,6 +2,8 @@
 
 #include "checkpoint.hpp"
 
+#include <mqb/sdk/broker/headers.hpp>
+
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -53,6 +55,7 @@ void table_scan::open(connection& database, const table_description& table) {
     table_ = table.sql_name;
     rows_.open(database, table);
     metadata_.clear();
+    if (settings_.connect_record) metadata_.null(broker::keys::key);
     if (settings_.source_metadata) metadata_.text("mqb.src.sqlx_table", settings_.table);
     rewind();
 }
