@@ -156,8 +156,12 @@ for mode in ("drop", "tombstone", "rewrite", "rewrite-with-tombstone", "delete-t
 add("legacy_tombstones", EVENTS, step(UNWRAP, drop_tombstones="false"))
 for mode in ("drop", "rewrite", "none"):
     add(f"legacy_{mode}", EVENTS, step(UNWRAP, delete_handling_mode=mode, **ADDED))
+MERGE = step("io.debezium.transforms.ByLogicalTableRouter", topic_regex=r"(shop|other).*", topic_replacement="$1-all")
+add("merge", [*EVENTS, EVENTS[0] | {"topic": "x"}], MERGE)
+add("merge_same_key", EVENTS, MERGE | {"key.enforce.uniqueness": "false"})
+add("merge_named", EVENTS, MERGE | {"key.field.name": "shard", "key.field.regex": r".*\.(.*)", "key.field.replacement": "$1"})
 
-BOX = struct("shop.outbox.Value", id="string", aggregatetype="string", aggregateid="string", type="string",
+BOX = struct("shop.outbox.Value", id="string", aggregatetype="string", aggregateid=typed("string", default="0"), type=typed("string", default="Any"),
              payload=typed("string", name="io.debezium.data.Json", version=1), at=typed("int64", name="io.debezium.time.MicroTimestamp"))
 ENTRY = {"id": "e1", "aggregatetype": "Order", "aggregateid": "7", "type": "Created", "payload": '{"a": 1}', "at": 1600000000123456}
 PAYLOADS = [None, " ", "text", "{", "{}", "[]", "[1,2]", '{"a":null,"b":[],"c":{"d":1.5,"e":5000000000,"f":true},"g":["x",null]}']
@@ -170,6 +174,8 @@ add("outbox", ENTRIES[:8], step(OUTBOX))
 add("outbox_strings", ENTRIES[:8], step(OUTBOX, route_tombstone_on_empty_payload="true", table_op_invalid_behavior="fatal"), config=STRINGS)
 add("outbox_placement", ENTRIES[:8], step(OUTBOX, table_fields_additional_placement="type:header:eventType,at:envelope,id:envelope:event"))
 add("outbox_columns", ENTRIES[:8], step(OUTBOX, table_field_event_key="id", table_field_event_id="at", table_field_event_timestamp="at", route_by_field="type", route_topic_replacement="${routedByValue}.events"))
+UNSET = event(BOX, "c", None, ENTRY | {"aggregateid": None, "type": None})
+add("outbox_defaults", [UNSET], step(OUTBOX, table_fields_additional_placement="type:header,type:envelope"), config=STRINGS)
 for behavior in ("ignore", "optional_bytes"):
     add(f"outbox_expand_{behavior}", ENTRIES, step(OUTBOX, table_expand_json_payload="true", table_json_payload_null_behavior=behavior))
 # Debezium merges the schemas of unlike objects in no defined order, so only the values are compared.

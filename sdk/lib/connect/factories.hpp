@@ -14,8 +14,8 @@ transform_factory extract_field, flatten, header_from, hoist_field, insert_field
 transform_factory cast, mask_field, timestamp_converter;
 // record_transforms.cpp
 transform_factory drop_headers, filter, insert_header, regex_router, timestamp_router;
-// unwrap.cpp and outbox.cpp
-transform_factory extract_new_record_state, event_router;
+// unwrap.cpp, outbox.cpp and table_router.cpp
+transform_factory extract_new_record_state, event_router, by_logical_table_router;
 
 // Debezium recognizes an event by the name of its schema. Warns about a value without a schema.
 bool is_change_event(record& item);

@@ -17,6 +17,7 @@ struct transform_class {
 };
 
 constexpr transform_class transform_classes[] = {
+    {"ByLogicalTableRouter", by_logical_table_router, false, "io.debezium.transforms."},
     {"Cast", cast, true},
     {"DropHeaders", drop_headers, false},
     {"EventRouter", event_router, false, "io.debezium.transforms.outbox."},

@@ -93,9 +93,8 @@ public:
     }
 
 private:
-    static void route(datum topic, record& item) {
+    static void route(const datum& topic, record& item) {
         if (!topic.has_type("string")) throw sdk::rejected("the field of route.by.field is not a string");
-        fill_default(topic);
         if (!trimmed(topic.value.text).empty()) item.topic = topic.value.text;
     }
 

@@ -35,7 +35,7 @@ void take_registry_login(connector& subject, converter& result) {
 
 void take_subject_settings(properties& config, converter& result) {
     if (result.kind != converter_kind::avro)
-        config.refuse(result.property(), "derives Protobuf or JSON schemas, which only sinks can read; write Avro or JSON instead");
+        config.refuse(result.property(), "Protobuf and JSON Schema are supported only in sinks; write Avro or JSON");
     if (config.take_bool(result.property(".auto.register.schemas"), true)) result.registry["auto_register"] = true;
     config.take_only(result.property(".use.latest.version"), "false");
     const auto key = result.property("." + result.part + ".subject.name.strategy");
