@@ -31,7 +31,10 @@ struct config {
 
     static constexpr auto options() {
         return sdk::options(
-            form_option("key", &config::key).by_default("bytes").doc("The form in which the metadata `key` arrives."),
+            form_option("key", &config::key)
+                .value("line", form::line)
+                .by_default("bytes")
+                .doc("The form in which the metadata `key` arrives."),
             form_option("value", &config::value)
                 .value("line", form::line)
                 .by_default("bytes")

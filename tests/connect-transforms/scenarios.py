@@ -84,14 +84,25 @@ TYPED = [record(ORDER, FULL, trace="1", keep="2"), record(ORDER, SPARSE)]
 ROWS = [*TYPED, record(None, FULL), record(None, {"id": 1})]
 ALL = [*ROWS, TOMBSTONE, record(ORDER, None), record(typed("string"), "text")]
 
-MAPS = [record({"type": "map", "keys": typed(keys), "values": typed("int8", default=3), "optional": False}, entries)
-        for keys, entries in (("string", {"a": None}), ("int32", [[1, None]]))]
-add("defaults", [*ROWS, *MAPS, record(ORDER, {"extra": 1, "id": 2}), record(ORDER, {})], config={"value.converter.replace.null.with.default": "true"})
+MAPS = [
+    record({"type": "map", "keys": typed(keys), "values": typed("int8", default=3), "optional": False}, entries)
+    for keys, entries in (("string", {"a": None}), ("int32", [[1, None]]))
+]
+add(
+    "defaults",
+    [*ROWS, *MAPS, record(ORDER, {"extra": 1, "id": 2}), record(ORDER, {})],
+    config={"value.converter.replace.null.with.default": "true"},
+)
 add("value_without_schema", [*ROWS, TOMBSTONE], config={"value.converter.schemas.enable": "false"})
 add("numeric_decimals", ROWS, config=NO_SCHEMAS | {"value.converter.decimal.format": "NUMERIC"})
 PRINTABLE = FULL | {"day": None, "seen": None, "blob": None}
 add("strings", [record(ORDER, PRINTABLE), record(None, {f"field{n}": n / 4 for n in range(30)}), *ALL[1:]], config=STRINGS)
-add("bytes", TYPED, step("ExtractField$Value", field="blob"), config={"value.converter": "org.apache.kafka.connect.converters.ByteArrayConverter"})
+add(
+    "bytes",
+    TYPED,
+    step("ExtractField$Value", field="blob"),
+    config={"value.converter": "org.apache.kafka.connect.converters.ByteArrayConverter"},
+)
 
 add("insert", ALL, step("InsertField$Value", topic_field="topic!", static_field="origin", static_value="$5 ${x}"))
 add("insert_existing", ALL, step("InsertField$Value", static_field="name", static_value="7"))
@@ -124,15 +135,28 @@ for target in ("int8", "int16", "int32", "int64", "float32", "float64", "boolean
     spec = ",".join(f"{name}:{target}" for name in ("id", "weight", "paid", "price", "day", "seen", "absent"))
     add(f"cast_fields_{target}", ALL, step("Cast$Value", spec=spec))
 
-INSTANTS = [record(typed("int64"), ms) for ms in (0, -1, 951782400000, 1735500000123, -12219292800001, -62135596800000, 253402300799999, None)]
-add("time_text", INSTANTS, step("TimestampConverter$Value", target_type="string", format="yyyy-MM-dd'T'HH:mm:ss.SSSSSSXXX yy YYYY M d h Z ''"))
+INSTANTS = [
+    record(typed("int64"), ms) for ms in (0, -1, 951782400000, 1735500000123, -12219292800001, -62135596800000, 253402300799999, None)
+]
+add(
+    "time_text",
+    INSTANTS,
+    step("TimestampConverter$Value", target_type="string", format="yyyy-MM-dd'T'HH:mm:ss.SSSSSSXXX yy YYYY M d h Z ''"),
+)
 for target in ("Date", "Time", "Timestamp", "unix"):
     add(f"time_{target}", INSTANTS, step("TimestampConverter$Value", target_type=target))
 for unit in ("seconds", "microseconds", "nanoseconds"):
     add(f"time_to_{unit}", ALL, step("TimestampConverter$Value", field="seen", target_type="unix", unix_precision=unit))
     add(f"time_from_{unit}", INSTANTS[:4], step("TimestampConverter$Value", target_type="Timestamp", unix_precision=unit))
 add("time_of_date", ALL, step("TimestampConverter$Value", field="day", target_type="string", format="dd/MM/yyyy"))
-TEXTS = ["2024-01-02T03:04:05.120Z", "2024-13-32T25:04:05.123456-02:30 rest", "0001-01-01T00:00:00.0Z", "2024-01-02", "20240102 1205+0100", ""]
+TEXTS = [
+    "2024-01-02T03:04:05.120Z",
+    "2024-13-32T25:04:05.123456-02:30 rest",
+    "0001-01-01T00:00:00.0Z",
+    "2024-01-02",
+    "20240102 1205+0100",
+    "",
+]
 for n, layout in enumerate(("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", "yyyy-MM-dd")):
     add(f"time_parse_{n}", [record(None, text) for text in TEXTS], step("TimestampConverter$Value", target_type="unix", format=layout))
 add("time_parse_compact", [record(None, TEXTS[4])], step("TimestampConverter$Value", target_type="unix", format="yyyyMMdd hhmmZ"))
@@ -140,10 +164,20 @@ add("time_parse_compact", [record(None, TEXTS[4])], step("TimestampConverter$Val
 TOPICS = [TYPED[1], TOMBSTONE]
 add("route", TOPICS, step("RegexRouter", regex=r"([^.]+)\.(?<schema>\w+)\.(.*)", replacement=r"$3_${schema}\-$10"))
 add("route_lazy", TOPICS, step("RegexRouter", regex=r"shop(.*?)", replacement="x$0"))
-add("sink_route_time", TOPICS, step("TimestampRouter"), step("TimestampRouter", topic_format="${timestamp}.${topic}", timestamp_format="YYYY-MM"))
+add(
+    "sink_route_time",
+    TOPICS,
+    step("TimestampRouter"),
+    step("TimestampRouter", topic_format="${timestamp}.${topic}", timestamp_format="YYYY-MM"),
+)
 add("filter_tombstones", ALL, step("Filter", predicate="p"), config=predicate("RecordIsTombstone"))
 add("filter_header", TOPICS, step("Filter", predicate="p", negate="true"), config=predicate("HasHeaderKey", name="trace") | KEEP_NULLS)
-add("if_topic", TOPICS, step("ExtractField$Key", field="id", predicate="p"), config=predicate("TopicNameMatches", pattern="shop.*|oth") | KEEP_NULLS)
+add(
+    "if_topic",
+    TOPICS,
+    step("ExtractField$Key", field="id", predicate="p"),
+    config=predicate("TopicNameMatches", pattern="shop.*|oth") | KEEP_NULLS,
+)
 
 EVENTS = [event(ORDER, "c", None, FULL), event(ORDER, "u", FULL, SPARSE), event(ORDER, "d", SPARSE, None), TOMBSTONE]
 EVENTS += [event(ORDER, "t", None, None), TYPED[0], record(None, {"op": "c", "after": {"id": 1}})]
@@ -161,8 +195,15 @@ add("merge", [*EVENTS, EVENTS[0] | {"topic": "x"}], MERGE)
 add("merge_same_key", EVENTS, MERGE | {"key.enforce.uniqueness": "false"})
 add("merge_named", EVENTS, MERGE | {"key.field.name": "shard", "key.field.regex": r".*\.(.*)", "key.field.replacement": "$1"})
 
-BOX = struct("shop.outbox.Value", id="string", aggregatetype="string", aggregateid=typed("string", default="0"), type=typed("string", default="Any"),
-             payload=typed("string", name="io.debezium.data.Json", version=1), at=typed("int64", name="io.debezium.time.MicroTimestamp"))
+BOX = struct(
+    "shop.outbox.Value",
+    id="string",
+    aggregatetype="string",
+    aggregateid=typed("string", default="0"),
+    type=typed("string", default="Any"),
+    payload=typed("string", name="io.debezium.data.Json", version=1),
+    at=typed("int64", name="io.debezium.time.MicroTimestamp"),
+)
 ENTRY = {"id": "e1", "aggregatetype": "Order", "aggregateid": "7", "type": "Created", "payload": '{"a": 1}', "at": 1600000000123456}
 PAYLOADS = [None, " ", "text", "{", "{}", "[]", "[1,2]", '{"a":null,"b":[],"c":{"d":1.5,"e":5000000000,"f":true},"g":["x",null]}']
 PAYLOADS += ['{"mixed":[1,"x"]}', '{"a":[[1],[2]]}', '{"a":[null]}']
@@ -173,7 +214,18 @@ ENTRIES += [event(BOX, "r", None, ENTRY | {"payload": payload}) for payload in P
 add("outbox", ENTRIES[:8], step(OUTBOX))
 add("outbox_strings", ENTRIES[:8], step(OUTBOX, route_tombstone_on_empty_payload="true", table_op_invalid_behavior="fatal"), config=STRINGS)
 add("outbox_placement", ENTRIES[:8], step(OUTBOX, table_fields_additional_placement="type:header:eventType,at:envelope,id:envelope:event"))
-add("outbox_columns", ENTRIES[:8], step(OUTBOX, table_field_event_key="id", table_field_event_id="at", table_field_event_timestamp="at", route_by_field="type", route_topic_replacement="${routedByValue}.events"))
+add(
+    "outbox_columns",
+    ENTRIES[:8],
+    step(
+        OUTBOX,
+        table_field_event_key="id",
+        table_field_event_id="at",
+        table_field_event_timestamp="at",
+        route_by_field="type",
+        route_topic_replacement="${routedByValue}.events",
+    ),
+)
 UNSET = event(BOX, "c", None, ENTRY | {"aggregateid": None, "type": None})
 add("outbox_defaults", [UNSET], step(OUTBOX, table_fields_additional_placement="type:header,type:envelope"), config=STRINGS)
 for behavior in ("ignore", "optional_bytes"):

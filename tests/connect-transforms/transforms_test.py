@@ -67,7 +67,11 @@ class Case(web.Case):
     def transform(self, steps, records, topic="${metadata:cdc.topic}"):
         messages = []
         for n, record in enumerate(records):
-            time = datetime.datetime.fromtimestamp(record["timestamp"] / 1000, datetime.UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+            time = (
+                datetime.datetime.fromtimestamp(record["timestamp"] / 1000, datetime.UTC)
+                .isoformat(timespec="milliseconds")
+                .replace("+00:00", "Z")
+            )
             metadata = record["headers"] | {"key": record["key"], "timestamp": time, "cdc.topic": record["topic"], "n": str(n)}
             if record["value"] is None:
                 metadata["mqb.kafka.tombstone"] = "true"

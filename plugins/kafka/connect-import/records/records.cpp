@@ -21,6 +21,11 @@ const char* form_name(record_form form) {
 
 bool is_raw(record_form form) { return form == record_form::string || form == record_form::bytes; }
 
+bool has_required_strings(const connector& subject) {
+    const auto name = simple_name(subject.class_name);
+    return name.starts_with("FileStreamSource") || name.starts_with("MongoSource");
+}
+
 bool uses(const transform_list& transforms, unsigned parts) {
     return std::ranges::any_of(transforms, [parts](const auto& transform) { return (transform.step.uses & parts) != 0; });
 }
@@ -80,7 +85,7 @@ private:
                 subject_.config.refuse(kafka.property(), "does not fit the connector: only one of them has raw bytes");
         }
         if (is_absent && subject_.is_sink) to = record_form::json;  // any value can be written so
-        const bool is_line = part == access::value && simple_name(subject_.class_name).starts_with("FileStreamSource");
+        const bool is_line = !is_absent && from == record_form::string && has_required_strings(subject_);
         options[kafka.part] = is_line ? "line" : form_name(from);
         if (from != to) options[kafka.part + "_to"] = form_name(to);
     }
