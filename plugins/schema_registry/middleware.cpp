@@ -24,7 +24,9 @@ void log_warning(sdk::host_ref host, const registered_schema& schema) {
 }
 
 auto keep_in(std::vector<payload::byte_block>& blocks, std::string_view bytes) {
-    blocks.emplace_back().append(bytes);
+    payload::byte_block block;
+    block.append(bytes);
+    blocks.push_back(std::move(block));
     return sdk::borrowed(blocks.back().text());
 }
 

@@ -105,6 +105,7 @@ std::string_view primitive_name(kind primitive) noexcept {
 
 schema::schema(const schema_set& texts, json_style style) : style_(style) {
     for (const schema_text& one : texts) root_ = read(read_json_tree(one.text), "");
+    if (!root_) throw invalid("there is no schema");
 }
 
 const type* schema::resolve(const std::string& name, const std::string& space) {
