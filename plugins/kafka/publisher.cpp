@@ -320,6 +320,7 @@ void publisher::report_in_order(const rd_kafka_message_t& record) {
     if (!record.err && !is_only_inferred(record) && !pipeline_->follows_failure(record)) {
         gate_.of(rd_kafka_topic_name(record.rkt), record.partition + 1).confirm(record.partition);
         producer_->recovered();
+        if (const auto message = mirror_ ? message_of(number) : std::nullopt) mirror_->note_copy(*message, record);
         confirmed(number);
         return;
     }

@@ -13,6 +13,7 @@ void input::open(const client& consumer) {
 }
 
 std::vector<std::string> input::changed_topics(const client& consumer) {
+    link_.note_subscription();
     if (topics_ && (drains_ || !listed_.is_due(source_.mirror->refresh_interval()))) return {};
     std::vector<std::string> selected;
     try {

@@ -10,7 +10,7 @@ namespace {
 
 struct link_registry {
     std::mutex mutex;
-    std::vector<const link*> links;  // oldest first
+    std::vector<link*> links;  // oldest first
 };
 
 link_registry& registry() {
@@ -32,6 +32,12 @@ link::link(const sdk::context& context, config endpoint)
 link::~link() {
     const std::lock_guard lock(registry().mutex);
     std::erase(registry().links, this);
+}
+
+void link::note_subscription() {
+    const std::lock_guard lock(registry().mutex);
+    for (link* other : registry().links)
+        if (other->route_ == route_) other->has_subscribed_ = true;
 }
 
 config link::partner() const {

@@ -3,6 +3,8 @@
 
 #include "../config.hpp"
 
+#include <atomic>
+
 namespace mqb::kafka::mirror {
 
 // Registers an endpoint under its route's name while it exists. Threads: any.
@@ -18,11 +20,15 @@ public:
     [[nodiscard]] config partner() const;
     // The route replays dead letters, so it has no kafka input.
     [[nodiscard]] bool is_replay() const noexcept { return is_replay_; }
+    // An input subscribes only in a running route, and not for `check --connect`.
+    void note_subscription();
+    [[nodiscard]] bool has_route_subscribed() const noexcept { return has_subscribed_; }
 
 private:
     std::string route_;
     bool is_input_, is_replay_;
     config endpoint_;
+    std::atomic<bool> has_subscribed_ = false;
 };
 
 }  // namespace mqb::kafka::mirror

@@ -30,13 +30,24 @@ void output::open(const client& producer) {
     target_cluster_ = fetch_cluster_id(producer, target_.connect_timeout_ms);
     if (link_.is_replay()) return;
     topics_.emplace(host_, link_.partner(), target_, drains_);
+    if (!target_.mirror->groups.empty()) group_source_ = link_.partner();
 }
 
 void output::serve() {
     if (topics_) topics_->require_running();
+    groups();
+}
+
+// Starts the translation once the route runs. Null before that, in a replay, and without the option.
+group_sync* output::groups() {
+    if (!groups_ && group_source_ && link_.has_route_subscribed()) groups_.emplace(host_, *group_source_, target_);
+    return groups_ ? &*groups_ : nullptr;
 }
 
 void output::close() noexcept {
+    try {
+        groups();  // a drain without records may end before the next serve()
+    } catch (const std::exception& failed) { host_.warning("mirror.groups: offsets are not translated: ", failed.what()); }
     topics_.reset();
     hops_.clear();
 }
@@ -52,6 +63,7 @@ const hop& output::hop_of(const source_position& record) {
 bool output::skips(const source_position& record) {
     if (record.origin.empty() || !target_.mirror->origin_header) return false;
     if (!hop_of(record).returns(record.origin)) return false;
+    if (groups()) groups_->note_returned(record.topic);
     if (!has_skipped_)
         host_.info("records that came from the target are skipped and counted as filtered; the first is in \"", record.topic, '"');
     has_skipped_ = true;
@@ -61,6 +73,12 @@ bool output::skips(const source_position& record) {
 std::string_view output::origin_of_copy(const source_position& record) {
     if (target_.mirror->origin_header) hop_of(record).extend(record.origin, origin_);
     return origin_;
+}
+
+void output::note_copy(sdk::message_view message, const rd_kafka_message_t& copy) {
+    if (!groups()) return;
+    const source_position source = position_of(message);
+    groups_->note_copy(source.topic, source.offset, copy);
 }
 
 int output::prepare(const source_position& record, const client& producer) {

@@ -1,6 +1,7 @@
 // Decides where a mirror's output writes each record.
 #pragma once
 
+#include "group_sync.hpp"
 #include "link.hpp"
 #include "origin.hpp"
 #include "topic_sync.hpp"
@@ -31,9 +32,12 @@ public:
     std::string_view origin_of_copy(const source_position& record);
     // Returns the partition count of the target topic, once the producer sees the record's partition in it.
     int prepare(const source_position& record, const client& producer);
+    // For each record that the target has confirmed.
+    void note_copy(sdk::message_view message, const rd_kafka_message_t& copy);
 
 private:
     const hop& hop_of(const source_position& record);
+    group_sync* groups();
 
     const sdk::host_ref host_;
     const config& target_;
@@ -41,6 +45,8 @@ private:
     link link_;
     std::optional<topic_sync> topics_;  // none in a replay, which writes to existing topics
     std::string target_cluster_;
+    std::optional<config> group_source_;
+    std::optional<group_sync> groups_;              // outlives reconnections
     std::map<std::string, hop, std::less<>> hops_;  // by source topic
     std::string origin_;
     bool has_skipped_ = false;

@@ -1,5 +1,7 @@
 #include "settings.hpp"
 
+#include "../ordered_pipeline.hpp"
+#include "group_sync.hpp"
 #include "topic_filter.hpp"
 
 #include <set>
@@ -21,6 +23,9 @@ void check_input(const config& input) {
     refuse_if(!options.copy_settings, "mirror.copy_settings", misplaced);
     refuse_if(!options.exclude_settings.empty(), "mirror.exclude_settings", misplaced);
     refuse_if(!options.origin_header, "mirror.origin_header", misplaced);
+    refuse_if(!options.groups.empty(), "mirror.groups", misplaced);
+    refuse_if(!options.exclude_groups.empty(), "mirror.exclude_groups", misplaced);
+    refuse_if(options.group_interval_ms.has_value(), "mirror.group_interval_ms", misplaced);
     refuse_if(!input.group_id, "mirror", "needs group_id, which stores the mirror's position");
     refuse_if(input.topic.names().empty(), "mirror", "needs topic; \"^.*\" selects all topics");
     refuse_if(options.mirrormaker_topic && !options.mirrormaker_alias, "mirror.mirrormaker_topic", "needs mirrormaker_alias");
@@ -38,6 +43,19 @@ void check_target_names(const settings& options) {
     }
 }
 
+void check_groups(const config& output) {
+    const settings& options = *output.mirror;
+    if (options.groups.empty()) {
+        refuse_if(!options.exclude_groups.empty(), "mirror.exclude_groups", "needs groups; \"^.*\" selects all groups");
+        refuse_if(options.group_interval_ms.has_value(), "mirror.group_interval_ms", "needs groups");
+        return;
+    }
+    const std::string obstacle = order_obstacle(output);
+    refuse_if(!obstacle.empty(), "mirror.groups", "cannot be used with " + obstacle);
+    (void)group_list("mirror.groups", options.groups);
+    (void)group_list("mirror.exclude_groups", options.exclude_groups);
+}
+
 void check_output(const config& output) {
     const settings& options = *output.mirror;
     constexpr std::string_view misplaced = "is an option of the input";
@@ -51,6 +69,7 @@ void check_output(const config& output) {
     refuse_if(output.partition_key.has_value(), "partition_key", conflict);
     refuse_if(output.request_reply, "request_reply", conflict);
     check_target_names(options);
+    check_groups(output);
     (void)name_patterns("mirror.exclude_settings", options.exclude_settings);
 }
 

@@ -13,11 +13,11 @@ struct config;
 namespace mqb::kafka::mirror {
 
 struct settings {
-    std::vector<std::string> exclude, exclude_settings;
+    std::vector<std::string> exclude, exclude_settings, groups, exclude_groups;
     std::optional<std::string> mirrormaker_alias, mirrormaker_topic;
     std::string prefix;
     std::map<std::string, std::string> rename;
-    std::optional<int> replication_factor;
+    std::optional<int> replication_factor, group_interval_ms;
     bool copy_settings = true, origin_header = true;
     int refresh_interval_ms = 0;
 
@@ -45,6 +45,12 @@ struct settings {
             option("origin_header", &settings::origin_header)
                 .by_default(true)
                 .doc("Output: adds the header `mqbridge.origin`, and skips records that came from the target cluster."),
+            option("groups", &settings::groups)
+                .doc("Output: the consumer groups whose offsets are translated and committed on the target, as names or `^regex`."),
+            option("exclude_groups", &settings::exclude_groups).doc("Output: the groups that are not translated, as names or `^regex`."),
+            option("group_interval_ms", &settings::group_interval_ms)
+                .at_least(100)
+                .doc("Output: how often the offsets of groups are translated. The default is 5000."),
             option("refresh_interval_ms", &settings::refresh_interval_ms)
                 .by_default(5000)
                 .at_least(100)
@@ -53,6 +59,7 @@ struct settings {
 
     [[nodiscard]] std::string target_of(const std::string& topic) const;
     [[nodiscard]] std::chrono::milliseconds refresh_interval() const { return std::chrono::milliseconds(refresh_interval_ms); }
+    [[nodiscard]] std::chrono::milliseconds group_interval() const { return std::chrono::milliseconds(group_interval_ms.value_or(5000)); }
 };
 
 // For an endpoint that has the option. Throws bad_config.
