@@ -22,7 +22,8 @@ public:
     }
     void append(std::string_view more) {
         if (more.empty()) return;
-        if (capacity_ - size_ < more.size()) resize(size_ + more.size() > 2 * capacity_ ? size_ + more.size() : 2 * capacity_);
+        const std::size_t needed = size_ + more.size();
+        if (needed > capacity_) reserve(needed > 2 * capacity_ ? needed : 2 * capacity_);
         more.copy(bytes_.get() + size_, more.size());
         size_ += more.size();
     }
