@@ -189,6 +189,19 @@ class Imported(ImportCase):
         self.succeed("run", self.imported(MYSQL | self.capture(self.mariadb) | config), "--drain")
         self.assertEqual(self.operations(), {"mqb.kept": ["d"]})
 
+    def test_without_a_list_all_mysql_databases_but_the_servers_own_are_captured(self):
+        self.mariadb.sql("CREATE DATABASE early", "CREATE TABLE early.a (id int PRIMARY KEY)", "INSERT INTO early.a VALUES (1)")
+        routes = self.imported(MYSQL | self.capture(self.mariadb) | {"database.exclude.list": "mqb"})
+        routes.write_text("".join(line for line in routes.read_text().splitlines(True) if "start_gtids:" not in line))
+        self.succeed("run", routes, "--drain")
+        self.mariadb.sql("CREATE DATABASE late")
+        for table in ("late.b", "mysql.b"):
+            self.mariadb.sql(f"CREATE TABLE {table} (id int PRIMARY KEY)", f"INSERT INTO {table} VALUES (1)")
+        self.succeed("run", routes, "--drain")
+        operations = self.operations()
+        self.assertEqual((sorted(operations), operations["early.a"]), (["early.a", "late.b"], ["r"]))
+        self.assertIn("c", operations["late.b"])
+
     def test_a_jdbc_source_continues_at_an_offset_and_a_sink_inserts_its_records(self):
         self.postgres.sql(
             "CREATE SCHEMA sales",
@@ -233,7 +246,6 @@ class Imported(ImportCase):
             (sink, "connection.url", "jdbc:mysql://localhost/a?password=x&hunter2"),
             (mysql, "column.exclude.list", "mqb.a.card"),
             (mysql, "include.schema.changes", "true"),
-            (mysql, "database.include.list", "shop.*"),
             (mysql, "table.include.list", "(?!a).*"),
         ]
         for config, key, value in cases:
@@ -337,7 +349,8 @@ class RealConnect(ImportCase):
             "record_value": {"primary.key.fields": "id"},
         }
         sink = DEBEZIUM_SINK | self.jdbc | debezium.converters(True) | {"connection.username": "mqb", "connection.password": "unused"}
-        sink |= {"topics.regex": self.name + ".*", "schema.evolution": "basic", "insert.mode": "upsert"}
+        self.produce(self.name + ".empty")
+        sink |= {"topics": f"{self.name}.Items,{self.name}.empty", "schema.evolution": "basic", "insert.mode": "upsert"}
         for mode, settings in modes.items():
             config = sink | settings | {"primary.key.mode": mode}
             theirs, ours = (f"{owner}_{mode}_{self.name}_items" for owner in ("theirs", "ours"))

@@ -11,7 +11,10 @@ selection::selection(sdk::host_ref host, const capture_settings& settings, const
         const table_name pattern =
             folded({dot == std::string::npos ? origin.default_database() : text.substr(0, dot), text.substr(dot + 1)});
         patterns_.insert(pattern);
-        if (!selects({pattern.database, {}})) databases_.push_back(pattern.database);
+        if (pattern.database == "*")
+            has_all_databases_ = true;
+        else if (!selects({pattern.database, {}}))
+            databases_.push_back(pattern.database);
     }
 }
 
@@ -19,17 +22,31 @@ table_name selection::folded(const table_name& name) const {
     return folds_names_ ? table_name{lower_case(name.database), lower_case(name.table)} : name;
 }
 
+bool selection::is_in_all_databases(std::string_view database) const {
+    constexpr std::string_view system_databases[] = {"information_schema", "mysql", "performance_schema", "sys"};
+    return has_all_databases_ && std::ranges::count(system_databases, database) == 0;
+}
+
+std::vector<std::string> selection::databases() const {
+    if (!has_all_databases_) return databases_;
+    std::vector<std::string> names;
+    for (const auto& row : database_.rows(database_.sql("SELECT schema_name FROM information_schema.schemata")))
+        if (selects({row.at(0), {}})) names.push_back(row[0]);
+    return names;
+}
+
 // Capturing the table of a checkpoint store would turn each saved position into another change.
 bool selection::selects(const table_name& name) const {
     const table_name stored = folded(name);
-    if (stored.table.empty()) return std::ranges::count(databases_, stored.database) > 0;
+    const bool is_whole = is_in_all_databases(stored.database);
+    if (stored.table.empty()) return is_whole || std::ranges::count(databases_, stored.database) > 0;
     if (patterns_.contains(stored)) return true;
-    return patterns_.contains({stored.database, "*"}) && !stored.table.starts_with("mqb_checkpoints_");
+    return (is_whole || patterns_.contains({stored.database, "*"})) && !stored.table.starts_with("mqb_checkpoints_");
 }
 
 std::vector<table_name> selection::list_where(std::string_view condition) const {
     std::vector<table_name> tables;
-    for (const std::string& name : databases_) {
+    for (const std::string& name : databases()) {
         statement query = database_.sql("SELECT table_name FROM information_schema.tables WHERE table_schema = ");
         for (const auto& row : database_.rows(query << value{type::text, name} << " AND " << condition))
             if (selects({name, row.at(0)})) tables.push_back({name, row[0]});
@@ -54,6 +71,7 @@ void selection::check() {
     for (const table_name& pattern : patterns_) {
         require_readable(pattern);
         const auto matches = [&](const table_name& name) {
+            if (pattern.database == "*") return true;
             return pattern.table == "*" ? name.database == pattern.database : folded(name) == pattern;
         };
         if (std::ranges::any_of(existing, matches)) continue;

@@ -18,7 +18,7 @@ public:
     bool selects(const table_name& name) const;
     // The name as the server stores it.
     table_name folded(const table_name& name) const;
-    const std::vector<std::string>& databases() const noexcept { return databases_; }
+    std::vector<std::string> databases() const;
     // The existing tables that can be captured.
     std::vector<table_name> list() const { return list_where("table_type = 'BASE TABLE'"); }
 
@@ -30,16 +30,18 @@ public:
 
 private:
     std::vector<table_name> list_where(std::string_view condition) const;
+    bool is_in_all_databases(std::string_view database) const;
     void require_readable(const table_name& pattern) const;
     void warn_of_limits(const table_name& name, const catalog_table& table);
 
     sdk::host_ref host_;
     const capture_settings& settings_;
     connection& database_;
-    std::set<table_name> patterns_;  // the table may be *
+    std::set<table_name> patterns_;  // the table may be *, and then the database too
     std::vector<std::string> databases_;
     std::set<std::string> warnings_;
     bool is_mariadb_, folds_names_;
+    bool has_all_databases_ = false;
 };
 
 }  // namespace mqb::sqlx::mysql

@@ -14,6 +14,7 @@ void capture_settings::check(std::uint32_t /*side*/) const {
     if (checkpoint_store && !support::is_host_store(checkpoint_store) && !support::checkpoint_path(checkpoint_store->text))
         throw sdk::bad_config("checkpoint_store: must be a path, file:///PATH or a store");
     for (const std::string& name : listed_tables()) {
+        if (name == "*.*") continue;
         const std::size_t table_begin = name.find('.') + 1;
         const bool has_pattern = name.starts_with("*.") || (name.find('*') != std::string::npos && name.substr(table_begin) != "*");
         if (name.starts_with('.') || table_begin == name.size() || has_pattern)

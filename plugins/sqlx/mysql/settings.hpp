@@ -22,7 +22,7 @@ struct capture_settings : server_settings, events::format_settings {
                    option("tables", &self::tables)
                        .by_default_json("[]")
                        .doc("The tables to capture, as `NAME`, `DATABASE.NAME` or `DATABASE.*`. The default is all tables of the URL's "
-                            "database."),
+                            "database. `*.*` selects all databases but the server's own."),
                    option("consume", &self::consume)
                        .by_default("capture_new")
                        .value("capture_new", capture_mode::capture_new)

@@ -94,6 +94,7 @@ void take_capture_tuning(connector& source) {
     config.take_only("heartbeat.action.query", "", "the route runs no such query, and advances its position without one; remove it");
     if (!config.keys("signal.").empty()) source.note("The route reads no signals. Request a snapshot with `mqbridge snapshot`.");
     config.ignore({"signal.*"});
+    config.ignore({"schemas.enable"});  // only a converter reads it, under its own prefix
 }
 
 void take_event_format(connector& source, route& capture, node& endpoint) {
@@ -177,7 +178,7 @@ std::vector<std::string> databases_of(const std::vector<std::string>& table_patt
     return plain_names(found, 1);
 }
 
-/// Returns the first database.
+/// Returns a database to connect to.
 std::string take_mysql_tables(properties& config, route& capture, node& endpoint) {
     auto databases = take_name_patterns(config, "database");
     auto tables = take_name_patterns(config, "table");
@@ -192,10 +193,10 @@ std::string take_mysql_tables(properties& config, route& capture, node& endpoint
         const auto is_named = [&](const std::string& database) { return std::ranges::count(named, database) != 0; };
         if (std::ranges::all_of(implied, is_named)) databases.included.clear();
     }
-    if (listed.empty()) config.refuse("database.include.list", "list the databases by name, because the route does not search for them");
+    if (listed.empty()) listed.emplace_back("*.*");
     endpoint["tables"] = listed;
     add_table_filter(capture, databases, tables);
-    return listed.empty() ? "" : listed.front().substr(0, listed.front().find('.'));
+    return listed.front() == "*.*" ? "information_schema" : listed.front().substr(0, listed.front().find('.'));
 }
 
 }  // namespace
