@@ -23,6 +23,7 @@ if command -v cc gcc g++ clang; then echo "a compiler was installed" && exit 1; 
 ls /usr/share/man/man1/mqbridge.1* /usr/share/bash-completion/completions/mqbridge /usr/lib/systemd/system/mqbridge.service
 mqbridge plugins
 mqbridge-qmb-import --help >/dev/null
+mqbridge-connect-import --help >/dev/null
 for plugin in amqp amqp1 association aws clickhouse file grpc http http_bulk ibmmq kafka memory messageq mongodb mqtt nats object_store otel redis_streams sqlx websocket zeromq; do
   mqbridge describe "$plugin" >/dev/null
 done

@@ -27,6 +27,7 @@ fetch worker org.apache.kafka connect-runtime 4.1.1
 fetch logging org.slf4j slf4j-simple 1.7.36
 fetch legacy io.debezium debezium-core 2.7.4.Final
 fetch mirror org.apache.kafka connect-mirror 4.1.1
+fetch file org.apache.kafka connect-file 4.1.1
 fetch plugins/postgres io.debezium debezium-connector-postgres 3.7.1.Final
 fetch plugins/mariadb io.debezium debezium-connector-mariadb 3.7.1.Final
 fetch plugins/mysql io.debezium debezium-connector-mysql 3.7.1.Final

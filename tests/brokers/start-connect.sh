@@ -21,7 +21,7 @@ EOF
 add_extra "$DIR/worker.properties"
 
 read -ra options <<<"${MQB_CONNECT_JAVA:--Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC}"
-launch java "${options[@]}" -Duser.timezone=UTC -cp "$home/logging/*:$home/worker/*" org.apache.kafka.connect.cli.ConnectStandalone \
-  "$DIR/worker.properties"
+launch java "${options[@]}" -Duser.timezone=UTC -cp "$home/logging/*:$home/worker/*:$home/file/*" \
+  org.apache.kafka.connect.cli.ConnectStandalone "$DIR/worker.properties"
 wait_ready "$RECOVERY_SECONDS" port_open "$PORT"
 wait_ready "$RECOVERY_SECONDS" curl -fsS --noproxy '*' "http://127.0.0.1:$PORT/health"

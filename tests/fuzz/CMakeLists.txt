@@ -135,6 +135,9 @@ endif()
 mqb_add_fuzz(associations LIBS mqb::sdk SOURCES associations.cpp ../../plugins/association/qmb/import/association_file.cpp
     ../../plugins/association/standard_mapping.cpp)
 mqb_add_fuzz(connection_string SOURCES connection_string.cpp ../../plugins/amqp1/azure/connection_string.cpp LIBS mqb::sdk)
+if(TARGET connect_import)
+    mqb_add_fuzz(connect_import RUNS 20000 SOURCES connect_import.cpp LIBS connect_import mqb::yaml)
+endif()
 if(TARGET plugin_object_store)
     mqb_add_fuzz(object_addresses RUNS 20000 LIBS mqb::aws SOURCES object_addresses.cpp ../../plugins/object_store/azure/account.cpp
         ../../plugins/object_store/key_pattern.cpp)

@@ -17,4 +17,5 @@ target_compile_options(connect_import_base PUBLIC -O0)
 
 add_executable(mqbridge-connect-import main.cpp)
 target_link_libraries(mqbridge-connect-import PRIVATE connect_import)
+add_dependencies(plugin_kafka mqbridge-connect-import)
 install(TARGETS mqbridge-connect-import RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")

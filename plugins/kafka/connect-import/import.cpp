@@ -28,6 +28,7 @@ void fold_mirror_connectors(definitions& inputs) {
         const auto switch_entry = entry.entries.find("sync.group.offsets.enabled");
         if (!has_class(entry, "MirrorSource") || entry.is_dedicated || switch_entry == entry.entries.end()) continue;
         entry.entries.erase(switch_entry);
+        entry.notes.emplace_back("sync.group.offsets.enabled counts only on a MirrorCheckpointConnector that is imported with this one.");
     }
     for (const auto& companion : inputs) {
         if (!is_mirror_companion(companion)) continue;
@@ -144,6 +145,7 @@ public:
         subject.config = properties(input.file, std::move(input.entries));
         subject.notes = input.notes;
         run_translators(subject);
+        if (input.is_paused) subject.note("The connector is paused or stopped; remove `enabled: false` to run its route.");
         add_routes(subject, input.is_paused);
         variables_.merge(subject.variables);
         report(subject.name, subject.notes, subject.config.ignored());

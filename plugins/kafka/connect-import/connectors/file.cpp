@@ -17,7 +17,9 @@ void translate_file_source(connector& source) {
         file["position_in_state_dir"] = true;
         source.note("The first run reads the file from its beginning, because Connect's position does not carry over.");
     }
+    target.input["steps"].append(node())["transform"] = node::map({{"expression", R"(trimSuffix($text, "\r"))"}, {"format", "text"}});
     target.input["steps"].append(bare_record_step());
+    source.note("The route skips empty lines, for which Connect writes an empty string.");
     target.topic = literal(source.config.require("topic"));
     target.value = record_form::string;
     source.config.ignore({"batch.size"});
@@ -27,6 +29,8 @@ void translate_file_sink(connector& sink) {
     route& target = sink.add_route();
     const auto path = sink.config.take("file", "");
     target.output["file"] = node::map({{"path", path.empty() ? "-" : literal(path)}, {"format", "raw"}});
+    target.output["steps"].append(node())["transform"] =
+        node::map({{"expression", R"($tombstone ? "null" : $bytes)"}, {"format", "bytes"}});
     target.value = record_form::string;
 }
 

@@ -5,30 +5,11 @@ namespace mqb::connect_import {
 namespace {
 
 void ignore_client_tuning(client_properties& client) {
-    client.ignore({"*.ms",
-                   "client.*",
-                   "*.buffer.bytes",
-                   "metric*",
-                   "retries",
-                   "acks",
-                   "batch.size",
-                   "buffer.memory",
-                   "enable.idempotence",
-                   "max.in.flight.*",
-                   "compression.*",
-                   "max.request.size",
-                   "fetch.*",
-                   "max.partition.fetch.bytes",
-                   "max.poll.records",
-                   "check.crcs",
-                   "enable.auto.commit",
-                   "enable.metrics.push",
-                   "allow.auto.create.topics",
-                   "group.protocol",
-                   "group.instance.id",
-                   "partition.assignment.strategy",
-                   "partitioner.adaptive.*",
-                   "confluent.monitoring.*"});
+    client.ignore({"*.ms", "client.*", "*.buffer.bytes", "metric*", "enable.metrics.push", "confluent.monitoring.*"});
+    client.ignore({"retries", "acks", "batch.size", "buffer.memory", "enable.idempotence", "max.in.flight.*", "compression.*",
+                   "max.request.size", "partitioner.adaptive.*"});
+    client.ignore({"fetch.*", "max.partition.fetch.bytes", "max.poll.records", "check.crcs", "enable.auto.commit",
+                   "allow.auto.create.topics", "group.protocol", "group.instance.id", "partition.assignment.strategy"});
     for (const auto& interceptor : split(client.take("interceptor.classes"))) {
         if (interceptor.starts_with("io.confluent.monitoring.")) continue;
         client.refuse("interceptor.classes", interceptor + " is Java code that can change records");
@@ -42,14 +23,16 @@ client_properties::client_properties(connector& subject, client_role role, std::
 
 std::string client_properties::key(std::string_view name) const {
     std::string result = prefixes_.back() + std::string(name);
-    for (const auto& prefix : prefixes_)
-        if (subject_.config.has(prefix + std::string(name))) result = prefix + std::string(name);
+    for (auto candidate : prefixes_) {
+        candidate += name;
+        if (subject_.config.has(candidate)) result = candidate;
+    }
     return result;
 }
 
 std::string client_properties::take(std::string_view name, std::string_view fallback) {
     std::string value(fallback);
-    for (const auto& prefix : prefixes_) value = subject_.config.take(prefix + std::string(name), value);
+    for (const auto& prefix : prefixes_) value = subject_.config.take(std::string(prefix).append(name), value);
     return value;
 }
 
@@ -69,7 +52,7 @@ std::string client_properties::servers() {
 
 void client_properties::ignore(names patterns) {
     for (const auto& prefix : prefixes_)
-        for (const auto pattern : patterns) subject_.config.ignore({prefix + std::string(pattern)});
+        for (const auto pattern : patterns) subject_.config.ignore({std::string(prefix).append(pattern)});
 }
 
 void client_properties::refuse(std::string_view name, std::string_view reason) { subject_.config.refuse(key(name), reason); }

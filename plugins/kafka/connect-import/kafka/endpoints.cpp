@@ -112,7 +112,8 @@ void add_kafka_endpoints(connector& subject) {
         else
             set_kafka_endpoint(target.output, producer_output(subject, target.topic));
     }
-    if (subject.routes.empty()) subject.config.accept({"topics", "topics.regex", "topic.creation.*"});
+    if (subject.routes.empty())
+        subject.config.accept({"topics", "topics.regex", "topic.creation.*", "worker.*", "consumer.*", "producer.*"});
     if (!subject.is_sink) subject.config.ignore({"topics"});
     ignore_unused_clients(subject);
 }

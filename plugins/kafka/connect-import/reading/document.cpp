@@ -118,7 +118,12 @@ void add_definition(definition entry, definitions& result) {
 void read_resource(const std::string& file, const node& resource, definitions& result) {
     const std::string& kind = member(resource, "kind").text();
     const node& spec = member(resource, "spec");
-    if (is_any(kind, {"KafkaMirrorMaker", "Connector"})) throw bad_file(file + ": the kind " + kind + " is not supported");
+    const bool is_strimzi = member(resource, "apiVersion").text().starts_with("kafka.strimzi.io/");
+    const bool is_known =
+        kind.ends_with("List") || is_any(kind, {"KafkaConnect", "KafkaConnector", "KafkaMirrorMaker2", "Kafka", "KafkaTopic", "KafkaUser",
+                                                "KafkaNodePool", "KafkaBridge", "KafkaRebalance"});
+    if ((is_strimzi && !is_known) || kind == "Connector")
+        throw bad_file(file + ": kind: '" + kind + "' is not supported; supported: KafkaConnect, KafkaConnector, KafkaMirrorMaker2");
     if (kind.ends_with("List")) read_document(file, member(resource, "items"), result);
     if (kind == "KafkaConnect") add_definition(strimzi_worker(file, spec), result);
     if (kind == "KafkaConnector") add_definition(strimzi_connector(file, resource), result);

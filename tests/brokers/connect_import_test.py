@@ -1,0 +1,219 @@
+"""What mqbridge-connect-import reads, prints and refuses. Each printed route must pass `check`."""
+
+import json
+
+import yaml
+
+import bridge
+from connect_importing import BYTES, JSON, STRING, STRINGS, Case, properties
+
+BARE_SINK = {"name": "out", "connector.class": "FileStreamSink", "topics": "orders", "file": "out.txt"}
+SINK = BARE_SINK | STRINGS
+SOURCE = {"name": "in", "connector.class": "FileStreamSource", "topic": "orders", "file": "in.txt"} | STRINGS
+WORKER = {"bootstrap.servers": "PLAINTEXT://k1:9092, k2:9092"} | STRINGS
+FLOW = {"clusters": "a, b", "a.bootstrap.servers": "a:9092", "b.bootstrap.servers": "b:9092", "a->b.enabled": "true"}
+MIRROR = "org.apache.kafka.connect.mirror."
+
+
+def resource(kind, name="out", **spec):
+    return {"apiVersion": "kafka.strimzi.io/v1beta2", "kind": kind, "metadata": {"name": name}, "spec": spec}
+
+
+def prefixed(prefix, settings):
+    return {prefix + key: value for key, value in settings.items()}
+
+
+class Files(Case):
+    def test_every_form_of_a_connector_gives_the_same_route(self):
+        config = {key: value for key, value in SINK.items() if key != "name"}
+        body = {"name": "out", "config": config, "tasks": []}
+        strimzi = resource("KafkaConnector", config={"topics": "orders", "file": "out.txt"} | STRINGS, **{"class": "FileStreamSink"})
+        expected = {
+            "require": ["ordered"],
+            "on_error": "stop",
+            "input": {"kafka": {"url": "${KAFKA_URL}", "topic": "orders", "group_id": "connect-out"}},
+        }
+        first = self.imported(SINK)
+        self.assertEqual({key: first["out"][key] for key in expected}, expected)
+        texts = [properties(SINK), json.dumps(body, indent=2), yaml.dump_all([resource("KafkaTopic"), strimzi])]
+        windows = [text.replace("\n", "\r\n").encode(encoding) for text in texts for encoding in ("utf-8-sig", "utf-16")]
+        for form in ([body], {"out": {"info": body}}, {"kind": "List", "items": [strimzi]}, *texts, *windows):
+            with self.subTest(form):
+                self.assertEqual(self.imported(form), first)
+        self.assertEqual(self.run_import("-", stdin=texts[1]).stdout, self.result.stdout)
+
+    def test_a_properties_file_has_the_escapes_and_encoding_of_java(self):
+        lines = b"! comment \\\n topics : a,\\\n   b\nfi\\le  \\u20ac\\ud83d\\ude00\xe9\\\\#\n"
+        route = self.imported(properties(SINK).encode() + lines)["out"]
+        self.assertEqual((route["input"]["kafka"]["topic"], route["output"]["file"]["path"]), (["a", "b"], "€😀é\\#"))
+
+    def test_values_survive_the_route_file(self):
+        for path in ("no", "012", "a: b #c", 'it\'s "x"', "a\nb", "{x}", "~"):
+            self.assertEqual(self.imported(SINK | {"file": path})["out"]["output"]["file"]["path"], path)
+
+    def test_a_paused_connector_is_disabled(self):
+        self.assertIs(self.imported({"config": SINK, "initial_state": "PAUSED"})["out"]["enabled"], False)
+
+    def test_a_bad_file_gets_one_error_with_its_place(self):
+        aliases = "a0: &a0 [x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}, *a{n}]\n" for n in range(25))
+        for name, text, message in (
+            ("c.json", '{\n"a": 1\n"b"}', "c.json:3: is not valid JSON"),
+            ("c.json", json.dumps(SINK | {"topics": ["a"]}), "c.json: topics: must be a string"),
+            ("c.yaml", "kind: x\n---\na: b: c", "c.yaml:3: is not valid YAML"),
+            ("c.yaml", yaml.dump(resource("kafkaconnect")), "c.yaml: kind: 'kafkaconnect' is not supported"),
+            ("c.yaml", aliases, "c.yaml: has too many values"),
+            ("c.yaml", "&a [*a]", "c.yaml: is nested"),
+            ("c.yaml", ",", "c.yaml: has no connector.class"),
+            ("c", "\nfile=C:\\users", "c:2: \\u needs four"),
+            ("c", "", "c: has no connector.class"),
+            ("c", "#" * (2 << 20), "c: is larger than 1 MiB"),
+        ):
+            with self.subTest(message):
+                (error,) = self.refused(text, name=name).splitlines()
+                self.assertIn(message, error)
+        for arguments in ([], ["missing"], ["."], ["--worker"], ["--other"]):
+            self.assertEqual(self.run_import(*arguments).returncode, 2)
+
+
+class Refusals(Case):
+    def test_all_are_named_and_no_route_is_printed(self):
+        errors = self.refused([SOURCE, SINK | {"odd": "sesame", "errors.tolerance": "some"}, {"name": "x", "connector.class": "a.B"}])
+        self.assertRegex(errors, r"errors.tolerance: 'some'.*\n.*odd: .*\(connector out\)\n.*a.B is not supported")
+        self.assertNotIn("sesame", errors)
+
+    def test_a_workers_property_is_named_with_its_line(self):
+        for key in ("producer.partitioner.class", "producer.interceptor.classes", "exactly.once.source.support"):
+            self.assertIn(f"worker.properties:4: {key}: ", self.refused(SOURCE, WORKER | {key: "enabled"}))
+            self.imported(SINK, WORKER | {key: "enabled"})
+
+    def test_names_that_would_share_variables_are_refused(self):
+        self.assertIn("name: gives the same", self.refused([SINK | {"name": "a-b"}, SINK | {"name": "a_b"}]))
+
+    def test_a_pattern_without_an_equivalent_is_refused(self):
+        for pattern in ("(?!x).*", "(?i)a", r"\p{L}", "a*+", "[a", "(a", "*"):
+            self.assertIn("topics.regex: ", self.refused(SINK | {"topics": "", "topics.regex": pattern}))
+
+    def test_tuning_is_listed(self):
+        self.imported(SINK | {"tasks.max": 4}, WORKER | {"plugin.path": "/x", "consumer.max.poll.records": 5})
+        notes = ["note: worker: ignored: plugin.path", "note: out: ignored: tasks.max, consumer.max.poll.records"]
+        self.assertEqual(self.result.stderr.splitlines(), notes)
+
+
+class Worker(Case):
+    def test_assumed_converters_are_stated(self):
+        self.imported(BARE_SINK | {"value.converter": STRING})
+        for text in (self.result.stdout, self.result.stderr):
+            self.assertIn("Assumed key.converter=JsonConverter with schemas;", text)
+
+    def test_a_converters_properties_come_from_where_its_class_does(self):
+        source = {key: value for key, value in SOURCE.items() if key != "value.converter"}
+        plain = {"value.converter.schemas.enable": "false"}
+        converter = {"value.converter": JSON}
+        with_schemas = self.imported(source, WORKER | converter)
+        self.assertNotEqual(self.imported(source, WORKER | converter | plain), with_schemas)
+        self.assertEqual(self.imported(source | converter, WORKER | converter | plain), with_schemas)
+        self.assertEqual(self.imported(source | plain, WORKER | converter), with_schemas)
+        self.assertIn("value.converter.schemas.enable has no effect", self.result.stderr)
+
+    def test_a_connector_overrides_the_workers_client(self):
+        worker = WORKER | {"consumer.group.id": "all", "consumer.auto.offset.reset": "latest"}
+        kafka = self.imported(SINK | {"consumer.override.group.id": "mine"}, worker)["out"]["input"]["kafka"]
+        self.assertEqual(kafka, {"url": "k1:9092,k2:9092", "topic": "orders", "group_id": "mine", "start": "latest"})
+
+    def test_logins_keep_their_mechanism_and_lose_their_secrets(self):
+        oauth = {"token_url": "https://idp/t", "client_id": "ada", "client_secret": "${KAFKA_CONSUMER_CLIENTSECRET}"}
+        user = {"username": "$$Ada", "password": "${KAFKA_CONSUMER_PASSWORD}"}
+        kerberos = {"security.protocol": "sasl_ssl", "sasl.mechanism": "GSSAPI"} | prefixed(
+            "sasl.kerberos.", {"principal": "a", "keytab": "/k"}
+        )
+        for mechanism, options, expected in (
+            ("PLAIN", "username=\"$Ada\" password='x username=sesame'", user),
+            ("SCRAM-SHA-512", "username = $Ada password=sesame", user | {"consumer_options": {"sasl.mechanism": "SCRAM-SHA-512"}}),
+            ("OAUTHBEARER", "clientId=ada clientSecret=sesame extension_pool=p", {"oauth2": oauth, "sasl_extensions": {"pool": "p"}}),
+            ("GSSAPI", 'principal=a keyTab="/k"', {"consumer_options": kerberos}),
+        ):
+            with self.subTest(mechanism):
+                sasl = {
+                    "mechanism": mechanism,
+                    "jaas.config": f"a.Module required {options};",
+                    "oauthbearer.token.endpoint.url": "https://idp/t",
+                }
+                worker = WORKER | {"consumer.security.protocol": "SASL_SSL"} | prefixed("consumer.sasl.", sasl)
+                kafka = self.imported(SINK, worker)["out"]["input"]["kafka"]
+                self.assertEqual({key: kafka[key] for key in expected}, expected)
+                self.assertNotIn("sesame", self.result.stdout + self.result.stderr)
+
+    def test_the_workers_own_login_is_not_sent_to_another_cluster(self):
+        worker = WORKER | {"security.protocol": "SASL_SSL", "sasl.mechanism": "PLAIN"}
+        self.assertIn("password", self.imported(SINK, worker)["out"]["input"]["kafka"])
+        self.assertNotIn("password", self.imported(SINK | {"consumer.override.bootstrap.servers": "x:1"}, worker)["out"]["input"]["kafka"])
+
+    def test_different_provider_references_get_different_variables(self):
+        route = self.imported(SINK | {"file": "${file:/a/s.properties:p}${file:/b/s.properties:p}${env:DIR}${file:/a/s.properties:p}"})
+        self.assertEqual(route["out"]["output"]["file"]["path"], "${S_P}${S_P_2}${DIR}${S_P}")
+
+    def test_a_topic_is_not_created_without_its_settings(self):
+        kafka = self.imported(SOURCE | {"topic.creation.default.cleanup.policy": "compact"})["in"]["output"]["kafka"]
+        self.assertIs(kafka["create_topic"], False)
+        self.assertIn("cannot apply topic.creation.default.cleanup.policy", self.result.stderr)
+
+    def test_a_strimzi_worker_supplies_its_cluster(self):
+        tls = {"trustedCertificates": [{"secretName": "ca"}]}
+        worker = resource("KafkaConnect", bootstrapServers="k:9093", tls=tls, authentication={"type": "tls"}, config=STRINGS)
+        kafka = self.imported(yaml.dump_all([worker, resource("KafkaConnector", config=BARE_SINK)]))["out"]["input"]["kafka"]
+        files = {name: f"${{KAFKA_{name.upper()}}}" for name in ("ca_file", "cert_file", "key_file")}
+        self.assertEqual((kafka["url"], kafka["tls"]), ("k:9093", {"required": True} | files))
+
+
+class MirrorMaker(Case):
+    def test_each_enabled_flow_is_a_route_that_skips_the_others_copies(self):
+        routes = self.imported(
+            properties(FLOW | {"b->a.enabled": "true", "topics": "x, y.*", "b->a.topics": "z", "a.security.protocol": "SSL"})
+        )
+        position = {"exclude": [r"(.*\.)?b\..*"], "mirrormaker_alias": "a"}
+        reading = {"url": "a:9092", "group_id": "mirror-a-to-b", "topic": "^(x|y.*)$", "mirror": position, "tls": {"required": True}}
+        writing = {"url": "b:9092", "mirror": {"prefix": "a.", "origin_header": False, "replication_factor": 2}}
+        self.assertEqual([routes["a-to-b"][side]["kafka"] for side in ("input", "output")], [reading, writing])
+        self.assertEqual(routes["b-to-a"]["input"]["kafka"]["topic"], "^z$")
+
+    def test_all_three_deployments_give_the_same_route(self):
+        policy = {"replication.policy.class": MIRROR + "IdentityReplicationPolicy"}
+        sync = {"sync.group.offsets.enabled": "true"}
+        storage = {"offset.storage.topic": "mirrormaker2-cluster-offsets"}
+        dedicated = self.imported(properties(FLOW | policy | sync | storage | {"topics": "t", "groups": "g"}))
+        groups = {"groups": ["^g$"], "exclude_groups": ["^(console-consumer-.*|connect-.*|__.*)$"]}
+        self.assertEqual(dedicated["a-to-b"]["output"]["kafka"]["mirror"], {"origin_header": False, "replication_factor": 2} | groups)
+
+        a, b = ({"alias": alias, "bootstrapServers": f"{alias}:9092"} for alias in "ab")
+        mirror = {
+            "sourceConnector": {"config": policy},
+            "checkpointConnector": {"config": sync},
+            "topicsPattern": "t",
+            "groupsPattern": "g",
+        }
+        older = {"clusters": [a, b], "mirrors": [mirror | {"sourceCluster": "a", "targetCluster": "b"}]}
+        for spec in (older, {"target": b, "mirrors": [mirror | {"source": a}]}):
+            self.assertEqual(self.imported(yaml.dump(resource("KafkaMirrorMaker2", **spec))), dedicated)
+
+        shared = {"source.cluster.alias": "a", "target.cluster.alias": "b", "source.cluster.bootstrap.servers": "a:9092"} | policy
+        connectors = [
+            shared | {"name": "a-to-b", "connector.class": MIRROR + "MirrorSourceConnector", "topics": "t"},
+            shared | {"name": "groups", "connector.class": MIRROR + "MirrorCheckpointConnector", "groups": "g"} | sync,
+        ]
+        worker = {"bootstrap.servers": "b:9092", "key.converter": BYTES, "value.converter": BYTES} | storage
+        self.assertEqual(self.imported(connectors, worker), dedicated)
+        self.assertIn("together with the MirrorSourceConnector", self.refused(connectors[1]))
+        self.assertIn("a mirror needs ByteArrayConverter", self.refused(connectors, worker | STRINGS))
+
+    def test_what_changes_the_copies_is_refused(self):
+        for key, value in (
+            ("replication.policy.class", "my.Policy"),
+            ("a->b.transforms", "x"),
+            ("b.exactly.once.source.support", "enabled"),
+        ):
+            self.assertIn(f"connector:5: {key}: ", self.refused(properties(FLOW | {key: value})))
+        self.assertIn("enables no flow", self.refused(properties(FLOW | {"a->b.enabled": "false"})))
+
+
+if __name__ == "__main__":
+    bridge.main()
