@@ -77,7 +77,7 @@ bool mapper::map(mqb_message& message, std::vector<payload::byte_block>& storage
 
 record mapper::read_record(sdk::message_view message) {
     record item;
-    item.topic = config_.topic;
+    item.topic = std::string_view(config_.topic);
     const sdk::template_field topic{config_.topic.number};
     if (topic && !host_.render(topic, message.raw(), item.topic))
         throw sdk::rejected("topic: ", host_.why_not_rendered(topic, message.raw()));
