@@ -205,6 +205,19 @@ class MirrorMaker(Case):
         self.assertIn("together with the MirrorSourceConnector", self.refused(connectors[1]))
         self.assertIn("a mirror needs ByteArrayConverter", self.refused(connectors, worker | STRINGS))
 
+    def test_a_worker_on_another_cluster_than_the_target_is_reported(self):
+        servers = {"source.cluster.bootstrap.servers": "a:9092", "target.cluster.bootstrap.servers": "b:9092"}
+        connector = {"connector.class": "MirrorSource"} | servers
+        self.assertIn("writes to the source cluster", self.refused(connector, {"bootstrap.servers": "a:9092"}))
+        self.imported(connector, {"bootstrap.servers": "c:9092"})
+        self.assertIn("differ from target.cluster.bootstrap.servers", self.result.stderr)
+        routes = self.imported(connector | {"producer.override.bootstrap.servers": "b:9092"}, {"bootstrap.servers": "a:9092"})
+        self.assertEqual(routes["connector"]["output"]["kafka"]["url"], "b:9092")
+
+    def test_new_topics_get_their_settings_without_the_periodic_sync(self):
+        self.assertEqual(self.imported(properties(FLOW)), self.imported(properties(FLOW | {"sync.topic.configs.enabled": "false"})))
+        self.assertIn("also copies later changes", self.result.stderr)
+
     def test_what_changes_the_copies_is_refused(self):
         for key, value in (
             ("replication.policy.class", "my.Policy"),

@@ -19,7 +19,7 @@ void translate_file_source(connector& source) {
     }
     target.input["steps"].append(node())["transform"] = node::map({{"expression", R"(trimSuffix($text, "\r"))"}, {"format", "text"}});
     target.input["steps"].append(bare_record_step());
-    source.note("The route skips empty lines, for which Connect writes an empty string.");
+    source.note("Unlike Connect, the route skips empty lines, and does not end a line at a CR without an LF.");
     target.topic = literal(source.config.require("topic"));
     target.value = record_form::string;
     source.config.ignore({"batch.size"});

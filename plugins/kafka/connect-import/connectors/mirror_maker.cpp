@@ -1,4 +1,6 @@
 // MirrorMaker 2's MirrorSourceConnector, with the group settings of its MirrorCheckpointConnector.
+#include <algorithm>
+
 #include "../kafka/client.hpp"
 #include "../kafka/pattern.hpp"
 #include "../translators.hpp"
@@ -56,13 +58,14 @@ void add_topic_names(properties& config, node& input, node& output) {
     take_default_class(config, "topic.filter.class", "DefaultTopicFilter");
 }
 
-void add_topic_settings(properties& config, node& mirror) {
+void add_topic_settings(connector& flow, node& mirror) {
+    auto& config = flow.config;
     if (const auto replicas = config.take_int("replication.factor", 2); replicas > 0) mirror["replication_factor"] = replicas;
     const auto exclusions = take_exclusions(config, "config.properties");
+    // MirrorMaker creates a topic with its settings in either case.
     if (!config.take_bool("sync.topic.configs.enabled", true))
-        mirror["copy_settings"] = false;
-    else if (!exclusions.empty())
-        mirror["exclude_settings"] = exclusions;
+        flow.note("Despite sync.topic.configs.enabled=false, the route also copies later changes of topic settings.");
+    if (!exclusions.empty()) mirror["exclude_settings"] = exclusions;
     take_default_class(config, "config.property.filter.class", "DefaultConfigPropertyFilter");
     config.take_only("use.defaults.from", "target");
 }
@@ -97,6 +100,21 @@ client_properties target_client(connector& flow) {
     return {flow, client_role::producer, prefixes};
 }
 
+bool shares_server(std::string_view first, std::string_view second) {
+    const auto left = split(first);
+    return std::ranges::find_first_of(left, split(second)) != left.end();
+}
+
+void check_target_servers(connector& flow, const std::string& source_url, const std::string& producer_url) {
+    const auto declared = client_properties(flow, client_role::producer, {"target.cluster."}).servers();
+    if (declared.empty() || shares_server(declared, producer_url)) return;
+    if (shares_server(source_url, producer_url))
+        flow.config.refuse("target.cluster.bootstrap.servers",
+                           "the worker's producer writes to the source cluster instead; set producer.override.bootstrap.servers");
+    else
+        flow.note("Like Connect, the route writes to its producer's servers, which differ from target.cluster.bootstrap.servers.");
+}
+
 void ignore_mirror_tuning(properties& config) {
     for (const std::string prefix : {"", "source.cluster.", "target.cluster."})
         for (const auto* pattern :
@@ -124,12 +142,13 @@ void translate_mirror_source(connector& flow) {
     output["url"] = producer.servers();
     if (input["url"].empty()) config.refuse("source.cluster.bootstrap.servers", "is required");
     if (output["url"].empty()) output["url"] = flow.variable("target_url", "the worker's bootstrap.servers");
+    check_target_servers(flow, input["url"].text(), output["url"].text());
     input["group_id"] = literal("mirror-" + flow.name);
     if (!config.take_bool("enabled", true)) target.options["enabled"] = false;
 
     add_topic_names(config, input, output);
     add_mirror_position(flow, input["mirror"]);
-    add_topic_settings(config, output["mirror"]);
+    add_topic_settings(flow, output["mirror"]);
     add_groups(config, output["mirror"]);
     translate_security(consumer, input);
     translate_consumer(consumer, input);
