@@ -218,6 +218,15 @@ class MirrorMaker(Case):
         self.assertEqual(self.imported(properties(FLOW)), self.imported(properties(FLOW | {"sync.topic.configs.enabled": "false"})))
         self.assertIn("also copies later changes", self.result.stderr)
 
+    def test_equal_names_in_both_directions_keep_the_header_that_prevents_loops(self):
+        settings = FLOW | {"b->a.enabled": "true", "replication.policy.class": MIRROR + "IdentityReplicationPolicy"}
+        mirrors = [route["output"]["kafka"]["mirror"] for route in self.imported(properties(settings)).values()]
+        self.assertEqual(mirrors, [{"replication_factor": 2}] * 2)
+        self.assertIn("mqbridge.origin", self.result.stderr)
+
+    def test_a_flow_to_an_unlisted_cluster_is_refused(self):
+        self.assertIn("connector:5: a->c.enabled: ", self.refused(properties(FLOW | {"a->c.enabled": "true"})))
+
     def test_what_changes_the_copies_is_refused(self):
         for key, value in (
             ("replication.policy.class", "my.Policy"),

@@ -48,6 +48,8 @@ struct connector {
     /// As written, with or without its package.
     std::string class_name;
     bool is_sink = false;
+    /// Whether the import has a mirror whose source is this mirror's target.
+    bool has_onward_mirror = false;
     bool has_translated_records = false;
     /// Includes the worker's converters, so `key.converter` and `value.converter` are always set.
     properties config;

@@ -46,6 +46,13 @@ void fold_mirror_connectors(definitions& inputs) {
     std::erase_if(inputs, is_mirror_companion);
 }
 
+std::set<std::string> mirrored_clusters(const definitions& inputs) {
+    std::set<std::string> aliases;
+    for (const auto& entry : inputs)
+        if (has_class(entry, "MirrorSource")) aliases.insert(cluster_aliases(entry).first);
+    return aliases;
+}
+
 std::optional<definition> extract_worker(definitions& inputs) {
     std::optional<definition> worker;
     for (const auto& entry : inputs) {
@@ -137,11 +144,12 @@ public:
         if (worker_) report("worker", worker_->notes, ignored_worker_keys(*worker_));
     }
 
-    void add(definition input) {
+    void add(definition input, const std::set<std::string>& mirror_sources) {
         const auto* fallback = has_class(input, "MirrorSource") ? byte_array_converter : json_converter;
         if (!input.is_dedicated) inherit_worker(worker_ ? &*worker_ : nullptr, fallback, input);
         for (auto& [key, entry] : input.entries) entry.value = providers_.replace(entry.value);
         connector subject;
+        subject.has_onward_mirror = mirror_sources.contains(cluster_aliases(input).second);
         subject.config = properties(input.file, std::move(input.entries));
         subject.notes = input.notes;
         run_translators(subject);
@@ -196,7 +204,8 @@ private:
 import_result import_connectors(definitions inputs) {
     importer session(extract_worker(inputs));
     fold_mirror_connectors(inputs);
-    for (auto& input : inputs) session.add(std::move(input));
+    const auto mirror_sources = mirrored_clusters(inputs);
+    for (auto& input : inputs) session.add(std::move(input), mirror_sources);
     return session.finish();
 }
 

@@ -38,7 +38,8 @@ void take_default_class(properties& config, std::string_view key, const std::str
     config.take_only(key, "org.apache.kafka.connect.mirror." + name);
 }
 
-void add_topic_names(properties& config, node& input, node& output) {
+void add_topic_names(connector& flow, node& input, node& output) {
+    auto& config = flow.config;
     const auto topics = take_patterns(config, "topics", ".*");
     if (topics.empty()) config.refuse("topics", "is empty, so nothing would be mirrored");
     input["topic"] = anchored_pattern(join(topics, "|"));
@@ -51,10 +52,13 @@ void add_topic_names(properties& config, node& input, node& output) {
     const auto prefix = config.take("source.cluster.alias", "source") + separator;
     const auto target_prefix = config.take("target.cluster.alias", "target") + separator;
     if (policy == prefixing && !prefix.empty()) output["mirror"]["prefix"] = literal(prefix);
-    if (policy == prefixing && !separator.empty())
-        exclusions.push_back("(.*" + escaped_pattern(separator) + ")?" + escaped_pattern(target_prefix) + ".*");
+    const bool names_prevent_loops = policy == prefixing && !separator.empty();
+    if (names_prevent_loops) exclusions.push_back("(.*" + escaped_pattern(separator) + ")?" + escaped_pattern(target_prefix) + ".*");
     if (!exclusions.empty()) input["mirror"]["exclude"] = exclusions;
-    output["mirror"]["origin_header"] = false;
+    if (names_prevent_loops || !flow.has_onward_mirror)
+        output["mirror"]["origin_header"] = false;
+    else
+        flow.note("The target is mirrored too, so each copy gets the header mqbridge.origin, which prevents a loop.");
     take_default_class(config, "topic.filter.class", "DefaultTopicFilter");
 }
 
@@ -146,7 +150,7 @@ void translate_mirror_source(connector& flow) {
     input["group_id"] = literal("mirror-" + flow.name);
     if (!config.take_bool("enabled", true)) target.options["enabled"] = false;
 
-    add_topic_names(config, input, output);
+    add_topic_names(flow, input, output);
     add_mirror_position(flow, input["mirror"]);
     add_topic_settings(flow, output["mirror"]);
     add_groups(config, output["mirror"]);

@@ -32,6 +32,18 @@ void copy_prefixed_keys(const definition& settings, const std::string& from, con
         if (entry.first.starts_with(from)) flow.set_from(to + entry.first.substr(from.size()), entry);
 }
 
+void check_enabled_flows(const definition& settings, const std::vector<std::string>& clusters) {
+    for (const auto& [key, entry] : settings.entries) {
+        if (!key.ends_with(".enabled") || lower(trim(entry.value)) != "true") continue;
+        const auto arrow = key.find("->");
+        if (arrow == std::string::npos) continue;
+        const auto rest = key.substr(arrow + 2);
+        const bool has_source = std::ranges::find(clusters, key.substr(0, arrow)) != clusters.end();
+        const bool has_target = std::ranges::any_of(clusters, [&](const std::string& alias) { return rest.starts_with(alias + "."); });
+        if (!has_source || !has_target) throw bad_file(entry.place + ": " + key + ": names an alias that is not in clusters");
+    }
+}
+
 std::string flow_prefix(const std::string& source, const std::string& target) { return source + "->" + target + "."; }
 
 }  // namespace
@@ -59,6 +71,7 @@ void merge_checkpoints(const definition& checkpoints, definition& flow) {
 definitions mirror_flows(const definition& settings) {
     const auto clusters = split(settings.value("clusters"));
     if (clusters.size() > max_clusters) throw bad_file(settings.file + ": clusters: has more than 16 entries; split the file");
+    check_enabled_flows(settings, clusters);
     definitions flows;
     for (const auto& source : clusters) {
         for (const auto& target : clusters) {
