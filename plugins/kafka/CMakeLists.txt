@@ -41,7 +41,7 @@ endif()
 mqb_add_plugin(kafka LIBS kafka_client mqb::aws
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp ordered_pipeline.cpp
             partition_gate.cpp plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
-            mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
+            mirror/first_start.cpp mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp
             mirror/topic_filter.cpp mirror/topic_sync.cpp
             login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp)

@@ -54,11 +54,11 @@ void consumer::open() {
     host().debug("librdkafka ", rd_kafka_version_str(), " with ", client_->property("builtin.features"));
     records_ = client_->new_queue();
     commits_ = client_->new_queue();
+    if (mirror_) mirror_->open(*client_);
     for (const std::string& topic : topics_) {
         if (!topic.starts_with('^') && count_partitions(*client_, topic, config_.connect_timeout_ms) == 0)
             throw sdk::failure(drains_ ? sdk::status::bad_config : sdk::status::retry, sdk::join("topic \"", topic, "\" does not exist"));
     }
-    if (mirror_) mirror_->open(*client_);
     if (transaction_) transaction_->open(*client_, *bell_);
 }
 

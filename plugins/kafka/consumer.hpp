@@ -54,6 +54,7 @@ private:
     void follow_mirrored_topics();
     void rebalance(event change);
     void position(rd_kafka_topic_partition_list_t& assigned);
+    void warn_of_late_start(const rd_kafka_topic_partition_t& entry);
     void apply(rd_kafka_event_t* change);
     void end_revocation();
     bool verify_group_offsets();

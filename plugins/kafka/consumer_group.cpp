@@ -75,6 +75,7 @@ void consumer::join(const std::vector<std::string>& topics) {
 void consumer::follow_mirrored_topics() {
     if ((!has_joined_ && !is_asked()) || revocation_) return;
     const std::vector<std::string> topics = mirror_->changed_topics(*client_);
+    mirror_->apply_start(*client_, gaps_);
     if (!topics.empty()) join(topics);
 }
 
@@ -108,7 +109,12 @@ void consumer::rebalance(event change) {
     if (rd_kafka_event_error(change.get()) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
         const bool had_partitions = !partitions_.is_empty();
         partitions_.add(*client_, list, records_.get());
-        if (list.cnt != 0 && (config_.group_id || config_.start)) position(list);
+        try {
+            if (list.cnt != 0 && (config_.group_id || config_.start)) position(list);
+        } catch (const sdk::failure&) {
+            apply(change.get());  // nothing of it is read, but leaving the group would wait for it
+            throw;
+        }
         apply(change.get());
         if (transaction_) transaction_->check_member(had_partitions);
         assigned_at_ = broker::clock::now();
@@ -153,11 +159,22 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
             source.given = source.settled = entry.offset;
             host().info("topic \"", source.topic, "\", partition ", source.number, ": continuing after MirrorMaker at offset ",
                         entry.offset);
+        } else if (config_.start && mirror_) {
+            entry.offset = RD_KAFKA_OFFSET_BEGINNING;  // see mirror/first_start.hpp
         } else if (config_.start) {
             set_start(*client_, entry, config_.start_position(), config_.connect_timeout_ms);
+            warn_of_late_start(entry);
         }
     }
     offsets_trusted_until_ = broker::clock::now() + offset_trust_period;
+}
+
+void consumer::warn_of_late_start(const rd_kafka_topic_partition_t& entry) {
+    if (config_.start != "latest" || entry.offset <= 0) return;
+    if (!was_assigned_ && std::ranges::none_of(partitions_.all(), &partition::has_group_offset)) return;
+    host().warning("topic \"", entry.topic, "\", partition ", entry.partition,
+                   " is new to the group, and start: latest skips its records before offset ", entry.offset,
+                   "; set start to a time to read new partitions whole");
 }
 
 // librdkafka continues at its old offset in a topic that was recreated and refilled, and a commit would erase the evidence. So after any

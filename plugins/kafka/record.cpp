@@ -17,8 +17,8 @@ constexpr std::string_view key_form = "kafka.key_form";
 
 std::string_view view_of(const void* data, std::size_t size) { return {static_cast<const char*>(data), data ? size : 0}; }
 
-bool is_interpreted_header(std::string_view name) {
-    if (name == broker::id_header || name == keys::tombstone) return true;
+bool needs_escape(std::string_view name) {
+    if (name.empty() || name == broker::id_header || name == keys::tombstone) return true;
     return name.starts_with(keys::source_prefix) && name.size() <= 65000 && sdk::is_utf8(name);
 }
 
@@ -48,7 +48,7 @@ std::string_view read_record(const rd_kafka_message_t& from, header_style style,
     const char* name = nullptr;
     const void* value = nullptr;
     for (std::size_t i = 0, size = 0; !error && !rd_kafka_header_get_all(headers, i, &name, &value, &size); ++i) {
-        if (is_verbatim && is_interpreted_header(name)) {
+        if (is_verbatim && needs_escape(name)) {
             to.any(sdk::join(dialect.prefix, "header.", name), view_of(value, size));
             continue;
         }
@@ -98,7 +98,7 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
     };
     std::optional<sdk::metadata_entry> own_key;
     std::string_view form;
-    std::int64_t ms = 0;  // now
+    std::optional<std::int64_t> ms;
     const auto field = [&](const sdk::metadata_entry& entry) {
         if (entry.key() == keys::key) return own_key = entry, true;
         if (entry.key() == key_form) return form = entry.value(), true;
@@ -123,10 +123,21 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
                            value = broker::is_tombstone(message) ? std::string_view() : message.text();
     const rd_kafka_resp_err_t error = rd_kafka_producev(
         to.get(), RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_PARTITION, partition, RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY,
-        RD_KAFKA_VTYPE_KEY, key.data(), key.size(), RD_KAFKA_VTYPE_VALUE, value.data(), value.size(), RD_KAFKA_VTYPE_TIMESTAMP, ms,
-        RD_KAFKA_VTYPE_HEADERS, headers.get(), RD_KAFKA_VTYPE_OPAQUE, reinterpret_cast<void*>(mark), RD_KAFKA_VTYPE_END);
+        RD_KAFKA_VTYPE_KEY, key.data(), key.size(), RD_KAFKA_VTYPE_VALUE, value.data(), value.size(), RD_KAFKA_VTYPE_TIMESTAMP,
+        ms.value_or(0), RD_KAFKA_VTYPE_HEADERS, headers.get(), RD_KAFKA_VTYPE_OPAQUE, reinterpret_cast<void*>(mark), RD_KAFKA_VTYPE_END);
     if (!error) (void)headers.release();  // the record has them
+    const bool is_replaced = ms ? *ms == 0 : config_.mirror.has_value();
+    if (!error && is_replaced) note_replaced_timestamp(topic);
     return error;
+}
+
+// librdkafka takes 0 as "now". It would write -1, but in a batch dated 1970, which a broker that trusts that date expires at once.
+void record_writer::note_replaced_timestamp(const rd_kafka_topic_t* topic) {
+    host_.count("timestamps_replaced", 1);
+    if (std::exchange(has_replaced_timestamp_, true)) return;
+    host_.warning("topic \"", rd_kafka_topic_name(topic),
+                  "\": a record gets the current time, because its timestamp is missing, 0 or out of range; further ones are only counted, "
+                  "as timestamps_replaced");
 }
 
 }  // namespace mqb::kafka

@@ -32,11 +32,13 @@ public:
 
 private:
     std::string_view key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form);
+    void note_replaced_timestamp(const rd_kafka_topic_t* topic);
 
     const sdk::host_ref host_;
     const config& config_;
     std::string_view origin_;
     std::string key_, value_;  // text forms
+    bool has_replaced_timestamp_ = false;
 };
 
 }  // namespace mqb::kafka

@@ -19,6 +19,15 @@ class Clusters(bridge.Case):
     def route(self, topic, reading=None, **writing):
         return mirroring.route(self.a, self.b, topic, self.id(), reading, **writing)
 
+    def route_from(self, start, topic, **options):
+        route = self.route(topic, QUICK)
+        route["input"]["kafka"] |= {"start": start, "group_id": topic} | options
+        return route
+
+    def fill(self, topic, *values):
+        self.a.create(topic)
+        self.a.produce(topic, *({"value": value} for value in values))
+
     def run_routes(self, *options, **routes):
         return self.start("run", self.write("r.json", json.dumps(routes)), *options)
 
@@ -47,7 +56,7 @@ class Mirror(Clusters):
         self.a.produce(
             "src.wide", *({"partition": n % 12, "key": str(n), "value": os.urandom(2_000_000 if n == 50 else 9)} for n in range(99))
         )
-        names = ("mq_bridge.message_id", "message_id", "mqb.src.kafka_topic", "key", "twice", "twice")
+        names = ("mq_bridge.message_id", "message_id", "mqb.src.kafka_topic", "key", "twice", "twice", "", "kafka.header.")
         headers = [(name, b"x") for name in names] + [("null", None), ("bytes", b"\xff")]
         self.a.produce("src.old", {"value": b"", "headers": headers}, {"key": b"\xff", "value": None}, {"key": b"", "value": b"v"})
         options = {"prefix": "a.", "rename": {"src.old": "src-new"}, "exclude_settings": ["segment.*"], "origin_header": False}
@@ -90,6 +99,67 @@ class Mirror(Clusters):
         self.assertEqual([record[0] for record in self.b.records("grow")], [0, 2])
         self.assertEqual((self.b.topics()["grow"], self.b.topics()["grow2"]), (4, 3))
         self.assertEqual(self.stop(running)["r"]["delivered"], 3)
+
+    def test_start_skips_nothing_of_what_appears_while_the_mirror_is_stopped(self):
+        for topic, start in (("by-end", "latest"), ("by-offset", "1"), ("by-time", "2100-01-01T00:00:00Z")):
+            with self.subTest(start):
+                self.fill(topic, b"old")
+                route = self.route_from(start, "^" + topic)
+                first = self.drain(route)
+                self.a.extend(topic, 2)
+                self.a.produce(topic, {"value": b"1", "partition": 0}, {"value": b"2", "partition": 1})
+                self.fill(topic + "2", b"3")
+                self.drain(route)
+                self.assertEqual((self.b.values(topic), self.b.values(topic + "2")), ([b"1", b"2"], [b"3"]))
+                self.assertIn("skips up to 1 records", first.text)
+
+    def test_start_skips_nothing_of_a_topic_that_the_mirror_waits_for(self):
+        for topic, selection, text in (("matched", "^matched", "is selected yet"), ("named", "named", "does not exist")):
+            with self.subTest(selection):
+                running = self.run_routes(r=self.route_from("latest", selection))
+                self.assertTrue(running.wait_for(text), running.text)
+                running.process.send_signal(signal.SIGSTOP)
+                self.fill(topic, b"1")
+                running.process.send_signal(signal.SIGCONT)
+                self.assertTrue(running.wait_for("partitions assigned"), running.text)
+                self.a.produce(topic, {"value": b"2"})
+                self.until(lambda topic=topic: b"2" in self.b.values(topic))
+                self.stop(running)
+                self.assertEqual(self.b.values(topic), [b"1", b"2"])
+
+    def test_start_does_not_hide_lost_offsets(self):
+        self.fill("forgotten", b"old")
+        route = self.route_from("latest", "forgotten")
+        self.drain(route)
+        self.a.admin.delete_topics(["forgotten"])["forgotten"].result()
+        self.a.await_topic("forgotten", None)
+        self.fill("forgotten", b"new")
+        running = self.run_routes("--drain", r=route)
+        running.end()
+        self.assertIn('the offsets of the group "forgotten" are gone', running.text)
+
+    def test_start_of_a_plain_input_reports_what_it_skips_in_a_new_partition(self):
+        self.fill("plain", b"old")
+        source = {"url": self.a.url(), "topic": "plain", "group_id": "plain", "start": "latest"}
+        route = {"input": {"kafka": source}, "output": {"file": {"path": "out"}}}
+        self.assertNotIn("is new to the group", self.drain(route).text)
+        self.a.extend("plain", 2)
+        self.a.produce("plain", {"value": b"1", "partition": 1})
+        self.assertIn("partition 1 is new to the group, and start: latest skips its records before offset 1", self.drain(route).text)
+
+    def test_a_missing_timestamp_is_reported(self):
+        self.a.create("timeless", 1, {"retention.ms": "-1"})
+        self.a.produce("timeless", *({"value": b"v", "timestamp": timestamp} for timestamp in (1, -1, -1)))
+        running = self.drain(self.route("timeless"))
+        self.assertEqual(running.text.count('"timeless": a record gets the current time'), 1, running.text)
+        self.assertEqual(running.ledgers()["r"]["counts"], {"timestamps_replaced": 2})
+        self.assertEqual([min(record[3], 2) for record in self.b.records("timeless")], [1, 2, 2])
+
+    def test_any_output_reports_the_timestamp_0(self):
+        rows = [{"message_id": 1, "payload": "x", "metadata": metadata} for metadata in ({"timestamp": "1970-01-01T00:00:00Z"}, {})]
+        self.write("in", "".join(json.dumps(row) + "\n" for row in rows))
+        running = self.drain({"input": {"file": {"path": "in", "format": "text"}}, "output": self.b.output("epoch")})
+        self.assertEqual(running.ledgers()["r"].get("counts"), {"timestamps_replaced": 1})
 
     def test_both_directions_do_not_loop(self):
         for cluster, value in ((self.a, b"a"), (self.b, b"b")):
@@ -150,6 +220,7 @@ class Mirror(Clusters):
         for route, text in (
             (self.route("bad") | {"require": []}, "needs require: [ordered]"),
             (self.route("bad") | {"input": self.a.input("bad")}, "input must be a kafka endpoint with mirror"),
+            (self.route_from("earliest", "bad", consumer_options={"auto.offset.reset": "latest"}), "set start: latest instead"),
             (self.route("bad", {"prefix": "a."}), "is an option of the output"),
             (self.route("bad", {"exclude": ["("]}), "not a valid regular expression"),
             (self.route("bad", rename={"x": "z", "y": "z"}), "two topics are renamed"),

@@ -1,5 +1,6 @@
 #include "input.hpp"
 
+#include "first_start.hpp"
 #include "topic_admin.hpp"
 
 namespace mqb::kafka::mirror {
@@ -10,6 +11,19 @@ input::input(const sdk::context& context, const config& source)
 void input::open(const client& consumer) {
     topics_.reset();
     cluster_id_ = fetch_cluster_id(consumer, source_.connect_timeout_ms);
+    if (initial_partitions_ || source_.start.value_or("earliest") == "earliest") return;
+    initial_partitions_ = list_cluster(consumer, source_.connect_timeout_ms).partitions;
+    std::erase_if(*initial_partitions_, [this](const auto& topic) { return !filter_.selects(topic.first); });
+}
+
+void input::apply_start(const client& consumer, gap_tracker& gaps) {
+    if (!initial_partitions_ || initial_partitions_->empty()) return;
+    cluster_listing current = list_cluster(consumer, source_.connect_timeout_ms);
+    for (auto& [topic, count] : *initial_partitions_)
+        if (current.partitions[topic] < count) count = 0;  // deleted since
+    first_start start(host_, consumer, source_, *initial_partitions_);
+    if (start.is_due()) start.commit(takeover_offsets(), gaps);
+    initial_partitions_->clear();
 }
 
 std::vector<std::string> input::changed_topics(const client& consumer) {

@@ -29,6 +29,11 @@ void check_input(const config& input) {
     refuse_if(!input.group_id, "mirror", "needs group_id, which stores the mirror's position");
     refuse_if(input.topic.names().empty(), "mirror", "needs topic; \"^.*\" selects all topics");
     refuse_if(options.mirrormaker_topic && !options.mirrormaker_alias, "mirror.mirrormaker_topic", "needs mirrormaker_alias");
+    for (const auto& option : input.consumer_options) {
+        const bool is_end = option[1] == "latest" || option[1] == "largest" || option[1] == "end";
+        refuse_if(is_end && option[0].ends_with("auto.offset.reset"), "consumer_options",
+                  "this auto.offset.reset would skip the first records of new topics; set start: latest instead");
+    }
     (void)topic_filter(input);
 }
 
