@@ -150,6 +150,17 @@ class Groups(Case):
         self.catch_up()
         self.assertEqual(self.translated(), 80)
 
+    def test_passing_the_records_of_another_producer_is_reported(self):
+        self.create(self.source)
+        self.create(self.target)
+        for first, foreign, text in ((0, 3, "from offset 0 to 8, past 3 records"), (10, 4, "from offset 8 to 22, past 4 records")):
+            self.produce(range(foreign), self.target)
+            self.produce(range(first, first + 10))
+            self.commit(first + 5)
+            self.assertIn(text, self.catch_up().text)
+        self.commit(20)
+        self.assertNotIn("unknown origin", self.catch_up().text)
+
     def test_check_commits_nothing_and_names_bad_options(self):
         self.create(self.source)
         self.create(self.target)

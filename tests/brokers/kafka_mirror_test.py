@@ -188,6 +188,7 @@ class Mirror(Clusters):
         self.a.produce("held", {"value": b"1"})
         running = self.run_routes("--drain", r=self.route("held", replication_factor=3))
         self.assertTrue(running.wait_for('r.output.kafka: cannot create the topic "held"'), running.text)
+        self.assertIn("with mirror.replication_factor 3", running.text)
         self.b.create("held")
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(self.b.values("held"), [b"1"])

@@ -118,6 +118,19 @@ group_offsets group_translator::changes(const group_offsets& on_source, const gr
     return result;
 }
 
+// Offsets alone do not tell duplicates from the records of another producer, or of an instance that has overtaken a stalled one.
+void group_translator::warn_of_unexplained(const partition_id& partition, std::int64_t begin, std::int64_t end) {
+    topic& state = topics_.at(partition.first);
+    const std::int64_t count = state.maps[partition.second].count_unexplained(begin, end);
+    const auto now = broker::clock::now();
+    if (count == 0 || now < state.next_warning) return;
+    state.next_warning = now + std::chrono::minutes(1);
+    host_.warning(
+        "mirror.groups: topic \"", state.target_name, "\", partition ", partition.second, ": a group advances from offset ", begin, " to ",
+        end, ", past ", count,
+        " records of unknown origin; unless they are earlier copies, as after a crash or a takeover, it misses them when it moves");
+}
+
 // Any offset may advance. Only a translated one moves back: with the source group, or if it proves to be too high.
 std::optional<group_offset> group_translator::change(const partition_id& partition, std::int64_t source_offset,
                                                      const group_offset* current) {
@@ -131,7 +144,11 @@ std::optional<group_offset> group_translator::change(const partition_id& partiti
     // Below the start, a consumer would apply auto.offset.reset, which is `latest` by default.
     const std::int64_t offset = std::max(range.low, state.target.starts[index]);
     group_offset next{offset, sdk::join(signature_of(offset), origin, source_offset)};
-    if (!current || offset > current->offset) return next;
+    if (!current || offset > current->offset) {
+        const std::int64_t previous = std::max(current ? current->offset : 0, state.target.starts[index]);
+        warn_of_unexplained(partition, previous, offset);
+        return next;
+    }
     if (!provenance || offset == current->offset) return {};
 
     const auto earlier_source = broker::number_in<std::int64_t>(text_after(*provenance, origin).value_or(""));

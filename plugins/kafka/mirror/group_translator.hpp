@@ -29,11 +29,13 @@ private:
         topic_extent target;
         std::map<std::int32_t, offset_map> maps;
         bool is_shared = false;
+        broker::clock::time_point next_warning;
     };
 
     void merge_stored(const std::string& name, const topic_extent& source, const group_offsets& stored);
     void store(group_admin& target, const std::string& map_group, const group_offsets& stored);
     std::optional<group_offset> change(const partition_id& partition, std::int64_t source_offset, const group_offset* current);
+    void warn_of_unexplained(const partition_id& partition, std::int64_t begin, std::int64_t end);
 
     const sdk::host_ref host_;
     std::string source_cluster_;

@@ -57,6 +57,17 @@ offset_map::range offset_map::translate(std::int64_t source_offset) const {
     return {exact, exact};
 }
 
+std::int64_t offset_map::count_unexplained(std::int64_t begin, std::int64_t end) const noexcept {
+    std::int64_t count = 0;
+    const run* last = nullptr;
+    for (const run& next : runs_) {
+        const std::int64_t expected = last ? last->target + (next.source - last->source) : 0;
+        count += std::max<std::int64_t>(0, std::min(next.target, end) - std::max(expected, begin));
+        last = &next;
+    }
+    return count;
+}
+
 bool offset_map::fits(std::int64_t source_end, std::int64_t target_end) const noexcept {
     return runs_.empty() || (runs_.back().source_end() <= source_end && runs_.back().target_end() <= target_end);
 }

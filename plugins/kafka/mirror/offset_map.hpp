@@ -29,6 +29,8 @@ public:
     void append(run next);
     void merge(const offset_map& other);
     [[nodiscard]] range translate(std::int64_t source_offset) const;
+    // How many target offsets in [begin, end) precede the first run, or exceed what the source has between two runs.
+    [[nodiscard]] std::int64_t count_unexplained(std::int64_t begin, std::int64_t end) const noexcept;
     // False if the map has records beyond these end offsets, as after a truncation.
     [[nodiscard]] bool fits(std::int64_t source_end, std::int64_t target_end) const noexcept;
     [[nodiscard]] std::size_t size() const noexcept { return runs_.size(); }

@@ -101,7 +101,7 @@ topic_settings topic_admin::settings_of(const std::string& topic) const {
 }
 
 bool topic_admin::create(const std::string& topic, int count, std::optional<int> replicas, const topic_settings& values) const {
-    const std::string action = sdk::join("create the topic \"", topic, '"');
+    std::string action = sdk::join("create the topic \"", topic, '"');
     char reason[256];
     auto* request = rd_kafka_NewTopic_new(topic.c_str(), count, replicas.value_or(-1), reason, sizeof reason);
     if (!request) fail_request(action, RD_KAFKA_RESP_ERR__INVALID_ARG, reason);
@@ -112,6 +112,8 @@ bool topic_admin::create(const std::string& topic, int count, std::optional<int>
     const event response = await(responses, action);
     std::size_t size = 0;
     const auto** results = rd_kafka_CreateTopics_result_topics(rd_kafka_event_CreateTopics_result(response.get()), &size);
+    if (replicas && size == 1 && rd_kafka_topic_result_error(results[0]) == RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR)
+        action += sdk::join(" with mirror.replication_factor ", *replicas);
     return was_applied({results, size}, RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS, action);
 }
 
