@@ -43,6 +43,15 @@ void check_input(const config& with) {
     if (with.checkpoint_store) check_checkpoint_store(with);
 }
 
+void check_table_changes(const config& options) {
+    if (!options.table_changes) return;
+    require(options.auto_create_table && options.columns && !options.mirror,
+            "table_changes: needs auto_create_table and columns: auto, and cannot be combined with mirror");
+    for (const std::string& change : options.table_changes.value())
+        require(change == "create" || change == "add_columns" || change == "widen",
+                "table_changes: may list create, add_columns and widen");
+}
+
 void check_field_selection(const config& options) {
     require(options.columns || options.fields.empty(), "fields: needs columns: auto");
     if (!options.key_from) return;
@@ -55,6 +64,8 @@ void check_field_selection(const config& options) {
 
 void check_output(const config& with) {
     check_field_selection(with);
+    check_table_changes(with);
+    require(with.columns || !with.stop_at_refusal, "stop_at_refusal: needs columns: auto");
     const bool inserts = !with.insert_query.text.empty(), looks_up = !with.lookup_query.text.empty();
     require(inserts + looks_up + with.columns.has_value() <= 1, "only one of columns, insert_query and lookup_query can be set");
     require(with.columns || !with.key, "key: needs columns: auto");
@@ -158,6 +169,10 @@ std::vector<std::string> config::key_columns() const {
     names.reserve(key->items.size());
     for (const sdk::json_value& item : key->items) names.push_back(item.text);
     return names;
+}
+
+bool config::allows(std::string_view change) const {
+    return auto_create_table && (!table_changes || std::ranges::count(table_changes.value(), change) != 0);
 }
 
 query_template config::query() const {

@@ -53,10 +53,11 @@ struct config : server_settings {
     std::optional<std::vector<std::string>> schemas;
     std::string slot_name, timestamps, format, on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
-    bool trust_topic_order, quote_table;
+    bool trust_topic_order, quote_table, stop_at_refusal;
     std::optional<std::string> connect_record, key_from;
     std::string numeric_mapping;
     std::vector<std::string> fields;
+    std::optional<std::vector<std::string>> table_changes;
     int polling_interval_ms, lease_seconds;
     std::optional<int> max_polling_interval_ms, cursor_delay_ms, reread_interval_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
@@ -186,6 +187,14 @@ struct config : server_settings {
                 .by_default_json("[]")
                 .publisher_only()
                 .doc("The fields to write, besides those that `key` names. The default is all fields. Requires `columns: auto`."),
+            option("table_changes", &config::table_changes)
+                .publisher_only()
+                .doc("Limits what `auto_create_table` does, to some of `create`, `add_columns` and `widen`. The default is all three."),
+            option("stop_at_refusal", &config::stop_at_refusal)
+                .by_default(false)
+                .publisher_only()
+                .doc("Stops the route at a message that the table refuses, before any later one is written, as `mirror` does. Requires "
+                     "`columns: auto`."),
             option("quote_table", &config::quote_table)
                 .by_default(false)
                 .publisher_only()
@@ -324,6 +333,8 @@ struct config : server_settings {
     void check(std::uint32_t side) const;
     // The names in `key`, which may be just `auto`. Empty without the option.
     std::vector<std::string> key_columns() const;
+    // `change` is a value of `table_changes`.
+    bool allows(std::string_view change) const;
     // Of insert_query or lookup_query. Throws bad_config.
     query_template query() const;
     // The same input as a postgres_cdc configuration. Requires `publication`.

@@ -233,6 +233,32 @@ class Imported(ImportCase):
         for topic in topics:
             self.assertEqual(self.postgres.sql(f'SELECT code, n FROM "{topic}"'), [("7", 3)])
 
+    def test_a_sink_without_evolution_stops_at_a_record_that_does_not_fit(self):
+        for suffix, misfit in (("a", struct(v="long")), ("b", struct(v="x", extra=1))):
+            table = self.name + suffix
+            self.postgres.sql(f"CREATE TABLE {table} (v varchar(1))")
+            self.produce(table, (None, struct(v="a")), (None, misfit), (None, struct(v="c")))
+            routes = self.imported(JDBC_SINK | self.jdbc | {"name": table, "topics": table, "auto.create": "true"})
+            self.assertIn(f"topic {table}, partition 0, offset 1", self.bridge("run", routes, "--drain").stderr)
+            self.assertEqual(self.postgres.sql(f"SELECT * FROM {table}"), [("a",)])
+            self.postgres.sql(f"ALTER TABLE {table} ALTER v TYPE text, ADD extra int")
+            self.succeed("run", routes, "--drain")
+            self.assertEqual(self.postgres.sql(f"SELECT count(DISTINCT v) FROM {table}"), [(3,)])
+
+    def test_a_table_list_ignores_case_and_missing_tables_in_the_connectors_publication(self):
+        self.postgres.sql('CREATE TABLE "Cased" AS SELECT 1 AS id', 'CREATE PUBLICATION cased FOR TABLE "Cased"')
+        config = {
+            "plugin.name": "pgoutput",
+            "slot.name": "cased",
+            "publication.name": "cased",
+            "table.include.list": "public.cased,public.later",
+        }
+        routes = self.imported(POSTGRES | self.capture(self.postgres) | config)
+        self.succeed("run", routes, "--drain")
+        self.postgres.sql('INSERT INTO "Cased" VALUES (2)')
+        self.succeed("run", routes, "--drain")
+        self.assertEqual(self.operations(), {"public.Cased": ["r", "c"]})
+
     def test_what_would_change_the_data_is_refused_by_name_and_no_password_is_printed(self):
         source, sink = JDBC_SOURCE | self.jdbc | {"table.whitelist": "a"}, JDBC_SINK | self.jdbc | {"topics": "a"}
         mysql = MYSQL | self.capture(self.mariadb) | {"database.include.list": "mqb"}

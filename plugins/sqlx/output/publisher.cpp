@@ -8,6 +8,19 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+// Empty without the source metadata of a Kafka input.
+std::string kafka_place_of(sdk::message_view message) {
+    std::string place;
+    for (const std::string_view part : {"topic", "partition", "offset"})
+        if (const auto entry = message.metadata().get(sdk::join("mqb.src.kafka_", part)))
+            place += sdk::join(place.empty() ? " in " : ", ", part, ' ', sdk::text_form(entry.value()));
+    return place;
+}
+
+}  // namespace
+
 publisher::publisher(const sdk::context& made, const config& with)
     : ordered_publisher(made, with), config_(with), reader_(with.format == "debezium" ? changes::format::debezium : changes::format::row,
                                                             [this](const std::string& text) { host().warn(text); }) {
@@ -135,7 +148,7 @@ void publisher::write(broker::ticket number, sdk::message_view message) {
         if (writer_->has_failed() && failure.answer == sdk::status::rejected) throw sdk::disconnected(failure.what());
         if (writer_->has_failed() || (failure.answer != sdk::status::rejected && !blames_table)) throw;
         writer_->pending().withdraw(number);
-        if (config_.mirror) writer_->drain();
+        if (config_.mirror || config_.stop_at_refusal) writer_->drain();
         refuse(number, failure.what());
     }
 }
@@ -145,6 +158,9 @@ void publisher::refuse(broker::ticket number, const std::string& reason) {
     const auto captured = message ? message->metadata().get("cdc.table") : std::nullopt;
     if (config_.mirror)
         throw sdk::bad_config("the mirror stops at a change", captured ? " of " + broker::quoted(captured->value()) : "",
+                              ", and resumes there when the route is restarted: ", reason);
+    if (config_.stop_at_refusal)
+        throw sdk::bad_config("the output stops at a message", message ? kafka_place_of(message.value()) : "",
                               ", and resumes there when the route is restarted: ", reason);
     const bool is_change = (captured && config_.key) || config_.format == "debezium";
     if (!is_change) return refused(number, reason);

@@ -9,8 +9,9 @@ table_mapper::table_mapper(const output_context& output, std::string name)
     : output_(output), config_(output.options), name_(std::move(name)), rows_(output.host, config_, output.database.language),
       truncates_(output.host) {
     connection& database = output_.writer.drain();
-    if (!config_.auto_create_table)
-        adopt(database.require_table(name_, "create it, or set auto_create_table"));
+    if (!config_.allows("create"))
+        adopt(database.require_table(
+            name_, config_.table_changes ? "create it, or add create to table_changes" : "create it, or set auto_create_table"));
     else if (!config_.columns)
         adopt(database.create_queue_table(name_));
     else if (std::optional<table_description> description = database.describe(name_))

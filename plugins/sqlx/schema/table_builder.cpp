@@ -203,8 +203,9 @@ table_builder::plan table_builder::plan_for(const table_description& table, std:
             if (claim == nullptr || field->name == target->name || field->name == claim->name) std::swap(claim, field);
             if (field == nullptr || field->name == claim->name) continue;
         }
-        plan_addition(table, *field, steps);
+        if (config_.allows("add_columns")) plan_addition(table, *field, steps);
     }
+    if (!config_.allows("widen")) return steps;
     for (std::size_t i = 0; i < claims_.size(); ++i) {
         if (claims_[i] == nullptr || table.columns[i].is_generated) continue;
         if (auto wider = widening_for(states_[i], claims_[i]->parsed)) steps.widenings.emplace_back(i, std::move(*wider));

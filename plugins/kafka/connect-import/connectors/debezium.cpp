@@ -160,7 +160,10 @@ void take_postgres_tables(properties& config, route& capture, node& endpoint, bo
     if (lists_tables || (may_create && mode == "all_tables")) endpoint["create_publication"] = true;
     if (lists_tables) {
         endpoint["publication_tables"] = listed;
+        endpoint["publication_tables"].comment("A new publication needs each table to exist, with this spelling.");
         tables.included.clear();
+    } else if (mode == "filtered") {
+        endpoint["publication"].comment("Unlike publication.autocreate.mode=filtered, the route does not create or extend it.");
     }
     add_table_filter(capture, take_name_patterns(config, "schema"), tables);
 }
@@ -211,7 +214,10 @@ void translate_debezium_postgres(connector& source) {
     take_postgres_tables(config, capture, endpoint, keeps_slot);
     take_event_format(source, capture, endpoint);
     copy_mode(config, "interval.handling.mode", endpoint, "interval_handling", {"numeric", "string"});
-    if (config.take_choice("message.prefix.exclude.list", "", {"", ".*"}).empty()) endpoint["logical_messages"] = true;
+    if (config.take_choice("message.prefix.exclude.list", "", {"", ".*"}).empty()) {
+        endpoint["logical_messages"] = true;
+        endpoint["logical_messages"].comment("pg_logical_emit_message passes the steps too. Remove this if nothing reads PREFIX.message.");
+    }
     if (!config.take_bool("publish.via.partition.root", false))
         source.note("The changes of a partition go to the topic of its partitioned table, as with publish.via.partition.root.");
     config.take_only("hstore.handling.mode", "json");
@@ -241,7 +247,8 @@ void translate_debezium_mysql(connector& source) {
     take_event_format(source, capture, endpoint);
     copy_mode(config, "bigint.unsigned.handling.mode", endpoint, "bigint_unsigned_handling", {"long", "precise"});
     if (!config.has("include.schema.changes"))
-        source.note("The topic of schema changes, which include.schema.changes turns on by default, gets no more records.");
+        source.note("WARNING: the schema change topic " + endpoint["topic_prefix"].text() +
+                    " gets NO MORE RECORDS, although include.schema.changes is on by default. Do not switch if anything reads it.");
     config.take_only("include.schema.changes", "false",
                      "the route writes no topic of schema changes; set it to false if nothing reads that topic");
     config.take_only("include.query", "false");

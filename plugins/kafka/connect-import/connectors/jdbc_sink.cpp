@@ -11,6 +11,7 @@ struct jdbc_sink_rules {
     std::string_view replaced_in_topic;                                 // the characters that become `_` in a table's name
     bool quotes_names = true;
     bool creates_tables = false;
+    bool adds_columns = false;
 };
 
 std::vector<std::string> take_field_names(properties& config, std::string_view key) {
@@ -89,6 +90,16 @@ void take_table_name(properties& config, const jdbc_sink_rules& rules, const std
     endpoint["table"] = join(parts, ".");
 }
 
+void add_table_changes(connector& sink, const jdbc_sink_rules& rules, node& endpoint) {
+    if (!rules.adds_columns) endpoint["on_unknown_field"] = "reject";
+    if (!rules.creates_tables && !rules.adds_columns) return;
+    endpoint["auto_create_table"] = true;
+    if (rules.creates_tables) endpoint["table_changes"].append("create");
+    if (rules.adds_columns) endpoint["table_changes"].append("add_columns");
+    endpoint["on_rounding"] = "warn";
+    sink.note("Columns that the route creates can have other types than the connector would choose.");
+}
+
 node& add_jdbc_sink(connector& sink, const jdbc_sink_rules& rules) {
     properties& config = sink.config;
     route& writer = sink.add_route();
@@ -100,12 +111,10 @@ node& add_jdbc_sink(connector& sink, const jdbc_sink_rules& rules) {
     endpoint["format"] = "debezium";
     take_row_key(sink, rules, writer, endpoint);
     if (const auto fields = take_field_names(config, rules.value_fields); !fields.empty()) endpoint["fields"] = fields;
-    if (rules.creates_tables) {
-        endpoint["auto_create_table"] = true;
-        endpoint["on_rounding"] = "warn";
-        sink.note("The route creates missing tables and columns with its own types, and widens a column that cannot hold a value.");
-    } else {
-        endpoint["on_unknown_field"] = "reject";
+    add_table_changes(sink, rules, endpoint);
+    if (lower(config.peek("errors.tolerance")) != "all") {
+        endpoint["stop_at_refusal"] = true;
+        writer.input["kafka"]["source_metadata"] = true;  // so that the error names the record
     }
     translate_records(sink);
     if (!converter_has_schema(sink, "value")) config.refuse("value.converter", "a JDBC sink needs Avro, or JSON with schemas.enable=true");
@@ -122,8 +131,8 @@ void translate_jdbc_sink(connector& sink) {
     if (config.take_bool("table.name.normalize", false)) rules.replaced_in_topic = ".-";
     const bool always_quotes = config.take_choice("quote.sql.identifiers", "always", {"always", "never"}) == "always";
     rules.quotes_names = config.take_bool("sql.quote.identifiers", always_quotes);
-    const bool evolves = config.take_bool("auto.evolve", false);
-    rules.creates_tables = config.take_bool("auto.create", false) || evolves;
+    rules.adds_columns = config.take_bool("auto.evolve", false);
+    rules.creates_tables = config.take_bool("auto.create", false);
     add_jdbc_sink(sink, rules);
     take_utc_zone(config, "db.timezone");
     config.ignore({"table.types", "trim.sensitive.log"});
@@ -135,6 +144,7 @@ void translate_debezium_jdbc_sink(connector& sink) {
     if (config.has("collection.name.format")) rules.table_format = "collection.name.format";
     rules.quotes_names = config.take_bool("quote.identifiers", false);
     rules.creates_tables = config.take_choice("schema.evolution", "none", {"none", "basic"}) == "basic";
+    rules.adds_columns = rules.creates_tables;
     node& endpoint = add_jdbc_sink(sink, rules);
     if (endpoint.find("on_delete") == nullptr) endpoint["on_delete"] = "ignore";
     endpoint["on_truncate"] = config.take_bool("truncate.enabled", false) ? "delete" : "ignore";
