@@ -36,6 +36,7 @@ chain::chain(const std::vector<json_value>& entries) {
         added.unless = configured_step(entry.find("unless"), place + ".unless", true);
         added.name = sdk::join(place, " (", property_text("type", *entry.find("type")), ')');
         if ((added.transform.uses & access::value) != 0) changes_value_ = true;
+        if (entry.find("type")->text.ends_with("$Key")) edits_key_ = true;
         uses_ |= added.transform.uses | added.when.uses | added.unless.uses;
     }
 }

@@ -12,6 +12,7 @@ public:
     explicit chain(const std::vector<json_value>& entries);
 
     bool uses(unsigned parts) const noexcept { return (uses_ & parts) != 0; }
+    bool edits_key() const noexcept { return edits_key_; }
     bool changes_value() const noexcept { return changes_value_; }
     // Returns false if a transform dropped the record. Throws rejected.
     bool apply(record& item) const;
@@ -23,6 +24,7 @@ private:
     };
     std::vector<stage> stages_;
     unsigned uses_ = 0;
+    bool edits_key_ = false;  // a transform has the suffix $Key
     bool changes_value_ = false;
 };
 

@@ -18,6 +18,7 @@ struct config {
     sdk::name_field topic;
     fill_stage fill_defaults = fill_stage::never;
     record_parts numeric_decimals = record_parts::none;
+    bool named_map_entries = false;
     bool typed_nulls = false;
     payload::on_error policy = payload::on_error::fail;
 
@@ -58,6 +59,9 @@ struct config {
                 .value("value", record_parts::value)
                 .value("both", record_parts::both)
                 .doc("Where a Decimal is written as a JSON number instead of base64."),
+            sdk::option("named_map_entries", &config::named_map_entries)
+                .by_default(false)
+                .doc("Writes the entries of a value's maps without string keys as objects with `key` and `value`, instead of as pairs."),
             sdk::option("typed_nulls", &config::typed_nulls)
                 .by_default(false)
                 .doc("Writes a null key or value that has a schema as JSON, as JsonConverter does, instead of as Kafka's null."),
@@ -70,6 +74,8 @@ struct config {
     }
 
     void check(std::uint32_t) const {
+        if (named_map_entries && (value != form::connect_json || value_to != form::json))
+            throw sdk::bad_config("named_map_entries needs `value: connect_json` and `value_to: json`");
         if (chain(transforms).uses(access::reads_topic) && !topic.is_set())
             throw sdk::bad_config("a transform or predicate reads the record's topic; set `topic`");
     }

@@ -1,5 +1,7 @@
 #include "mapper.hpp"
 
+#include "connect/hash_order.hpp"
+
 #include <mqb/sdk/broker/headers.hpp>
 
 namespace mqb::connect {
@@ -12,6 +14,9 @@ namespace keys = broker::keys;
 constexpr std::string_view key_form = "kafka.key_form";
 constexpr std::string_view routed_topic = "mqb.src.connect_topic";
 constexpr std::string_view escaped_header = "kafka.header.";
+constexpr std::string_view key_order_warning =
+    "a transformed key has several fields and no schema, so their order can differ from Kafka Connect's, and with it the partition or "
+    "the document's id; compare the keys before you replace a connector";
 
 // The kafka endpoint keeps a header of such a name as kafka.header.NAME.
 bool is_reserved(std::string_view name) noexcept {
@@ -61,6 +66,7 @@ bool mapper::map(mqb_message& message, std::vector<payload::byte_block>& storage
     const std::optional<std::int64_t> timestamp = item.timestamp;
     if (config_.fill_defaults == fill_stage::before) fill_all_defaults(item.value);
     const bool is_kept = chain_.apply(item);
+    if (is_kept && has_uncertain_order(item.key)) item.warnings.push_back(key_order_warning);
     for (const std::string_view warning : item.warnings)
         if (warnings_.insert(warning).second) host_.warning("connect: ", warning, " (logged once)");
     if (!is_kept) return false;
@@ -83,6 +89,7 @@ record mapper::read_record(sdk::message_view message) {
         throw sdk::rejected("topic: ", host_.why_not_rendered(topic, message.raw()));
     read_metadata(message.metadata(), item);
     if (maps_key_) item.key = read_key(message.metadata());
+    if (!item.key.schema) order_all_members(item.key.value);
     if (maps_value_ && !broker::is_tombstone(message)) item.value = read_part(message.text(), record_parts::value);
     return item;
 }
@@ -118,11 +125,18 @@ datum mapper::read_part(std::optional<std::string_view> bytes, record_parts part
 std::optional<std::string> mapper::write_part(datum& data, record_parts part) const try {
     if (data.is_null() && !config_.typed_nulls) return std::nullopt;
     if (has_numeric_decimals(part)) make_decimals_numeric(data);
+    if (config_.named_map_entries && part == record_parts::value) name_map_entries(data);
     return write_datum(data, part == record_parts::key ? *config_.key_to : *config_.value_to);
 } catch (const sdk::failure& failure) { throw sdk::rejected(label_of(part), failure.what()); }
 
 bool mapper::has_numeric_decimals(record_parts part) const noexcept {
     return config_.numeric_decimals == part || config_.numeric_decimals == record_parts::both;
+}
+
+// Each of Connect's transforms sizes its hash table differently. Only that of ValueToKey is reproduced, and only in JSON.
+bool mapper::has_uncertain_order(const datum& key) const {
+    const bool is_uncertain = chain_.edits_key() || (chain_.uses(access::key) && config_.key_to == form::string);
+    return is_uncertain && !key.schema && has_member_order(key.value);
 }
 
 void mapper::write_metadata(record& item, bool has_new_timestamp) {

@@ -22,6 +22,7 @@ private:
     datum read_part(std::optional<std::string_view> bytes, record_parts part);
     std::optional<std::string> write_part(datum& data, record_parts part) const;
     bool has_numeric_decimals(record_parts part) const noexcept;
+    bool has_uncertain_order(const datum& key) const;
     void write_metadata(record& item, bool has_new_timestamp);
 
     sdk::host_ref host_;

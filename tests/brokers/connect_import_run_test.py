@@ -77,6 +77,31 @@ class Routes(Broker):
         self.assertEqual([record[:2] for record in self.records("dead")], [("key", "{bad")])
         self.assertEqual((self.folder / "out").read_text(), "good\n")
 
+    def test_a_stop_names_the_record_and_writes_nothing_after_it(self):
+        self.produce(self.name, '"first"', "{bad", '"later"')
+        sink = {"name": self.name, "connector.class": "FileStreamSink", "file": "out", "topics": self.name, "value.converter": JSON}
+        self.imported(sink | {"value.converter.schemas.enable": False}, self.client | STRINGS)
+        output = self.write("out", "")
+        running = self.start("run", "routes.yaml", "--drain")
+        self.assertEqual(running.end(), 1)
+        self.assertIn(f"topic {self.name}, partition 0, offset 1: ", running.text)
+        self.assertNotIn("later", output.read_text())
+        self.replace(sink | {"value.converter.schemas.enable": False, "errors.tolerance": "all"})
+        self.assertEqual(set(output.read_text().split()), {"first", "later"})
+
+    def test_a_sink_reads_aborted_records_unless_told_otherwise(self):
+        self.produce(self.name, "first")
+        producer = confluent_kafka.Producer(self.client | {"transactional.id": self.name})
+        producer.init_transactions(bridge.PATIENCE)
+        producer.begin_transaction()
+        producer.produce(self.name, "aborted")
+        self.assertEqual(producer.flush(bridge.PATIENCE), 0)
+        producer.abort_transaction(bridge.PATIENCE)
+        sink = {"connector.class": "FileStreamSink", "topics": self.name}
+        self.replace(sink | {"file": "all"})
+        self.replace(sink | {"name": self.name + "c", "file": "committed", "consumer.override.isolation.level": "read_committed"})
+        self.assertEqual([(self.folder / name).read_text() for name in ("all", "committed")], ["first\naborted\n", "first\n"])
+
     def queue(self):
         manager = self.enterContext(servers.QueueManager())
         manager.queue("Q")

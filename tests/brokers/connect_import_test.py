@@ -12,6 +12,7 @@ SINK = BARE_SINK | STRINGS
 SOURCE = {"name": "in", "connector.class": "FileStreamSource", "topic": "orders", "file": "in.txt"} | STRINGS
 WORKER = {"bootstrap.servers": "PLAINTEXT://k1:9092, k2:9092"} | STRINGS
 FLOW = {"clusters": "a, b", "a.bootstrap.servers": "a:9092", "b.bootstrap.servers": "b:9092", "a->b.enabled": "true"}
+UNCOMMITTED = {"consumer_options": {"isolation.level": "read_uncommitted"}}
 MIRROR = "org.apache.kafka.connect.mirror."
 
 
@@ -31,7 +32,7 @@ class Files(Case):
         expected = {
             "require": ["ordered"],
             "on_error": "stop",
-            "input": {"kafka": {"url": "${KAFKA_URL}", "topic": "orders", "group_id": "connect-out"}},
+            "input": {"kafka": {"url": "${KAFKA_URL}", "topic": "orders", "group_id": "connect-out"} | UNCOMMITTED},
         }
         first = self.imported(SINK)
         self.assertEqual({key: first["out"][key] for key in expected}, expected)
@@ -93,6 +94,15 @@ class Refusals(Case):
         for pattern in ("(?!x).*", "(?i)a", r"\p{L}", "a*+", "[a", "(a", "*"):
             self.assertIn("topics.regex: ", self.refused(SINK | {"topics": "", "topics.regex": pattern}))
 
+    def test_remaining_differences_are_noted(self):
+        mongo = STRINGS | {"name": "m", "connection.uri": "mongodb://127.0.0.1", "database": "d", "collection": "c"}
+        for content, note in (
+            (properties(FLOW), "skips aborted transactions"),
+            (mongo | {"connector.class": "MongoSourceConnector"}, "can change its partition"),
+            (mongo | {"connector.class": "MongoSinkConnector", "topics": "t"}, "may already be written"),
+        ):
+            self.assertIn(note, self.attempt(content).stderr)
+
     def test_tuning_is_listed(self):
         self.imported(SINK | {"tasks.max": 4}, WORKER | {"plugin.path": "/x", "consumer.max.poll.records": 5})
         notes = ["note: worker: ignored: plugin.path", "note: out: ignored: tasks.max, consumer.max.poll.records"]
@@ -118,7 +128,7 @@ class Worker(Case):
     def test_a_connector_overrides_the_workers_client(self):
         worker = WORKER | {"consumer.group.id": "all", "consumer.auto.offset.reset": "latest"}
         kafka = self.imported(SINK | {"consumer.override.group.id": "mine"}, worker)["out"]["input"]["kafka"]
-        self.assertEqual(kafka, {"url": "k1:9092,k2:9092", "topic": "orders", "group_id": "mine", "start": "latest"})
+        self.assertEqual(kafka, {"url": "k1:9092,k2:9092", "topic": "orders", "group_id": "mine", "start": "latest"} | UNCOMMITTED)
 
     def test_logins_keep_their_mechanism_and_lose_their_secrets(self):
         oauth = {"token_url": "https://idp/t", "client_id": "ada", "client_secret": "${KAFKA_CONSUMER_CLIENTSECRET}"}
@@ -140,6 +150,7 @@ class Worker(Case):
                 }
                 worker = WORKER | {"consumer.security.protocol": "SASL_SSL"} | prefixed("consumer.sasl.", sasl)
                 kafka = self.imported(SINK, worker)["out"]["input"]["kafka"]
+                self.assertEqual(kafka["consumer_options"].pop("isolation.level"), "read_uncommitted")
                 self.assertEqual({key: kafka[key] for key in expected}, expected)
                 self.assertNotIn("sesame", self.result.stdout + self.result.stderr)
 

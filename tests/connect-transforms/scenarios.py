@@ -115,6 +115,11 @@ add("mask_replacement", ROWS, step("MaskField$Value", fields="id,name,weight", r
 add("mask_struct", ROWS, step("MaskField$Value", fields="address"))
 add("to_key", [*TYPED, TOMBSTONE], step("ValueToKey", fields="name,id,price,state"))
 add("to_plain_key", ALL, step("ValueToKey", fields="id"), step("ExtractField$Key", field="id"), config={"key.converter": STRING})
+NAMES = ["tenant", "id", "region", "größe", "名前", "😀", "Aa", "BB", "order_id", "z", "line", "sku", "day"]
+WIDE = dict.fromkeys(NAMES, 1) | {"region": [dict.fromkeys(NAMES[:8], 2)]}
+add("schemaless_key", [record(None, 1) | {"key": wrapped(None, WIDE)}], step("HoistField$Key", field="k"))
+for count in (2, 3, 4, 7, 13):
+    add(f"to_schemaless_key_{count}", [record(None, WIDE)], step("ValueToKey", fields=",".join(NAMES[:count])))
 add("hoist", ALL, step("HoistField$Value", field="line"), step("HoistField$Key", field="k"))
 add("extract", ALL, step("ExtractField$Value", field="state"))
 add("extract_plain", ALL, step("ExtractField$Value", field="address"), config=NO_SCHEMAS)

@@ -163,6 +163,26 @@ class Recorded(Case):
         self.assertIn("Cast changed a number", self.log)
         self.assertIn("Cast$Value): a string is not a valid int8", self.letters[0]["error"])
 
+    def test_a_key_whose_order_is_uncertain_warns(self):
+        to_key = step("ValueToKey", fields="a,b")
+        for form, more, count in (
+            ("json", [], 0),
+            ("string", [], 1),
+            ("json", [step("Flatten$Key")], 1),
+            ("string", [step("ExtractField$Key", field="a")], 0),
+        ):
+            steps = [{"connect": {"value": "connect_json", "key_to": form, "transforms": [to_key, *more]}}]
+            self.transform(steps, [scenarios.record(None, {"a": 1, "b": 2})] * 2)
+            self.assertEqual(self.log.count("their order can differ"), count)
+
+    def test_elasticsearch_gets_named_map_entries_unless_it_ignores_the_schema(self):
+        sink = chain() | {"connector.class": "ElasticsearchSinkConnector", "topics": "t", "connection.url": "http://127.0.0.1:9200"}
+        inner = scenarios.typed("map", keys=scenarios.typed("int32"), values=scenarios.typed("string"))
+        record = scenarios.record(scenarios.struct("Row", m=inner | {"values": inner}), {"m": [[1, [[2, "x"]]]]})
+        for ignores, entries in ((False, [{"key": 1, "value": [{"key": 2, "value": "x"}]}]), (True, [[1, [[2, "x"]]]])):
+            (result,) = self.transform(self.imported(sink | {"schema.ignore": ignores})["input"]["steps"], [record])
+            self.assertEqual(json.loads(result["value"]), {"m": entries})
+
     def test_check_reports_a_wrong_transform(self):
         for transform, text in (
             ({"type": "Cast"}, "transforms[0]: type needs the suffix"),

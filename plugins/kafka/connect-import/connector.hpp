@@ -41,6 +41,8 @@ struct route {
     std::string topic;
     /// A sink expects each Decimal of the value as a JSON number.
     bool numeric_decimals = false;
+    /// A sink expects the entries of a map without string keys as `{"key": …, "value": …}`.
+    bool named_map_entries = false;
 };
 
 struct connector {

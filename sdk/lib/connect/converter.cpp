@@ -139,6 +139,20 @@ void decode_decimals(json_value& value, const schema_ptr& schema) {
     }
 }
 
+void name_entries(json_value& value, const data_schema& schema) {
+    for (std::size_t i = 0; i < value.members.size(); ++i)
+        name_entries(value.members[i].value, schema.items ? *schema.items : *schema.fields[i].schema);
+    for (json_value& item : value.items) {
+        name_entries(schema.keys ? item.items[1] : item, *schema.items);
+        if (!schema.keys) continue;
+        name_entries(item.items[0], *schema.keys);
+        json_value entry = json_of(json_kind::object);
+        entry.members.push_back({"key", std::move(item.items[0])});
+        entry.members.push_back({"value", std::move(item.items[1])});
+        item = std::move(entry);
+    }
+}
+
 }  // namespace
 
 datum datum_reader::read(std::optional<std::string_view> bytes, form source) {
@@ -204,6 +218,12 @@ std::optional<std::string> write_datum(const datum& data, form target) {
 
 void make_decimals_numeric(datum& data) {
     if (data.schema) decode_decimals(data.value, data.schema);
+}
+
+void name_map_entries(datum& data) {
+    if (!data.schema || data.is_null()) return;
+    name_entries(data.value, *data.schema);
+    data.schema = nullptr;
 }
 
 void fill_all_defaults(datum& data) {

@@ -34,5 +34,7 @@ std::optional<std::string> write_datum(const datum& data, form target);
 void fill_all_defaults(datum& data);
 // As decimal.format=NUMERIC does.
 void make_decimals_numeric(datum& data);
+// Turns the pairs of each map without string keys into {"key", "value"} objects. The result has no schema.
+void name_map_entries(datum& data);
 
 }  // namespace mqb::connect

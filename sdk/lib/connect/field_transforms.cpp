@@ -1,5 +1,6 @@
 // The transforms that add, remove, rename and move fields.
 #include "factories.hpp"
+#include "hash_order.hpp"
 #include "java_text.hpp"
 
 #include <algorithm>
@@ -211,6 +212,9 @@ step value_to_key(settings& properties, record_part) {
         structure key = structure::without_fields(value.has_schema());
         for (const std::string& name : names) key.add(name, value.get(name));
         item.key = key.finish();
+        if (item.key.schema) return true;
+        for (sdk::json_member& member : item.key.value.members) order_all_members(member.value);
+        order_members(item.key.value, names.size());
         return true;
     };
     return {apply, access::key | access::value};

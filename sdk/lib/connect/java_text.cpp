@@ -3,6 +3,7 @@
 #include "changes/json_nodes.hpp"
 #include "changes/value_text.hpp"
 #include "date_format.hpp"
+#include "hash_order.hpp"
 #include "settings.hpp"
 
 #include <cmath>
@@ -51,19 +52,12 @@ std::string number_text(const datum& data) {
     return number ? json_real(*number, data.has_type("float")).text : data.value.text;
 }
 
-// The entries are in the order of a HashMap that has grown from its default size, if their names are ASCII.
 std::string map_text(datum& data) {
-    std::size_t buckets = 16;
-    while (data.value.members.size() > buckets / 4 * 3) buckets *= 2;
+    order_members(data.value);
     const schema_ptr schema = data.schema ? data.schema->items : nullptr;
-    std::multimap<std::size_t, std::string> entries;
-    for (auto& [name, value] : data.value.members) {
-        std::uint32_t hash = 0;
-        for (const char letter : name) hash = 31 * hash + static_cast<unsigned char>(letter);
-        entries.emplace((hash ^ hash >> 16) % buckets, sdk::join(name, '=', display_text({schema, std::move(value)})));
-    }
     std::string text;
-    for (const auto& entry : entries) text.append(text.empty() ? "" : ", ").append(entry.second);
+    for (auto& [name, value] : data.value.members)
+        text += sdk::join(text.empty() ? "" : ", ", name, '=', display_text({schema, std::move(value)}));
     return sdk::join('{', text, '}');
 }
 

@@ -87,6 +87,7 @@ void translate_elasticsearch_sink(connector& sink) {
     added.key = ignores_key ? record_form::none : record_form::string;
     added.value = record_form::json;
     added.numeric_decimals = !ignores_schema;
+    added.named_map_entries = !ignores_schema;
     translate_records(sink);
 
     node& output = added.output["elasticsearch"];

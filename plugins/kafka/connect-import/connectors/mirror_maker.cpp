@@ -155,7 +155,10 @@ void translate_mirror_source(connector& flow) {
     add_topic_settings(flow, output["mirror"]);
     add_groups(config, output["mirror"]);
     translate_security(consumer, input);
-    translate_consumer(consumer, input);
+    translate_consumer(consumer, input, "read_committed");
+    if (consumer.take("isolation.level").empty())
+        flow.note("The route skips aborted transactions, which MirrorMaker copies. To copy them, import with " +
+                  consumer.key("isolation.level") + "=read_uncommitted.");
     translate_security(producer, output);
     translate_producer(producer, output);
 

@@ -72,9 +72,9 @@ node& client_properties::native_options(node& endpoint) const {
     return endpoint[role_ == client_role::consumer ? "consumer_options" : "producer_options"];
 }
 
-void translate_consumer(client_properties& client, node& endpoint) {
+void translate_consumer(client_properties& client, node& endpoint, std::string_view default_isolation) {
     if (client.take_choice("auto.offset.reset", "earliest", {"earliest", "latest"}) == "latest") endpoint["start"] = "latest";
-    const auto isolation = client.take_choice("isolation.level", "read_committed", {"read_committed", "read_uncommitted"});
+    const auto isolation = client.take_choice("isolation.level", default_isolation, {"read_committed", "read_uncommitted"});
     if (isolation == "read_uncommitted") client.native_options(endpoint)["isolation.level"] = isolation;
     ignore_client_tuning(client);
 }

@@ -34,7 +34,7 @@ private:
 /// Adds TLS and the login.
 void translate_security(client_properties& client, node& endpoint);
 /// Adds the properties that limit or change what a client reads or writes, and lists its tuning.
-void translate_consumer(client_properties& client, node& endpoint);
+void translate_consumer(client_properties& client, node& endpoint, std::string_view default_isolation);
 void translate_producer(client_properties& client, node& endpoint);
 
 }  // namespace mqb::connect_import

@@ -43,7 +43,7 @@ node sink_input(connector& sink, const route& target) {
     const auto text = target.input.yaml() + target.output.yaml() + target.options.yaml();
     if (text.find("mqb.src.") != std::string::npos) endpoint["source_metadata"] = true;
     translate_security(client, endpoint);
-    translate_consumer(client, endpoint);
+    translate_consumer(client, endpoint, "read_uncommitted");
     return endpoint;
 }
 
@@ -103,6 +103,17 @@ void ignore_unused_clients(connector& subject) {
     }
 }
 
+bool may_write_past_refusal(const route& target) {
+    const node* table = target.output.find("sqlx");
+    return table != nullptr ? table->find("stop_at_refusal") == nullptr : target.output.find("file") == nullptr;
+}
+
+void stop_on_error(connector& subject, route& target) {
+    target.options["on_error"] = "stop";
+    if (subject.is_sink && may_write_past_refusal(target))
+        subject.note("The route stops at a record that its output refuses, but later records of that batch may already be written.");
+}
+
 }  // namespace
 
 void add_kafka_endpoints(connector& subject) {
@@ -123,7 +134,7 @@ void add_error_policy(connector& subject) {
     const bool is_tolerant = config.take_choice("errors.tolerance", "none", {"none", "all"}) == "all";
     const auto topic = is_tolerant && subject.is_sink ? config.take("errors.deadletterqueue.topic.name", "") : "";
     for (auto& target : subject.routes) {
-        if (!is_tolerant && target.options.find("on_error") == nullptr) target.options["on_error"] = "stop";
+        if (!is_tolerant && target.options.find("on_error") == nullptr) stop_on_error(subject, target);
         if (is_tolerant) target.options["dead_letters"]["stop_after"] = 0;
         if (!topic.empty()) target.options["dead_letters"]["endpoint"]["kafka"] = producer_output(subject, literal(topic));
     }

@@ -65,8 +65,11 @@ public:
         add_forms(options, key_, target.key, access::key);
         add_forms(options, value_, target.value, access::value);
         add_decimal_format(options, target);
+        if (target.named_map_entries && arrives_with_schema(target)) options["named_map_entries"] = true;
         add_null_handling(options, target);
         add_transforms(options, target);
+        // The position lets an error name its record.
+        if (subject_.is_sink && !options.empty()) target.input["kafka"]["source_metadata"] = true;
         if (!options.empty()) target.input["steps"].append(node::map({{"connect", options}}));
         if (!subject_.is_sink) add_registry_steps(target.output, target.topic);
     }
@@ -124,7 +127,6 @@ private:
         apply_plain_routers(transforms, target.topic);
         if (uses(transforms, access::reads_topic)) options["topic"] = target.topic;
         if (uses(transforms, access::writes_topic)) target.topic = "${metadata:mqb.src.connect_topic}";
-        if (subject_.is_sink && uses(transforms, access::position)) target.input["kafka"]["source_metadata"] = true;
         for (const auto& transform : transforms) options["transforms"].append(transform.entry);
     }
 
