@@ -202,7 +202,7 @@ class Parquet(Local):
         self.assertEqual(query("select v from TABLE order by v", self.store), [(1,), (2,)])
 
     def test_copy_fails_for_a_mistyped_name(self):
-        for name, code in (("typo.parquet?format=parquet", 1), ("typo.parquet", 1), ("typo.csv", 1), ("typo.csv?format=csv", 0)):
+        for name, code in (("typo.parquet?format=parquet", 1), ("typo.parquet", 1), ("typo*.csv", 1), ("typo.csv?format=csv", 0)):
             self.assertFalse((self.folder / "copy.parquet").exists(), name)
             done = self.bridge("copy", f"local-store://{self.store}/{name}", "copy.parquet", "--drain")
             self.assertEqual((done.returncode, "no object at or below" in done.stderr), (code, code == 1), done.stderr)
