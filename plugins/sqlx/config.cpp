@@ -65,6 +65,7 @@ void check_field_selection(const config& options) {
 void check_output(const config& with) {
     check_field_selection(with);
     check_table_changes(with);
+    require(!with.mirror || !with.lowercase_columns, "lowercase_columns: cannot be combined with mirror");
     require(with.columns || !with.stop_at_refusal, "stop_at_refusal: needs columns: auto");
     const bool inserts = !with.insert_query.text.empty(), looks_up = !with.lookup_query.text.empty();
     require(inserts + looks_up + with.columns.has_value() <= 1, "only one of columns, insert_query and lookup_query can be set");

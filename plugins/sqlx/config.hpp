@@ -53,7 +53,7 @@ struct config : server_settings {
     std::optional<std::vector<std::string>> schemas;
     std::string slot_name, timestamps, format, on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
-    bool trust_topic_order, quote_table, stop_at_refusal;
+    bool trust_topic_order, quote_table, stop_at_refusal, lowercase_columns;
     std::optional<std::string> connect_record, key_from;
     std::string numeric_mapping;
     std::vector<std::string> fields;
@@ -190,6 +190,11 @@ struct config : server_settings {
             option("table_changes", &config::table_changes)
                 .publisher_only()
                 .doc("Limits what `auto_create_table` does, to some of `create`, `add_columns` and `widen`. The default is all three."),
+            option("lowercase_columns", &config::lowercase_columns)
+                .by_default(false)
+                .publisher_only()
+                .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])")
+                .doc("Creates columns with lower-case names, which PostgreSQL finds without quotes."),
             option("stop_at_refusal", &config::stop_at_refusal)
                 .by_default(false)
                 .publisher_only()

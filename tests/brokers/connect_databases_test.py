@@ -259,6 +259,27 @@ class Imported(ImportCase):
         self.succeed("run", routes, "--drain")
         self.assertEqual(self.operations(), {"public.Cased": ["r", "c"]})
 
+    def test_snapshot_mode_always_reads_the_rows_once_at_each_start(self):
+        self.postgres.sql("CREATE TABLE again (id int PRIMARY KEY)", "INSERT INTO again VALUES (1), (2)")
+        config = {"plugin.name": "pgoutput", "slot.name": "again", "publication.name": "again", "table.include.list": "public.again"}
+        routes = self.imported(POSTGRES | self.capture(self.postgres) | config | {"snapshot.mode": "always"})
+        self.succeed("run", routes, "--drain")
+        self.postgres.sql("DELETE FROM again WHERE id = 1")
+        self.succeed("run", routes, "--drain")
+        self.assertEqual(self.operations(), {"public.again": ["r", "r", "d", None, "r"]})
+
+    def test_a_sink_without_quotes_creates_lower_case_columns_and_reports_a_placeholder(self):
+        self.produce(
+            self.name,
+            (None, struct(rowId=1)),
+            (None, struct(rowId=1, firstName="a")),
+            (None, struct(rowId=1, firstName="__debezium_unavailable_value")),
+        )
+        sink = {"topics": self.name, "auto.create": "true", "auto.evolve": "true", "quote.sql.identifiers": "never"}
+        sink |= {"insert.mode": "upsert", "pk.mode": "record_value", "pk.fields": "rowId"}
+        self.assertIn("Debezium's placeholder", self.bridge("run", self.imported(JDBC_SINK | self.jdbc | sink), "--drain").stderr)
+        self.assertEqual(self.postgres.sql(f"SELECT rowid, firstname FROM {self.name}"), [(1, "a")])
+
     def test_what_would_change_the_data_is_refused_by_name_and_no_password_is_printed(self):
         source, sink = JDBC_SOURCE | self.jdbc | {"table.whitelist": "a"}, JDBC_SINK | self.jdbc | {"topics": "a"}
         mysql = MYSQL | self.capture(self.mariadb) | {"database.include.list": "mqb"}

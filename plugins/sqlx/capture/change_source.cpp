@@ -61,6 +61,7 @@ replication_slot::state change_source::open_slot() {
     slot_position_ = found.position;
     report_moved_slot(found);
     has_new_slot_ = found.is_created;
+    if (found.needs_snapshot) has_start_snapshot_ = true;
     has_pending_name_ = found.needs_snapshot && !config_.temporary_slot;
     return found;
 }
@@ -173,6 +174,10 @@ void change_source::serve() {
     if (!is_reading_) return;
     database_->require_alive();
     if (stream_) stream_->report();
+    if (config_.snapshot_at_start && !has_start_snapshot_) {
+        engine_->request({});
+        has_start_snapshot_ = true;
+    }
     tables_.value().check_if_due(*engine_, omissions_);
     engine_->serve();
 }
@@ -228,6 +233,10 @@ milliseconds change_source::fill(const sdk::receive_call& call) {
     if (!has_new_slot_) start_stream();
     is_reading_ = true;
     records_.stop.save({});
+    if (config_.snapshot_at_start && !has_start_snapshot_) {
+        engine_->request({});
+        has_start_snapshot_ = true;
+    }
     tables_.value().check_if_due(*engine_, omissions_);
     if (is_between_transactions() && (advance_snapshot() || backlog_.size() > 0)) return {};
     finish_settled_snapshot();

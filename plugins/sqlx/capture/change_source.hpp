@@ -76,6 +76,7 @@ private:
     std::uint64_t settled_end_ = 0;
     bool must_rewind_ = false, has_created_publication_ = false, was_open_ = false;
     bool has_pending_name_ = false, has_new_slot_ = false, is_reading_ = false;
+    bool has_start_snapshot_ = false;  // this run has scheduled a snapshot of all tables
     broker::clock::time_point next_read_;
     broker::pace asked_, saved_;
 };

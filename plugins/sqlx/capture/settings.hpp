@@ -10,6 +10,7 @@ struct capture_config : server_settings, events::format_settings {
     std::string publication, slot_name, initial_snapshot = "before_changes", unchanged_values = "fetch", on_slot_lost = "fail";
     capture_mode consume = capture_mode::capture_new;
     bool create_slot = true, temporary_slot = false, create_publication = false, failover_slot = true, logical_messages = false;
+    bool snapshot_at_start = false;
     std::vector<std::string> publication_tables;
     std::optional<std::string> cursor_id, on_schema_change;
     std::optional<sdk::json_value> checkpoint_store;
@@ -36,6 +37,10 @@ struct capture_config : server_settings, events::format_settings {
                        .warns(R"([{"without":["consume"],"text":"has no effect without consume: capture_all"}])")
                        .doc("Whether the first snapshot holds back the changes and reads in one transaction, or runs beside them in short "
                             "ones. An interrupted snapshot always resumes beside them."),
+                   option("snapshot_at_start", &self::snapshot_at_start)
+                       .by_default(false)
+                       .warns(R"([{"with":{"consume":"snapshot"},"text":"has no effect with consume: snapshot"}])")
+                       .doc("Reads all rows again, beside the changes, each time the route starts."),
                    option("slot_name", &self::slot_name).by_default("mq_bridge_slot").doc("The replication slot that keeps the position."),
                    option("create_slot", &self::create_slot).by_default(true).doc("Creates the slot if it does not exist."),
                    option("temporary_slot", &self::temporary_slot)

@@ -50,7 +50,11 @@ void table_mapper::plan_payload(sdk::message_view message) {
 }
 
 void table_mapper::plan_record(const outgoing& item) {
-    assign_row(item);
+    const changes::row_values& decoded = assign_row(item);
+    if (config_.format == "debezium" && !decoded.unchanged.empty())
+        warn_once(
+            "a field with Debezium's placeholder for an unchanged value is not written, so a new row lacks it; set REPLICA IDENTITY FULL "
+            "on the source table");
     plan_upsert();
 }
 

@@ -36,7 +36,7 @@ table_builder::table_builder(sdk::host_ref host, const config& settings, connect
 
 table_description table_builder::create(const sample& row) {
     read_declarations(row);
-    const std::vector<std::string> key = choose_key(row);
+    std::vector<std::string> key = choose_key(row);
     if (config_.version_column) required_field_name(row.fields, *config_.version_column, "version");
     table_description outline;
     if (config_.extra_column) outline.columns.push_back({*config_.extra_column});
@@ -54,6 +54,7 @@ table_description table_builder::create(const sample& row) {
     if (config_.mirror) references = cascades{host_, config_, database_, source_, row.change}.wanted_by(table_id::parse(name_));
     // SQLite cannot add them later, whereas the servers need the parents first.
     if (database_.language != dialect::sqlite) references.clear();
+    if (config_.lowercase_columns) std::ranges::transform(key, key.begin(), lower_case);
     table_description table = editor_.create(name_, definitions, key, references);
     are_cascades_checked_ = definition_.empty();
     return add_cascades(table, row) ? database_.require_table(name_) : std::move(table);
@@ -260,7 +261,7 @@ new_column table_builder::define_column(const json_field& field, std::span<const
     for (const foreign_key& reference : source_.foreign_keys)
         key_size = std::max(key_size, size_of_key_with(reference.columns, field.name));
     sql_type wanted = source != nullptr ? resolved_type(database_, *source) : inferred_type(field.parsed, database_.language);
-    return {std::string(field.name), indexable_type(std::move(wanted), key_size)};
+    return {config_.lowercase_columns ? lower_case(field.name) : std::string(field.name), indexable_type(std::move(wanted), key_size)};
 }
 
 void table_builder::apply(const table_description& table, const plan& steps, const sample& row) {

@@ -116,6 +116,11 @@ void take_event_format(connector& source, route& capture, node& endpoint) {
     config.take_only("schema.name.adjustment.mode", "none");
     config.take_only("field.name.adjustment.mode", "none");
     config.take_only("topic.delimiter", ".");
+    for (const auto& key : config.keys("column."))
+        if (!key.starts_with("column.propagate"))
+            config.refuse(key,
+                          "the route would publish these columns in full; hide them with ExtractNewRecordState and ReplaceField or "
+                          "MaskField, or in PostgreSQL's publication");
     take_capture_tuning(source);
 }
 
@@ -134,10 +139,12 @@ bool take_slot(connector& source, node& endpoint) {
     const auto slot = config.take("slot.name", "debezium");
     const auto publication = config.take("publication.name", "dbz_publication");
     const bool is_pgoutput = lower(config.take("plugin.name", "decoderbufs")) == "pgoutput";
-    const bool has_snapshot = takes_snapshot(config);
+    const bool repeats_snapshot = lower(config.take("snapshot.mode", "")) == "always";
+    const bool has_snapshot = repeats_snapshot || takes_snapshot(config);
     config.take_only("slot.drop.on.stop", "false", "stopping the connector would drop its position; set it to false first");
     endpoint["slot_name"] = literal(is_pgoutput ? slot : slot + "_pgoutput");
     endpoint["publication"] = literal(publication);
+    if (repeats_snapshot) endpoint["snapshot_at_start"] = true;
     if (is_pgoutput) {
         if (has_snapshot) endpoint["consume"] = "capture_all";
         source.note("The route continues in the slot " + slot + " once the connector stops. Let the connector finish its snapshot first.");
@@ -210,6 +217,7 @@ void translate_debezium_postgres(connector& source) {
     node& endpoint = capture.input["postgres_cdc"];
     endpoint["url"] = take_postgres_url(config);
     take_sql_login(source, endpoint, "database.user", "database.password");
+    config.take_only("database.sslpassword", "", "remove it, and set tls.cert_password in the route");
     const bool keeps_slot = take_slot(source, endpoint);
     take_postgres_tables(config, capture, endpoint, keeps_slot);
     take_event_format(source, capture, endpoint);

@@ -96,6 +96,7 @@ void add_table_changes(connector& sink, const jdbc_sink_rules& rules, node& endp
     endpoint["auto_create_table"] = true;
     if (rules.creates_tables) endpoint["table_changes"].append("create");
     if (rules.adds_columns) endpoint["table_changes"].append("add_columns");
+    if (!rules.quotes_names && endpoint["url"].text().starts_with("postgres")) endpoint["lowercase_columns"] = true;
     endpoint["on_rounding"] = "warn";
     sink.note("Columns that the route creates can have other types than the connector would choose.");
 }

@@ -71,6 +71,8 @@ void translate_jdbc_source(connector& source) {
         node& endpoint = reader.input["sqlx"];
         endpoint = connection;
         endpoint["table"] = literal(table);
+        if (table.find('.') == std::string::npos && !endpoint["url"].text().starts_with("sqlite"))
+            endpoint["table"].comment("Write SCHEMA.NAME if it is outside the connection's default schema.");
         for (const node& option : polling.children()) endpoint[option.key()] = option;
         if (polling.find("cursor_column") != nullptr) endpoint["cursor_id"] = literal(reader.name);
         endpoint["connect_record"] = has_schema ? "with_schema" : "without_schema";
