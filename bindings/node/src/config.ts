@@ -520,6 +520,22 @@ export interface _InputIbmMq {
   "source_metadata"?: boolean | Variable;
 }
 
+export interface _InputKafkaMirror {
+  "exclude"?: ReadonlyArray<string>;
+  "mirrormaker_alias"?: string;
+  "mirrormaker_topic"?: string;
+  "prefix"?: string;
+  "rename"?: Record<string, string>;
+  "replication_factor"?: number | bigint | Variable;
+  "copy_settings"?: boolean | Variable;
+  "exclude_settings"?: ReadonlyArray<string>;
+  "origin_header"?: boolean | Variable;
+  "groups"?: ReadonlyArray<string>;
+  "exclude_groups"?: ReadonlyArray<string>;
+  "group_interval_ms"?: number | bigint | Variable;
+  "refresh_interval_ms"?: number | bigint | Variable;
+}
+
 export interface _InputKafkaOauth2 {
   "token_url": string;
   "client_id": string;
@@ -548,6 +564,7 @@ export interface _InputKafka {
   "transactional_id"?: string;
   "transaction_interval_ms"?: number | bigint | Variable;
   "transaction_timeout_ms"?: number | bigint | Variable;
+  "mirror"?: _InputKafkaMirror;
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
   "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
@@ -568,6 +585,7 @@ export interface _InputMariadb {
   "url": string;
   "table": string;
   "read_once"?: boolean | Variable;
+  "reread_interval_ms"?: number | bigint | Variable;
   "delete_after_read"?: boolean | Variable;
   "lease_seconds"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
@@ -581,6 +599,8 @@ export interface _InputMariadb {
   "max_polling_interval_ms"?: number | bigint | Variable;
   "timestamps"?: "text" | "rfc3339" | Variable;
   "bits"?: "base64" | "number" | Variable;
+  "connect_record"?: "with_schema" | "without_schema" | Variable;
+  "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
   "publication"?: string;
   "slot_name"?: string;
   "create_publication"?: boolean | Variable;
@@ -657,7 +677,7 @@ export interface _InputMongodb {
   "url": string;
   "database": string;
   "collection"?: string;
-  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | Variable;
+  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable;
   "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
   "consume"?: "delete" | "consumer" | "snapshot" | "capture_new" | "capture_all" | Variable;
   "change_stream"?: boolean | Variable;
@@ -674,6 +694,9 @@ export interface _InputMongodb {
   "topic_prefix"?: string;
   "connect_schema"?: boolean | Variable;
   "deletes"?: "event" | "tombstone" | "both" | Variable;
+  "full_document"?: "lookup" | "only" | Variable;
+  "event_json"?: "legacy" | "canonical" | "simplified" | Variable;
+  "event_filter"?: string;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls;
@@ -774,6 +797,7 @@ export interface _InputPgcdc {
   "publication": string;
   "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable;
   "initial_snapshot"?: "before_changes" | "beside_changes" | Variable;
+  "snapshot_at_start"?: boolean | Variable;
   "slot_name"?: string;
   "create_slot"?: boolean | Variable;
   "temporary_slot"?: boolean | Variable;
@@ -1552,6 +1576,7 @@ export interface _OutputKafka {
   "create_topic"?: boolean | Variable;
   "partitions"?: number | bigint | Variable;
   "max_destinations"?: number | bigint | Variable;
+  "mirror"?: _InputKafkaMirror;
   "reply_topic"?: string;
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
@@ -1578,6 +1603,12 @@ export interface _OutputMariadb {
   "bits"?: "base64" | "number" | Variable;
   "columns"?: "auto" | Variable;
   "key"?: string | ReadonlyArray<string>;
+  "key_from"?: "message_key" | "kafka_position" | "none" | Variable;
+  "fields"?: ReadonlyArray<string>;
+  "table_changes"?: ReadonlyArray<string>;
+  "lowercase_columns"?: boolean | Variable;
+  "stop_at_refusal"?: boolean | Variable;
+  "quote_table"?: boolean | Variable;
   "mirror"?: boolean | Variable;
   "trust_topic_order"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;
@@ -1670,7 +1701,7 @@ export interface _OutputMongodb {
   "database": string;
   "collection"?: string;
   "max_destinations"?: number | bigint | Variable;
-  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | Variable;
+  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable;
   "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
   "id_field"?: string;
   "on_duplicate"?: "auto" | "ignore" | "refuse" | Variable;
@@ -1688,6 +1719,8 @@ export interface _OutputMongodb {
   "mirror"?: boolean | Variable;
   "on_delete"?: "delete" | "ignore" | Variable;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "id_from"?: "value" | "key" | "whole_key" | Variable;
+  "overwrite_id"?: boolean | Variable;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls;
@@ -2048,6 +2081,20 @@ export interface _InputMiddlewareCache {
   "delete"?: _InputMiddlewareCacheDelete;
 }
 
+export interface _InputMiddlewareConnect {
+  "key"?: "bytes" | "string" | "json" | "connect_json" | "line" | Variable;
+  "value"?: "bytes" | "string" | "json" | "connect_json" | "line" | Variable;
+  "key_to"?: "bytes" | "string" | "json" | "connect_json" | Variable;
+  "value_to"?: "bytes" | "string" | "json" | "connect_json" | Variable;
+  "transforms"?: ReadonlyArray<unknown>;
+  "topic"?: string;
+  "fill_defaults"?: "never" | "before" | "after" | Variable;
+  "numeric_decimals"?: "none" | "key" | "value" | "both" | Variable;
+  "named_map_entries"?: boolean | Variable;
+  "typed_nulls"?: boolean | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
 export interface _InputMiddlewareCopybookVariants {
   "use": string;
   "when"?: string;
@@ -2291,6 +2338,7 @@ export interface StepConfig {
   "association_reply"?: _OutputMiddlewareAssociationReply | null;
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
+  "connect"?: _InputMiddlewareConnect | null;
   "copybook"?: _InputMiddlewareCopybook;
   "deduplication"?: _InputMiddlewareDeduplication;
   "delay"?: _InputMiddlewareDelay;
@@ -2345,6 +2393,9 @@ export interface _InputMiddlewareEncryption {
 
 export interface _InputMiddlewareSchemaRegistry {
   "url": string;
+  "parts"?: "value" | "key" | "both" | Variable;
+  "connect_schema"?: boolean | Variable;
+  "avro_bytes_length"?: boolean | Variable;
   "username"?: string;
   "password"?: string;
   "bearer_token"?: string;
@@ -2360,6 +2411,7 @@ export interface InputMiddlewareConfig {
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
   "compression"?: _InputMiddlewareCompression | null;
+  "connect"?: _InputMiddlewareConnect | null;
   "cookie_jar"?: _InputMiddlewareCookieJar | null;
   "copybook"?: _InputMiddlewareCopybook;
   "deduplication"?: _InputMiddlewareDeduplication;
@@ -2394,6 +2446,9 @@ export interface _OutputMiddlewareSchemaRegistryReferences {
 
 export interface _OutputMiddlewareSchemaRegistry {
   "url": string;
+  "parts"?: "value" | "key" | "both" | Variable;
+  "connect_schema"?: boolean | Variable;
+  "avro_bytes_length"?: boolean | Variable;
   "topic"?: string;
   "subject_strategy"?: "topic_name" | "record_name" | "topic_record_name" | Variable;
   "record_name"?: string;
