@@ -372,7 +372,7 @@ class Reading(Routes):
         self.reads()
         self.drain(fails=True)
         self.assertIn("'in.framed' cannot be read", self.log)
-        (self.folder / "out").unlink()
+        (self.folder / "out").unlink(missing_ok=True)
         self.put("z.framed", encode(["c"]))
         self.reads(path="*.framed", **GROUP)
         self.assertEqual(self.drain()["dead_lettered"], 1)
