@@ -137,6 +137,11 @@ std::string decimal_digits(const datum& data) {
 std::string display_text(datum data) {
     if (data.is_null()) return "null";
     if (data.has_name(decimal_name)) return big_decimal_text(data);
+    // Java prints only the address of a logical message's content.
+    if (data.has_name("io.debezium.connector.postgresql.Message")) {
+        structure message(std::move(data), false);
+        return sdk::join("Struct{prefix=", message.get("prefix").value.text, ",content=", message.get("content").value.text, '}');
+    }
     if (data.has_type("struct")) {
         structure parts(std::move(data), false);
         std::string fields;
