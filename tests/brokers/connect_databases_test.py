@@ -100,6 +100,14 @@ class Rows(DatabaseCase):
         cases += [("numeric(19)", "7", "Decimal", "Bw=="), ("numeric(4,2)", "1.25", "double", 1.25)]
         self.assert_encodings(self.postgres, cases, numeric_mapping="best_fit")
 
+    def test_lost_microseconds_are_counted_with_one_warning_for_each_column(self):
+        row = "('2024-01-02 03:04:05.000001', '03:04:05.1234', '2024-01-02 03:04:05.123', '1.23456')"
+        for server, timestamp in ((self.postgres, "timestamptz"), (self.mariadb, "datetime(6)")):
+            server.sql(f"CREATE TABLE {self.name} (a {timestamp}, b time(6), c {timestamp}, d text)")
+            server.sql(f"INSERT INTO {self.name} VALUES {row}, {row}")
+            ended = self.drain(server.table(self.name, read_once=True, connect_record="without_schema"), file("out"))
+            self.assertEqual((ended.text.count("loses its microseconds"), self.counts(ended).get("times_truncated")), (2, 4))
+
     def test_a_value_that_would_change_stops_the_route(self):
         for server, value in ((self.postgres, "1.5::numeric"), (self.mariadb, "CAST(18446744073709551615 AS UNSIGNED)")):
             server.sql(f"CREATE TABLE {self.name} AS SELECT 1 AS id, {value} AS amount")

@@ -81,6 +81,15 @@ bool fits_jdbc_integer(std::string_view digits, std::string_view connect_type) {
     return number && (connect_type != "int8" || std::in_range<std::int8_t>(number.value()));
 }
 
+bool loses_microseconds(const jdbc_type& target, std::string_view text) {
+    if (target.kind != jdbc_encoding::time && target.kind != jdbc_encoding::timestamp) return false;
+    const std::size_t point = text.find('.');
+    if (point == std::string_view::npos) return false;
+    text.remove_prefix(point + 1);
+    const std::string_view fraction = text.substr(0, text.find_first_not_of("0123456789"));
+    return fraction.find_first_not_of('0', 3) != std::string_view::npos;
+}
+
 }  // namespace
 
 void connect_record_encoder::adopt(dialect language, const table_description& table) {
@@ -114,6 +123,13 @@ void connect_record_encoder::append_cell(const std::string& name, const jdbc_typ
 
     const std::size_t start = text_.size();
     const bool is_written = writer_.append_value(text_, target, cell) <= events::debezium::fidelity::equivalent;
+    if (is_written && loses_microseconds(target, cell.data)) {
+        host_.count("times_truncated", 1);
+        if (reported_columns_.insert(name).second)
+            host_.warning("connect_record: a value of the column ", broker::quoted(name),
+                          " loses its microseconds, as in the JDBC connector; ",
+                          "to keep them, read a view that casts it to text. Further ones are counted as times_truncated");
+    }
     if (is_written && (!is_integer || fits_jdbc_integer(std::string_view(text_).substr(start), target.connect_type))) return;
     throw sdk::bad_config("connect_record: a value of the column ", broker::quoted(name), " does not fit its Connect type ",
                           target.logical_name.empty() ? target.connect_type : target.logical_name,
