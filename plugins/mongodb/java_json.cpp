@@ -1,6 +1,7 @@
 #include "java_json.hpp"
 
 #include "extended_json.hpp"
+#include "java_escapes.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
 
@@ -16,12 +17,10 @@ std::string padded_hex(unsigned number, int width, std::string_view digits = "01
     return text;
 }
 
-// The driver escapes by Unicode category. These are the controls, and the common marks and format characters.
 bool is_escaped_by_java(unsigned code) noexcept {
-    constexpr std::pair<unsigned, unsigned> ranges[] = {{0, 0x1f},        {0x7f, 0x9f},     {0xad, 0xad},     {0x300, 0x36f},
-                                                        {0x200b, 0x200f}, {0x2028, 0x202e}, {0x3005, 0x3005}, {0x30fc, 0x30fe},
-                                                        {0xe000, 0xf8ff}, {0xfe00, 0xfe0f}, {0xfeff, 0xfeff}};
-    return std::ranges::any_of(ranges, [code](const auto& range) { return code >= range.first && code <= range.second; });
+    if (code < 0x7f) return code < 0x20;
+    const auto* const range = std::ranges::lower_bound(java_escapes, code, {}, &code_unit_range::last);
+    return range != std::end(java_escapes) && code >= range->first;
 }
 
 std::string java_string(std::string_view text) {

@@ -228,6 +228,11 @@ class MongoDb(WithMongoDb):
         self.run_imported(self.sink() | HANDLER | {"topics": topic})
         self.assertEqual(workload.contents(self.database[topic]), workload.contents(collection))
 
+    def test_a_key_has_the_escapes_of_the_java_driver(self):
+        self.database[self.name].insert_one({"_id": "é\u0915\u093f\u0e31\u02b0\uffff"})
+        self.run_imported(self.source("marks") | STRINGS | {"startup.mode": "copy_existing"})
+        self.assertEqual([record["key"] for record in self.records("marks")], ['{"_id": "é\u0915\\u093f\\u0e31\\u02b0\\uffff"}'])
+
     def test_events_without_effect_are_counted_and_a_key_is_never_an_operator(self):
         self.database[self.name].insert_one({"_id": 1})
         events = [
@@ -298,6 +303,11 @@ class MongoDbPeer(WithMongoDb):
 
     def test_the_initial_copy_and_the_events_are_equal(self):
         self.compare_sources({"startup.mode": "copy_existing"})
+
+    def test_each_character_of_a_key_is_escaped_alike(self):
+        starts = [start for start in range(0, 0x10100, 256) if not 0xD800 <= start < 0xE000]
+        self.database[self.name].insert_many({"_id": "".join(map(chr, range(start, start + 256)))} for start in starts)
+        self.compare_sources(STRINGS | {"startup.mode": "copy_existing"})
 
     def test_simplified_documents_and_tombstones_are_equal(self):
         only = {"publish.full.document.only": "true", "publish.full.document.only.tombstone.on.delete": "true"}

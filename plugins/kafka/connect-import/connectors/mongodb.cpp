@@ -7,10 +7,6 @@
 namespace mqb::connect_import {
 namespace {
 
-constexpr const char* key_escape_note =
-    "The connector escapes more characters than the route, such as Indic and Thai vowel signs. An _id with one of them gets another key, "
-    "and can change its partition.";
-
 // Returns the name of a class in one of the connector's packages. The first supported one is the default.
 std::string take_mongo_class(properties& config, std::string_view key, std::string_view package, names supported) {
     const auto value = config.take(key, "");
@@ -147,7 +143,6 @@ void translate_mongodb_source(connector& source) {
     added.value = record_form::string;
     config.ignore({"batch.size", "poll.max.batch.size", "poll.await.time.ms", "heartbeat.*", "offset.partition.name",
                    "*copy.existing.max.threads", "*copy.existing.queue.size", "*copy.existing.allow.disk.use"});
-    source.note(key_escape_note);
     source.note("Before the first run, set the position to the `_id` of the connector's offset: mqbridge checkpoint set " + added.name +
                 " FILE --to '{\"token\": ID}'.");
 }
@@ -187,7 +182,6 @@ void translate_debezium_mongodb(connector& source) {
         added.key = source_needs_schemas(source) ? record_form::json_with_schema : record_form::json;
         added.value = added.key;
     }
-    source.note(key_escape_note);
     source.note("Debezium's offset does not carry over. Before you stop the connector, run: mqbridge checkpoint set ROUTE FILE --to now.");
 }
 
