@@ -17,6 +17,9 @@ constexpr std::string_view escaped_header = "kafka.header.";
 constexpr std::string_view key_order_warning =
     "a transformed key has several fields and no schema, so their order can differ from Kafka Connect's, and with it the partition or "
     "the document's id; compare the keys before you replace a connector";
+constexpr std::string_view map_order_warning =
+    "a key contains a map with several entries, whose order in Kafka Connect depends on the connector and the converter, and with it "
+    "the partition or the document's id; compare the keys before you replace a connector";
 
 // The kafka endpoint keeps a header of such a name as kafka.header.NAME.
 bool is_reserved(std::string_view name) noexcept {
@@ -67,6 +70,8 @@ bool mapper::map(mqb_message& message, std::vector<payload::byte_block>& storage
     if (config_.fill_defaults == fill_stage::before) fill_all_defaults(item.value);
     const bool is_kept = chain_.apply(item);
     if (is_kept && has_uncertain_order(item.key)) item.warnings.push_back(key_order_warning);
+    const bool has_map_order = is_kept && item.key.schema && order_maps(item.key.value, *item.key.schema);
+    if (has_map_order) item.warnings.push_back(map_order_warning);
     for (const std::string_view warning : item.warnings)
         if (warnings_.insert(warning).second) host_.warning("connect: ", warning, " (logged once)");
     if (!is_kept) return false;

@@ -120,6 +120,11 @@ WIDE = dict.fromkeys(NAMES, 1) | {"region": [dict.fromkeys(NAMES[:8], 2)]}
 add("schemaless_key", [record(None, 1) | {"key": wrapped(None, WIDE)}], step("HoistField$Key", field="k"))
 for count in (2, 3, 4, 7, 13):
     add(f"to_schemaless_key_{count}", [record(None, WIDE)], step("ValueToKey", fields=",".join(NAMES[:count])))
+TAGS = typed("map", keys=typed("string"), values=typed("int32"))
+TAGGED = struct("Tagged", tags=TAGS, all=typed("array", items=TAGS))
+TAG_VALUES = {"tags": dict.fromkeys(NAMES, 1), "all": [dict.fromkeys(NAMES[:8], 2)]}
+add("map_in_key", [record(None, 1) | {"key": wrapped(TAGGED, TAG_VALUES)}], step("HoistField$Key", field="k"))
+add("map_to_key", [record(TAGGED, TAG_VALUES)], step("ValueToKey", fields="tags,all"))
 add("hoist", ALL, step("HoistField$Value", field="line"), step("HoistField$Key", field="k"))
 add("extract", ALL, step("ExtractField$Value", field="state"))
 add("extract_plain", ALL, step("ExtractField$Value", field="address"), config=NO_SCHEMAS)

@@ -175,6 +175,13 @@ class Recorded(Case):
             self.transform(steps, [scenarios.record(None, {"a": 1, "b": 2})] * 2)
             self.assertEqual(self.log.count("their order can differ"), count)
 
+    def test_a_map_with_several_entries_in_a_key_warns(self):
+        steps = [{"connect": {"value": "connect_json", "key_to": "json", "transforms": [step("ValueToKey", fields="m")]}}]
+        for keys, entries, count in (("int32", [[1, 2]], 0), ("int32", [[2, 2], [1, 1]], 1), ("string", {"b": 1, "a": 2}, 1)):
+            schema = scenarios.struct("Row", m=scenarios.TAGS | {"keys": scenarios.typed(keys)})
+            self.transform(steps, [scenarios.record(schema, {"m": entries})] * 2)
+            self.assertEqual(self.log.count("a key contains a map"), count)
+
     def test_elasticsearch_gets_named_map_entries_unless_it_ignores_the_schema(self):
         sink = chain() | {"connector.class": "ElasticsearchSinkConnector", "topics": "t", "connection.url": "http://127.0.0.1:9200"}
         inner = scenarios.typed("map", keys=scenarios.typed("int32"), values=scenarios.typed("string"))
