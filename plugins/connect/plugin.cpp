@@ -1,5 +1,6 @@
 // The connect middleware. Its options are in config.hpp.
 #include "mapper.hpp"
+#include "payload/conversion_error.hpp"
 #include "payload/expanding_consumer.hpp"
 #include "payload/replayable.hpp"
 
@@ -8,18 +9,6 @@
 namespace mqb::connect {
 
 namespace {
-
-// Empty unless the message comes from a Kafka input with source_metadata.
-std::string kafka_place(const mqb_message& message) {
-    const sdk::metadata_view metadata = sdk::message_view(&message).metadata();
-    std::string place;
-    for (const std::string_view part : {"topic", "partition", "offset"}) {
-        const auto entry = metadata.get(sdk::join("mqb.src.kafka_", part));
-        if (!entry) return {};
-        place += sdk::join(place.empty() ? "" : ", ", part, ' ', sdk::text_form(*entry));
-    }
-    return place + ": ";
-}
 
 // Each inner message yields one message or none.
 class consumer final : public payload::expanding_consumer {
@@ -58,7 +47,7 @@ private:
     std::optional<payload::left_out> map(mqb_message& message, std::uint32_t index, payload::part& part) try {
         if (mapper_.map(message, part.bytes)) return std::nullopt;
         return payload::left_out{index, MQB_ACK, "filtered", {}};
-    } catch (const sdk::failure& failure) { return refused(index, kafka_place(message) + failure.what()); }
+    } catch (const sdk::failure& failure) { return refused(index, payload::conversion_error(message, failure.what())); }
 
     mapper mapper_;
 };

@@ -95,6 +95,9 @@ void config::check(std::uint32_t side) const {
     if (path == "-") return with_stream(*this, side).check(side);
     if (path.has_tokens()) check_tokens(*this, side);
     check_format(side);
+    if (keep_empty_lines && format != record_format::raw) throw sdk::bad_config("keep_empty_lines: needs `format: raw`");
+    if (keep_empty_lines && remove)
+        throw sdk::bad_config("keep_empty_lines: cannot be combined with `delete`; use `mode: group_subscribe`");
     if (format == record_format::json_array) check_array(*this, side);
     if (format.is_plugin()) check_plugin_format(*this, side);
     check_packing(*this, side);

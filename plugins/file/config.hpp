@@ -48,7 +48,7 @@ struct config : format_options {
     std::optional<std::string> group_id;
     std::optional<bool> idempotency;
     std::optional<std::uint64_t> max_message_bytes;
-    bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false;
+    bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false, keep_empty_lines = false;
     std::string checkpoint_directory;  // not an option: the consumer sets it
     std::uint64_t fsync_interval_ms = 1000, max_open_files = 64;
 
@@ -95,6 +95,11 @@ struct config : format_options {
                 .uri_query()
                 .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than `raw` also "
                      "detect CR line endings."),
+            sdk::option("keep_empty_lines", &config::keep_empty_lines)
+                .by_default(false)
+                .consumer_only()
+                .uri_query()
+                .doc("Delivers an empty line as a message instead of skipping it. It requires `format: raw`."),
             sdk::option("encoding", &config::encoding)
                 .consumer_only()
                 .uri_query()

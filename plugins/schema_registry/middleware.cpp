@@ -1,6 +1,7 @@
 #include "middleware.hpp"
 
 #include "json_tree.hpp"
+#include "payload/conversion_error.hpp"
 
 #include <algorithm>
 #include <mqb/sdk/broker/headers.hpp>
@@ -70,7 +71,7 @@ std::optional<payload::byte_block> consumer::rewrite(const mqb_message& of, std:
     if (parts_ != record_parts::value) decode_key(metadata);
     return block;
 } catch (const invalid& error) {
-    why = error.what();
+    why = payload::conversion_error(of, error.what());
     return std::nullopt;
 } catch (const unusable_schema& error) { throw sdk::bad_config("schema_registry: ", std::string_view(error.what())); }
 

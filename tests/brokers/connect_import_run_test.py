@@ -1,6 +1,7 @@
 """Imported file and IBM MQ connectors on a broker. `Peers` compares imported routes with real Connect and MirrorMaker."""
 
 import contextlib
+import json
 import uuid
 
 import confluent_kafka
@@ -52,8 +53,21 @@ class Routes(Broker):
         (self.folder / "in").write_bytes(LINES)
         self.replace({"connector.class": "FileStreamSource", "file": "in", "topic": f"{self.name}.a"})
         self.drain_routes()
-        self.assertEqual(self.records("a"), [(None, value, {}) for value in ("one", '"é"')])
-        self.assertIn("skips empty lines", self.result.stderr)
+        self.assertEqual(self.records("a"), [(None, value, {}) for value in ("one", "", '"é"')])
+
+    def test_a_file_source_resumes_between_empty_lines(self):
+        content = b""
+        for addition in (b"\n\r\n", b"\na\n\n", b"b"):
+            content += addition
+            (self.folder / "in").write_bytes(content)
+            self.replace({"connector.class": "FileStreamSource", "file": "in", "topic": f"{self.name}.a"})
+        self.assertEqual([value for _, value, _ in self.records("a")], ["", "", "", "a", "", "b"])
+
+    def test_empty_lines_are_kept_only_as_raw_without_delete(self):
+        for options, text in (("format=csv", "needs `format: raw`"), ("format=raw&delete=true", "cannot be combined with `delete`")):
+            done = self.bridge("copy", f"file://{self.write('in', '')}?keep_empty_lines=true&{options}", "null:", "--drain")
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(text, done.stderr)
 
     def test_a_pattern_matches_whole_topic_names(self):
         for suffix in ("1", "22-a", "1x"):
@@ -88,6 +102,36 @@ class Routes(Broker):
         self.assertNotIn("later", output.read_text())
         self.replace(sink | {"value.converter.schemas.enable": False, "errors.tolerance": "all"})
         self.assertEqual(set(output.read_text().split()), {"first", "later"})
+
+    def test_a_stop_commits_only_written_records_and_its_advice_loses_none(self):
+        numbers = [str(n) for n in range(5000)]
+        self.produce(self.name, *numbers[:4321], "{bad", *numbers[4321:])
+        sink = {"name": self.name, "connector.class": "FileStreamSink", "file": "out", "topics": self.name, "value.converter": JSON}
+        routes = self.imported(sink | {"value.converter.schemas.enable": False}, self.client | STRINGS)
+        group = {"group.id": routes[self.name]["input"]["kafka"]["group_id"]}
+        consumer = self.enterContext(contextlib.closing(confluent_kafka.Consumer(self.client | group)))
+        output = self.write("out", "")
+        running = self.start("run", "routes.yaml", "--drain")
+        self.assertEqual(running.end(), 1)
+        [position] = consumer.committed([confluent_kafka.TopicPartition(self.name, 0)], bridge.PATIENCE)
+        written = output.read_text().split()
+        self.assertEqual(written, numbers[:4321][: len(written)])
+        self.assertLessEqual(position.offset, len(written))
+        self.assertRegex(running.text, "offset 4321: .*`on_error: dead_letter`; moving the offset can skip")
+        routes[self.name]["on_error"] = "dead_letter"
+        self.write("routes.yaml", json.dumps({"routes": routes}))
+        self.drain_routes()
+        self.assertEqual(output.read_text().split(), written + numbers[max(position.offset, 0) :])
+
+    def test_a_stop_at_a_record_that_is_not_avro_gives_the_same_advice(self):
+        self.produce(self.name, "text")
+        sink = {"name": self.name, "connector.class": "FileStreamSink", "file": "out", "topics": self.name}
+        sink["value.converter"] = "io.confluent.connect.avro.AvroConverter"
+        sink["value.converter.schema.registry.url"] = f"http://{self.kafka.url()}"  # never asked, because the record has no schema id
+        self.imported(sink, self.client | STRINGS)
+        running = self.start("run", "routes.yaml", "--drain")
+        self.assertEqual(running.end(), 1)
+        self.assertRegex(running.text, "schema_registry: .*offset 0: .*`on_error: dead_letter`")
 
     def test_a_sink_reads_aborted_records_unless_told_otherwise(self):
         self.produce(self.name, "first")
@@ -155,8 +199,7 @@ class Peers(Broker):
             connect.remove(self.name)
         written = output.read_text()
         self.replace(source | {"topic": f"{self.name}.ours"})
-        first, _empty_line, last = self.records("theirs")
-        self.assertEqual(self.records("ours"), [first, last])
+        self.assertEqual(self.records("ours"), self.records("theirs"))
         self.produce(self.name, *values)
         self.replace(sink)
         self.assertEqual(output.read_text(), written * 2)

@@ -7,6 +7,7 @@
 #include "checkpoint/position_command.hpp"
 #include "file_look.hpp"
 #include "formats/intake/file_start.hpp"
+#include "formats/intake/raw_intake.hpp"
 #include "line_counter.hpp"
 #include "path_pattern.hpp"
 #include "small_file.hpp"
@@ -16,6 +17,10 @@ namespace {
 
 // A block that has grown for a long record is not filled with the next ones: what was never written takes no memory.
 constexpr std::size_t most_read = 1 << 20;
+
+std::unique_ptr<intake> configured_intake(const config& settings) {
+    return settings.keep_empty_lines ? formats::make_raw_intake(settings, true) : make_intake(settings, settings.source());
+}
 
 void drop_line_end(std::string& record, char delimiter) {
     if (!record.ends_with(delimiter)) return;
@@ -34,7 +39,7 @@ config with_checkpoints(config chosen, const sdk::context& made) {
 
 consumer::consumer(const sdk::context& made, config chosen)
     : sdk::consumer(made), config_(with_checkpoints(with_stream(std::move(chosen), MQB_SIDE_CONSUMER), made)), drains_(made.drains()),
-      files_(make_file_order(config_, host(), drains_)), intake_(make_intake(config_, config_.source())) {
+      files_(make_file_order(config_, host(), drains_)), intake_(configured_intake(config_)) {
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
     for (const std::string& text : config_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", config_.path, "': ", text);
 }
@@ -66,7 +71,7 @@ void consumer::begin_file() {
     pass_on_warnings();
     has_begun_ = false;
     block_.clear();
-    intake_ = make_intake(config_, config_.source());
+    intake_ = configured_intake(config_);
     broken_ = {};
     packed_.reset();
     if (!config_.packed().is_plain()) packed_.emplace(input(), config_, config_.max_record_bytes);

@@ -11,6 +11,7 @@ void translate_file_source(connector& source) {
     node& file = target.input["file"];
     file["path"] = path.empty() ? "-" : literal(path);
     file["format"] = "raw";
+    file["keep_empty_lines"] = true;
     if (!path.empty()) {
         file["mode"] = "group_subscribe";
         file["group_id"] = "connect";
@@ -19,7 +20,7 @@ void translate_file_source(connector& source) {
     }
     target.input["steps"].append(node())["transform"] = node::map({{"expression", R"(trimSuffix($text, "\r"))"}, {"format", "text"}});
     target.input["steps"].append(bare_record_step());
-    source.note("Unlike Connect, the route skips empty lines, and does not end a line at a CR without an LF.");
+    source.note("Unlike Connect, the route does not end a line at a CR without an LF.");
     target.topic = literal(source.config.require("topic"));
     target.value = record_form::string;
     source.config.ignore({"batch.size"});

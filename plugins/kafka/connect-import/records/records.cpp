@@ -69,7 +69,8 @@ public:
         add_null_handling(options, target);
         add_transforms(options, target);
         // The position lets an error name its record.
-        if (subject_.is_sink && !options.empty()) target.input["kafka"]["source_metadata"] = true;
+        const bool converts = !options.empty() || !key_.registry.empty() || !value_.registry.empty();
+        if (subject_.is_sink && converts) target.input["kafka"]["source_metadata"] = true;
         if (!options.empty()) target.input["steps"].append(node::map({{"connect", options}}));
         if (!subject_.is_sink) add_registry_steps(target.output, target.topic);
     }

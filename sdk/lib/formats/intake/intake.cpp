@@ -3,13 +3,15 @@
 #include "binary_intake.hpp"
 #include "csv_intake.hpp"
 #include "json_intake.hpp"
+#include "raw_intake.hpp"
 
 namespace mqb::formats {
 namespace {
 
 class raw_intake : public intake {
 public:
-    explicit raw_intake(const format_options& c) : splitter_(c.delimiter_byte(), c.max_record_bytes, true) {}
+    raw_intake(const format_options& c, bool keeps_empty_lines)
+        : splitter_(c.delimiter_byte(), c.max_record_bytes, true), delimiter_(c.delimiter_byte()), keeps_empty_lines_(keeps_empty_lines) {}
 
     // All messages of a batch share one block of metadata.
     void begin(sdk::batch& to, std::uint64_t lane, std::vector<std::uint64_t>* ends) override {
@@ -23,7 +25,7 @@ public:
     // Flattened, because a call costs about as much as copying a short line.
     [[gnu::flatten]] look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
         return take_all(unread, 0, to, limits, [&](std::string_view rest) {
-            const look seen = splitter_.next(rest, at_end);
+            const look seen = keeps_empty_lines_ ? next_line(rest, at_end) : splitter_.next(rest, at_end);
             if (seen.what != found::record) return seen;
             if (!limits.admits(to, seen.size)) return full;
             mqb_message& message = to.add(rest.substr(seen.begin, seen.size)).lane(lane_).raw();
@@ -33,7 +35,17 @@ public:
     }
 
 private:
+    // The splitter skips an empty line, so it is shown a short line alone. That may also be the end of a record that is too long.
+    look next_line(std::string_view rest, bool at_end) noexcept {
+        const std::size_t size = rest.substr(0, 2).find(delimiter_);
+        if (size == std::string_view::npos) return splitter_.next(rest, at_end);
+        const look seen = splitter_.next(rest.substr(0, size + 1), at_end);
+        return seen.what == found::more ? look{found::record, 0, size, size + 1} : seen;
+    }
+
     line_splitter splitter_;
+    char delimiter_;
+    bool keeps_empty_lines_;
     std::size_t metadata_at_ = 0, metadata_size_ = 0;
 };
 
@@ -45,8 +57,12 @@ void intake::warn_once(unsigned what, std::string text, const char* at) {
     notices_.push_back({std::move(text), at});
 }
 
+std::unique_ptr<intake> make_raw_intake(const format_options& options, bool keeps_empty_lines) {
+    return std::make_unique<raw_intake>(options, keeps_empty_lines);
+}
+
 std::unique_ptr<intake> make_intake(const format_options& c, const intake_source& source) {
-    if (c.format == record_format::raw) return std::make_unique<raw_intake>(c);
+    if (c.format == record_format::raw) return make_raw_intake(c, false);
     if (is_binary(c.format)) return make_binary_intake(c);
     return is_table(c.format) ? make_csv_intake(c, source) : make_json_intake(c, source);
 }
