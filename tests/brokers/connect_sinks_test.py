@@ -129,7 +129,7 @@ class Elasticsearch(Imported):
         self.assert_names_each(self.sink(), {"data.stream.type": "logs", "compact.map.entries": "false", "topic.key.ignore": "a"})
 
 
-class S3(Imported):
+class WithS3(Imported):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -152,6 +152,8 @@ class S3(Imported):
         """The directory, the extension and the content of each object."""
         return [(key.rpartition("/")[0], key.partition(".")[2], data) for key, data in self.server.objects(f"{root}/{self.name}").items()]
 
+
+class S3(WithS3):
     def test_a_partition_becomes_one_object_in_order_also_across_a_skipped_tombstone(self):
         records = [("k", f'{{"n":{n}}}') for n in range(3000)]
         self.produce(*records[:5], ("k", None), *records[5:])
@@ -195,7 +197,11 @@ class S3(Imported):
         self.assertEqual(self.stored(), [("partition=0", "bin", b"\xff\0\n")])
 
     def test_unsupported_properties_are_named(self):
-        unsupported = {"format.class": "io.confluent.connect.s3.format.avro.AvroFormat", "path.format": "MMM", "store.kafka.keys": "true"}
+        unsupported = {
+            "format.class": "io.confluent.connect.s3.format.parquet.ParquetFormat",
+            "path.format": "MMM",
+            "store.kafka.keys": "true",
+        }
         self.assert_names_each(self.sink() | {"partitioner.class": PARTITIONER + "TimeBasedPartitioner"}, unsupported)
 
 

@@ -43,20 +43,21 @@ std::string strftime_of_joda(std::string_view pattern) {
     return format;
 }
 
-std::string record_time(properties& config) {
+// Here and below, `value` is the expression for a record's value.
+std::string record_time(properties& config, const std::string& value) {
     const auto extractor = config.take_choice("timestamp.extractor", "Wallclock", {"Wallclock", "Record", "RecordField"});
     const auto field = config.take("timestamp.field", "timestamp");
     if (extractor == "Wallclock") return "now()";
     if (extractor == "Record") return "d(meta.timestamp)";
     if (!is_plain_path(field)) config.refuse("timestamp.field", "has a character that is not supported in a field name");
-    return "d($root[\"" + replace_all(field, ".", "\"][\"") + "\"])";
+    return "d(" + value + "[\"" + replace_all(field, ".", "\"][\"") + "\"])";
 }
 
 // An expression for the start of a record's period, which the connector counts in local time.
-std::string period_start(properties& config, std::int64_t period_ms) {
+std::string period_start(properties& config, const std::string& value, std::int64_t period_ms) {
     const auto zone = config.require("timezone");
     if (!is_plain_path(zone)) config.refuse("timezone", "is not the name of a time zone");
-    const auto time = record_time(config);
+    const auto time = record_time(config, value);
     const auto in_zone = ".tz(\"" + zone + "\")";
     if (period_ms == day_ms) return time + in_zone + ".startOf(\"day\")";
     if (period_ms == hour_ms) return time + in_zone + ".startOf(\"hour\")";
@@ -65,38 +66,38 @@ std::string period_start(properties& config, std::int64_t period_ms) {
     return "floorDate(" + time + ", \"" + std::to_string(period_ms) + "ms\")" + in_zone;
 }
 
-std::string time_directory(properties& config, std::string_view pattern, std::int64_t period_ms) {
+std::string time_directory(properties& config, const std::string& value, std::string_view pattern, std::int64_t period_ms) {
     const auto format = join(split(strftime_of_joda(pattern), '/'), "/");
     if (format.empty()) config.refuse("path.format", "may contain only quoted text and numeric fields from the year to the second");
-    return "${expr:" + period_start(config, period_ms) + ".format(\"" + format + "\") | raw}";
+    return "${expr:" + period_start(config, value, period_ms) + ".format(\"" + format + "\") | raw}";
 }
 
-std::string field_directory(properties& config) {
+std::string field_directory(properties& config, const std::string& value) {
     std::vector<std::string> levels;
     for (const auto& field : split(config.require("partition.field.name"))) {
         if (!is_plain_path(field)) config.refuse("partition.field.name", "has a character that is not supported in a field name");
-        levels.push_back(join({field, "=${expr:$root[\"", field, "\"] ?? \"null\"}"}, ""));
+        levels.push_back(join({field, "=${expr:", value, "[\"", field, "\"] ?? \"null\"}"}, ""));
     }
     return join(levels, "/");
 }
 
-std::string partition_directory(properties& config) {
+std::string partition_directory(properties& config, const std::string& value) {
     const auto name = replace_all(config.take("partitioner.class", "DefaultPartitioner"), "io.confluent.connect.storage.partitioner.", "");
-    if (name == "FieldPartitioner") return field_directory(config);
-    if (name == "DailyPartitioner") return time_directory(config, "'year'=YYYY/'month'=MM/'day'=dd", day_ms);
-    if (name == "HourlyPartitioner") return time_directory(config, "'year'=YYYY/'month'=MM/'day'=dd/'hour'=HH", hour_ms);
+    if (name == "FieldPartitioner") return field_directory(config, value);
+    if (name == "DailyPartitioner") return time_directory(config, value, "'year'=YYYY/'month'=MM/'day'=dd", day_ms);
+    if (name == "HourlyPartitioner") return time_directory(config, value, "'year'=YYYY/'month'=MM/'day'=dd/'hour'=HH", hour_ms);
     if (name == "TimeBasedPartitioner")
-        return time_directory(config, config.require("path.format"), config.take_int("partition.duration.ms", -1));
+        return time_directory(config, value, config.require("path.format"), config.take_int("partition.duration.ms", -1));
     if (name != "DefaultPartitioner")
         config.refuse("partitioner.class", "only Confluent's default, field and time partitioners are supported");
     return "partition=${metadata:mqb.src.kafka_partition}";
 }
 
-void add_object_layout(properties& config, node& output, const std::string& topic) {
+void add_object_layout(properties& config, node& output, const std::string& topic, const std::string& value) {
     auto root = split(config.take("topics.dir", "topics"), '/');
     root.insert(root.begin(), config.require("s3.bucket.name"));
     output["url"] = "s3://" + literal(replace_all(replace_all(join(root, "/"), "%", "%25"), "?", "%3F"));
-    const auto directory = partition_directory(config);
+    const auto directory = partition_directory(config, value);
     output["key_prefix"] = topic + "/" + directory;
     if (directory.find("now()") != std::string::npos) {
         output["date_partition"] = false;
@@ -117,7 +118,33 @@ std::string rolling_period(properties& config) {
     return std::to_string(std::max<std::int64_t>(period_ms / 1000, 1)) + "s";
 }
 
-void add_object_format(properties& config, node& output, bool is_json) {
+record_form take_value_form(properties& config) {
+    const auto format = config.require("format.class");
+    if (format == "io.confluent.connect.s3.format.bytearray.ByteArrayFormat") return record_form::bytes;
+    if (format == "io.confluent.connect.s3.format.avro.AvroFormat") return record_form::json_with_schema;
+    if (format != "io.confluent.connect.s3.format.json.JsonFormat")
+        config.refuse("format.class",
+                      "only AvroFormat, JsonFormat and ByteArrayFormat are supported; for Parquet, import as JSON, then set format: "
+                      "parquet and declare the columns");
+    return record_form::json;
+}
+
+void add_avro_format(connector& sink, node& output) {
+    properties& config = sink.config;
+    if (!converter_has_schema(sink, "value"))
+        config.refuse("value.converter", "AvroFormat needs AvroConverter, or JsonConverter with schemas");
+    output["format"] = "avro";
+    const auto codec = config.take_choice("avro.codec", "null", {"null", "deflate", "snappy"});
+    if (codec != "null") output["compression"] = codec == "deflate" ? "gzip" : "snappy";
+    output["escape_partitions"] = false;
+    config.take_only("connect.meta.data", "true");
+    if (!config.has("enhanced.avro.schema.support"))
+        sink.note("An Avro enum is stored as a string, as with enhanced.avro.schema.support=false.");
+    config.take_only("enhanced.avro.schema.support", "false", "the route stores an enum as a string");
+    config.ignore({"s3.compression.type"});  // the connector does not apply it to Avro
+}
+
+void add_line_format(properties& config, node& output, bool is_json) {
     output["format"] = is_json ? "jsonl" : "raw";
     auto extension = is_json ? ".json" : config.take("format.bytearray.extension", ".bin");
     if (extension.starts_with('.')) extension.erase(0, 1);
@@ -126,7 +153,6 @@ void add_object_format(properties& config, node& output, bool is_json) {
         extension += ".gz";
     }
     output["extension"] = literal(extension);
-    output["rolling"]["every"] = rolling_period(config);
 }
 
 void add_bucket_access(connector& sink, node& output) {
@@ -162,19 +188,18 @@ void take_bucket_options(properties& config) {
 
 void translate_s3_sink(connector& sink) {
     properties& config = sink.config;
-    const auto format = config.require("format.class");
-    const bool is_json = format != "io.confluent.connect.s3.format.bytearray.ByteArrayFormat";
-    if (is_json && format != "io.confluent.connect.s3.format.json.JsonFormat")
-        config.refuse("format.class",
-                      "only JsonFormat and ByteArrayFormat are supported; for Parquet, import as JSON, then set format: parquet and "
-                      "declare the columns");
     route& added = sink.add_route();
-    added.value = is_json ? record_form::json : record_form::bytes;
+    added.value = take_value_form(config);
+    const bool is_avro = added.value == record_form::json_with_schema;
     translate_records(sink);
 
     node& output = added.output["s3"];
-    add_object_layout(config, output, added.topic);
-    add_object_format(config, output, is_json);
+    add_object_layout(config, output, added.topic, is_avro ? "$root.payload" : "$root");
+    if (is_avro)
+        add_avro_format(sink, output);
+    else
+        add_line_format(config, output, added.value == record_form::json);
+    output["rolling"]["every"] = rolling_period(config);
     add_bucket_access(sink, output);
     take_bucket_options(config);
     if (output.find("name_by") != nullptr) added.input["kafka"]["source_metadata"] = true;
