@@ -292,7 +292,7 @@ class MongoDbPeer(WithMongoDb):
         self.connect.add("peer" + self.name, settings)
         self.addCleanup(self.connect.remove, "peer" + self.name)
 
-    def compare_sources(self, settings):
+    def compare_sources(self, settings, more_ids=()):
         collection = self.database[self.name]
         workload.fill(collection)
         started = self.connect.log().count("Started MongoDB source task")
@@ -301,6 +301,8 @@ class MongoDbPeer(WithMongoDb):
         self.connect.until(lambda: self.connect.log().count("Started MongoDB source task") > started)
         self.connect.until(lambda: len(self.records("theirs")) >= len(self.records("ours")))
         collection.insert_one({"_id": 4} | workload.VALUES)
+        for key in more_ids:
+            collection.insert_one({"_id": key})
         workload.change(collection)
         self.run_imported(self.source("ours") | settings)
         self.connect.until(lambda: any("end" in record["key"] for record in self.records("theirs")))
@@ -312,8 +314,7 @@ class MongoDbPeer(WithMongoDb):
 
     def test_each_character_of_a_key_is_escaped_alike(self):
         starts = [start for start in range(0, 0x10100, 256) if not 0xD800 <= start < 0xE000]
-        self.database[self.name].insert_many({"_id": "".join(map(chr, range(start, start + 256)))} for start in starts)
-        self.compare_sources(STRINGS | {"startup.mode": "copy_existing"})
+        self.compare_sources(STRINGS, ["".join(map(chr, range(start, start + 256))) for start in starts])
 
     def test_simplified_documents_and_tombstones_are_equal(self):
         only = {"publish.full.document.only": "true", "publish.full.document.only.tombstone.on.delete": "true"}
