@@ -98,7 +98,7 @@ class Refusals(Case):
         mongo = STRINGS | {"name": "m", "connection.uri": "mongodb://127.0.0.1", "database": "d", "collection": "c"}
         for content, note in (
             (properties(FLOW), "skips aborted transactions"),
-            (mongo | {"connector.class": "MongoSourceConnector"}, "can change its partition"),
+            (mongo | {"connector.class": "MongoSourceConnector"}, "set the position"),
             (mongo | {"connector.class": "MongoSinkConnector", "topics": "t"}, "may already be written"),
         ):
             self.assertIn(note, self.attempt(content).stderr)
