@@ -321,7 +321,8 @@ struct config : server_settings {
                                 .not_empty()
                                 .uri_driver()
                                 .address("server")
-                                .warns(R"([{"prefix":"m","with":{"cursor_column":"*"},"without":["single_writer"],"loss":true,)"
+                                .warns(R"([{"prefix":"m","with":{"cursor_column":"*"},"without":["single_writer","connect_record"],)"
+                                       R"("loss":true,)"
                                        R"("text":"on MariaDB a cursor skips a row that is committed after a row with a higher value; )"
                                        R"(set single_writer if that cannot happen"}])")
                                 .doc("The database: `postgres://…`, `mysql://…`, `mariadb://…` or `sqlite://FILE`."),

@@ -16,7 +16,9 @@ import databases
 import debezium
 import debezium_workload
 import servers
+from connect_importing import STRINGS
 from routes import Case, file, route
+from schema_registry_test import Registry
 
 JDBC_SOURCE = {"connector.class": "io.confluent.connect.jdbc.JdbcSourceConnector", "mode": "incrementing", "incrementing.column.name": "id"}
 JDBC_SINK = {"connector.class": "io.confluent.connect.jdbc.JdbcSinkConnector"}
@@ -267,6 +269,71 @@ class Imported(ImportCase):
         self.succeed("run", routes, "--drain")
         self.assertEqual(self.operations(), {"public.Cased": ["r", "c"]})
 
+    def pgoutput(self, name):
+        return POSTGRES | self.capture(self.postgres) | {"plugin.name": "pgoutput", "slot.name": name, "publication.name": name}
+
+    def test_a_postgres_table_list_selects_each_spelling(self):
+        self.postgres.sql('CREATE TABLE "Twin" AS SELECT 1 AS id', "CREATE TABLE twin AS SELECT 1 AS id")
+        self.postgres.sql('CREATE PUBLICATION twins FOR TABLE "Twin", twin')
+        self.succeed("run", self.imported(self.pgoutput("twins") | {"table.include.list": "public.twin"}), "--drain")
+        self.assertEqual(self.operations(), {"public.Twin": ["r"], "public.twin": ["r"]})
+
+    def test_a_mysql_table_list_selects_each_spelling(self):
+        self.addCleanup(self.mariadb.sql, "DROP DATABASE Other")
+        tables = ("mqb.Twin", "mqb.twin", "Other.Item")
+        self.mariadb.sql("CREATE DATABASE Other", *(f"CREATE TABLE {table} (id int PRIMARY KEY)" for table in tables))
+        [(gtids,)] = self.mariadb.sql("SELECT @@gtid_binlog_pos")
+        self.write(".env", f"{self.name.upper()}_GTIDS={gtids}\n")
+        self.mariadb.sql(*(f"INSERT INTO {table} VALUES (1)" for table in tables))
+        self.succeed("run", self.imported(MYSQL | self.capture(self.mariadb) | {"table.include.list": "mqb.twin,other.item"}), "--drain")
+        self.assertEqual(self.operations(), {table: ["c"] for table in tables})
+
+    def test_a_jdbc_table_outside_the_search_path_fails_with_its_full_name(self):
+        self.postgres.sql("CREATE SCHEMA aside", "CREATE TABLE aside.far (id serial PRIMARY KEY)")
+        for mode in ("incrementing", "bulk"):
+            done = self.bridge("run", self.imported(JDBC_SOURCE | self.jdbc | {"table.whitelist": "far", "mode": mode}), "--drain")
+            self.assertNotEqual(done.returncode, 0)
+            self.assertRegex(done.stderr, "did you mean .aside.far")
+
+    def test_a_mysql_jdbc_source_waits_for_a_late_commit(self):
+        self.mariadb.sql(
+            "CREATE TABLE slow (id serial PRIMARY KEY)", "INSERT INTO slow VALUES ()", "SET GLOBAL innodb_lock_wait_timeout = 1"
+        )
+        self.addCleanup(self.mariadb.sql, "SET GLOBAL innodb_lock_wait_timeout = DEFAULT")
+        source = JDBC_SOURCE | {"connection.url": f"jdbc:mysql://127.0.0.1:{self.mariadb.port}/mqb?user=root", "table.whitelist": "slow"}
+        routes = self.imported(source | {"topic.prefix": self.name + "."})
+        with contextlib.closing(self.mariadb.session()) as link:
+            link.cursor().execute("BEGIN")
+            link.cursor().execute("INSERT INTO slow VALUES ()")
+            self.mariadb.sql("INSERT INTO slow VALUES ()")
+            running = self.start("run", routes, "--drain")
+            running.wait_for("Lock wait timeout")
+            link.commit()
+        self.assertEqual(running.end(), 0, running.text)
+        [records] = debezium.records(self.kafka, self.name).values()
+        self.assertEqual([json.loads(record["value"])["payload"]["id"] for record in records], [1, 2, 3])
+        self.assertNotRegex(running.text, "at most once|skip")
+        self.assertIn("at least once", self.bridge("check", routes).stdout)
+        refusal = self.translate(source | {"mode": "timestamp", "timestamp.column.name": "at"})
+        self.assertRegex(refusal.stderr, "error: .*timestamp.delay.interval.ms")
+
+    def test_a_logical_message_passes_an_outbox_route_with_strings(self):
+        self.postgres.sql("CREATE TABLE outbox (id text PRIMARY KEY, aggregatetype text, aggregateid text, payload text)")
+        config = {
+            "table.include.list": "public.outbox",
+            "transforms": "o",
+            "transforms.o.type": "io.debezium.transforms.outbox.EventRouter",
+        }
+        config["transforms.o.route.topic.replacement"] = self.name + ".events"
+        config |= {key: value for key, value in self.pgoutput("outbox").items() if "converter" not in key}
+        routes = self.imported(config | STRINGS)
+        self.succeed("run", routes, "--drain")
+        self.postgres.sql("SELECT pg_logical_emit_message(true, 'p', 'x')", "INSERT INTO outbox VALUES ('1', 'a', 'k', 'paid')")
+        self.succeed("run", routes, "--drain")
+        records = debezium.records(self.kafka, self.name)
+        self.assertEqual([record["value"] for record in records[self.name + ".events"]], ["paid"])
+        self.assertIn("message=Struct{prefix=p,content=eA==}", records[self.name + ".message"][0]["value"])
+
     def test_snapshot_mode_always_reads_the_rows_once_at_each_start(self):
         self.postgres.sql("CREATE TABLE again (id int PRIMARY KEY)", "INSERT INTO again VALUES (1), (2)")
         config = {"plugin.name": "pgoutput", "slot.name": "again", "publication.name": "again", "table.include.list": "public.again"}
@@ -310,6 +377,36 @@ class Imported(ImportCase):
                 self.assertIn(key, done.stderr)
                 self.assertNotIn("hunter2", done.stderr)
         self.assertNotIn("hunter2", self.imported(sink | {"connection.url": "jdbc:mysql://localhost/a?password=hunter2"}).read_text())
+
+
+class Avro(ImportCase):
+    def test_an_imported_source_and_its_sinks_copy_a_table(self):
+        registry = self.enterContext(Registry())
+        avro = {}
+        for part in ("key", "value"):
+            avro |= {
+                f"{part}.converter": "io.confluent.connect.avro.AvroConverter",
+                f"{part}.converter.schema.registry.url": registry.url(),
+            }
+        source = POSTGRES | {"database.hostname": "127.0.0.1", "database.port": str(self.postgres.port), "plugin.name": "pgoutput"}
+        source |= {"topic.prefix": self.name, "table.include.list": "public.item", "time.precision.mode": "connect"}
+        sink = self.jdbc | {"topics": self.name + ".public.item", "insert.mode": "upsert", "delete.enabled": "true"}
+        flat = JDBC_SINK | {"name": self.name + "_flat", "table.name.format": "flat", "pk.mode": "record_key", "auto.create": "true"}
+        flat |= {"auto.evolve": "true", "transforms": "u", "transforms.u.type": "io.debezium.transforms.ExtractNewRecordState"}
+        whole = DEBEZIUM_SINK | {"name": self.name + "_whole", "collection.name.format": "whole"}
+        whole |= {"primary.key.mode": "record_key", "schema.evolution": "basic"}
+        files = [self.imported(config | avro) for config in (source, sink | flat, sink | whole)]
+        self.postgres.sql("CREATE TABLE item (id int PRIMARY KEY, price numeric(8,2), day date, at timestamp(3), raw bytea, note text)")
+        for changes in (
+            "INSERT INTO item SELECT n, -12.34, '2024-01-02', '2024-01-02 03:04:05.678', '\\x00ff', 'é' FROM generate_series(1, 3) n",
+            "SELECT pg_logical_emit_message(true, 'p', 'x'); DELETE FROM item WHERE id = 1; UPDATE item SET note = NULL WHERE id = 2",
+            "ALTER TABLE item ADD is_paid boolean; UPDATE item SET id = 4, is_paid = true WHERE id = 3",
+        ):
+            self.postgres.sql(changes)
+            for routes in files:
+                self.succeed("run", routes, "--drain")
+            original, *copies = (self.postgres.sql(f"SELECT to_jsonb(t) FROM {table} t ORDER BY id") for table in ("item", "flat", "whole"))
+            self.assertEqual(copies, [original] * 2)
 
 
 class RealConnect(ImportCase):
@@ -386,6 +483,17 @@ class RealConnect(ImportCase):
         places = {(json.loads(record["key"])["payload"]["id"], record["partition"]) for record in records}
         self.assertEqual(len(places), len(dict(places)), "each key stays in its partition")
         self.assertLess(hosts[1].ledgers()[sink]["received"], len(records), "the sink continues in its group")
+
+        if isinstance(server, databases.Postgres):
+            self.connect.request("PATCH", f"/connectors/{source}/config", {"offset.mismatch.strategy": "trust_slot"})
+        server.sql("UPDATE orders SET note = 'while nothing runs' WHERE id = 0")
+        for name in (source, sink):
+            self.connect.request("PUT", f"/connectors/{name}/resume")
+            # A standalone worker can deadlock if two connectors resume at once.
+            self.connect.until(lambda name=name: self.connect.request("GET", f"/connectors/{name}/status")["tasks"])
+        self.connect.until(lambda: rows(self.postgres, copy) == rows(server, "orders"), 120)
+        for name in (source, sink):
+            self.connect.remove(name)
 
     def test_imported_routes_replace_a_postgres_source_and_a_sink_under_traffic(self):
         self.take_over(self.enterContext(databases.Postgres()), "public")

@@ -42,14 +42,13 @@ std::vector<published_table> table_selection::tables() {
 // Returns a row for each listed table and each of its descendants, which begins with the listed name and the OID.
 text_rows table_selection::add_listed_tables() {
     // Debezium's lists ignore case.
-    constexpr std::string_view any_case =
-        R"(, (SELECT min(t.oid) FROM pg_class t JOIN pg_namespace s ON s.oid = relnamespace )"
-        R"(WHERE relkind IN ('r', 'p') AND lower(nspname || '.' || relname) = lower(replace(n, '"', '')))::regclass)";
-    statement query = database_.sql("WITH RECURSIVE family(listed, member) AS (SELECT n, coalesce(to_regclass(n), to_regclass(lower(n))");
+    constexpr std::string_view any_case = R"(LEFT JOIN (pg_class t JOIN pg_namespace s ON s.oid = relnamespace) )"
+                                          R"(ON relkind IN ('r', 'p') AND lower(nspname || '.' || relname) = lower(replace(n, '"', '')) )";
+    statement query = database_.sql("WITH RECURSIVE family(listed, member) AS (SELECT n, coalesce(");
+    if (settings_.is_debezium()) query << "t.oid::regclass, ";
+    query << "to_regclass(n), to_regclass(lower(n)))::oid FROM unnest(string_to_array(" << value{type::text, listed_} << ", ',')) n ";
     if (settings_.is_debezium()) query << any_case;
-    query << ")::oid FROM unnest(string_to_array(";
-    query << value{type::text, listed_}
-          << ", ',')) n UNION SELECT listed, inhrelid FROM pg_inherits JOIN family ON inhparent = member) "
+    query << "UNION SELECT listed, inhrelid FROM pg_inherits JOIN family ON inhparent = member) "
              "SELECT listed, member, nspname, relname, member IS NULL OR relkind = 'p' OR relhassubclass FROM family "
              "LEFT JOIN pg_class c ON c.oid = member LEFT JOIN pg_namespace s ON s.oid = relnamespace";
     text_rows family = database_.rows(query);

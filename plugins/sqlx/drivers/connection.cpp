@@ -129,9 +129,26 @@ void connection::transaction(const std::function<void()>& work) {
     }
 }
 
+namespace {
+
+std::string advice_on_namesakes(connection& database, std::string_view name) {
+    if (database.language == dialect::sqlite) return {};
+    const std::string folded = lower_case(table_id::parse(name).name);
+    statement query =
+        database.sql("SELECT concat(table_schema, '.', table_name) FROM information_schema.tables WHERE lower(table_name) = ");
+    query << value{type::text, folded} << " ORDER BY 1 LIMIT 5";
+    std::vector<std::string> names;
+    for (const auto& row : database.rows(query)) names.push_back(broker::quoted(row.at(0)));
+    return names.empty() ? "" : sdk::join("; did you mean ", joined(names, " or "), '?');
+}
+
+}  // namespace
+
 table_description connection::require_table(std::string_view name, std::string_view advice) {
     std::optional<table_description> found = describe(name);
-    if (!found) throw sdk::bad_config("the table ", broker::quoted(name), " does not exist", advice.empty() ? "" : "; ", advice);
+    if (!found)
+        throw sdk::bad_config("the table ", broker::quoted(name), " does not exist",
+                              advice.empty() ? advice_on_namesakes(*this, name) : "; ", advice);
     return std::move(*found);
 }
 

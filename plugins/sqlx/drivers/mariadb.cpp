@@ -250,6 +250,8 @@ private:
         return mariadb_error(mysql_errno(raw()), mysql_sqlstate(raw()), mysql_error(raw()), false);
     }
     sql_error error_of(MYSQL_STMT* handle, bool has_message_values = false) const {
+        // An error between streamed rows is recorded only on the connection.
+        if (mysql_stmt_errno(handle) == 0) return {sdk::status::disconnected, mysql_error(raw())};
         if (has_timed_out(mysql_stmt_errno(handle))) return timed_out();
         return mariadb_error(mysql_stmt_errno(handle), mysql_stmt_sqlstate(handle), mysql_stmt_error(handle), has_message_values);
     }

@@ -39,7 +39,8 @@ sdk::promises consumer::promise(const config& with) {
     }
     all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.cursor_id) all.keeps_position();
-    return dialect_of(with.url) == dialect::mariadb && !with.single_writer ? all.clear(MQB_ACKNOWLEDGES) : all;
+    const bool skips_late_commits = dialect_of(with.url) == dialect::mariadb && !with.single_writer && !with.connect_record;
+    return skips_late_commits ? all.clear(MQB_ACKNOWLEDGES) : all;
 }
 
 sdk::promises consumer::promise(const capture_config& with) {

@@ -194,7 +194,7 @@ bool cursor_source::read_page(const owned_value& horizon) {
     known_copies_.clear();
     const std::size_t limit = page_.rows() + (is_order_unique_ ? 0 : max_ties);
     const statement page = rows_up_to(selected, page_end ? *page_end : horizon) << std::to_string(limit);
-    const bool is_whole_page = database_->stream(page, [&](columns names, values row) {
+    const bool is_whole_page = barrier_.value().read(page, [&](columns names, values row) {
         add_row(names, row);
         return backlog_.bytes() < max_page_bytes;
     });
@@ -212,7 +212,7 @@ bool cursor_source::read_page(const owned_value& horizon) {
 void cursor_source::finish_tie(std::string_view selected, std::size_t limit) {
     const owned_value last = rows_.comparable(order_.front(), decode_position(backlog_.last_position()).front());
     known_copies_ = contents_;
-    database_->stream(rows_up_to(selected, last) << std::to_string(limit), [&](columns names, values row) {
+    barrier_.value().read(rows_up_to(selected, last) << std::to_string(limit), [&](columns names, values row) {
         add_row(names, row);
         return true;
     });

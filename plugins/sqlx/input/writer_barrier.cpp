@@ -13,6 +13,14 @@ int usual_delay_ms(const config& with, dialect language, const table_description
     return !is_unique || (language == dialect::mariadb && !with.single_writer) ? 1000 : 0;
 }
 
+void report_limits_of_locks(connection& database, const table_description& table, broker::guarantee& guarantee) {
+    statement query = database.sql("SELECT 1 FROM information_schema.tables WHERE engine = 'InnoDB' AND NOT @@read_only");
+    query << " AND table_schema = " << value{type::text, table.location.schema};
+    query << " AND table_name = " << value{type::text, table.location.name};
+    if (database.rows(query).empty())
+        guarantee.weakened("the cursor can skip late commits in a view, another engine or a replica; read an InnoDB table on the primary");
+}
+
 }  // namespace
 
 writer_barrier::writer_barrier(sdk::host_ref host, const config& with, connection& database, const table_description& table,
@@ -23,6 +31,10 @@ writer_barrier::writer_barrier(sdk::host_ref host, const config& with, connectio
     if (lower_case(cursor.declared_type) == "date")
         guarantee.weakened(
             "cursor_column is a date, so a row that is added later on the same day can be skipped; use a timestamp or a sequence");
+    locks_rows_ = database.language == dialect::mariadb && with.connect_record && !with.single_writer;
+    if (locks_rows_) report_limits_of_locks(database, table, guarantee);
+    if (locks_rows_ && !is_integer && !with.cursor_delay_ms)
+        guarantee.weakened("the cursor can skip the rows of a slow statement; set cursor_delay_ms above the duration of the longest write");
     if (!is_postgres || with.single_writer) return;
     if (database.rows(database.sql("SELECT pg_is_in_recovery()")).at(0).at(0) == "true") {
         guarantee.weakened("a standby cannot see the primary's open transactions, so the cursor can skip rows; read from the primary");
@@ -44,6 +56,17 @@ writer_barrier::writer_barrier(sdk::host_ref host, const config& with, connectio
         if (sequence[1] != "1")
             guarantee.weakened(sdk::join("the sequence of ", broker::quoted(cursor.name), " has CACHE ", sequence[1],
                                          ", so its values are used out of order and the cursor can skip rows; set CACHE 1"));
+    }
+}
+
+bool writer_barrier::read(statement query, const stoppable_visitor& each) {
+    if (locks_rows_) query << " LOCK IN SHARE MODE";
+    try {
+        return database_.stream(std::move(query), each);
+    } catch (const sql_error& error) {
+        if (!locks_rows_ || error.answer != sdk::status::retry) throw;
+        // Reconnecting discards the part of the page that was read.
+        throw sdk::disconnected("new rows are held back by an open transaction: ", error.what());
     }
 }
 

@@ -2,6 +2,7 @@
 //
 // A transaction takes its sequence value or timestamp before it commits, so a row can appear behind one that is already visible. Such a
 // transaction was running when the visible row was discovered. PostgreSQL lists running transactions in pg_locks, for any user.
+// InnoDB does not, but makes a locking read wait for the uncommitted rows in its range.
 #pragma once
 
 #include "source.hpp"
@@ -23,6 +24,8 @@ public:
     void begin();
     // Whether every transaction that could still add a row before those has ended.
     bool is_passed();
+    // As connection::stream, for a query of those rows.
+    bool read(statement query, const stoppable_visitor& each);
 
 private:
     using transactions = std::map<std::string, std::string>;  // the process of each; empty for a prepared transaction
@@ -34,6 +37,7 @@ private:
     milliseconds delay_{};
     broker::clock::time_point began_;
     std::optional<transactions> awaited_;
+    bool locks_rows_ = false;
     bool has_warned_ = false;
 };
 

@@ -4,6 +4,19 @@
 
 namespace mqb::sqlx::mysql {
 
+namespace {
+
+// Debezium's lists ignore case.
+bool is_same_name(const capture_settings& settings, std::string_view left, std::string_view right) {
+    return left == right || (settings.is_debezium() && left.size() == right.size() && lower_case(left) == lower_case(right));
+}
+
+bool is_match(const capture_settings& settings, const table_name& pattern, const table_name& name) {
+    return is_same_name(settings, pattern.table, name.table) && is_same_name(settings, pattern.database, name.database);
+}
+
+}  // namespace
+
 selection::selection(sdk::host_ref host, const capture_settings& settings, const server& origin, connection& database)
     : host_(host), settings_(settings), database_(database), is_mariadb_(origin.is_mariadb()), folds_names_(origin.folds_table_names()) {
     for (const std::string& text : settings.listed_tables()) {
@@ -28,10 +41,13 @@ bool selection::is_in_all_databases(std::string_view database) const {
 }
 
 std::vector<std::string> selection::databases() const {
-    if (!has_all_databases_) return databases_;
+    if (!has_all_databases_ && !settings_.is_debezium()) return databases_;
     std::vector<std::string> names;
     for (const auto& row : database_.rows(database_.sql("SELECT schema_name FROM information_schema.schemata")))
         if (selects({row.at(0), {}})) names.push_back(row[0]);
+    for (const std::string& listed : databases_)
+        if (std::ranges::none_of(names, [&](const std::string& name) { return is_same_name(settings_, name, listed); }))
+            names.push_back(listed);
     return names;
 }
 
@@ -39,9 +55,14 @@ std::vector<std::string> selection::databases() const {
 bool selection::selects(const table_name& name) const {
     const table_name stored = folded(name);
     const bool is_whole = is_in_all_databases(stored.database);
-    if (stored.table.empty()) return is_whole || std::ranges::count(databases_, stored.database) > 0;
-    if (patterns_.contains(stored)) return true;
-    return (is_whole || patterns_.contains({stored.database, "*"})) && !stored.table.starts_with("mqb_checkpoints_");
+    const auto is_its_database = [&](const std::string& database) { return is_same_name(settings_, database, stored.database); };
+    if (stored.table.empty()) return is_whole || std::ranges::any_of(databases_, is_its_database);
+    const auto is_listed = [&](const table_name& entry) {
+        const auto matches = [&](const table_name& pattern) { return is_match(settings_, pattern, entry); };
+        return patterns_.contains(entry) || (settings_.is_debezium() && std::ranges::any_of(patterns_, matches));
+    };
+    if (is_listed(stored)) return true;
+    return (is_whole || is_listed({stored.database, "*"})) && !stored.table.starts_with("mqb_checkpoints_");
 }
 
 std::vector<table_name> selection::list_where(std::string_view condition) const {
@@ -72,7 +93,7 @@ void selection::check() {
         require_readable(pattern);
         const auto matches = [&](const table_name& name) {
             if (pattern.database == "*") return true;
-            return pattern.table == "*" ? name.database == pattern.database : folded(name) == pattern;
+            return is_match(settings_, pattern, folded({name.database, pattern.table == "*" ? "*" : name.table}));
         };
         if (std::ranges::any_of(existing, matches)) continue;
         if (settings_.consume == capture_mode::snapshot) throw sdk::bad_config("tables: there is no table ", pattern.text());

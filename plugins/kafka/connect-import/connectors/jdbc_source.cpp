@@ -36,6 +36,14 @@ void take_cursor(connector& source, node& polling, bool has_timestamp) {
     polling["checkpoint_store"] = "cursors.json";
     if (const auto delay = config.take_int("timestamp.delay.interval.ms", 0); delay > 0 && has_timestamp)
         polling["cursor_delay_ms"] = delay;
+    const auto url = config.peek("connection.url");
+    if (url.starts_with("jdbc:mysql:") || url.starts_with("jdbc:mariadb:")) {
+        source.note("The route reads new rows with brief shared locks, so that it does not skip those of an open transaction.");
+        if (has_timestamp && polling.find("cursor_delay_ms") == nullptr)
+            config.refuse("timestamp.delay.interval.ms",
+                          "MySQL stamps a row when its statement starts, so a slow statement's rows would be skipped; set it above the "
+                          "duration of the longest write, such as 60000");
+    }
     const std::string position =
         has_timestamp ? "'text:YYYY-MM-DD HH:MM:SS'`, with a UTC time just before `timestamp`" : "N`, with `incrementing`";
     source.note("Before the first start, run `mqbridge checkpoint set ROUTE FILE --to " + position + " in GET /connectors/" + source.name +
