@@ -161,6 +161,20 @@ class Groups(Case):
         self.commit(20)
         self.assertNotIn("unknown origin", self.catch_up().text)
 
+    def test_another_producers_record_beside_a_transaction_marker_is_reported(self):
+        self.create(self.source)
+        producer = kafka.Producer(client(self.source) | {"transactional.id": self.name})
+        producer.init_transactions(bridge.PATIENCE)
+        running = self.host(r=self.mirror())
+        for offset in (5, 11):
+            producer.begin_transaction()
+            self.produce(range(5), producer=producer)
+            producer.commit_transaction(bridge.PATIENCE)
+            self.commit(offset)
+            self.await_offset(running, offset)
+            self.produce([0], self.target)
+        self.until(lambda: "unexpected records in partition 0 from offset 5" in running.text)
+
     def test_check_commits_nothing_and_names_bad_options(self):
         self.create(self.source)
         self.create(self.target)

@@ -50,11 +50,12 @@ void group_sync::note_copy(std::string_view topic, std::int64_t source_offset, c
     const offset_map::run next{source_offset, copy.offset, 1};
     partition.copies.append(next);
     const auto last = std::exchange(partition.last, next);
-    const bool is_interleaved = last && next.source == last->source_end() && next.target > last->target_end();
+    // The source skips offsets at each transaction marker and after compaction.
+    const bool is_interleaved = last && next.source >= last->source_end() && next.target > last->target_end();
     if (!is_interleaved || std::exchange(reports.has_warned, true)) return;
     host_.warning("mirror.groups: the target topic \"", rd_kafka_topic_name(copy.rkt), "\" has unexpected records in partition ",
                   copy.partition, " from offset ", last->target_end(),
-                  "; if they are another producer's and not duplicates, a group that moves can skip them");
+                  "; if they are another producer's and not the mirror's, a group that moves can skip them");
 }
 
 void group_sync::note_returned(std::string_view topic) {

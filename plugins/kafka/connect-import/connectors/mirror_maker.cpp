@@ -86,7 +86,8 @@ void add_groups(properties& config, node& mirror) {
 void add_mirror_position(connector& flow, node& mirror) {
     const auto alias = flow.config.take("source.cluster.alias", "source");
     mirror["mirrormaker_alias"] = literal(alias);
-    mirror["mirrormaker_alias"].comment("Continues after MirrorMaker's position. Remove the mirrormaker_ options if it has never run.");
+    mirror["mirrormaker_alias"].comment(
+        "Continues after MirrorMaker's position. If it never ran, remove the mirrormaker_ options; keep `mirror: {}`.");
     std::string topic;
     for (const auto* key :
          {"worker.offset.storage.topic", "offset.storage.topic", "target.cluster.offset.storage.topic", "offsets.storage.topic"})
