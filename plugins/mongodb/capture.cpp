@@ -31,6 +31,13 @@ document description_stage(form format) {
     return document::copy_of(stage.object());
 }
 
+// Connect's REST API shows a token as a string that contains it. Invalid text is left for the checkpoint to report.
+std::string with_unquoted_token(const std::string& text) try {
+    const document position = decode_position(text);
+    if (!position["token"].is(BSON_TYPE_UTF8) || position["index"].exists()) return text;
+    return encode_position(document{{"token", decode_position(position["token"].bytes())}});
+} catch (const sdk::failure&) { return text; }
+
 }  // namespace
 
 document filter_of_changes(value filter) {
@@ -128,6 +135,11 @@ void capture::open(const client& with) {
     if (config_.cursor_id) store_ = open_checkpoint(context_, config_, with);
     if (settled_.is_empty() && store_) load_position();
     if (settled_.is_empty()) {
+        const bool has_connector_format = config_.format == form::change_event || config_.format == form::debezium;
+        if (store_ && has_connector_format && config_.reading() == mode::capture_new)
+            host_.warning(
+                config_.name(), " has no saved position, so its capture starts now. If it replaces a stopped connector, ",
+                "the changes since then are missing: stop the route, and set the connector's token with `mqbridge checkpoint set`");
         if (follows) settled_ = position_now(with);
         if (config_.reading() != mode::capture_new) settled_.add("index", 0);
         is_saved_ = config_.reading() != mode::capture_new;  // a snapshot that has not begun may as well begin later
@@ -142,6 +154,7 @@ sdk::checkpoint_reports capture::handle_checkpoint(sdk::checkpoint_request reque
     if (!config_.cursor_id) return {};
     const client server(pool::of(config_.url, config_, false), config_.database);
     server.reach();
+    if (request.action == sdk::checkpoint_action::set) request.position = with_unquoted_token(request.position);
     if (request.position == "now") request.position = encode_position(position_now(server));
     const sdk::checkpoint_report report = open_checkpoint(context_, config_, server).handle(request);
     if (request.action != sdk::checkpoint_action::show) remember_saved(value());

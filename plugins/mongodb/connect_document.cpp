@@ -2,6 +2,7 @@
 
 #include "changes/loose_json.hpp"
 #include "changes/value_text.hpp"
+#include "connect/java_hash.hpp"
 #include "row_document.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
@@ -34,7 +35,7 @@ value double_value(double number) { return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v
 // A schema is given as its members, of which a missing schema has none.
 class connect_converter {
 public:
-    explicit connect_converter(changes::json_parser& json) : json_(json) {}
+    connect_converter(changes::json_parser& json, bool is_key) : json_(json), is_key_(is_key) {}
 
     document container(const json_node& parent, const json_nodes& schema, int depth) {
         constexpr int max_depth = 180;
@@ -43,8 +44,11 @@ public:
         const json_nodes child_schema = json_.children(changes::member(schema, parent.is_array() ? "items" : "values"));
         if (child_schema.empty() && !schema.empty()) reject_field(parent, "of its declared type, or is a map whose keys are not strings");
         document result = parent.is_array() ? document::array() : document();
+        json_nodes children = json_.children(parent);
+        // MongoDB compares embedded documents, such as an _id, in order. The connect middleware has already ordered a key.
+        if (parent.is_object() && depth > 0 && !is_key_) connect::order_by_hash(children);
         std::size_t index = 0;
-        for (const json_node& child : json_.children(parent)) {
+        for (const json_node& child : children) {
             const std::string name = parent.is_array() ? std::to_string(index) : std::string(child.name);
             add(result, name, child, child_schema, depth);
             ++index;
@@ -122,13 +126,14 @@ private:
     }
 
     changes::json_parser& json_;
+    bool is_key_;
     std::string bytes_;
     std::size_t work_ = 0;
 };
 
 }  // namespace
 
-document document_of_connect_data(changes::json_parser& json, std::string_view text) {
+document document_of_connect_data(changes::json_parser& json, std::string_view text, bool is_key) {
     json.clear();
     const json_nodes envelope = json.children(json.parse(text));
     const json_node schema = changes::member(envelope, "schema");
@@ -136,7 +141,7 @@ document document_of_connect_data(changes::json_parser& json, std::string_view t
     if (!schema.exists() || !payload.exists()) throw sdk::rejected("format: connect needs a JSON object with `schema` and `payload`");
     if (payload.is_string()) return document_of_legacy_json(changes::json_of_document(payload.text));
     if (!payload.is_object()) throw sdk::rejected("the record's key or value is neither an object nor a string that contains one");
-    return connect_converter(json).container(payload, json.children(schema), 0);
+    return connect_converter(json, is_key).container(payload, json.children(schema), 0);
 }
 
 }  // namespace mqb::mongodb

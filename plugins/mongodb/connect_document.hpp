@@ -7,6 +7,6 @@
 namespace mqb::mongodb {
 
 // Takes {"schema", "payload"}, in which the schema may be null. A string must contain Extended JSON. Throws rejected.
-document document_of_connect_data(changes::json_parser& json, std::string_view text);
+document document_of_connect_data(changes::json_parser& json, std::string_view text, bool is_key = false);
 
 }  // namespace mqb::mongodb

@@ -92,7 +92,7 @@ document connect_mapper::id_of(sdk::message_view message, const document& conten
     }
     const auto entry = message.metadata().get(broker::keys::key);
     if (!entry || entry->value().empty()) throw sdk::rejected("id_from: the message has no key");
-    const document key = document_of_connect_data(json_, entry->value());
+    const document key = document_of_connect_data(json_, entry->value(), /*is_key=*/true);
     return {{"_id", config_.id_from == "key" ? key["_id"] : value(key)}};
 }
 

@@ -239,6 +239,24 @@ class MongoDb(WithMongoDb):
         self.run_imported(self.source("marks") | STRINGS | {"startup.mode": "copy_existing"})
         self.assertEqual([record["key"] for record in self.records("marks")], ['{"_id": "é\u0915\\u093f\\u0e31\\u02b0\\uffff"}'])
 
+    def test_a_compound_id_replaces_the_document_that_the_connector_stored(self):
+        self.database[self.name].insert_one({"_id": {"a": 2, "z": 1}, "v": "old"})
+        self.produce((None, '{"_id":{"z":1,"a":2},"v":"new"}'))
+        self.run_imported(self.sink() | PLAIN)
+        self.assertEqual([row["v"] for row in self.database[self.name].find()], ["new"])
+
+    def test_a_source_without_a_position_warns_and_a_quoted_token_recovers_the_gap(self):
+        settings, collection = self.source("gap") | STRINGS, self.database.create_collection(self.name)
+        with collection.watch() as changes:
+            collection.insert_one({"_id": 1})
+            position = json.dumps({"token": json.dumps(next(changes)["_id"])})
+        collection.insert_one({"_id": 2})
+        self.assertIn("has no saved position", self.run_imported(settings).text)
+        done = self.bridge("checkpoint", "set", self.name, self.route_file(settings), "--to", position, "--state-dir", "state")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotIn("has no saved position", self.run_imported(settings).text)
+        self.assertEqual([record["key"] for record in self.records("gap")], ['{"_id": 2}'])
+
     def test_events_without_effect_are_counted_and_a_key_is_never_an_operator(self):
         self.database[self.name].insert_one({"_id": 1})
         events = [
@@ -335,7 +353,7 @@ class MongoDbPeer(WithMongoDb):
         self.connect.request("PUT", path + "/stop")
         self.connect.until(lambda: not self.connect.request("GET", path + "/status")["tasks"])
         self.database[self.name].insert_one({"_id": 2})
-        position = json.dumps({"token": json.loads(entry["offset"]["_id"])})
+        position = json.dumps({"token": entry["offset"]["_id"]})
         done = self.bridge("checkpoint", "set", self.name, self.route_file(settings), "--to", position, "--state-dir", "state")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.run_imported(settings)
@@ -358,6 +376,7 @@ class MongoDbPeer(WithMongoDb):
 
     def test_documents_from_plain_json_are_equal(self):
         values = ['{"_id":1,"old":1}', '{"_id":1,"a":[1,1.0,null,{"b":true}],"at":{"$date":1}}', '{"_id":2,"end":1}']
+        values.insert(0, '{"_id":{"z":1,"a":{"region":1,"id":2,"day":3}},"list":[{"z":1,"a":2}]}')
         self.compare_sinks(PLAIN, *(("k", value) for value in values))
 
     def compare_keyed_sinks(self, strategy, overwrites):
