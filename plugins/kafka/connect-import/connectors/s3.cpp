@@ -139,7 +139,9 @@ void add_avro_format(connector& sink, node& output) {
     output["escape_partitions"] = false;
     config.take_only("connect.meta.data", "true");
     if (!config.has("enhanced.avro.schema.support"))
-        sink.note("An Avro enum is stored as a string, as with enhanced.avro.schema.support=false.");
+        sink.note(
+            "As with enhanced.avro.schema.support=false, an Avro enum is stored as a string and a fixed as bytes. "
+            "The schema loses its aliases, its docs and the logical types that Connect lacks, such as timestamp-micros.");
     config.take_only("enhanced.avro.schema.support", "false", "the route stores an enum as a string");
     config.ignore({"s3.compression.type"});  // the connector does not apply it to Avro
 }
