@@ -14,14 +14,12 @@ find_package(simdjson REQUIRED)
 mqb_add_room(sdk/lib/http_client)
 mqb_add_room(sdk/lib/json_schema)
 mqb_add_room(sdk/lib/protobuf_json)
+mqb_add_room(sdk/lib/record_codec)
 
-add_library(avro_parts STATIC avro/codecs.cpp avro/decoder.cpp avro/encoder.cpp avro/from_connect.cpp avro/logical_types.cpp avro/schema.cpp
-    avro/to_connect.cpp json_tree.cpp type_hints.cpp)
-target_include_directories(avro_parts PUBLIC .)
-target_link_libraries(avro_parts PUBLIC mqb::sdk PRIVATE simdjson::simdjson)
 add_library(schema_codecs STATIC json_codec.cpp proto/editions.cpp proto/known_files.cpp protobuf_codec.cpp protobuf_restore.cpp record_metadata.cpp)
+target_include_directories(schema_codecs PUBLIC .)
 target_link_libraries(schema_codecs PUBLIC avro_parts PRIVATE json_schema_parts mqb::protobuf_json)
-set_target_properties(avro_parts schema_codecs PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+set_target_properties(schema_codecs PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(schema_registry LIBS schema_codecs mqb::http_client mqb::payload
     SOURCES config.cpp middleware.cpp plugin.cpp registry_client.cpp schema_cache.cpp)
