@@ -285,7 +285,9 @@ class Imported(ImportCase):
         [(gtids,)] = self.mariadb.sql("SELECT @@gtid_binlog_pos")
         self.write(".env", f"{self.name.upper()}_GTIDS={gtids}\n")
         self.mariadb.sql(*(f"INSERT INTO {table} VALUES (1)" for table in tables))
-        self.succeed("run", self.imported(MYSQL | self.capture(self.mariadb) | {"table.include.list": "mqb.twin,other.item"}), "--drain")
+        self.succeed(
+            "run", self.imported(MYSQL | self.capture(self.mariadb) | {"table.include.list": "absent.a,mqb.twin,other.item"}), "--drain"
+        )
         self.assertEqual(self.operations(), {table: ["c"] for table in tables})
 
     def test_a_jdbc_table_outside_the_search_path_fails_with_its_full_name(self):

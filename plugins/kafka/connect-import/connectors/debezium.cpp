@@ -188,8 +188,7 @@ std::vector<std::string> databases_of(const std::vector<std::string>& table_patt
     return plain_names(found, 1);
 }
 
-/// Returns a database to connect to.
-std::string take_mysql_tables(properties& config, route& capture, node& endpoint) {
+void take_mysql_tables(properties& config, route& capture, node& endpoint) {
     auto databases = take_name_patterns(config, "database");
     auto tables = take_name_patterns(config, "table");
     const auto named = plain_names(databases.included, 1);
@@ -206,7 +205,6 @@ std::string take_mysql_tables(properties& config, route& capture, node& endpoint
     if (listed.empty()) listed.emplace_back("*.*");
     endpoint["tables"] = listed;
     add_table_filter(capture, databases, tables);
-    return listed.front() == "*.*" ? "information_schema" : listed.front().substr(0, listed.front().find('.'));
 }
 
 }  // namespace
@@ -244,10 +242,10 @@ void translate_debezium_mysql(connector& source) {
         "database.ssl.mode", "preferred",
         {"preferred", "disabled", "required", "verify_ca", "verify_identity", "disable", "trust", "verify-ca", "verify-full"});
     const auto query = ssl_mode == "preferred" ? "" : "?ssl-mode=" + mysql_ssl_mode(ssl_mode);
-    endpoint["url"] = "";  // keeps its place until the database is known
+    // A listed database need not exist yet, or may have another spelling.
+    endpoint["url"] = "mysql://" + take_database_address(config, "3306") + "/information_schema" + query;
     take_sql_login(source, endpoint, "database.user", "database.password");
-    const auto database = take_mysql_tables(config, capture, endpoint);
-    endpoint["url"] = "mysql://" + take_database_address(config, "3306") + "/" + database + query;
+    take_mysql_tables(config, capture, endpoint);
     if (takes_snapshot(config)) endpoint["consume"] = "capture_all";
     endpoint["start_gtids"] =
         source.variable("gtids", "`gtids` in GET /connectors/" + source.name + "/offsets, after the connector has stopped");
