@@ -96,7 +96,7 @@ export interface _InputAbfsTls {
 export interface _InputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
   "format_options"?: Record<string, unknown>;
   "csv"?: _InputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
@@ -258,12 +258,13 @@ export interface _InputDirSpool {
 
 export interface _InputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
   "format_options"?: Record<string, unknown>;
   "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
+  "keep_empty_lines"?: boolean | Variable;
   "encoding"?: string;
   "csv"?: _InputAbfsCsv;
   "max_record_bytes"?: number | bigint | string | Variable;
@@ -368,7 +369,7 @@ export interface _InputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "parquet" | Variable;
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable;
   "format_options"?: Record<string, unknown>;
   "csv"?: _InputAbfsCsv;
   "encoding"?: string;
@@ -1061,7 +1062,7 @@ export interface _OutputAbfsRolling {
 export interface _OutputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
   "format_options"?: Record<string, unknown>;
   "csv"?: _OutputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
@@ -1278,7 +1279,7 @@ export interface _OutputFileRolling {
 
 export interface _OutputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
   "format_options"?: Record<string, unknown>;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -1339,7 +1340,7 @@ export interface _OutputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "parquet" | Variable;
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable;
   "format_options"?: Record<string, unknown>;
   "csv"?: _OutputAbfsCsv;
   "tls"?: _InputAbfsTls;
@@ -2238,7 +2239,7 @@ export interface _OutputMiddlewareRetry {
 }
 
 export interface _InputMiddlewareSplit {
-  "format"?: "json" | "lines" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "parquet" | Variable;
+  "format"?: "json" | "lines" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
   "format_options"?: Record<string, unknown>;
   "csv"?: _InputAbfsCsv;
   "encoding"?: string;

@@ -101,7 +101,7 @@ _InputAbfsTls = TypedDict("_InputAbfsTls", {
 _InputAbfs = TypedDict("_InputAbfs", {
     "url": Required["_String"],
     "azure": "_InputAbfsAzure",
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet']",
     "format_options": "Mapping[str, Any]",
     "csv": "_InputAbfsCsv",
     "record_bytes": "int | _String",
@@ -263,12 +263,13 @@ _InputDirSpool = TypedDict("_InputDirSpool", {
 
 _InputFile = TypedDict("_InputFile", {
     "path": Required["_String"],
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet']",
     "format_options": "Mapping[str, Any]",
     "mode": "Literal['consume'] | Literal['subscribe'] | Literal['group_subscribe']",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
     "delimiter": "_String",
+    "keep_empty_lines": "bool",
     "encoding": "_String",
     "csv": "_InputAbfsCsv",
     "max_record_bytes": "int | _String",
@@ -373,7 +374,7 @@ _InputHttp = TypedDict("_InputHttp", {
     "pass_through_status": "bool",
     "compression_enabled": "bool",
     "compression_threshold_bytes": "int | _String",
-    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['parquet']",
+    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['avro'] | Literal['parquet']",
     "format_options": "Mapping[str, Any]",
     "csv": "_InputAbfsCsv",
     "encoding": "_String",
@@ -1066,7 +1067,7 @@ _OutputAbfsRolling = TypedDict("_OutputAbfsRolling", {
 _OutputAbfs = TypedDict("_OutputAbfs", {
     "url": Required["_String"],
     "azure": "_InputAbfsAzure",
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet']",
     "format_options": "Mapping[str, Any]",
     "csv": "_OutputAbfsCsv",
     "record_bytes": "int | _String",
@@ -1283,7 +1284,7 @@ _OutputFileRolling = TypedDict("_OutputFileRolling", {
 
 _OutputFile = TypedDict("_OutputFile", {
     "path": Required["_String"],
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet']",
     "format_options": "Mapping[str, Any]",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
@@ -1344,7 +1345,7 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "pass_through_status": "bool",
     "compression_enabled": "bool",
     "compression_threshold_bytes": "int | _String",
-    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['parquet']",
+    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['avro'] | Literal['parquet']",
     "format_options": "Mapping[str, Any]",
     "csv": "_OutputAbfsCsv",
     "tls": "_InputAbfsTls",
@@ -2243,7 +2244,7 @@ _OutputMiddlewareRetry = TypedDict("_OutputMiddlewareRetry", {
 }, total=False)
 
 _InputMiddlewareSplit = TypedDict("_InputMiddlewareSplit", {
-    "format": "Literal['json'] | Literal['lines'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['parquet']",
+    "format": "Literal['json'] | Literal['lines'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet']",
     "format_options": "Mapping[str, Any]",
     "csv": "_InputAbfsCsv",
     "encoding": "_String",
