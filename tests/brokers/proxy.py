@@ -4,12 +4,13 @@ import socket
 import threading
 import time
 
+import distance
 import servers
 
 
 class Proxy:
     """A context manager. Set `target` to the port of the server, `delay` to the seconds that each piece takes.
-    `rewrite` may change each piece."""
+    `rewrite` may change each piece. `round_trip` adds so many seconds to new connections, without limiting their throughput."""
 
     def __init__(self):
         self.port, self.target, self.delay = servers.free_port(), None, 0
@@ -17,6 +18,7 @@ class Proxy:
         self._sockets, self._silent = [], set()
         self.rewrite = bytes
         self.accepted = 0
+        self.round_trip = 0
 
     def __enter__(self):
         threading.Thread(target=self._accept, daemon=True).start()
@@ -49,6 +51,9 @@ class Proxy:
                 except OSError:
                     client.close()
                     continue
+                if self.round_trip:
+                    self._sockets.append(server)
+                    server = distance.distant(server, self.round_trip)
                 self._sockets += [client, server]
                 for way in ((client, server), (server, client)):
                     way[0].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

@@ -1,10 +1,12 @@
 """The network between the bridge and a server: a loopback proxy that can break at an exact byte, stall, and terminate TLS."""
 
 import contextlib
+import os
 import select
 import socket
 import threading
 
+import distance
 import servers
 
 
@@ -14,6 +16,7 @@ class Link:
     def __init__(self):
         self.port = servers.free_port()
         self.target = None
+        self.round_trip = float(os.environ.get("MQB_ROUND_TRIP_MS", "0")) / 1000  # seconds, for new connections
         self.connections = 0
         self.requests = 0  # reads from clients
         self.rewrite = bytes  # applied to the data of clients
@@ -87,6 +90,8 @@ class Link:
         with contextlib.suppress(OSError), contextlib.ExitStack() as stack:
             stack.enter_context(self._registered(client))
             server = stack.enter_context(self._registered(socket.create_connection(("127.0.0.1", self.target))))
+            if self.round_trip:
+                server = stack.enter_context(self._registered(distance.distant(server, self.round_trip)))
             if self.handshake:
                 client, server = map(stack.enter_context, self.handshake(client, server))
             self._forward(client, server)
