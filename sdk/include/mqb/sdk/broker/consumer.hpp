@@ -14,12 +14,22 @@ public:
     using endpoint::endpoint;
 
     status receive(receive_call& call) {
+        std::optional<status> result;
+        try_inline(inline_call::receive, [&] { result = receive_inline(call); });
+        if (result) return *result;
         return hand_over(call, [this](operation<receive_call>& taken) {
             if (why_closed()) return taken.complete(*why_closed());
             receiving_ = std::move(taken);
         });
     }
     status settle(settle_call& call) {
+        bool is_settled = false;
+        try_inline(inline_call::settle, [&] {
+            if (!may_settle_inline(call.batch()) || has_replies(call)) return;
+            settle_now(call);
+            is_settled = true;
+        });
+        if (is_settled) return status::done;
         return hand_over(call, [this](operation<settle_call>& taken) {
             if (is_current(taken->batch())) guarded([&] { settle_now(*taken); });
             if (!is_current(taken->batch())) taken->all_gone();
@@ -27,6 +37,14 @@ public:
         });
     }
     void free_batch(void* raw) {
+        bool is_released = false;
+        try_inline(inline_call::settle, [&] {
+            if (!may_settle_inline(raw)) return;
+            give_back_all(batches_.of(raw)->extra);
+            batches_.recycle(raw);
+            is_released = true;
+        });
+        if (is_released) return;
         post([this, raw] {
             if (is_current(raw)) guarded([&] { give_back_all(batches_.of(raw)->extra); });
             batches_.recycle(raw);
@@ -63,7 +81,7 @@ protected:
     // With the promise emptied_at_stop: takes nothing new from the broker.
     virtual void unsubscribe() {}
 
-    bool is_asked() const noexcept { return static_cast<bool>(receiving_); }
+    bool is_asked() const noexcept { return is_receiving_inline_ || static_cast<bool>(receiving_); }
     // For one that is refused after reply() has returned.
     void drop_reply(std::string_view why) {
         host().count("replies_dropped", 1);
@@ -80,13 +98,38 @@ private:
 
     bool is_current(void* raw) const noexcept { return batches_.of(raw)->extra.connection == connection_; }
 
+    static bool has_replies(const settle_call& call) noexcept {
+        for (const settle_entry entry : call)
+            if (entry.reply()) return true;
+        return false;
+    }
+    // A drain may end with this settlement, which only a turn finds out.
+    bool may_settle_inline(void* raw) noexcept {
+        const bool is_draining = receiving_ && (receiving_->drains() || is_finite());
+        return !is_draining && is_current(raw) && batches_.of(raw)->size() <= max_inline_messages;
+    }
+    std::optional<status> receive_inline(receive_call& call) {
+        if (has_backlog_ || call.drains() || is_finite()) return {};
+        is_receiving_inline_ = true;
+        auto next = take_batch(call);
+        is_receiving_inline_ = false;
+        if (next->size() != 0) return next.give(call);
+        receiving_ = call.later();
+        return status::pending;
+    }
+    open_batch<note> take_batch(const receive_call& call) {
+        auto next = batches_.open();
+        take(*next, next->extra.receipts, call);
+        next->extra.connection = connection_;
+        next->extra.is_settled.assign(next->size(), false);
+        has_backlog_ = next->size() > max_inline_messages || !next->takes(call);
+        return next;
+    }
+
     void turn() final {
         serve();
         if (!receiving_) return;
-        auto next = batches_.open();
-        take(*next, next->extra.receipts, *receiving_);
-        next->extra.connection = connection_;
-        next->extra.is_settled.assign(next->size(), false);
+        auto next = take_batch(*receiving_);
         if (next->size() != 0) return receiving_.complete(next.give(*receiving_));
         if ((receiving_->drains() || is_finite()) && is_drained()) receiving_.complete(status::end);
     }
@@ -118,6 +161,7 @@ private:
     }
     void fail_all(const failure& why) noexcept final {
         ++connection_;
+        is_receiving_inline_ = false;
         if (receiving_) receiving_.complete(why);
     }
 
@@ -125,6 +169,8 @@ private:
     operation<receive_call> receiving_;
     std::uint64_t connection_ = 0;
     bool has_dropped_ = false;
+    bool has_backlog_ = false;  // the last batch was large or full
+    bool is_receiving_inline_ = false;
 };
 
 }  // namespace mqb::sdk::broker

@@ -33,8 +33,16 @@ private:
     clock::time_point last_ = clock::now();
 };
 
+// A call of the host that may run on the caller's thread. Each also runs watched(); none runs open(), serve() or close().
+enum class inline_call : std::uint8_t {
+    send,     // publish() and flush()
+    settle,   // record() or give_back(), and flush(); never reply()
+    receive,  // take(), outside a drain
+};
+
 // Base: sdk::consumer or sdk::publisher. States: closed -> open -> closed …; whatever a virtual function throws closes it, and is the answer
 // of every call until the host connects again. Threads: the virtual functions run on the one thread, so their members need no lock.
+// With can_run_inline(), some also run on the host's threads, but never two at once.
 template <class Base>
 class endpoint : public Base {
 public:
@@ -87,6 +95,9 @@ protected:
     virtual pollfd watched() = 0;
     // [any] The thread has not seen a cancel for half a second: break the connection that it blocks on.
     virtual void interrupt() noexcept {}
+    // Whether a small call may now run on the route's thread, which saves waking this one. Asked only while the connection is open.
+    // Return true only if its functions cannot wait, even on a stalled socket. No serve() follows them unless they call hurry().
+    virtual bool can_run_inline(inline_call /*call*/) noexcept { return false; }
     // For `check --connect`, behind open(): throws what the first message would be refused for. Moves none.
     virtual void try_permissions() {}
     // Names something that open() has created on the server, such as "the queue 'orders'", for `check --connect` to print.
@@ -110,6 +121,8 @@ protected:
     static constexpr std::chrono::milliseconds tick{100};
 
     // ---- for broker::consumer and broker::publisher ----
+    // Larger batches are worth a hand-off, because the two threads then work in parallel.
+    static constexpr std::size_t max_inline_messages = 16, max_inline_bytes = 64 << 10;
     virtual void turn() = 0;
     virtual void abandon(std::uint64_t id) = 0;
     virtual void fail_all(const failure& why) noexcept = 0;
@@ -132,6 +145,21 @@ protected:
         post([take, taken = std::make_shared<operation<Call>>(call.later())] { take(*taken); });
         return status::pending;
     }
+    // Runs `work` on the caller's thread if the endpoint's thread is idle and no job is queued. Never waits for that thread.
+    // `work` must complete no operation. If it throws, the endpoint's thread closes the connection before it runs any later job.
+    void try_inline(inline_call call, const auto& work) {
+        if (std::this_thread::get_id() == thread_.get_id()) return;  // inside a completion
+        std::unique_lock state(state_mutex_, std::try_to_lock);
+        if (!state || closed_ || has_jobs() || !can_run_inline(call)) return;
+        try {
+            work();
+            if (!is_poll_outdated()) return;
+        } catch (const std::exception&) {
+            return post([error = std::current_exception()] { std::rethrow_exception(error); });
+        }
+        state.unlock();
+        bell_->ring();
+    }
     void guarded(const auto& work) noexcept {
         try {
             return work();
@@ -144,12 +172,31 @@ protected:
     }
 
 private:
+    bool has_jobs() {
+        const std::lock_guard lock(mutex_);
+        return !jobs_.empty();
+    }
+    bool is_poll_outdated() {
+        const pollfd wanted = watched();
+        if (wanted.fd >= 0 && (wanted.fd != polled_.fd || (wanted.events & ~polled_.events) != 0)) return true;
+        return clock::now() + wait_ < poll_deadline_;
+    }
+    void wait_for_work(std::unique_lock<std::mutex>& state) {
+        polled_ = closed_ ? pollfd{-1, 0, 0} : watched();
+        poll_deadline_ = clock::now() + wait_;
+        const int timeout_ms = closed_ ? -1 : static_cast<int>(std::exchange(wait_, tick).count());
+        pollfd both[] = {{bell_->descriptor(), POLLIN, 0}, polled_};
+        state.unlock();
+        ::poll(both, 2, timeout_ms);
+        if (both[0].revents != 0) bell_->reset();
+        state.lock();
+    }
     void run() {
+        ::pthread_setname_np(::pthread_self(), std::is_same_v<Base, sdk::consumer> ? "mqb-input" : "mqb-output");
+        std::unique_lock state(state_mutex_);
         std::vector<std::function<void()>> jobs;
         for (bool is_last = false; !is_last; jobs.clear()) {
-            pollfd both[] = {{bell_->descriptor(), POLLIN, 0}, closed_ ? pollfd{-1, 0, 0} : watched()};
-            ::poll(both, 2, closed_ ? -1 : static_cast<int>(std::exchange(wait_, tick).count()));
-            if (both[0].revents != 0) bell_->reset();
+            wait_for_work(state);
             is_last = is_stopping_;
             {
                 std::lock_guard lock(mutex_);
@@ -182,6 +229,11 @@ private:
         if (is_stuck) interrupt();
         set_alarm();
     }
+
+    // Guards all that the virtual functions use. The thread holds it except in poll(). Callers only try it, so it cannot deadlock.
+    std::mutex state_mutex_;
+    pollfd polled_{-1, 0, 0};
+    clock::time_point poll_deadline_;
 
     std::mutex mutex_;  // of the next four lines
     std::vector<std::function<void()>> jobs_;

@@ -33,10 +33,17 @@ public:
     }
     status send(send_call& call) {
         if (call.flushes()) return status::done;  // nothing is held back
+        bool is_queued = false;
+        try_inline(inline_call::send, [&] {
+            if (!may_send_inline(call)) return;
+            is_queued = true;
+            queue_send(call.later());
+            publish_inline();
+        });
+        if (is_queued) return status::pending;
         return hand_over(call, [this](operation<send_call>& taken) {
             if (why_closed()) return taken.complete(*why_closed());
-            const std::uint32_t size = taken->size();
-            sends_.push_back({std::move(taken), std::exchange(next_, next_ + size), std::vector<bool>(size), 0, size, {}});
+            queue_send(std::move(taken));
         });
     }
 
@@ -144,6 +151,26 @@ private:
         of->call->outcome(of->index(number)).result = result;
         of->call->outcome(of->index(number)).number = as;
         if (!why.empty()) of->call->explain(of->index(number), why);
+    }
+
+    void queue_send(operation<send_call> call) {
+        const std::uint32_t size = call->size();
+        sends_.push_back({std::move(call), std::exchange(next_, next_ + size), std::vector<bool>(size), 0, size, {}});
+    }
+    // The send is small, and no earlier message waits to be published.
+    bool may_send_inline(const send_call& call) const noexcept {
+        if (call.size() > max_inline_messages || !resends_.is_unlimited()) return false;
+        if (!sends_.empty() && sends_.back().published != sends_.back().is_decided.size()) return false;
+        std::size_t bytes = 0;
+        for (const auto message : call) bytes += message.text().size();
+        return bytes <= max_inline_bytes;
+    }
+    void publish_inline() {
+        allowance_ = SIZE_MAX;
+        const bool is_published = publish_rest(sends_.back());
+        flush();
+        const bool has_result = std::ranges::any_of(sends_, [](const open_send& open) { return open.undecided == 0; });
+        if (!is_published || has_result || !resends_.is_unlimited()) hurry();
     }
 
     void turn() final {
