@@ -38,6 +38,14 @@ public:
     stream(int port, std::string name) : name_(std::move(name)), link_(redisConnect("127.0.0.1", port)) {}
 
     void create() override {}
+    void remove() override {
+        redisAppendCommand(link_, "DEL %s", name_.c_str());
+        next_reply();
+    }
+    void rewind() override {
+        redisAppendCommand(link_, "XGROUP DESTROY %s g", name_.c_str());
+        next_reply();
+    }
     std::int64_t size() override {
         redisAppendCommand(link_, "XLEN %s", name_.c_str());
         return next_reply()->integer;
@@ -83,7 +91,16 @@ public:
         : name_(std::move(name)), link_(PQconnectdb(("host=127.0.0.1 user=mqb dbname=postgres port=" + std::to_string(port)).c_str())) {}
 
     void create() override { run("CREATE TABLE " + name_ + " (id BIGSERIAL PRIMARY KEY, body TEXT)"); }
-    std::int64_t size() override { return std::stoll(PQgetvalue(run("SELECT count(*) FROM " + name_).get(), 0, 0)); }
+    void remove() override { run("DROP TABLE " + name_); }
+    // Counts only the rows above those that had no gap, so that watching takes little of the server's time.
+    std::int64_t size() override {
+        const auto result =
+            run("SET enable_seqscan = off; SET max_parallel_workers_per_gather = 0; SELECT count(*), coalesce(max(id), 0) FROM " + name_ +
+                " WHERE id > " + std::to_string(gapless_));
+        const std::int64_t count = gapless_ + std::stoll(PQgetvalue(result.get(), 0, 0));
+        if (count == std::stoll(PQgetvalue(result.get(), 0, 1))) gapless_ = count;
+        return count;
+    }
     void flush() override {
         if (!rows_.empty()) run("INSERT INTO " + name_ + " (body) VALUES " + std::exchange(rows_, {}));
     }
@@ -106,6 +123,7 @@ private:
     const std::string name_;
     PGconn* const link_;
     std::string rows_;
+    std::int64_t gapless_ = 0;
 };
 
 }  // namespace

@@ -10,10 +10,11 @@ import sys
 import time
 from collections.abc import Iterator
 
-from measuring import OURS, Config, Figures, Setting, running
+from measuring import OURS, PEERS, Config, Figures, Rounds, Setting, running
 
 FLOORS = pathlib.Path(__file__).resolve().parents[1] / "floors"
 ROWS = 1_000_000
+PEER_SECONDS, TIMEOUT = 3, 60
 SCHEMA = {"type": "object", "properties": {"id": {"type": "integer"}, "amount": {"type": "number"}, "active": {"type": "boolean"}}}
 MAPPING = "root = this\nroot.id = this.id.number()\nroot.amount = this.amount.number()\nroot.active = this.active.bool()"
 
@@ -28,18 +29,31 @@ class Work:
     options: tuple[str, ...] = ()
 
 
-def measure(work: Work, command: list[str]) -> Figures:
+def touch_pages(path: pathlib.Path) -> None:
+    """A virtual machine may have returned free memory to its host, and the first program to use it again would pay for that."""
+    with path.open("wb") as file:
+        file.writelines([bytes(1 << 20)] * 400)
+    path.unlink()
+
+
+def measure(work: Work, command: list[str], time_limit: float | None) -> Figures:
+    """At a time limit, the program is stopped and rated by what it has written."""
     out = pathlib.Path("out")
+    touch_pages(out)
     with running(command) as process:
-        status = process.wait()
+        has_ended = process.ends_within(time_limit or TIMEOUT)
         seconds = time.monotonic() - process.began
-    if status != 0 or sorted(map(int, re.findall(work.id_pattern, out.read_bytes()))) != work.ids:
-        process.fail("the output is not what was expected")
+        if (has_ended and process.wait() != 0) or not out.exists():
+            process.fail("the copy has failed")
+    ids = sorted(map(int, re.findall(work.id_pattern + rb"\D", out.read_bytes())))
     out.unlink()
-    return process.figures(work.messages, seconds)
+    expected = sorted(set(ids).intersection(work.ids)) if time_limit and not has_ended else work.ids
+    if not ids or ids != expected:
+        process.fail("the output is not what was expected")
+    return process.figures(work.messages * len(ids) // len(work.ids), seconds)
 
 
-def compare(setting: Setting, work: Work) -> dict[str, Figures]:
+def compare(setting: Setting, work: Work) -> Rounds:
     copy = ["copy", work.source, "file://out?format=raw", "--drain", *work.options]
     output = {"file": {"path": "out", "codec": "lines"}, "processors": [{"archive": {"format": "lines"}}]}
     commands = {
@@ -47,7 +61,8 @@ def compare(setting: Setting, work: Work) -> dict[str, Figures]:
         "mq-bridge": setting.mq_bridge(*copy),
         "Bento": setting.bento(work.bento | {"output": output}),
     }
-    return setting.interleave({name: functools.partial(measure, work, command) for name, command in commands.items()})
+    limits = dict.fromkeys(PEERS, PEER_SECONDS * setting.scale)
+    return setting.compare({name: functools.partial(measure, work, command, limits.get(name)) for name, command in commands.items()})
 
 
 def csv_works() -> Iterator[tuple[str, Work]]:
@@ -75,7 +90,7 @@ def line_works(label: str, size: int) -> Iterator[tuple[str, Work]]:
         yield "Lines through `amount > 500`", Work("file://in?format=raw", filtered, count, ids, options=("--filter", "amount > 500"))
 
 
-def results(setting: Setting, payloads: dict[str, int]) -> Iterator[tuple[str, dict[str, Figures]]]:
+def results(setting: Setting, payloads: dict[str, int]) -> Iterator[tuple[str, Rounds]]:
     for label, size in payloads.items():
         for works in (csv_works() if size == 200 else iter(()), line_works(label, size)):
             for title, work in works:

@@ -1,8 +1,9 @@
-// HTTP/1.1 on loopback as a queue: a client with 64 connections, or a server. Both need Content-Length.
+// HTTP/1.1 on loopback as a queue: a client with many connections, or a server. Both need Content-Length.
 #include "queues.hpp"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -24,7 +25,7 @@ struct connection {
     // False at the end of the stream.
     bool read_more() {
         static std::array<char, 1 << 16> part;
-        const ssize_t size = ::read(socket, part.data(), part.size());
+        const ssize_t size = tls ? SSL_read(tls.get(), part.data(), part.size()) : ::read(socket, part.data(), part.size());
         if (size > 0) input.append(part.data(), static_cast<std::size_t>(size));
         return size > 0;
     }
@@ -41,27 +42,30 @@ struct connection {
     }
     void consume(std::string_view body) { input.erase(0, static_cast<std::size_t>(body.end() - input.data())); }
     void write(std::string_view text) const {
-        if (::send(socket, text.data(), text.size(), MSG_NOSIGNAL) != std::ssize(text)) throw std::runtime_error("cannot write a message");
+        const ssize_t size =
+            tls ? SSL_write(tls.get(), text.data(), static_cast<int>(text.size())) : ::send(socket, text.data(), text.size(), MSG_NOSIGNAL);
+        if (size != std::ssize(text)) throw std::runtime_error("cannot write a message");
     }
 
     int socket = -1;
+    std::shared_ptr<SSL> tls = {};
     std::string input = {};
     bool awaits_response = false;
 };
 
 class http final : public queue {
 public:
-    explicit http(int port) {
+    http(int port, std::size_t connections, bool has_tls) : connections_(connections), tls_(has_tls ? SSL_CTX_new(TLS_method()) : nullptr) {
         address_.sin_family = AF_INET;
         address_.sin_port = htons(static_cast<std::uint16_t>(port));
         address_.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     }
 
     void create() override {}
+    [[nodiscard]] bool stores_messages() const override { return false; }
     std::int64_t size() override { throw std::runtime_error("HTTP has no backlog"); }
     void send(const std::string& payload) override {
-        constexpr std::size_t most_in_flight = 64;
-        const std::size_t turn = sent_++ % most_in_flight;
+        const std::size_t turn = sent_++ % connections_;
         if (turn == links_.size()) links_.push_back(connect());
         connection& link = links_[turn];
         await_response(link);
@@ -70,6 +74,9 @@ public:
     }
     void flush() override { std::ranges::for_each(links_, await_response); }
     void subscribe() override {
+        if (tls_ && (SSL_CTX_use_certificate_chain_file(tls_, "server.pem") != 1 ||
+                     SSL_CTX_use_PrivateKey_file(tls_, "server.pem", SSL_FILETYPE_PEM) != 1))
+            throw std::runtime_error("cannot read server.pem");
         links_.push_back({new_socket()});
         if (::bind(links_[0].socket, address(), sizeof address_) != 0 || ::listen(links_[0].socket, SOMAXCONN) != 0)
             throw std::runtime_error("cannot listen");
@@ -88,7 +95,8 @@ public:
             }
         }
         std::erase_if(links_, [](const connection& link) { return link.socket < 0; });
-        if (ready[0].revents != 0) links_.push_back({::accept(links_[0].socket, nullptr, nullptr)});
+        while (ready[0].revents != 0 && ::poll(ready.data(), 1, 0) == 1)
+            links_.push_back(open(::accept(links_[0].socket, nullptr, nullptr), SSL_accept));
     }
 
 private:
@@ -106,11 +114,18 @@ private:
         if (!link.input.starts_with("HTTP/1.1 2")) throw std::runtime_error(link.input.substr(0, 300));
         link.consume(*body);
     }
+    connection open(int socket, int (*handshake)(SSL*)) const {
+        if (!tls_) return {socket};
+        const std::shared_ptr<SSL> session(SSL_new(tls_), SSL_free);
+        SSL_set_fd(session.get(), socket);
+        if (handshake(session.get()) != 1) throw std::runtime_error("the TLS handshake has failed");
+        return {socket, session};
+    }
     // The server may still be starting.
     connection connect() {
         for (int attempt = 0; attempt < 500; ++attempt) {
             const int made = new_socket();
-            if (::connect(made, address(), sizeof address_) == 0) return {made};
+            if (::connect(made, address(), sizeof address_) == 0) return open(made, SSL_connect);
             ::close(made);
             std::this_thread::sleep_for(std::chrono::milliseconds(20));
         }
@@ -118,6 +133,8 @@ private:
     }
     [[nodiscard]] const sockaddr* address() const { return reinterpret_cast<const sockaddr*>(&address_); }
 
+    const std::size_t connections_;
+    SSL_CTX* const tls_;
     sockaddr_in address_{};
     std::vector<connection> links_;  // of a server, the first one listens
     std::size_t sent_ = 0;
@@ -125,6 +142,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<queue> http_port(int port) { return std::make_unique<http>(port); }
+std::unique_ptr<queue> http_port(int port, std::size_t connections, bool has_tls) {
+    return std::make_unique<http>(port, connections, has_tls);
+}
 
 }  // namespace mqb::bench

@@ -1,25 +1,40 @@
 """Runs programs in turn and keeps the medians of what they took."""
 
+import collections
 import contextlib
 import dataclasses
 import json
 import os
 import pathlib
 import re
+import select
 import signal
 import statistics
 import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 
 OURS = "mqbridge"
+PEERS = ["mq-bridge", "Bento"]
+PROGRAMS = [OURS, *PEERS]
 
 Config = dict[str, object]
 Figures = dict[str, float]
+Rounds = dict[str, list[Figures]]  # by program; empty for one that has failed
 
 
 class RunError(Exception):
     """A program has not moved all messages intact."""
+
+
+def medians(rounds: list[Figures]) -> Figures:
+    return {key: statistics.median(one[key] for one in rounds) for key in rounds[0]} if rounds else {}
+
+
+def is_outrun(name: str, results: Rounds) -> bool:
+    """Whether a peer has under half the rate of the other peer, or under a tenth of any program's."""
+    rates = {program: medians(rounds).get("per_second", 0) for program, rounds in results.items()}
+    return name in PEERS and any(rates[name] * (2 if other in PEERS else 10) < rate for other, rate in rates.items())
 
 
 @dataclasses.dataclass
@@ -28,6 +43,7 @@ class Setting:
     peers: pathlib.Path
     rounds: int
     skipped: list[str]  # programs
+    scale: float = 1  # of times and backlogs
 
     def mqbridge(self, *arguments: str) -> list[str]:
         return [str(self.programs / "mqbridge"), *arguments]
@@ -38,6 +54,20 @@ class Setting:
     def bento(self, config: Config) -> list[str]:
         pathlib.Path("bento.json").write_text(json.dumps({"http": {"enabled": False}, "logger": {"level": "WARN"}} | config))
         return [str(self.peers / "bento"), "-c", "bento.json"]
+
+    def compare(self, runs: Mapping[str, Callable[[], Figures]]) -> Rounds:
+        """Every second round runs in reverse order. A program leaves when it fails or is outrun."""
+        results: Rounds = {name: [] for name in runs if name not in self.skipped}
+        order = list(results)
+        for _ in range(self.rounds):
+            for name in order:
+                try:
+                    results[name].append(runs[name]())
+                except RunError as error:
+                    print(error, file=sys.stderr)
+                    results[name] = []
+            order = [name for name in reversed(order) if results[name] and not is_outrun(name, results)]
+        return results
 
     def interleave(self, runs: dict[str, Callable[[], Figures]], rounds: int | None = None) -> dict[str, Figures]:
         """The median of each figure of each program. Every second round runs in reverse order. A peer that fails has no figures."""
@@ -74,10 +104,30 @@ class Process:
         self.peak_mib = int(re.findall(r"\d+", pathlib.Path("peak").read_text())[-1]) / 1024
         return status
 
+    def ends_within(self, seconds: float) -> bool:
+        end = os.pidfd_open(self.pid)
+        try:
+            return bool(select.select([end], [], [], seconds)[0])
+        finally:
+            os.close(end)
+
+    def children(self) -> list[str]:
+        return pathlib.Path(f"/proc/{self.pid}/task/{self.pid}/children").read_text().split()
+
+    def context_switches(self) -> collections.Counter[str]:
+        """Voluntary and involuntary ones, for each living thread."""
+        counts: collections.Counter[str] = collections.Counter()
+        for child in self.children():
+            for thread in pathlib.Path(f"/proc/{child}/task").iterdir():
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                    counts[thread.name] = sum(map(int, re.findall(r"ctxt_switches:\s*(\d+)", (thread / "status").read_text())))
+        return counts
+
     def kill(self) -> None:
         if not self.has_ended:
-            for child in pathlib.Path(f"/proc/{self.pid}/task/{self.pid}/children").read_text().split():
-                os.kill(int(child), signal.SIGKILL)
+            for child in self.children():
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(int(child), signal.SIGKILL)
             self.wait()
 
     def fail(self, problem: str) -> None:

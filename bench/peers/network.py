@@ -2,14 +2,29 @@
 
 import contextlib
 import pathlib
+import random
 import socket
 import subprocess
+import time
 from collections.abc import Iterator
+
+# Below the kernel's range for outgoing connections, which could take a port before its server does.
+UNUSED_PORTS = iter(random.sample(range(10000, 30000), 20000))
 
 
 def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return int(probe.getsockname()[1])
+    for port in UNUSED_PORTS:
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return port
+    raise RuntimeError("no port is free")
+
+
+def listens_soon(port: int) -> bool:
+    for _ in range(500):
+        with contextlib.suppress(ConnectionRefusedError), socket.create_connection(("127.0.0.1", port)):
+            return True
+        time.sleep(0.01)
+    return False
 
 
 @contextlib.contextmanager

@@ -1,9 +1,12 @@
 // Fills, watches and verifies a queue for bench.py.
 //
-//   bench_probe KIND PORT NAME create
+//   bench_probe KIND PORT NAME create|remove|rewind
 //   bench_probe KIND PORT NAME wait COUNT                  until the queue has so many messages
 //   bench_probe KIND PORT NAME send COUNT BYTES RATE FIRST  RATE 0 is unlimited; the ids begin at FIRST
-//   bench_probe KIND PORT NAME receive COUNT BYTES          prints "ready", "first" and a JSON report, each on a line
+//   bench_probe KIND PORT NAME receive COUNT BYTES [SENT]   verifies COUNT distinct messages out of SENT
+//   bench_probe KIND PORT NAME watch COUNT BYTES MS         samples the count, for at most MS after the first message
+//
+// The last two print "ready", "first" when they have received a message, and a JSON report, each on a line.
 //
 // A message carries the time at which it was due, so a sender that falls behind adds to the latency (an open loop).
 // Negative ids are warm-up messages.
@@ -26,6 +29,8 @@ using std::chrono::nanoseconds;
 using std::chrono::steady_clock;
 
 constexpr std::string_view id_key = R"({"id":)", due_key = R"(,"due":)";
+constexpr std::chrono::seconds patience{8};
+constexpr std::chrono::milliseconds sample_interval{15};
 
 void fill(std::string& payload, std::int64_t id, std::int64_t due, std::size_t bytes) {
     payload.assign(id_key).append(std::to_string(id)).append(due_key).append(std::to_string(due)).append(R"(,"pad":")");
@@ -46,37 +51,83 @@ void send(queue& to, std::int64_t count, std::size_t bytes, std::int64_t rate, s
     to.flush();
 }
 
-void receive(queue& from, std::size_t count, std::size_t bytes) {
-    std::vector<std::int64_t> latencies(count, -1);
-    std::size_t distinct = 0, repeated = 0, damaged = 0;
-    bool has_any = false;
-    std::string expected;
-    auto last = steady_clock::now();
-    const queue::receiver take = [&](std::string_view payload) {
-        last = steady_clock::now();
-        if (!std::exchange(has_any, true)) std::cout << "first" << std::endl;
+// Verifies and counts the messages that arrive.
+class tally {
+public:
+    tally(std::size_t sent, std::size_t bytes) : latencies_(sent, -1), bytes_(bytes) {}
+
+    void operator()(std::string_view payload) {
+        last_ = steady_clock::now();
+        if (!std::exchange(has_any_, true)) std::cout << "first" << std::endl;
         std::int64_t id = 0, due = 0;
-        if (payload.size() == bytes) {
-            const char* const end = payload.data() + bytes;
+        if (payload.size() == bytes_) {
+            const char* const end = payload.data() + bytes_;
             const char* const after_id = std::from_chars(payload.data() + id_key.size(), end, id).ptr;
             std::from_chars(after_id + due_key.size(), end, due);
         }
-        fill(expected, id, due, bytes);
+        fill(expected_, id, due, bytes_);
         if (id < 0) return;
-        if (payload != expected || std::cmp_greater_equal(id, count)) return void(++damaged);
-        std::int64_t& latency = latencies[static_cast<std::size_t>(id)];
-        if (latency >= 0) return void(++repeated);
-        latency = last.time_since_epoch().count() - due;
-        ++distinct;
-    };
+        if (payload != expected_ || std::cmp_greater_equal(id, latencies_.size())) return void(++damaged_);
+        std::int64_t& latency = latencies_[static_cast<std::size_t>(id)];
+        if (latency >= 0) return void(++repeated_);
+        latency = last_.time_since_epoch().count() - due;
+        ++distinct_;
+    }
+    // The first fifth includes the sender's connecting. No message may arrive after this call.
+    std::int64_t percentile(std::size_t percent) {
+        const std::span<std::int64_t> steady = std::span(latencies_).subspan(latencies_.size() / 5);
+        const auto place = steady.begin() + static_cast<std::ptrdiff_t>(steady.size() * percent / 100);
+        std::ranges::nth_element(steady, place);
+        return *place;
+    }
+    [[nodiscard]] bool is_stalled() const { return steady_clock::now() - last_ > patience; }
+    [[nodiscard]] std::int64_t distinct() const { return distinct_; }
+    [[nodiscard]] std::int64_t repeated() const { return repeated_; }
+    [[nodiscard]] std::int64_t damaged() const { return damaged_; }
+
+private:
+    std::vector<std::int64_t> latencies_;  // by id
+    std::size_t bytes_;
+    std::int64_t distinct_ = 0, repeated_ = 0, damaged_ = 0;
+    bool has_any_ = false;
+    std::string expected_;
+    steady_clock::time_point last_ = steady_clock::now();
+};
+
+void receive(queue& from, std::int64_t count, tally seen) {
     from.subscribe();
     std::cout << "ready" << std::endl;
-    while (distinct < count && steady_clock::now() - last < std::chrono::seconds(20)) from.receive(take);
-    // The first fifth includes the sender's connecting.
-    const std::span<std::int64_t> steady = std::span(latencies).subspan(count / 5);
-    std::ranges::sort(steady);
-    std::cout << R"({"missing":)" << count - distinct << R"(,"repeated":)" << repeated << R"(,"damaged":)" << damaged << R"(,"p50_ns":)"
-              << steady[steady.size() / 2] << R"(,"p99_ns":)" << steady[steady.size() * 99 / 100] << '}' << std::endl;
+    while (seen.distinct() < count && !seen.is_stalled()) from.receive(std::ref(seen));
+    std::cout << R"({"missing":)" << std::max<std::int64_t>(count - seen.distinct(), 0) << R"(,"repeated":)" << seen.repeated()
+              << R"(,"damaged":)" << seen.damaged() << R"(,"p50_ns":)" << seen.percentile(50) << R"(,"p99_ns":)" << seen.percentile(99)
+              << '}' << std::endl;
+}
+
+std::int64_t next_count(queue& target, tally& seen, std::int64_t count) {
+    const auto due = steady_clock::now() + sample_interval;
+    if (target.stores_messages()) {
+        std::this_thread::sleep_until(due);
+        return target.size();
+    }
+    while (seen.distinct() < count && steady_clock::now() < due) target.receive(std::ref(seen));
+    return seen.distinct();
+}
+
+// A sample is the monotonic time in nanoseconds and the count. There are none before the first message.
+void watch(queue& target, std::int64_t count, tally seen, std::chrono::milliseconds limit) {
+    if (!target.stores_messages()) target.subscribe();
+    std::cout << "ready" << std::endl;
+    std::string samples;
+    auto deadline = steady_clock::now() + patience;
+    for (std::int64_t arrived = 0; arrived < count && steady_clock::now() < deadline;) {
+        arrived = next_count(target, seen, count);
+        if (arrived <= 0) continue;
+        const auto now = steady_clock::now();
+        if (samples.empty()) deadline = now + limit;
+        samples += samples.empty() ? "[" : ",[";
+        samples += std::to_string(now.time_since_epoch().count()) + ',' + std::to_string(arrived) + ']';
+    }
+    std::cout << R"({"damaged":)" << seen.damaged() << R"(,"samples":[)" << samples << "]}" << std::endl;
 }
 
 }  // namespace
@@ -89,7 +140,10 @@ int main(int argc, char** argv) try {
     if (words.at(3) == "create") it->create();
     while (words[3] == "wait" && it->size() < number(4)) std::this_thread::sleep_for(std::chrono::milliseconds(20));
     if (words[3] == "send") send(*it, number(4), size(5), number(6), number(7));
-    if (words[3] == "receive") receive(*it, size(4), size(5));
+    if (words[3] == "receive") receive(*it, number(4), tally(size(words.size() > 6 ? 6 : 4), size(5)));
+    if (words[3] == "watch") watch(*it, number(4), tally(size(4), size(5)), std::chrono::milliseconds(number(6)));
+    if (words[3] == "remove") it->remove();
+    if (words[3] == "rewind") it->rewind();
     std::_Exit(0);  // the clients' threads are still running
 } catch (const std::exception& error) {
     std::cerr << "bench_probe: " << error.what() << '\n';

@@ -28,6 +28,12 @@ public:
         must(rd_kafka_event_error(rd_kafka_queue_poll(answers, -1)));
         while (size() < 0) rd_kafka_poll(client_, 20);
     }
+    void remove() override {
+        rd_kafka_DeleteTopic_t* unwanted = rd_kafka_DeleteTopic_new(name_.c_str());
+        rd_kafka_queue_t* const answers = rd_kafka_queue_new(client(RD_KAFKA_PRODUCER));
+        rd_kafka_DeleteTopics(client_, &unwanted, 1, nullptr, answers);
+        must(rd_kafka_event_error(rd_kafka_queue_poll(answers, -1)));
+    }
     std::int64_t size() override {
         std::int64_t sum = 0;
         for (int n = 0; n < partitions; ++n) {
@@ -107,6 +113,14 @@ public:
         wanted.SubjectsLen = 1;
         must(js_AddStream(nullptr, streams_, &wanted, nullptr, nullptr));
     }
+    void remove() override { must(js_DeleteStream(streams_, name_.c_str(), nullptr, nullptr)); }
+    void rewind() override {
+        jsConsumerNamesList* names = nullptr;
+        const natsStatus status = js_ConsumerNames(&names, streams_, name_.c_str(), nullptr, nullptr);
+        if (status == NATS_NOT_FOUND) return;
+        must(status);
+        for (int n = 0; n < names->Count; ++n) must(js_DeleteConsumer(streams_, name_.c_str(), names->List[n], nullptr, nullptr));
+    }
     std::int64_t size() override {
         jsStreamInfo* info = nullptr;
         must(js_GetStreamInfo(&info, streams_, name_.c_str(), nullptr, nullptr));
@@ -140,15 +154,19 @@ private:
 
 class amqp_queue final : public queue {
 public:
-    amqp_queue(int port, std::string name) : name_(std::move(name)), connection_(amqp_new_connection()) {
+    amqp_queue(int port, std::string name, bool is_quorum)
+        : name_(std::move(name)), is_quorum_(is_quorum), connection_(amqp_new_connection()) {
         must(amqp_socket_open(amqp_tcp_socket_new(connection_), "127.0.0.1", port));
         amqp_login(connection_, "/", 0, AMQP_DEFAULT_FRAME_SIZE, 0, AMQP_SASL_METHOD_PLAIN, "guest", "guest");
         amqp_channel_open(connection_, 1);
     }
 
     void create() override { size(); }
+    void remove() override { amqp_queue_delete(connection_, 1, name(), 0, 0); }
     std::int64_t size() override {
-        const auto* const declared = amqp_queue_declare(connection_, 1, name(), 0, 1, 0, 0, amqp_empty_table);
+        amqp_table_entry_t type{amqp_cstring_bytes("x-queue-type"), {AMQP_FIELD_KIND_UTF8, {.bytes = amqp_cstring_bytes("quorum")}}};
+        const amqp_table_t arguments = is_quorum_ ? amqp_table_t{1, &type} : amqp_empty_table;
+        const auto* const declared = amqp_queue_declare(connection_, 1, name(), 0, 1, 0, 0, arguments);
         if (!declared) throw std::runtime_error("cannot declare the queue");
         return declared->message_count;
     }
@@ -173,6 +191,7 @@ private:
     [[nodiscard]] amqp_bytes_t name() const { return amqp_cstring_bytes(name_.c_str()); }
 
     const std::string name_;
+    const bool is_quorum_;
     amqp_connection_state_t connection_;
 };
 
@@ -193,6 +212,7 @@ public:
     }
 
     void create() override {}
+    [[nodiscard]] bool stores_messages() const override { return false; }
     std::int64_t size() override { throw std::runtime_error("an MQTT topic has no size"); }
     void send(const std::string& payload) override {
         ++unconfirmed_;
@@ -226,11 +246,13 @@ private:
 std::unique_ptr<queue> connect(std::string_view kind, int port, const std::string& name) {
     if (kind == "kafka") return std::make_unique<kafka_topic>(port, name);
     if (kind == "nats") return std::make_unique<jetstream>(port, name);
-    if (kind == "amqp") return std::make_unique<amqp_queue>(port, name);
+    if (kind == "amqp" || kind == "amqp1") return std::make_unique<amqp_queue>(port, name, kind == "amqp1");
     if (kind == "mqtt") return std::make_unique<mqtt_topic>(port, name);
     if (kind == "redis") return redis_stream(port, name);
     if (kind == "postgres") return postgres_table(port, name);
-    if (kind == "http") return http_port(std::stoi(name));
+    if (kind == "lines" || kind == "rows") return line_file(name, kind == "rows");
+    if (kind == "http" || kind == "https") return http_port(std::stoi(name), 64, kind == "https");
+    if (kind == "http-crowd") return http_port(std::stoi(name), 1000, false);
     throw std::runtime_error("unknown broker " + std::string(kind));
 }
 

@@ -16,6 +16,11 @@ public:
 
     virtual ~queue() = default;
     virtual void create() = 0;
+    virtual void remove() {}
+    // Forgets the positions of its consumers, so that another program can read the same backlog.
+    virtual void rewind() {}
+    // Otherwise it has no size, and messages are counted by receiving them.
+    [[nodiscard]] virtual bool stores_messages() const { return true; }
     virtual std::int64_t size() = 0;
     // Before the first send. A client may then collect messages for a few milliseconds.
     virtual void expect_load() {}
@@ -28,10 +33,13 @@ public:
 
 std::unique_ptr<queue> redis_stream(int port, const std::string& name);
 std::unique_ptr<queue> postgres_table(int port, const std::string& name);
-// Sends to a server on the port, or receives as that server.
-std::unique_ptr<queue> http_port(int port);
+// Sends to a server on the port, or receives as that server. With TLS, the server reads server.pem in the working directory.
+std::unique_ptr<queue> http_port(int port, std::size_t connections, bool has_tls);
+// A row is a JSON object with the columns of postgres_table.
+std::unique_ptr<queue> line_file(const std::string& path, bool has_rows);
 
-// `kind`: kafka, nats, amqp, mqtt, redis, postgres or http. The name of an HTTP queue is its port.
+// `kind`: kafka, nats, amqp, amqp1 (a quorum queue), mqtt, redis, postgres, lines, rows, http, https or http-crowd (a sender with
+// 1,000 connections instead of 64). The name of an HTTP queue is its port.
 std::unique_ptr<queue> connect(std::string_view kind, int port, const std::string& name);
 
 }  // namespace mqb::bench

@@ -1,0 +1,103 @@
+"""The servers of the benchmark, and the size of the work that suits each."""
+
+import contextlib
+import dataclasses
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+from collections.abc import Iterator
+
+from network import free_port
+
+SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"
+USER_CACHE = os.environ.get("XDG_CACHE_HOME", os.path.expanduser("~/.cache"))
+INSTALLATIONS = pathlib.Path(os.environ.get("MQB_BROKER_CACHE") or f"{USER_CACHE}/mqbridge-brokers")
+
+KAFKA_CONFIG = """message.max.bytes=4000000
+log.segment.delete.delay.ms=100
+log.initial.task.delay.ms=0
+advertised.listeners=PLAINTEXT://127.0.0.1:{plain},FAR://127.0.0.1:{proxy},SSL://127.0.0.1:{tls}
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,FAR:PLAINTEXT,SSL:SSL
+ssl.keystore.type=PEM
+ssl.keystore.location={folder}/server.pem"""
+# Mosquitto's default of 20 messages in flight would hold every program to 20 for each round trip.
+MQTT_CONFIG = "set_tcp_nodelay true\nmax_inflight_messages 10000"
+
+
+@dataclasses.dataclass
+class Broker:
+    title: str
+    script: str  # empty if there is no server
+    messages: int  # of 200 bytes, from queue to queue
+    one_way_messages: int  # for each second of a distance row
+    busy_rate: int  # of the second latency row: about half of what the slowest program can do
+    config: str = ""
+
+
+BROKERS = {
+    "kafka": Broker("Kafka", "kafka", 600_000, 1_000_000, 50_000, KAFKA_CONFIG),
+    "nats": Broker("JetStream", "nats", 80_000, 300_000, 10_000, "max_payload: 4000000"),
+    "amqp": Broker("RabbitMQ", "rabbitmq", 15_000, 40_000, 2_000),
+    "amqp1": Broker("AMQP 1.0", "rabbitmq", 0, 40_000, 0),
+    "mqtt": Broker("MQTT", "mosquitto", 30_000, 300_000, 7_000, MQTT_CONFIG),
+    "redis": Broker("Redis", "redis", 100_000, 500_000, 20_000, "appendfsync everysec\nauto-aof-rewrite-percentage 0"),
+    "postgres": Broker("PostgreSQL", "postgres", 100_000, 400_000, 15_000, "max_wal_size = 20GB"),
+    "http": Broker("HTTP", "", 20_000, 300_000, 3_000),
+}
+
+
+@dataclasses.dataclass
+class Ports:
+    """Kafka tells its clients where to connect, so it has a listener behind the proxy that names the proxy's port."""
+
+    plain: int
+    behind_proxy: int
+    proxy: int
+    tls: int
+
+
+def is_installed(kind: str) -> bool:
+    return kind != "amqp1" or (INSTALLATIONS / "current/lib/rabbitmq").exists()
+
+
+def make_certificates(folder: pathlib.Path) -> None:
+    signed = "-CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1,DNS:localhost"
+    for name, options in (("ca", ""), ("server", signed)):
+        key = f"-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout {name}.key"
+        command = f"openssl req -x509 {key} -subj /CN={name} -out {name}.crt {options}"
+        subprocess.run(command.split(), cwd=folder, check=True, capture_output=True)
+    (folder / "server.pem").write_text((folder / "server.key").read_text() + (folder / "server.crt").read_text())
+
+
+def start(kind: str, folder: pathlib.Path) -> None:
+    broker = BROKERS[kind]
+    plain = free_port()
+    ports = Ports(plain, free_port() if kind == "kafka" else plain, free_port(), free_port())
+    folder.mkdir(parents=True, exist_ok=True)
+    make_certificates(folder)
+    (folder / "ports.json").write_text(json.dumps(vars(ports)))
+    (folder / "extra.conf").write_text(broker.config.format(folder=folder, **vars(ports)) + "\n")
+    environment = {"MQB_KAFKA_HEAP": "1g", "MQB_KAFKA_LISTENER": f"FAR://127.0.0.1:{ports.behind_proxy},SSL://127.0.0.1:{ports.tls}"}
+    if kind == "amqp1":
+        environment["MQB_SERVERS"] = "current"
+    if broker.script:
+        subprocess.run([SCRIPTS / f"start-{broker.script}.sh", folder, str(plain)], check=True, env=os.environ | environment)
+
+
+@contextlib.contextmanager
+def server(kind: str, kept: pathlib.Path | None) -> Iterator[Ports]:
+    """Puts ca.crt and server.pem in the working directory. A server below `kept` stays running for the next call."""
+    folder = (kept or pathlib.Path.cwd()) / kind
+    try:
+        if not (folder / "pid").exists():
+            start(kind, folder)
+        for name in ("ca.crt", "server.pem"):
+            shutil.copy(folder / name, name)
+        yield Ports(**json.loads((folder / "ports.json").read_text()))
+    finally:
+        if not kept:
+            private = (folder / "private").resolve()
+            subprocess.run([SCRIPTS / "stop.sh", folder, *([] if kind == "postgres" else ["kill"])], check=True)
+            shutil.rmtree(private, ignore_errors=True)
