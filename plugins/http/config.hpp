@@ -72,7 +72,7 @@ struct config : http_sink::settings, body_format {
     std::uint64_t max_body_bytes = 0;
     std::optional<http_pages::settings> pages;
 
-    std::uint32_t batch_concurrency = 0;
+    std::optional<std::uint32_t> batch_concurrency;
     bool forward_method = false;
     std::optional<bool> forward_credentials;
     batch_format batch = batch_format::none;
@@ -243,10 +243,9 @@ struct config : http_sink::settings, body_format {
         const auto output_option = [](std::string_view name, auto member) { return option(name, member).publisher_only(); };
         return sdk::options(
             output_option("batch_concurrency", &config::batch_concurrency)
-                .by_default(20)
                 .at_least(1)
                 .at_most(10000)
-                .doc("How many requests are in flight at once. With 1 they are sent in order."),
+                .doc("How many requests are in flight at once. With 1 they are sent in order. Unset, it adapts between 20 and 128."),
             output_option("batch_format", &config::batch)
                 .by_default("none")
                 .value("none", batch_format::none)

@@ -3,6 +3,7 @@ mqb_add_python_test(e2e.http_early_response web/http_early_response_test.py PLUG
 mqb_add_python_test(e2e.http_paths web/http_paths_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_limits web/http_limits_test.py PLUGINS http COST 50)
 mqb_add_python_test(e2e.http_output web/http_output_test.py PLUGINS http COST 50)
+mqb_add_python_test(e2e.http_distance web/http_distance_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_poll web/http_poll_test.py PLUGINS http COST 50)
 mqb_add_python_test(e2e.http_pages web/http_pages_test.py PLUGINS http split sqlite COST 20)
 mqb_add_python_test(e2e.http_django web/http_django_test.py PLUGINS http)

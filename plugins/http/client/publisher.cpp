@@ -105,7 +105,10 @@ request_sink::request_sink(const sdk::context& context, session& client)
 }
 
 http_sink::policy request_sink::policy(const config& settings) {
-    return {.concurrency = settings.batch_concurrency, .responds = settings.returns_responses()};
+    return {.concurrency = settings.batch_concurrency.value_or(20),
+            .responds = settings.returns_responses(),
+            .max_concurrency = settings.batch_concurrency.value_or(128),
+            .starts_inline = !settings.format && !settings.stream_response_to};
 }
 
 std::unique_ptr<http_sink::batch> request_sink::make_batch() {

@@ -90,6 +90,34 @@ void client::post(std::function<void()> work) {
     if (posted_.size() == 1) wake_.ring();
 }
 
+bool client::has_posted_work() {
+    const std::lock_guard lock(mutex_);
+    return !posted_.empty();
+}
+
+bool client::try_inline(const std::function<void()>& work) {
+    if (!admits_inline_.exchange(false)) return false;
+    std::unique_lock state(state_mutex_, std::try_to_lock);
+    if (!state || !running_.empty() || has_posted_work()) return false;
+    admits_inline_ = false;  // the client's thread may have set it again
+    const clock::time_point planned_tick = next_tick_;
+    is_inline_ = true;
+    run_guarded(work);
+    if (clock::now() >= curl_deadline_) run_curl_timers();
+    is_inline_ = false;
+    const bool must_wake = next_tick_ != planned_tick || is_poll_outdated();
+    state.unlock();
+    if (must_wake) wake_.ring();
+    return true;
+}
+
+// An idle client polls only its plain connections, and only for input.
+bool client::is_poll_outdated() const noexcept {
+    return std::ranges::any_of(running_, [](const transfer* started) {
+        return started->connection_ == nullptr || started->connection_->wanted_events().events != POLLIN;
+    });
+}
+
 void client::start(transfer& one) {
     one.reset();
     const std::string_view authority = uses_plain_connections_ ? plain_connection::authority_if_suitable(one.request) : "";
@@ -109,6 +137,7 @@ void client::start_with_curl(transfer& one, bool opens_plain_connection) {
     follow_certificates();
     one.handle_generation_ = generation_;
     one.avoids_http2_ = clock::now() < avoids_http2_until_;
+    one.lacks_ca_directory_ = !options_.ca_file && !needs_ca_directory_;
     one.begin(take_handle());
     if (curl_multi_add_handle(multi_, one.handle_) != CURLM_OK) one.deadline_ = {};
 }
@@ -165,19 +194,25 @@ void client::resume(transfer& one) {
 }
 
 void client::run() {
+    ::pthread_setname_np(::pthread_self(), "mqb-http-client");
+    std::unique_lock state(state_mutex_);
     while (!is_stopping_) {
         try {
-            wait_and_act();
+            wait_and_act(state);
         } catch (const std::exception& error) { options_.on_exception(error.what()); }
     }
 }
 
-void client::wait_and_act() {
+void client::wait_and_act(std::unique_lock<std::mutex>& state) {
     const auto wait = std::chrono::ceil<std::chrono::milliseconds>(std::min(curl_deadline_, next_tick_) - clock::now());
     polled_ = watched_;
     const std::size_t first_plain = polled_.size();
     for (const auto& connection : plain_connections_) polled_.push_back(connection->wanted_events());
+    admits_inline_ = reuses_connections_ && running_.empty();
+    state.unlock();
     ::poll(polled_.data(), polled_.size(), static_cast<int>(std::max<std::int64_t>(wait.count(), 0)));
+    state.lock();
+    admits_inline_ = false;
     for (const pollfd& one : std::span(polled_).subspan(first_plain))
         if (one.revents != 0) advance_plain_connection(one.fd);
     int unused = 0;
@@ -191,8 +226,7 @@ void client::wait_and_act() {
     if (is_stopping_) return;
     const clock::time_point now = clock::now();
     if (now >= curl_deadline_) {
-        curl_deadline_ = clock::time_point::max();
-        curl_multi_socket_action(multi_, CURL_SOCKET_TIMEOUT, 0, &unused);
+        run_curl_timers();
         finish_ended();
     }
     if (now >= next_tick_) {
@@ -209,11 +243,32 @@ void client::run_posted() {
         const std::lock_guard lock(mutex_);
         work.swap(posted_);
     }
-    for (const auto& one : work) {
-        try {
-            one();
-        } catch (const std::exception& error) { options_.on_exception(error.what()); }
-    }
+    for (const auto& one : work) run_guarded(one);
+}
+
+void client::run_guarded(const std::function<void()>& work) const {
+    try {
+        work();
+    } catch (const std::exception& error) { options_.on_exception(error.what()); }
+}
+
+void client::run_curl_timers() {
+    int unused = 0;
+    curl_deadline_ = clock::time_point::max();
+    curl_multi_socket_action(multi_, CURL_SOCKET_TIMEOUT, 0, &unused);
+}
+
+// libcurl shares the system's CA bundle between connections only if it has no CA directory, and otherwise parses a copy for each one.
+// The directory usually repeats the bundle, so it is added only after a certificate has failed without it.
+bool client::retry_with_ca_directory(transfer& failed) {
+    if (!failed.lacks_ca_directory_) return false;
+    if (!std::exchange(needs_ca_directory_, true)) retire_handles();
+    CURL* const handle = failed.handle_;
+    failed.was_sent_earlier_ = failed.may_have_been_sent();
+    start_with_curl(failed, false);
+    curl_multi_remove_handle(multi_, handle);
+    curl_easy_cleanup(handle);
+    return true;
 }
 
 void client::finish_ended() {
@@ -222,6 +277,7 @@ void client::finish_ended() {
         void* one = nullptr;
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &one);
         transfer& ended = *static_cast<transfer*>(one);
+        if (message->data.result == CURLE_PEER_FAILED_VERIFICATION && retry_with_ca_directory(ended)) continue;
         if (message->data.result != CURLE_OK || !ended.opens_plain_connection_)
             finish(ended, message->data.result);
         else if (!continue_on_plain_connection(ended))
@@ -257,6 +313,7 @@ void client::choose_version(transfer& ended, CURLcode result) {
 
 void client::finish(transfer& one, CURLcode result) {
     one.end(result);
+    reuses_connections_ = result == CURLE_OK && one.suggests_reuse();
     choose_version(one, result);
     // libcurl is more lenient than Beast, so it may accept this server's responses.
     const bool was_interrupted = one.connection_ != nullptr && one.response.failure == fault::interrupted;
@@ -325,7 +382,8 @@ CURL* client::take_handle() {
     curl_easy_setopt(handle, CURLOPT_SSLVERSION, long{CURL_SSLVERSION_TLSv1_2});
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, options_.verifies_server ? 1L : 0L);
     curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, options_.verifies_server ? 2L : 0L);
-    if (options_.ca_file) curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
+    curl_easy_setopt(handle, CURLOPT_CA_CACHE_TIMEOUT, 60L);
+    if (options_.ca_file || !needs_ca_directory_) curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
     set_text(CURLOPT_CAINFO, options_.ca_file);
     set_text(CURLOPT_SSLCERT, options_.cert_file);
     set_certificates(handle, CURLOPT_CAINFO_BLOB, authorities_, CURLOPT_CAINFO);

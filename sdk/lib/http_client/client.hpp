@@ -8,6 +8,7 @@
 
 #include <poll.h>
 
+#include <atomic>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -39,6 +40,11 @@ public:
     // Ends the thread after the work that is posted, and drops running transfers without calling on_done.
     void close();
     void post(std::function<void()> work);
+    // From any thread. If the client is idle and expects to reuse a connection, runs `work` in place of the client's thread and sends
+    // the requests that it starts. Otherwise returns false. It never waits, and on_done still runs on the client's thread.
+    bool try_inline(const std::function<void()>& work);
+    // Whether the caller is inside try_inline.
+    bool is_inline() const noexcept { return is_inline_; }
 
     void start(transfer& one);
     // Calls on_done before it returns. Does nothing if the transfer is not running.
@@ -51,7 +57,12 @@ public:
 
 private:
     void run();
-    void wait_and_act();
+    void wait_and_act(std::unique_lock<std::mutex>& state);
+    void run_guarded(const std::function<void()>& work) const;
+    void run_curl_timers();
+    bool has_posted_work();
+    bool is_poll_outdated() const noexcept;
+    bool retry_with_ca_directory(transfer& failed);
     void run_posted();
     void finish_ended();
     void expire(clock::time_point now);
@@ -82,7 +93,12 @@ private:
     std::vector<pollfd> polled_;   // those, then the plain connections
     clock::time_point curl_deadline_ = clock::time_point::max(), next_tick_, avoids_http2_until_;
     bool is_stopping_ = false;
-    std::mutex mutex_;
+    bool is_inline_ = false;
+    bool reuses_connections_ = false;  // as the latest transfer did
+    bool needs_ca_directory_ = false;
+    std::mutex state_mutex_;                  // guards the members above; the client's thread holds it except in poll()
+    std::atomic<bool> admits_inline_{false};  // never set while a callback runs, so no thread locks state_mutex_ twice
+    std::mutex mutex_;                        // guards posted_
     std::vector<std::function<void()>> posted_;
     std::thread thread_;
 };

@@ -1,5 +1,7 @@
 #include "http_client/transfer.hpp"
 
+#include "http_client/plain_connection.hpp"
+
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -70,6 +72,17 @@ void transfer::begin(CURL* handle) {
     curl_easy_setopt(handle, CURLOPT_WRITEDATA, this);
 }
 
+bool transfer::may_have_been_sent() const noexcept {
+    curl_off_t sending_began = 0;
+    curl_easy_getinfo(handle_, CURLINFO_PRETRANSFER_TIME_T, &sending_began);
+    return was_sent_earlier_ || response.status != 0 || (sending_began > 0 && number_info(handle_, CURLINFO_REQUEST_SIZE) > 0);
+}
+
+bool transfer::suggests_reuse() const noexcept {
+    if (connection_ != nullptr) return connection_->user() == nullptr;
+    return response.status != 0 && number_info(handle_, CURLINFO_NUM_CONNECTS) == 0;
+}
+
 void transfer::end(CURLcode result) {
     if (handle_ == nullptr) {
         if (result != CURLE_OPERATION_TIMEDOUT) return;
@@ -83,10 +96,7 @@ void transfer::end(CURLcode result) {
     // libcurl reports success if the connection ends inside the response's header.
     if (result == CURLE_OK && response.status == 0 && !request.only_connects) result = CURLE_RECV_ERROR;
     if (result == CURLE_OK || response.failure != fault::none) return;
-    curl_off_t sending_began = 0;
-    curl_easy_getinfo(handle_, CURLINFO_PRETRANSFER_TIME_T, &sending_began);
-    const bool was_sent =
-        was_sent_earlier_ || response.status != 0 || (sending_began > 0 && number_info(handle_, CURLINFO_REQUEST_SIZE) > 0);
+    const bool was_sent = may_have_been_sent();
     response.failure = was_sent ? fault::interrupted : fault::not_connected;
     const auto system_error = static_cast<int>(number_info(handle_, CURLINFO_OS_ERRNO));
     if (result == CURLE_OPERATION_TIMEDOUT)

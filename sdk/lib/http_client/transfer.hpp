@@ -79,6 +79,9 @@ private:
     void reset() noexcept;
     void begin(CURL* handle);
     void end(CURLcode result);
+    bool may_have_been_sent() const noexcept;
+    // At its end: whether the next request is likely to find an open connection.
+    bool suggests_reuse() const noexcept;
     void add_header(std::string_view line);
     // False, with the failure set, if the header is too large.
     bool count_header(std::size_t bytes);
@@ -99,6 +102,7 @@ private:
     std::size_t position_ = 0;  // among the client's running transfers
     bool is_paused_ = false;
     bool avoids_http2_ = false;
+    bool lacks_ca_directory_ = false;
     bool was_sent_earlier_ = false;  // on a connection that the server then closed
 };
 

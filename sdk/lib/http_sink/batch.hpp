@@ -133,6 +133,7 @@ private:
     std::string compressed_body_;
     std::list<std::unique_ptr<batch>>::iterator place_;
     std::optional<http_client::clock::time_point> send_time_;  // of a delayed request
+    http_client::clock::time_point start_time_;                // of the latest request
     std::uint64_t number_ = 0;                                 // for the circuit breaker
     std::uint32_t size_ = 0;
     std::uint32_t request_count_ = 0;

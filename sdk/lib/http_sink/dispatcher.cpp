@@ -19,6 +19,11 @@ bool unsend_behind_gap(const detail::slice& messages, bool has_gap) {
     return has_gap;
 }
 
+bool is_small(const sdk::send_call& call) noexcept {
+    constexpr std::size_t max_bytes = 16 << 10;
+    return call.size() == 1 && call[0].text().size() <= max_bytes;
+}
+
 }  // namespace
 
 sdk::promises policy::promises() const noexcept {
@@ -27,7 +32,7 @@ sdk::promises policy::promises() const noexcept {
     if (is_idempotent) all.idempotent();
     if (keeps_order) return all.ordered().ordered_retry();
     all.concurrent();
-    return concurrency == 1 ? all.ordered() : all.orders_on_request();
+    return concurrency_limit() == 1 ? all.ordered() : all.orders_on_request();
 }
 
 std::unique_ptr<detail::send_queue> detail::make_send_queue(const sdk::context& context, session& client, policy rules,
@@ -36,8 +41,9 @@ std::unique_ptr<detail::send_queue> detail::make_send_queue(const sdk::context& 
 }
 
 dispatcher::dispatcher(const sdk::context& context, session& client, policy rules, detail::batch_factory make_batch)
-    : host_(context.host()), session_(client), policy_(rules), make_batch_(std::move(make_batch)),
-      breaker_(rules.keeps_order ? 1 : std::max(rules.concurrency, 1U)), has_callers_(context.input_promises(MQB_RETURNS_FAILURES)) {}
+    : host_(context.host()), session_(client), policy_(rules), make_batch_(std::move(make_batch)), breaker_(rules.concurrency_limit()),
+      window_(std::max(rules.concurrency, 1U), rules.max_concurrency, client.settings().request_timeout()),
+      has_callers_(context.input_promises(MQB_RETURNS_FAILURES)) {}
 
 sdk::status dispatcher::send(sdk::send_call& call) {
     if (call.flushes()) return sdk::status::done;
@@ -45,11 +51,13 @@ sdk::status dispatcher::send(sdk::send_call& call) {
     pending->id = call.id();
     pending->earlier_gaps = gaps_;
     pending->undecided = call.size();
+    const bool may_start_inline = policy_.starts_inline && !policy_.keeps_order && is_small(call);
     pending->call = call.later();
-    session_.post([this, pending] {
+    std::function<void()> enqueue = [this, pending] {
         waiting_.push_back({pending, 0, pending->undecided});
         start_batches();
-    });
+    };
+    if (!may_start_inline || !session_.try_inline(enqueue)) session_.post(std::move(enqueue));
     return sdk::status::pending;
 }
 
@@ -83,10 +91,11 @@ codec::compressor& dispatcher::compressor() {
 void dispatcher::start_batches() {
     if (std::exchange(is_starting_, true)) return;
     const std::unique_ptr<bool, void (*)(bool*)> reset(&is_starting_, [](bool* flag) { *flag = false; });
+    const std::uint64_t window = window_.size(http_client::clock::now());
     while (!waiting_.empty()) {
         if (is_behind_gap(*waiting_.front().send))
             return_blocked();
-        else if (breaker_.admits(running_.size()))
+        else if (running_.size() < window && breaker_.admits(running_.size()))
             start_batch();
         else
             break;
@@ -169,7 +178,18 @@ step dispatcher::evaluate(batch& current) {
     } catch (const std::exception& error) { return step::uncertain(error.what()); }
 }
 
+void dispatcher::adapt_window(const batch& finished) {
+    const http_client::response& response = finished.response;
+    if (response.failure == http_client::fault::cancelled) return;
+    const auto now = http_client::clock::now();
+    if (response.is_success())
+        window_.note_success(finished.start_time_, now, finished.request.body.size() + response.body.size());
+    else if (response.status == 0 || response.status == 403 || session_.settings().is_retryable(response.status))
+        window_.note_overload(finished.start_time_, now);
+}
+
 void dispatcher::on_result(batch& current) {
+    adapt_window(current);
     follow(current, evaluate(current));
     start_batches();
 }
@@ -215,6 +235,7 @@ void dispatcher::start_request(batch& current, std::chrono::milliseconds delay) 
         return session_.tick_at(current.send_time_.value());
     }
     current.send_time_.reset();
+    current.start_time_ = http_client::clock::now();
     ++current.request_count_;
     session_.start(current);
 }
@@ -312,7 +333,12 @@ bool dispatcher::conclude(const detail::slice& messages, const outcome& verdict,
     }
     const bool has_gap = policy_.keeps_order && unsend_behind_gap(messages, follows_gap);
     pending.undecided -= messages.end - messages.begin;
-    if (pending.undecided == 0) complete(pending);
+    if (pending.undecided != 0) return has_gap;
+    // The ABI forbids a completion inside the call that starts a send.
+    if (session_.is_inline())
+        session_.post([this, finished = messages.send] { complete(*finished); });
+    else
+        complete(pending);
     return has_gap;
 }
 

@@ -4,6 +4,7 @@
 #include "codec/compressor.hpp"
 #include "http_sink/circuit_breaker.hpp"
 #include "http_sink/publisher.hpp"
+#include "http_sink/request_window.hpp"
 
 #include <deque>
 
@@ -37,7 +38,8 @@ inline outcome uncertain_outcome(std::string reason) { return {MQB_UNCERTAIN, st
 //     of its send, nor a send that started before the completion of that send had returned.
 //   - Only with keeps_order can a batch span several sends. Only the last of them can also have waiting messages.
 //
-// Threads: send and cancel hand their work to the session's thread, which owns everything but `gaps_`.
+// Threads: send and cancel hand their work to the session's thread, which owns everything but `gaps_`. With starts_inline, send
+// may take the place of that thread while it sleeps.
 class dispatcher final : public detail::send_queue {
 public:
     dispatcher(const sdk::context& context, session& client, policy rules, detail::batch_factory make_batch);
@@ -59,6 +61,7 @@ private:
     bool may_combine() const noexcept;
     static step encode(batch& current);
     step evaluate(batch& current);
+    void adapt_window(const batch& finished);
     void follow(batch& current, const step& next);
     void start_request(batch& current, std::chrono::milliseconds delay);
     void reject(batch& failed, const std::string& reason);
@@ -98,6 +101,7 @@ private:
     const policy policy_;
     const detail::batch_factory make_batch_;
     circuit_breaker breaker_;
+    request_window window_;
     std::unique_ptr<codec::compressor> compressor_;
     std::deque<detail::slice> waiting_;
     std::list<std::unique_ptr<batch>> running_;

@@ -16,7 +16,13 @@ struct policy {
     bool combines_sends = false;
     bool responds = false;
     bool is_idempotent = false;
+    // If it exceeds `concurrency`, the number of batches in flight adapts between the two.
+    std::uint32_t max_concurrency = 0;
+    // Without keeps_order: an idle output may encode and start a small message on the route's thread. The sink must not block in
+    // make_batch, encode or on_data. Its functions still run one at a time.
+    bool starts_inline = false;
 
+    std::uint32_t concurrency_limit() const noexcept { return keeps_order ? 1 : std::max({concurrency, max_concurrency, 1U}); }
     sdk::promises promises() const noexcept;
 };
 
@@ -44,7 +50,8 @@ template <class Config, class Sink>
 class publisher : public sdk::publisher {
 public:
     publisher(const sdk::context& context, const Config& config)
-        : sdk::publisher(context), session_(context, config, std::bind_front(&publisher::tick, this), Sink::policy(config).concurrency),
+        : sdk::publisher(context),
+          session_(context, config, std::bind_front(&publisher::tick, this), Sink::policy(config).concurrency_limit()),
           sink_(context, session_),
           queue_(detail::make_send_queue(context, session_, Sink::policy(config), [this] { return sink_.make_batch(); })) {}
     ~publisher() { session_.close(); }

@@ -48,6 +48,8 @@ public:
     void open();
     void close() { client_.close(); }
     void post(std::function<void()> work) { client_.post(std::move(work)); }
+    bool try_inline(const std::function<void()>& work) { return client_.try_inline(work); }
+    bool is_inline() const noexcept { return client_.is_inline(); }
     // Brings the next tick forward to this time.
     void tick_at(http_client::clock::time_point time) noexcept { client_.tick_at(time); }
 

@@ -34,6 +34,7 @@ void event_loop::call(const std::function<void()>& work) {
 }
 
 void event_loop::run() {
+    ::pthread_setname_np(::pthread_self(), "mqb-network");
     while (!context_.stopped()) {
         try {
             context_.run();
