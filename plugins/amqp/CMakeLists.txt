@@ -10,4 +10,4 @@ mqb_plugin_needs(amqp amqp_client_FOUND "rabbitmq-c 0.11 or later and OpenSSL (D
 
 mqb_add_plugin(amqp LIBS PkgConfig::amqp_client
     SOURCES config.cpp connection.cpp connection_frames.cpp consumer.cpp direct_reply.cpp field.cpp plugin.cpp properties.cpp publisher.cpp
-    queue_history.cpp queue_limits.cpp replier.cpp stream_position.cpp stream_reader.cpp topology.cpp)
+    queue_history.cpp queue_limits.cpp replier.cpp stream_position.cpp stream_reader.cpp subscription.cpp topology.cpp)

@@ -23,7 +23,8 @@ struct config : broker::settings {
     std::vector<std::string> bindings;
     arguments exchange_arguments, queue_arguments, binding_arguments;
     bool subscribe_mode, no_persistence, no_declare_queue, mandatory, pending_first;
-    std::uint16_t prefetch_count;
+    static constexpr std::uint16_t initial_prefetch = 100, max_adaptive_prefetch = 5000;
+    std::optional<std::uint16_t> prefetch_count;
     std::uint32_t max_destinations;
 
     static constexpr auto options() {
@@ -96,10 +97,10 @@ struct config : broker::settings {
                        .doc("Broadcasts through an exchange, by default a fanout exchange named by `exchange` or `queue`. Each input has a "
                             "temporary queue of its own."),
                    option("prefetch_count", &config::prefetch_count)
-                       .by_default(100)
                        .at_least(1)
                        .consumer_only()
-                       .doc("The maximum number of unacknowledged messages."),
+                       .doc("The maximum number of unacknowledged messages. By default it adapts to the round trip and the rate, from 100 "
+                            "to 5000."),
                    broker::pending_first_option(&config::pending_first),
                    option("no_persistence", &config::no_persistence)
                        .by_default(false)

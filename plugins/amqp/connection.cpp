@@ -12,6 +12,16 @@ namespace {
 
 timeval interval_of(int ms) { return {ms / 1000, ms % 1000 * 1000}; }
 
+// Tags sort by age, because a quorum queue of RabbitMQ 3 requeues in their order.
+std::string tag_of(std::uint32_t consumer) {
+    const std::string digits = std::to_string(consumer);
+    return sdk::join(consumer_tag_prefix, std::string(10 - digits.size(), '0'), digits);
+}
+
+amqp_table_entry_t offset_argument(std::optional<amqp_field_value_t> offset) {
+    return {bytes_of("x-stream-offset"), offset.value_or(amqp_field_value_t{})};
+}
+
 }  // namespace
 
 amqp_socket_t* connection::tls_socket(const std::string& host) {
@@ -87,16 +97,32 @@ void connection::take_large_frames() {
     require(amqp_tune_connection(get(), side_channel, std::max(amqp_get_frame_max(get()), 1 << 20), amqp_get_heartbeat(get())));
 }
 
+// amqp_channel_close would keep every delivery that precedes the answer in memory.
+bool connection::close_channel() noexcept {
+    amqp_channel_close_t request{AMQP_REPLY_SUCCESS, amqp_empty_bytes, 0, 0};
+    if (amqp_send_method(get(), channel, AMQP_CHANNEL_CLOSE_METHOD, &request) != AMQP_STATUS_OK) return false;
+    const timeval timeout = interval_of(1000);
+    for (broker::pace waited; !waited.is_due(std::chrono::seconds(2));) {
+        amqp_maybe_release_buffers(get());
+        amqp_frame_t frame;
+        if (amqp_simple_wait_frame_noblock(get(), &frame, &timeout) != AMQP_STATUS_OK) return false;
+        if (frame.frame_type != AMQP_FRAME_METHOD) continue;
+        if (frame.payload.method.id == AMQP_CONNECTION_CLOSE_METHOD) return false;
+        if (frame.channel == channel && frame.payload.method.id == AMQP_CHANNEL_CLOSE_OK_METHOD) return true;
+    }
+    return false;
+}
+
 void connection::close(bool in_order) noexcept {
     pollfd room{socket_, POLLOUT, 0};
     if (in_order && !is_blocked_ && ::poll(&room, 1, 0) == 1) {
         const timeval timeout = interval_of(1000);
         flush();
         amqp_set_rpc_timeout(get(), &timeout);
-        if (amqp_channel_close(get(), channel, AMQP_REPLY_SUCCESS).reply_type == AMQP_RESPONSE_NORMAL)
-            amqp_connection_close(get(), AMQP_REPLY_SUCCESS);
+        if (close_channel()) amqp_connection_close(get(), AMQP_REPLY_SUCCESS);
     }
     state_.reset();
+    pending_counts_ = 0;
     is_blocked_ = is_corked_ = has_side_channel_ = false;
     std::lock_guard lock(mutex_);
     if (socket_ >= 0) ::close(std::exchange(socket_, -1));
@@ -148,10 +174,49 @@ std::uint32_t connection::consumers_of(std::string_view queue) {
     return found->consumer_count;
 }
 
-void connection::consume(std::string_view queue, bool acknowledges, amqp_table_t options) {
-    if (acknowledges) amqp_basic_qos(get(), channel, 0, config_.prefetch_count, false), require_answer();
-    amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, !acknowledges, false, options);
+bool connection::is_rabbitmq() const noexcept {
+    const amqp_table_t* const properties = amqp_get_server_properties(get());
+    for (const amqp_table_entry_t& entry : std::span(properties->entries, static_cast<std::size_t>(properties->num_entries)))
+        if (view_of(entry.key) == "product" && entry.value.kind == AMQP_FIELD_KIND_UTF8)
+            return view_of(entry.value.value.bytes).find("RabbitMQ") != std::string_view::npos;
+    return false;
+}
+
+void connection::set_prefetch(std::uint16_t count) {
+    amqp_basic_qos(get(), channel, 0, count, false);
     require_answer();
+}
+
+void connection::consume(std::string_view queue, std::uint32_t consumer, std::optional<amqp_field_value_t> stream_offset) {
+    amqp_table_entry_t offset = offset_argument(stream_offset);
+    amqp_basic_consume(get(), channel, bytes_of(queue), bytes_of(tag_of(consumer)), false, false, false, {stream_offset ? 1 : 0, &offset});
+    require_answer();
+}
+
+void connection::consume_without_acknowledging(std::string_view queue) {
+    amqp_basic_consume(get(), channel, bytes_of(queue), amqp_empty_bytes, false, true, false, amqp_empty_table);
+    require_answer();
+}
+
+// next() skips the answers.
+void connection::add_consumer(std::string_view queue, std::uint32_t consumer, std::uint16_t prefetch,
+                              std::optional<amqp_field_value_t> stream_offset) {
+    const std::string tag = tag_of(consumer);
+    amqp_table_entry_t offset = offset_argument(stream_offset);
+    amqp_basic_qos_t limit{0, prefetch, false};
+    amqp_basic_consume_t request{};
+    request.queue = bytes_of(queue);
+    request.consumer_tag = bytes_of(tag);
+    request.arguments = {stream_offset ? 1 : 0, &offset};
+    cork(true);
+    require(amqp_send_method(get(), channel, AMQP_BASIC_QOS_METHOD, &limit));
+    require(amqp_send_method(get(), channel, AMQP_BASIC_CONSUME_METHOD, &request));
+}
+
+void connection::cancel_consumer(std::uint32_t consumer) {
+    const std::string tag = tag_of(consumer);
+    amqp_basic_cancel_t request{bytes_of(tag), false};
+    require(amqp_send_method(get(), channel, AMQP_BASIC_CANCEL_METHOD, &request));
 }
 
 // RabbitMQ looks at the permission before it refuses a priority that is no number.

@@ -9,6 +9,8 @@ namespace mqb::amqp {
 
 constexpr amqp_channel_t channel = 1, side_channel = 2;
 
+constexpr std::string_view consumer_tag_prefix = "mqbridge-";
+
 // Why the broker has closed a channel.
 struct refusal {
     int code;
@@ -20,6 +22,10 @@ struct consumer_cancelled : sdk::failure {
     explicit consumer_cancelled(const std::string& text) : sdk::failure(sdk::status::disconnected, text) {}
 };
 
+struct queue_counts {
+    std::uint32_t messages = 0, consumers = 0;
+};
+
 // What the broker sends unasked.
 struct incoming {
     enum class kind { delivery, returned, ack, nack } what = kind::delivery;
@@ -29,6 +35,9 @@ struct incoming {
     std::size_t returned_from = 0;  // as hash_of_destination
     broker::arrival head;
     std::string body;
+    std::uint32_t consumer = 0;  // the number in the consumer tag of a delivery
+
+    std::size_t size() const noexcept { return body.size() + head.metadata().raw().size; }
 };
 
 inline std::size_t hash_of_destination(std::string_view exchange, std::string_view key) noexcept {
@@ -52,6 +61,7 @@ public:
 
     const std::string& address() const noexcept { return address_; }
     amqp_connection_state_t get() const noexcept { return state_.get(); }
+    bool is_rabbitmq() const noexcept;
 
     // Each waits for its answer.
     // `request` makes calls of the library on side_channel, and stops at the first that fails. A refusal leaves the connection usable.
@@ -59,7 +69,9 @@ public:
     void close_side_channel();
     std::uint32_t messages_in(std::string_view queue);
     std::uint32_t consumers_of(std::string_view queue);
-    void consume(std::string_view queue, bool acknowledges, amqp_table_t options = amqp_empty_table);
+    void set_prefetch(std::uint16_t count);
+    void consume(std::string_view queue, std::uint32_t consumer, std::optional<amqp_field_value_t> stream_offset);
+    void consume_without_acknowledging(std::string_view queue);
     void select_confirms();
     // Each is the last thing that its connection does.
     void try_reading(std::string_view queue);
@@ -67,22 +79,31 @@ public:
 
     // Null: nothing whole is there. Valid until the next call, and may be moved from. Keeps the heartbeats going.
     incoming* next();
+    // next() reads the answer. counts() is empty until the latest request has one.
+    void request_counts(std::string_view queue);
+    std::optional<queue_counts> counts() const noexcept { return pending_counts_ == 0 ? std::optional(counts_) : std::nullopt; }
     // In the place of next() while nothing may be read.
     void keep_alive();
     bool is_blocked() const noexcept { return is_blocked_; }  // by an alarm of the broker
 
+    // The library waits if the socket has no room for a frame.
+    bool can_write_at_once(std::size_t bytes) const noexcept;
     // Throws rejected for what the broker would close the channel for.
     void publish(std::string_view exchange, std::string_view key, bool is_mandatory, sdk::message_view message,
                  const broker::addressing* address);
     void acknowledge(std::uint64_t tag, bool and_earlier);
     void reject(std::uint64_t tag, bool requeues);
-    // Sends what publish, acknowledge and reject have written.
+    void add_consumer(std::string_view queue, std::uint32_t consumer, std::uint16_t prefetch,
+                      std::optional<amqp_field_value_t> stream_offset);
+    void cancel_consumer(std::uint32_t consumer);
+    // Sends what the functions above have written.
     void flush() noexcept { cork(false); }
 
 private:
     void open_at(const broker::url& server);
     amqp_socket_t* tls_socket(const std::string& host);
     void log_in(const broker::url& server);
+    bool close_channel() noexcept;
     void cork(bool is_on) noexcept;
     bool take_method(const amqp_method_t& method);
     void require(int status) const;
@@ -99,6 +120,8 @@ private:
     std::mutex mutex_;  // of socket_, against interrupt
     int socket_ = -1;   // a duplicate: the library closes its own when it likes
     incoming next_;
+    queue_counts counts_;
+    std::size_t pending_counts_ = 0;
     std::uint64_t body_size_ = 0;
     std::uint64_t size_limit_ = UINT64_MAX;  // which the broker tells only by closing a channel; outlives the connection
     std::string frame_;

@@ -1,6 +1,7 @@
 // connection_frames: what crosses a connection once it is set up.
 #include "connection.hpp"
 
+#include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
@@ -62,6 +63,8 @@ bool connection::take_method(const amqp_method_t& method) {
             const auto& of = as<amqp_basic_deliver_t>(method);
             begin(incoming::kind::delivery, of.delivery_tag, false);
             next_.is_redelivered = of.redelivered;
+            if (const std::string_view tag = view_of(of.consumer_tag); tag.starts_with(consumer_tag_prefix))
+                next_.consumer = broker::number_in<std::uint32_t>(tag.substr(consumer_tag_prefix.size())).value_or(0);
             if (config_.source_metadata)
                 next_.head.any("mqb.src.amqp_routing_key", view_of(of.routing_key))
                     .any("mqb.src.amqp_exchange", view_of(of.exchange))
@@ -77,6 +80,10 @@ bool connection::take_method(const amqp_method_t& method) {
                                   view_of(of.routing_key), '"');
             return false;
         }
+        case AMQP_QUEUE_DECLARE_OK_METHOD:
+            counts_ = {as<amqp_queue_declare_ok_t>(method).message_count, as<amqp_queue_declare_ok_t>(method).consumer_count};
+            --pending_counts_;
+            return false;
         case AMQP_CONNECTION_BLOCKED_METHOD:
             host_.reconnecting(sdk::join(address_, " blocks publishers: ", view_of(as<amqp_connection_blocked_t>(method).reason)));
             return is_blocked_ = true, false;
@@ -95,9 +102,25 @@ bool connection::take_method(const amqp_method_t& method) {
     }
 }
 
+void connection::request_counts(std::string_view queue) {
+    amqp_queue_declare_t request{};
+    request.queue = bytes_of(queue);
+    request.passive = true;
+    require(amqp_send_method(get(), channel, AMQP_QUEUE_DECLARE_METHOD, &request));
+    ++pending_counts_;
+}
+
 void connection::keep_alive() {
     const amqp_frame_t beat{AMQP_FRAME_HEARTBEAT, 0, {}};
     if (heartbeat_.is_due(std::chrono::milliseconds(500))) require(amqp_send_frame(get(), &beat));
+}
+
+bool connection::can_write_at_once(std::size_t bytes) const noexcept {
+    constexpr std::size_t overhead = 16 << 10;  // of AMQP, TLS and the kernel
+    std::uint32_t memory[SK_MEMINFO_VARS] = {};
+    socklen_t size = sizeof memory;
+    if (::getsockopt(socket_, SOL_SOCKET, SO_MEMINFO, memory, &size) != 0) return false;
+    return memory[SK_MEMINFO_WMEM_QUEUED] + bytes + overhead <= memory[SK_MEMINFO_SNDBUF];
 }
 
 // The library writes each frame by itself.

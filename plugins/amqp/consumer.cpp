@@ -7,7 +7,11 @@ namespace mqb::amqp {
 // No NACK: the broker knows no delay, and would bring a message that always fails thousands of times a second (C033).
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
-    all.takes(MQB_ACK).takes(MQB_REJECT).takes(MQB_REPLY).takes(MQB_REPLY_MORE).unsettled(with.prefetch_count, 0);
+    all.takes(MQB_ACK)
+        .takes(MQB_REJECT)
+        .takes(MQB_REPLY)
+        .takes(MQB_REPLY_MORE)
+        .unsettled(with.prefetch_count.value_or(config::max_adaptive_prefetch), 0);
     if (!with.subscribe_mode && with.queue_type != "stream" && !with.has_single_active_consumer()) {
         all.redelivers_late();
         if (with.pending_first && number_in_url(with.servers().front(), "heartbeat", 10) != 0) all.orders_on_request();
@@ -70,10 +74,9 @@ void consumer::note_competitors(bool are_present) {
 void consumer::start_consuming() {
     is_consuming_ = true;
     if (!*is_stream_ && !config_.subscribe_mode) history_.begin_reading();
-    if (!*is_stream_) return connection_.consume(queue_, true);
+    if (!*is_stream_) return subscription_.start(queue_);
     if (!stream_.position().is_persistent()) topology_.guarantee().weakened("the position in a stream needs a state directory");
-    amqp_table_entry_t offset{bytes_of("x-stream-offset"), stream_.resume()};
-    connection_.consume(queue_, true, {1, &offset});
+    subscription_.start(queue_, stream_.resume());
     quiet_.restart();
 }
 
@@ -89,38 +92,103 @@ void consumer::close() noexcept {
     returned_.clear();
 }
 
-void consumer::serve() try {
+// A stream's settlement writes its position to disk. After a full backlog, the library may hold frames that only serve() finds.
+bool consumer::can_run_inline(broker::inline_call call) noexcept {
+    if (!is_consuming_ || !returned_.empty() || broker::clock::now() - last_full_at_ < 2 * tick) return false;
+    return call == broker::inline_call::receive || (!*is_stream_ && !next_settlement_waits_ && connection_.can_write_at_once(0));
+}
+
+void consumer::serve() {
     replies_.serve();
     if (is_asked() && !is_consuming_ && may_start_consuming()) start_consuming();
     if (is_asked() && !returned_.empty()) requeue_returned();
     if (delivers_pending_first_ && is_consuming_ && !*is_stream_ && !is_full() && competitors_counted_.is_due(std::chrono::seconds(2)))
-        note_competitors(connection_.consumers_of(queue_) > 1);
+        count_competitors();
+    fill_backlog();
+}
+
+void consumer::count_competitors() {
+    const std::uint32_t own = subscription_.own_consumers();
+    if (const auto counts = ask_counts()) note_competitors(counts->consumers > own);
+}
+
+// Returns nothing if the answer is behind more deliveries than the backlog takes. A call of the library would buffer them all.
+std::optional<queue_counts> consumer::ask_counts() {
+    if (is_full()) return {};
+    connection_.request_counts(queue_);
+    if (!read_until(std::chrono::milliseconds(config_.connect_timeout_ms), [this] { return connection_.counts() || is_full(); }))
+        throw sdk::disconnected(connection_.address(), " did not answer within connect_timeout_ms");
+    return connection_.counts();
+}
+
+bool consumer::read_until(std::chrono::milliseconds limit, const std::function<bool()>& condition) {
+    for (broker::pace waited;;) {
+        fill_backlog();
+        if (condition()) return true;
+        if (waited.is_due(limit)) return false;
+        pollfd readable = watched();
+        ::poll(&readable, 1, 10);
+    }
+}
+
+void consumer::fill_backlog() try {
     while (!is_full()) {
         incoming* const one = connection_.next();
         if (!one && is_consuming_) stream_.note_silence();
         if (!one) return;
         if (one->what == incoming::kind::delivery) accept(*one);
     }
+    last_full_at_ = broker::clock::now();
     connection_.keep_alive();
 } catch (const consumer_cancelled&) {
     // Another client may declare the queue again before this input has reconnected, or may have done so already.
     if (topology_.state_of(queue_) != queue_state::unavailable) history_.note_deleted();
     throw;
+} catch (const sdk::failure& failure) {
+    if (std::string_view(failure.what()).find("consumers per channel") == std::string_view::npos) throw;
+    subscription_.forbid_changes();
+    throw sdk::disconnected(failure.what(), "; continuing with a fixed prefetch_count");
+}
+
+// This may run on the route's thread, so a change that has to wait is left to the next settlement.
+void consumer::adapt_prefetch() {
+    const bool may_wait = std::exchange(next_settlement_waits_, false);
+    subscription_.note_progress(acknowledged_.size() + rejected_.size());
+    const auto prefetch = subscription_.plan_change();
+    if (!prefetch) return;
+    if (*is_stream_)
+        subscription_.change(*prefetch, stream_.next_offset());
+    else if (subscription_.is_exhausted() || (may_wait && await_deliveries_in_transit()))
+        subscription_.change(*prefetch);
+    else if (may_wait)
+        subscription_.postpone_change();
+    else
+        next_settlement_waits_ = true;
+}
+
+// A quorum queue requeues what it has sent to a cancelled consumer, unless that has reached the channel. Without acknowledgements,
+// the consumer runs out of credit. A full backlog hides that moment, so then the time has to suffice.
+bool consumer::await_deliveries_in_transit() {
+    return read_until(subscription_.fill_time(), [this] { return subscription_.is_exhausted(); }) || is_full();
 }
 
 void consumer::accept(incoming& delivery) {
     if (*is_stream_) {
+        // The new consumer reads this message again, and a later acknowledgement covers both.
+        if (subscription_.has_changed() && !subscription_.is_current(delivery)) return;
         const auto offset = offset_of(delivery);
         quiet_.restart();
         if (offset && !stream_.accept(delivery, *offset)) return connection_.acknowledge(delivery.tag, true);
         is_stream_ = offset.has_value();  // another broker may ignore the consumer argument
     }
-    backlog_bytes_ += backlog_.emplace_back(std::move(delivery)).body.size();
+    subscription_.note_delivery(delivery);
+    backlog_bytes_ += backlog_.emplace_back(std::move(delivery)).size();
 }
 
 // Not at a stop: the broker would deliver them to this consumer again, and a quorum queue counts each delivery against its limit.
 void consumer::requeue_returned() {
     if (*is_stream_) throw sdk::disconnected("reading the stream \"", queue_, "\" again from its oldest unsettled message");
+    subscription_.note_released(returned_);
     for (const std::uint64_t tag : std::exchange(returned_, {})) unsettled_.erase(tag), connection_.reject(tag, true);
     connection_.flush();
 }
@@ -139,22 +207,33 @@ std::uint32_t consumer::delivery_count(const incoming& one) {
 }
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) {
+    if (backlog_.empty()) subscription_.note_empty_backlog();
     for (; !backlog_.empty() && to.takes(call, backlog_.front().body.size()); backlog_.pop_front()) {
         const incoming& one = backlog_.front();
         one.head.add_to(to, one.body).delivery_count(delivery_count(one));
         tags.push_back(one.tag);
         unsettled_.insert(unsettled_.end(), one.tag);
-        backlog_bytes_ -= one.body.size();
+        backlog_bytes_ -= one.size();
     }
     if (!tags.empty()) quiet_.restart();
 }
 
 // Twice: the first answer may overtake the last deliveries.
+bool consumer::is_queue_empty() {
+    for (int round = 0; round < 2; ++round) {
+        const auto counts = ask_counts();
+        if (!counts || counts->messages != 0) return false;
+    }
+    return true;
+}
+
 bool consumer::is_drained() {
     if (!is_consuming_ || stream_.is_verifying()) return false;
+    // Asking would delay the deliveries that the last acknowledgements have released.
+    const auto quiet_time = (*is_stream_ ? 10 * tick : tick / 2) + 2 * subscription_.round_trip();
     // A stream keeps what has been read, and AMQP cannot ask for its last offset.
-    if (!quiet_.is_due(*is_stream_ ? 10 * tick : tick / 2)) return false;
-    const bool is_empty = (connection_.messages_in(queue_) == 0 && connection_.messages_in(queue_) == 0) || *is_stream_;
+    if (!quiet_.is_due(quiet_time)) return false;
+    const bool is_empty = is_queue_empty() || *is_stream_;
     serve();
     if (!backlog_.empty()) hurry();
     return is_empty && backlog_.empty();
@@ -171,6 +250,9 @@ bool consumer::record(const std::uint64_t& tag, const sdk::settle_entry& entry) 
 void consumer::flush() {
     for (const std::string& why : replies_.flush()) drop_reply(why);
     if (*is_stream_) stream_.save();
+    if (!acknowledged_.empty() || !rejected_.empty()) adapt_prefetch();
+    subscription_.note_released(acknowledged_);
+    subscription_.note_released(rejected_);
     for (const std::uint64_t tag : std::exchange(rejected_, {})) connection_.reject(tag, false);
     std::ranges::sort(acknowledged_);
     auto behind = unsettled_.empty() ? acknowledged_.end() : std::ranges::lower_bound(acknowledged_, *unsettled_.begin());
@@ -180,9 +262,10 @@ void consumer::flush() {
     connection_.flush();
 }
 
-// The answer would come behind all that has no room.
 std::optional<std::uint64_t> consumer::lag() {
-    return is_full() || *is_stream_ ? std::nullopt : std::optional(connection_.messages_in(queue_) + backlog_.size());
+    const auto counts = *is_stream_ ? std::nullopt : ask_counts();
+    if (!counts) return {};
+    return counts->messages + backlog_.size();
 }
 
 }  // namespace mqb::amqp

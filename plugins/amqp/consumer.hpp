@@ -4,6 +4,7 @@
 #include "queue_history.hpp"
 #include "replier.hpp"
 #include "stream_reader.hpp"
+#include "subscription.hpp"
 #include "topology.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -15,7 +16,7 @@ class consumer final : public broker::consumer<std::uint64_t> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)), topology_(connection_, config_, made),
-          stream_(made, config_, connection_), history_(made, config_),
+          stream_(made, config_, connection_), history_(made, config_), subscription_(made, config_, connection_),
           delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)) {}
     sdk::status control(sdk::control_call& call);
     ~consumer() override { stop(); }
@@ -28,19 +29,30 @@ private:
     void try_permissions() override { connection_.try_reading(queue_); }
     pollfd watched() override { return {is_full() ? -1 : connection_.socket(), POLLIN, 0}; }
     void interrupt() noexcept override { connection_.interrupt(), replies_.interrupt(); }
+    bool can_run_inline(broker::inline_call call) noexcept override;
     void take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool record(const std::uint64_t& tag, const sdk::settle_entry& entry) override;
     void reply(const std::uint64_t&, sdk::message_view question, sdk::message_view answer) override { replies_.add(question, answer); }
-    void give_back(const std::uint64_t& tag) override { returned_.push_back(tag); }
+    void give_back(const std::uint64_t& tag) override {
+        returned_.push_back(tag);
+        hurry();
+    }
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 
-    bool is_full() const noexcept { return backlog_bytes_ >= 8 << 20; }  // prefetch_count knows no sizes
+    bool is_full() const noexcept { return backlog_bytes_ >= subscription::max_backlog_bytes; }  // prefetch_count knows no sizes
 
     bool may_start_consuming();
     void note_competitors(bool are_present);
     void start_consuming();
+    void count_competitors();
+    std::optional<queue_counts> ask_counts();
+    bool is_queue_empty();
+    bool read_until(std::chrono::milliseconds limit, const std::function<bool()>& condition);
+    void fill_backlog();
+    void adapt_prefetch();
+    bool await_deliveries_in_transit();
     void accept(incoming& delivery);
     void requeue_returned();
     std::uint32_t delivery_count(const incoming& one);
@@ -51,14 +63,16 @@ private:
     topology topology_;
     stream_reader stream_;
     queue_history history_;
+    subscription subscription_;
     const bool delivers_pending_first_;
     broker::pace competitors_counted_;
-    broker::clock::time_point opened_at_;
+    broker::clock::time_point opened_at_, last_full_at_;
     bool has_logged_wait_ = false, has_warned_of_competitor_ = false;
     std::optional<bool> is_stream_;  // none: not inspected yet
     bool has_warned_of_count_ = false;
     std::string queue_;
     bool is_consuming_ = false;
+    bool next_settlement_waits_ = false;
     std::deque<incoming> backlog_;
     std::size_t backlog_bytes_ = 0;
     std::set<std::uint64_t> unsettled_;

@@ -29,7 +29,7 @@ void publisher::open() {
     if (config_.no_persistence) topology_.guarantee().weakened("no_persistence is set, so a broker restart loses messages");
     is_inspected_ = true;
     for (const std::string& description : topology_.take_created()) report_created(description);
-    if (config_.request_reply) connection_.consume(direct_reply_to, false);
+    if (config_.request_reply) connection_.consume_without_acknowledging(direct_reply_to);
     connection_.select_confirms();
 }
 

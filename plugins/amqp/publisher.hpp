@@ -27,6 +27,9 @@ private:
         connection_.interrupt();
         requesters_.interrupt();
     }
+    bool can_run_inline(broker::inline_call) noexcept override {
+        return !is_templated() && connection_.can_write_at_once(max_inline_bytes);
+    }
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override { connection_.flush(); }
 

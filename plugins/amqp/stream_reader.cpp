@@ -82,15 +82,13 @@ void stream_reader::start_again() {
 
 // Returns nothing if no message arrives in time.
 std::optional<std::int64_t> stream_reader::probe_first_offset() {
-    config options = config_;
-    options.prefetch_count = 1;
-    connection probe(host_, options);
+    connection probe(host_, config_);
     const auto close = [](connection* opened) { opened->close(true); };
     const std::unique_ptr<connection, decltype(close)> closer(&probe, close);
     probe.open(&main_);
     probe.take_large_frames();
-    amqp_table_entry_t from_first{bytes_of("x-stream-offset"), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}}};
-    probe.consume(config_.queue, true, {1, &from_first});
+    probe.set_prefetch(1);
+    probe.consume(config_.queue, 0, amqp_field_value_t{AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}});
     for (broker::pace waited; !waited.is_due(delivery_time);) {
         if (const incoming* const delivery = probe.next()) return offset_of(*delivery);
         pollfd readable{probe.socket(), POLLIN, 0};

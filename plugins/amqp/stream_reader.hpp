@@ -23,6 +23,8 @@ public:
     stream_position& position() noexcept { return position_; }
     // The value of x-stream-offset for a new consumer. Deliveries of earlier consumers are forgotten.
     amqp_field_value_t resume();
+    // Where another consumer continues, once a message has been accepted.
+    amqp_field_value_t next_offset() const { return {AMQP_FIELD_KIND_I64, {.i64 = next_.value().offset}}; }
     // Returns false for a message that was settled before.
     bool accept(const incoming& delivery, std::int64_t offset);
     // Call it when the connection has nothing to read.

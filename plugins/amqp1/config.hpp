@@ -85,7 +85,8 @@ struct config : broker::settings, message_options {
                        .at_least(1)
                        .at_most(65535)
                        .consumer_only()
-                       .doc("The maximum number of unacknowledged messages. The default is 1000, or 100 with `azure`."),
+                       .doc("The maximum number of unacknowledged messages. By default it adapts to the round trip and the rate, from 1000 "
+                            "to 5000. With `azure` the default is 100."),
                    broker::pending_first_option(&config::pending_first),
                    option("reply_queue", &config::reply_queue)
                        .not_empty()
@@ -120,7 +121,7 @@ struct config : broker::settings, message_options {
 
     const sdk::name_field& destination() const noexcept { return topic.is_set() ? topic : queue; }
     const char* destination_option() const noexcept { return topic.is_set() ? "topic" : "queue"; }
-    std::uint32_t max_unsettled() const noexcept { return prefetch_count.value_or(azure ? 100 : 1000); }
+    std::uint32_t max_unsettled() const noexcept { return prefetch_count.value_or(azure ? 100 : 5000); }
     bool has_durable_source() const noexcept { return !topic.is_set() || subscription; }
 };
 

@@ -4,6 +4,17 @@ namespace mqb::amqp1 {
 
 namespace {
 
+constexpr std::size_t initial_window = 1000;
+
+// Outcomes in transit can be lost in a crash, so the window grows only within the default bound on duplicates.
+// grant_credit() limits the bytes.
+broker::window_limits limits_for(const config& options, std::size_t batch_size) {
+    if (options.prefetch_count || options.azure) return {.fixed = options.max_unsettled()};
+    return {.initial = initial_window, .max_messages = std::clamp<std::size_t>(10 * batch_size, initial_window, options.max_unsettled())};
+}
+
+std::size_t max_frames_for(std::uint64_t byte_budget) { return byte_budget == 0 ? SIZE_MAX : byte_budget / 2 / connection::max_frame_size; }
+
 void explain_rejection(pn_delivery_t* delivery, bool is_azure, std::string_view reason) {
     const std::string description = excerpt(reason);
     pn_condition_t* const condition = pn_disposition_condition(pn_delivery_local(delivery));
@@ -22,8 +33,8 @@ void explain_rejection(pn_delivery_t* delivery, bool is_azure, std::string_view 
 
 consumer::consumer(const sdk::context& context, const config& options)
     : broker::consumer<receipt>(context), config_(options.in_route(context)),
-      delivers_pending_first_(context.requires_order() && promise(options).has(MQB_ORDERS_ON_REQUEST)), source_(context, config_, client_) {
-}
+      delivers_pending_first_(context.requires_order() && promise(options).has(MQB_ORDERS_ON_REQUEST)), source_(context, config_, client_),
+      window_(limits_for(options, context.batch_messages())), max_frames_(max_frames_for(context.byte_budget())) {}
 
 // No NACK: brokers count each returned message towards a delivery limit, so the route retries from memory.
 sdk::promises consumer::promise(const config& options) {
@@ -42,6 +53,8 @@ sdk::status consumer::control(sdk::control_call& call) {
 void consumer::open() {
     client_.open();
     if (const auto created = source_.open()) report_created(*created);
+    window_.reset();
+    window_.note_round_trip(source_.input().attach_time());
     if (config_.azure) locks_.emplace(host(), client_.transport(), source_.input());
 }
 
@@ -98,9 +111,12 @@ void consumer::fill_backlog() {
 
 // Credit counts messages. If they are larger than expected, the session's window stops the server.
 void consumer::grant_credit() {
-    const std::size_t by_count = config_.max_unsettled() - std::min<std::size_t>(in_route_, config_.max_unsettled());
+    const std::size_t window = window_.size(broker::clock::now());
+    const std::size_t by_count = window - std::min(in_route_, window);
+    if (by_count == 0 && backlog_.empty()) window_.note_starved();
     const std::size_t by_size = std::max<std::size_t>(max_backlog_bytes / expected_size_, 1);
     const std::size_t limit = std::min(by_count, by_size);
+    source_.input().allow_frames(std::min(limit, max_frames_));
     if (is_reading_ && limit > backlog_.size()) source_.input().allow(limit - backlog_.size());
 }
 
@@ -135,7 +151,8 @@ bool consumer::is_drained() {
         empty_drains_ = 0;
         return true;
     }
-    if (!quiet_.is_due(config_.azure ? 10 * tick : tick / 2)) return false;
+    const auto answer_time = std::min<broker::clock::duration>(2 * source_.input().attach_time(), 10 * tick);
+    if (!quiet_.is_due(config_.azure ? 10 * tick : tick / 2 + answer_time)) return false;
     ++empty_drains_;
     pn_link_drain(input, 0);
     client_.transport().write();
@@ -154,8 +171,10 @@ void consumer::flush() {
     if (decided_.empty()) return;
     source_.require_attached();
     for (const auto& [delivery, outcome] : decided_) receiver::settle(delivery, outcome);
+    window_.note_progress(decided_.size(), broker::clock::now());
     in_route_ -= decided_.size();
     decided_.clear();
+    if (is_asked()) grant_credit();
     client_.transport().write();
 }
 

@@ -6,6 +6,7 @@
 #include "replier.hpp"
 #include "source.hpp"
 
+#include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 
@@ -15,7 +16,7 @@ namespace mqb::amqp1 {
 
 // A delivery is in the backlog, then in the route, and then settled or returned. Invariants:
 //   - The link gets no credit before the route asks for messages, so `check --connect` moves none.
-//   - Credit, backlog and the deliveries in the route together stay within prefetch_count.
+//   - Credit is granted only while it, the backlog and the deliveries in the route together stay within the window.
 //   - The socket is always read, so heartbeats and renewals continue while the route is paused.
 class consumer final : public broker::consumer<pn_delivery_t*> {
 public:
@@ -33,11 +34,17 @@ private:
     void serve() override;
     pollfd watched() override { return client_.transport().watched(); }
     void interrupt() noexcept override { client_.transport().interrupt(); }
+    bool can_run_inline(broker::inline_call) noexcept override {
+        return is_reading_ && !locks_ && returned_.empty() && pn_link_queued(source_.input().raw()) == 0;
+    }
     void take(sdk::batch& batch, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool record(const receipt& delivery, const sdk::settle_entry& entry) override;
     void reply(const receipt&, sdk::message_view request, sdk::message_view response) override { replies_.send(request, response); }
-    void give_back(const receipt& delivery) override { returned_.push_back(delivery); }
+    void give_back(const receipt& delivery) override {
+        returned_.push_back(delivery);
+        hurry();
+    }
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 
@@ -56,6 +63,8 @@ private:
     source source_;
     replier replies_{host(), config_, client_, omissions_};
     std::optional<lock_keeper> locks_;
+    broker::adaptive_window window_;
+    const std::size_t max_frames_;  // that Proton may have to hold if messages suddenly become large
 
     bool is_reading_ = false;
     std::deque<received_message> backlog_;

@@ -23,6 +23,7 @@ private:
     void serve() override;
     pollfd watched() override { return client_.transport().watched(); }
     void interrupt() noexcept override { client_.transport().interrupt(); }
+    bool can_run_inline(broker::inline_call) noexcept override { return !names_.is_templated() && senders_.has_links(); }
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 

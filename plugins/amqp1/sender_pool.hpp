@@ -29,6 +29,7 @@ public:
     sender* get(const target& destination);
     // Calls `visit` for each link that has outcomes or messages in flight, and then discards the links that have ended.
     void collect(const std::function<void(const target&, sender&)>& visit);
+    bool has_links() const noexcept { return !entries_.empty(); }
     void clear() noexcept;
 
 private:

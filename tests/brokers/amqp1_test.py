@@ -307,6 +307,39 @@ class Artemis(AnyBroker, Case):
         )
 
 
+class DistantArtemis(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(amqp1_servers.Artemis.shared())
+
+    def stall_after(self, count, **options):
+        """The output takes `count` messages and blocks, with 6000 more in the queue."""
+        link = self.enterContext(proxy.Proxy())
+        link.target, link.round_trip = self.server.port, 0.2
+        self.send([json.dumps({"n": number}) for number in range(count + 6000)], self.server.output(self.name))
+        blocked = file("blocked") | {"middlewares": [{"delay": {"delay_ms": 600_000}}]}
+        target = {"switch": {"when": [{"if": f"n >= {count}", "to": blocked}], "default": file("out")}}
+        self.resume(self.server.input(self.name, url=self.server.url(port=link.port), **options), target, send_window=128)
+        self.until(lambda: len(self.lines()) == count)
+
+    def outstanding(self):
+        return self.server.manage(f"queue.{self.name}", "getDeliveringCount")
+
+    def test_the_window_grows_and_stays_bounded_after_a_sudden_stall(self):
+        self.stall_after(8000)
+        self.until(lambda: self.outstanding() > 1000)
+        self.assertLessEqual(self.outstanding(), 5000)
+
+    def test_a_configured_window_is_obeyed(self):
+        self.stall_after(2000, prefetch_count=500)
+        self.assertLessEqual(self.outstanding(), 500)
+
+    def test_a_stalled_route_leaves_the_backlog_to_others(self):
+        self.stall_after(0)
+        self.until(lambda: self.outstanding() >= 1000)
+        self.assertEqual(self.outstanding(), 1000)
+
+
 class LimitedArtemis(Case):
     def test_an_output_warns_if_it_cannot_test_the_address_of_its_queue(self):
         server = self.enterContext(amqp1_servers.Artemis("acceptorConfigurations.plain.params.connectionsAllowed=1"))

@@ -82,7 +82,7 @@ shared_session connection::open_session() {
     pn_session_t* const session = pn_session(driver_.connection);
     if (session == nullptr) throw sdk::disconnected(address_, " allows no further session");
     pn_session_set_context(session, this);
-    pn_session_set_incoming_capacity(session, std::size_t{512} * max_frame_size);
+    pn_session_set_incoming_capacity(session, std::size_t{1024} * max_frame_size);
     pn_session_open(session);
     return {session, pn_session_close};
 }

@@ -24,7 +24,7 @@ struct container {
 // destroyed before close(). Threads: one, except interrupt().
 class connection {
 public:
-    static constexpr std::uint32_t max_frame_size = 16 << 10;
+    static constexpr std::uint32_t max_frame_size = 8 << 10;
     static constexpr std::string_view exclusive_capability = "sole-connection-for-container";
 
     explicit connection(const config& options) : config_(options) {}

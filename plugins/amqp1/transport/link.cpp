@@ -27,9 +27,11 @@ link::~link() {
 
 // A server refuses a link by attaching without a node. The reason follows in a detach frame.
 bool link::try_attach() {
+    const auto started_at = broker::clock::now();
     if ((pn_link_state(link_) & PN_LOCAL_UNINIT) != 0) begin_attach();
     connection_.await("open " + broker::quoted(address_),
                       [this] { return has_ended() || pn_terminus_get_type(remote_node()) != PN_UNSPECIFIED; });
+    attach_time_ = broker::clock::now() - started_at;
     return !has_ended();
 }
 

@@ -32,6 +32,7 @@ public:
     bool try_attach();
     // Throws refusal() instead.
     void attach();
+    broker::clock::duration attach_time() const noexcept { return attach_time_; }
 
     bool has_ended() const;
     error_condition error() const;
@@ -61,6 +62,7 @@ private:
     const std::string address_;
     const bool is_durable_;
     bool is_detached_ = false;
+    broker::clock::duration attach_time_{};
 };
 
 }  // namespace mqb::amqp1

@@ -45,6 +45,12 @@ void receiver::allow(std::size_t messages) {
     if (missing > 0 && missing >= credit / 4 && !pn_link_draining(raw())) pn_link_flow(raw(), missing);
 }
 
+void receiver::allow_frames(std::size_t frames) {
+    pn_session_t* const owner = pn_link_session(raw());
+    const std::size_t capacity = frames * connection::max_frame_size;
+    if (capacity > pn_session_get_incoming_capacity(owner)) pn_session_set_incoming_capacity(owner, capacity);
+}
+
 std::optional<received_message> receiver::next() {
     while (pn_delivery_t* const delivery = pn_link_current(raw())) {
         if (pn_delivery_aborted(delivery)) {

@@ -22,6 +22,8 @@ public:
 
     // Raises the credit to this many messages, unless the difference is not worth a frame.
     void allow(std::size_t messages);
+    // Widens the session's window, in which even a small message uses a whole frame. Narrowing it would refuse frames in transit.
+    void allow_frames(std::size_t frames);
     // The next complete message. Does no I/O.
     std::optional<received_message> next();
 

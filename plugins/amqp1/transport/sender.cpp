@@ -10,7 +10,7 @@ std::string send_outcome::reason() const {
 
 bool sender::has_room() {
     constexpr std::size_t max_unwritten = 64 << 10;
-    constexpr std::size_t max_in_flight = 1024;
+    constexpr std::size_t max_in_flight = 4096;
     if (has_ended()) return false;
     if (pn_link_credit(raw()) <= 0) {
         if (!starved_since_) starved_since_ = broker::clock::now();

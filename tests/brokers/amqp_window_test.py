@@ -1,0 +1,114 @@
+"""The adaptive prefetch count of an amqp input, 40 ms away from RabbitMQ."""
+
+import json
+import re
+
+import pika
+
+import bridge
+import broker_faults
+import proxy
+import servers
+from routes import file
+
+BASIC_QOS = re.compile(rb"\x01\x00\x01\x00\x00\x00\x0b\x00\x3c\x00\x0a\x00{4}(..)\x00\xce", re.DOTALL)
+
+
+def slow_from(number, delay_ms):
+    slow = file("slow") | {"middlewares": [{"delay": {"delay_ms": delay_ms}}]}
+    return {"switch": {"when": [{"if": f"n >= {number}", "to": slow}], "default": file("out")}}
+
+
+class Window(broker_faults.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Rabbit.shared())
+
+    def setUp(self):
+        super().setUp()
+        self.client = self.enterContext(pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.server.port, heartbeat=0)))
+        self.channel = self.client.channel()
+        self.addCleanup(self.channel.queue_delete, self.name)
+        self.prefetch_counts = []
+        self.link = self.enterContext(proxy.Proxy())
+        self.link.target, self.link.round_trip, self.link.rewrite = self.server.port, 0.04, self.record_prefetch
+
+    def record_prefetch(self, data):
+        self.prefetch_counts += [int.from_bytes(count) for count in BASIC_QOS.findall(data)]
+        return data
+
+    def fill(self, count, queue_type="classic", arguments=None, **properties):
+        self.channel.queue_declare(self.name, durable=True, arguments={"x-queue-type": queue_type} | (arguments or {}), **properties)
+        payloads = [json.dumps({"n": number}) for number in range(count)]
+        self.send(payloads, self.server.output(self.name, no_declare_queue=True))
+        return payloads
+
+    def source(self, **options):
+        return self.server.input(self.name, url=self.server.url(port=self.link.port), **{"no_declare_queue": True} | options)
+
+    def queue(self):
+        return self.channel.queue_declare(self.name, passive=True).method
+
+    def assert_drains(self, payloads, source, **settings):
+        self.assertTrue(self.drain_again(source, **settings) == (payloads, {}))
+        self.assertEqual(self.link.accepted, 1)
+
+    def test_it_grows_on_a_quorum_queue_without_a_redelivery(self):
+        payloads = self.fill(6000, "quorum")
+        self.assert_drains(payloads, self.source(queue_type="quorum", no_declare_queue=False), max_deliveries=1)
+        self.assertGreater(max(self.prefetch_counts), 100)
+        self.assertEqual(self.received(self.source()), [])
+
+    def test_it_grows_on_a_stream_without_a_duplicate(self):
+        self.assert_drains(self.fill(12_000, "stream"), self.source(), require=["ordered"])
+        self.assertGreater(max(self.prefetch_counts), 100)
+
+    def test_growing_does_not_delete_an_auto_delete_queue(self):
+        self.assert_drains(self.fill(6000, auto_delete=True), self.source(queue_type="classic"), require=["ordered"])
+        self.assertGreater(max(self.prefetch_counts), 100)
+
+    def test_a_configured_count_is_obeyed(self):
+        self.assert_drains(self.fill(1500), self.source(prefetch_count=100))
+        self.assertEqual(self.prefetch_counts, [100])
+
+    def test_an_ordered_route_keeps_one_consumer_on_a_quorum_queue(self):
+        self.assert_drains(self.fill(1500, "quorum"), self.source(), require=["ordered"])
+        self.assertEqual(self.prefetch_counts, [100])
+
+    def test_a_single_active_consumer_keeps_its_role(self):
+        payloads = self.fill(1500, "quorum", {"x-single-active-consumer": True})
+        self.assert_drains(payloads, self.source(queue_type="quorum"))
+        self.assertEqual(max(self.prefetch_counts), 100)
+
+    def test_a_stalled_route_leaves_the_backlog_to_others(self):
+        self.fill(1000)
+        self.stall(self.source(), 1)
+        self.until(lambda: self.queue().message_count == 900)
+
+    def test_it_shrinks_after_a_sudden_slowdown_and_a_stop_loses_nothing(self):
+        payloads = self.fill(9000, "quorum")
+        running = self.resume(self.source(), slow_from(5000, 300), batch_size=50, send_window=1)
+        self.until(lambda: self.lines("slow") and max(self.prefetch_counts) > 100 and self.prefetch_counts[-1] == 100)
+        self.until(lambda: self.queue().consumer_count == 1 and 9000 - self.queue().message_count - len(self.lines("out", "slow")) <= 100)
+        self.stop(running)
+        self.assertEqual(self.link.accepted, 1)
+        self.assert_all(self.lines("out", "slow") + self.received(self.source()), payloads)
+
+    def test_a_crash_returns_the_messages_of_a_replaced_consumer(self):
+        payloads = self.fill(7000, "quorum")
+        running = self.resume(self.source(), slow_from(5000, 600), batch_size=50, send_window=1)
+        self.until(lambda: self.lines("slow") and max(self.prefetch_counts) > 100 and self.prefetch_counts[-1] == 100)
+        running.close()
+        self.until(lambda: self.queue().consumer_count == 0)
+        self.assert_all(self.lines("out", "slow") + self.received(self.source()), payloads, most_repeats=150)
+
+    def test_large_messages_behind_small_ones_stay_at_the_broker(self):
+        self.fill(3000, "quorum")
+        self.send([json.dumps({"n": 3000, "text": "x" * 200_000})] * 300, self.server.output(self.name, no_declare_queue=True))
+        running = self.resume(self.source(), slow_from(3000, 100), max_in_flight_bytes="2 MiB")
+        self.until(lambda: self.status(running).get("delivered", 0) > 3050)
+        self.assertLess(self.memory_of(running), 40 << 10)
+
+
+if __name__ == "__main__":
+    bridge.main()
