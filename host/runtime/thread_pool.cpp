@@ -2,6 +2,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include <pthread.h>
 #include <memory>
 
 namespace mqb::host {
@@ -44,6 +45,7 @@ void thread_pool::retire_thread() {
 }
 
 void thread_pool::run() {
+    ::pthread_setname_np(::pthread_self(), "mqb-route");
     try {
         context_.run();
     } catch (const retirement&) {

@@ -47,6 +47,25 @@ void config::check(std::uint32_t side) const {
     if (psk.has_value() != psk_identity.has_value()) throw sdk::bad_config("psk and psk_identity must be set together");
 }
 
+namespace {
+
+std::uint16_t automatic_window(const config& options, const sdk::context& creation) {
+    // libmosquitto walks through all unconfirmed messages for each one that it sends.
+    constexpr std::uint16_t max_send_window = 2048;
+    // Mosquitto drops packets when max_queued_messages, 1,000 by default, wait for a client's socket.
+    constexpr std::uint16_t max_receive_window = 900;
+    if (creation.side() == MQB_SIDE_PUBLISHER) return max_send_window;
+    if (options.has_shared_subscription()) return min_default_window;
+    const std::uint64_t duplicate_bound = std::uint64_t{3} * creation.batch_messages();  // with the smallest send_window
+    return static_cast<std::uint16_t>(std::clamp<std::uint64_t>(duplicate_bound, min_default_window, max_receive_window));
+}
+
+}  // namespace
+
+bool config::has_shared_subscription() const {
+    return std::ranges::any_of(topic.names(), [](const std::string& filter) { return filter.starts_with("$share/"); });
+}
+
 config config::in_route(const sdk::context& made) const {
     config out = *this;
     if (!topic.is_set()) out.topic = made.route();
@@ -56,6 +75,7 @@ config config::in_route(const sdk::context& made) const {
     if (made.side() == MQB_SIDE_PUBLISHER) out.clean_session = true;
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     out.check(made.side());
+    if (out.has_automatic_window()) out.default_window = automatic_window(out, made);
     for (const broker::url& server : servers())
         warn_of_risks(made.host(), server.address(), (password || server.password) && !tls.is_on() && !server.has_tls && !psk);
     return out;

@@ -13,18 +13,21 @@ namespace broker = sdk::broker;
 enum class version { v3, v5 };
 enum class retention { never, as_received, always };
 
+inline constexpr std::uint16_t min_default_window = 100;
+
 struct config : broker::settings {
     std::string url;
     sdk::name_field topic;
     std::optional<std::string> client_id, reply_topic, psk, psk_identity;
-    std::uint16_t queue_capacity, keep_alive_seconds;
-    std::optional<std::uint16_t> max_inflight;
+    std::uint16_t keep_alive_seconds;
+    std::optional<std::uint16_t> max_inflight, queue_capacity;
     std::optional<std::uint32_t> session_expiry_interval;
     std::uint32_t max_message_bytes;
     int qos;
     bool clean_session, ignore_stored, envelope;
     version protocol;
     retention retain;
+    std::uint16_t default_window = min_default_window;  // set by in_route()
 
     static constexpr auto options() {
         using sdk::option;
@@ -83,13 +86,13 @@ struct config : broker::settings {
                        .by_default(20)
                        .doc("The interval between pings: at least 5, or 0 to disable them."),
                    option("queue_capacity", &config::queue_capacity)
-                       .by_default(100)
                        .at_least(1)
                        .warns(R"([{"with":{"max_inflight":"*"},"text":"has no effect, because max_inflight is set"}])")
                        .doc("The default for `max_inflight`."),
                    option("max_inflight", &config::max_inflight)
                        .at_least(1)
-                       .doc("The maximum number of unacknowledged messages, if the broker allows that many."),
+                       .doc("The maximum number of unacknowledged messages, if the broker allows that many. The default is 100, or more "
+                            "with MQTT 5 and QoS 1."),
                    option("ignore_stored", &config::ignore_stored)
                        .by_default(false)
                        .consumer_only()
@@ -123,7 +126,11 @@ struct config : broker::settings {
     config for_server(const broker::url& server) const;
 
     bool is_v5() const noexcept { return protocol == version::v5; }
-    std::uint16_t window() const noexcept { return max_inflight.value_or(queue_capacity); }
+    bool has_shared_subscription() const;
+    // Only an MQTT 5 broker announces its own limit; others may disconnect a client that exceeds it.
+    bool has_automatic_window() const noexcept { return !max_inflight && !queue_capacity && is_v5() && qos == 1; }
+    // The limit of a connection, which cannot change while it is open.
+    std::uint16_t window() const noexcept { return max_inflight.value_or(queue_capacity.value_or(default_window)); }
 };
 
 // Not empty, and what a broker takes for a string. The library checks that only in part.

@@ -9,8 +9,7 @@ sdk::promises consumer::promise(const config& with) {
     all.acknowledges(sdk::settles::batch).takes(MQB_REPLY).unsettled(0, 1);
     const bool is_kept = with.qos != 0 && !with.clean_session && (!with.is_v5() || with.session_expiry_interval != 0u);
     // A broker may pass the unacknowledged messages of a shared subscription to another member, or keep them for the first one.
-    const auto is_shared = [](const std::string& filter) { return filter.starts_with("$share/"); };
-    if (is_kept && std::ranges::any_of(with.topic.names(), is_shared)) all.redelivers_late();
+    if (is_kept && with.has_shared_subscription()) all.redelivers_late();
     return is_kept ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
 }
 
@@ -56,19 +55,24 @@ void consumer::close() noexcept {
 void consumer::serve() {
     // MQTT has no other way to have a message again.
     if (is_given_back_ && is_asked() && unsettled_ == 0) close(), open();
+    expects_receive_ = false;
     session_->confirmations.clear();
     try {
         while (replies_ && replies_->read()) {}
         if (replies_) replies_->write();
     } catch (const sdk::failure&) { replies_.reset(); }  // it is idle, and the next reply connects again
-    // The library expects the answer to its ping, which nobody would read while nothing is asked for.
-    may_write() && (is_asked() || session_->has_unwritten()) ? flush() : session_->keep_alive();
+    // The library expects the answer to its ping, which nobody would read in time while the route is busy or has a backlog.
+    flush();
+    if (may_write() && is_asked() && is_caught_up_)
+        session_->write();
+    else if (may_read())
+        session_->keep_alive();
 }
 
 void consumer::flush() {
     await_replies();
     if (!may_write()) return;
-    session_->write();
+    session_->write_queued();
     unacknowledged_ = in_window_ = 0;
 }
 
@@ -86,6 +90,8 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         in_window_ += messages.front().needs_acknowledgement;
         messages.pop_front();
     }
+    is_caught_up_ = to.size() == 0;
+    expects_receive_ = to.size() <= max_inline_messages;
     receipts.resize(to.size());
     unsettled_ += to.size();
     unacknowledged_ += to.size();

@@ -28,7 +28,8 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
-    pollfd watched() override { return session_->watched(is_asked() && may_read(), may_write()); }
+    pollfd watched() override { return session_->watched((is_asked() || expects_receive_) && may_read(), may_write()); }
+    bool can_run_inline(broker::inline_call /*call*/) noexcept override { return unconfirmed_replies_ == 0 && !is_given_back_; }
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool record(const receipt&, const sdk::settle_entry&) override { return --unsettled_, true; }
@@ -59,6 +60,8 @@ private:
     std::uint32_t unsettled_ = 0, unacknowledged_ = 0;  // the latter: given since the last write
     std::uint32_t in_window_ = 0;                       // of those, the ones with QoS 1
     bool is_given_back_ = false, has_asked_for_end_ = false;
+    bool is_caught_up_ = false;     // the last take found nothing
+    bool expects_receive_ = false;  // keeps the socket watched after a take, so that the next receive need not wake the thread
     broker::pace quiet_;
     broker::source_record record_;
 };

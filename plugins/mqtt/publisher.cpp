@@ -12,6 +12,11 @@ sdk::promises publisher::promise(const config& with) {
     return with.qos == 0 && !with.request_reply ? all.unconfirmed() : all;
 }
 
+broker::window_limits publisher::limits_of(const config& options, const sdk::context& creation) {
+    if (!options.has_automatic_window()) return {.fixed = options.window()};
+    return {.initial = min_default_window, .max_messages = options.window(), .max_bytes = creation.byte_budget() / 2};
+}
+
 void publisher::open() {
     broker::reread_secrets(config_);
     const std::string& id = id_.claim();
@@ -27,6 +32,7 @@ void publisher::close() noexcept {
     if (session_ && is_stopping()) session_->part(true);
     session_.reset();
     unconfirmed_.clear();
+    window_.reset();
 }
 
 bool publisher::retains(sdk::message_view message) const {
@@ -35,7 +41,8 @@ bool publisher::retains(sdk::message_view message) const {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
-    if (unconfirmed_.size() >= (to_send_alone_ != 0 || is_alone_ ? 1 : config_.window())) return false;
+    const auto now = broker::clock::now();
+    if (unconfirmed_.size() >= (to_send_alone_ != 0 || is_alone_ ? 1 : window_.size(now))) return false;
     const std::string& topic = topics_.of(message);
     if (topics_.is_templated() && !is_topic(topic))
         topics_.reject("is not a valid topic: it has a wildcard, a control character or too many levels");
@@ -45,7 +52,8 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (wraps_deletion && !std::exchange(has_warned_of_tombstones_, true))
         host().warn("a tombstone is retained as an envelope; to clear the retained message instead, set envelope: false or protocol: v5");
     const int packet = session_->publish(topic, config_.qos, retains(message), message, address ? &*address : nullptr);
-    if (!unconfirmed_.emplace(packet, number).second)
+    window_.note_arrival(1, message.text().size());
+    if (!unconfirmed_.emplace(packet, unconfirmed{number, now}).second)
         throw sdk::disconnected("the broker has not confirmed a message after 65535 later ones");
     is_alone_ = to_send_alone_ != 0;
     to_send_alone_ -= is_alone_;
@@ -77,13 +85,19 @@ void publisher::isolate_or_refuse(const protocol_error& error) {
         to_send_alone_ = std::max(to_send_alone_, unconfirmed_.size());
         return;
     }
-    refused(unconfirmed_.begin()->second,
+    refused(unconfirmed_.begin()->second.number,
             sdk::join(error.what(), " The message probably exceeds the broker's size limit: set max_message_bytes to that limit"));
 }
 
 void publisher::take_all() {
-    for (const auto [packet, reason] : session_->confirmations)
-        if (const auto found = unconfirmed_.extract(packet)) take_confirmation(found.mapped(), reason);
+    const auto now = broker::clock::now();
+    for (const auto [packet, reason] : session_->confirmations) {
+        const auto found = unconfirmed_.extract(packet);
+        if (!found) continue;
+        window_.note_round_trip(now - found.mapped().published_at);
+        take_confirmation(found.mapped().number, reason);
+    }
+    window_.note_progress(session_->confirmations.size(), now);
     session_->confirmations.clear();
     for (const incoming& answer : session_->messages) answered(answer.head, answer.payload);
     session_->messages.clear();

@@ -4,6 +4,7 @@
 #include "client_id.hpp"
 #include "session.hpp"
 
+#include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
 
 namespace mqb::mqtt {
@@ -11,20 +12,27 @@ namespace mqb::mqtt {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), id_(made, config_) {
+        : broker::publisher(made, with), config_(with.in_route(made)), id_(made, config_), window_(limits_of(config_, made)) {
         order_on_request(made, promise(with));
     }
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
 private:
+    struct unconfirmed {
+        broker::ticket number;
+        broker::clock::time_point published_at;
+    };
+
     void open() override;
     void close() noexcept override;
     void serve() override;
     pollfd watched() override { return session_->watched(true, true); }
+    bool can_run_inline(broker::inline_call /*call*/) noexcept override { return !session_->has_unwritten(); }
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
+    static broker::window_limits limits_of(const config& options, const sdk::context& creation);
     bool retains(sdk::message_view message) const;
     void isolate_or_refuse(const protocol_error& error);
     void take_all();
@@ -35,10 +43,11 @@ private:
     broker::failover failover_;
     const std::string reply_topic_ = config_.request_reply ? config_.reply_topic.value_or("mqbridge/replies/" + name()) : "";
     client_id id_;
+    broker::adaptive_window window_;
     broker::omissions left_out_{host()};
     std::optional<session> session_;
-    std::map<int, broker::ticket> unconfirmed_;  // by packet
-    std::size_t to_send_alone_ = 0;              // messages, after a protocol error that one of them may have caused
+    std::map<int, unconfirmed> unconfirmed_;  // by packet
+    std::size_t to_send_alone_ = 0;           // messages, after a protocol error that one of them may have caused
     bool is_alone_ = false;
     bool has_told_of_nobody_ = false, has_warned_of_tombstones_ = false;
 };

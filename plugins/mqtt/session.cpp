@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <sys/socket.h>
 
@@ -195,7 +196,13 @@ pollfd session::watched(bool reads, bool writes) const noexcept {
     return {events ? mosquitto_socket(get()) : -1, events, 0};
 }
 
+// OpenSSL keeps errors for each thread, and other plugins also run on the route's threads.
+void session::clear_tls_errors() const noexcept {
+    if (mosquitto_ssl_get(get())) ERR_clear_error();
+}
+
 bool session::read() {
+    clear_tls_errors();
     const std::uint64_t before = callbacks_;
     require(mosquitto_loop_read(get(), 1));
     const auto* const tls = static_cast<const SSL*>(mosquitto_ssl_get(get()));
@@ -204,7 +211,12 @@ bool session::read() {
 
 void session::write() {
     require(mosquitto_loop_misc(get()));
+    write_queued();
+}
+
+void session::write_queued() {
     if (!has_unwritten()) return;
+    clear_tls_errors();
     const cork together(mosquitto_socket(get()));
     require(mosquitto_loop_write(get(), 1));
 }

@@ -15,7 +15,7 @@ struct protocol_error : sdk::failure {
     explicit protocol_error(const sdk::failure& why) : failure(why) {}
 };
 
-// Threads: one. Errors: bad_config for what the broker refuses, else disconnected.
+// Threads: one at a time. Errors: bad_config for what the broker refuses, else disconnected.
 class session {
 public:
     struct confirmation {
@@ -32,6 +32,8 @@ public:
     bool read();
     // All that is queued, as far as the socket takes it; pings, and notices a broker that does not answer.
     void write();
+    // The same without the ping, whose answer would be late behind unread messages.
+    void write_queued();
     bool has_unwritten() const noexcept { return mosquitto_want_write(get()); }
     // In the place of write(): a ping past the queue, so that the broker waits for as long as the route needs.
     void keep_alive();
@@ -60,6 +62,7 @@ private:
     mosquitto* get() const noexcept { return handle_.get(); }
     void set_callbacks();
     void set_access();
+    void clear_tls_errors() const noexcept;
     void take_message(const mosquitto_message& message, const mosquitto_property* properties);
     std::size_t packet_size(std::size_t topic, int qos, std::size_t properties, std::size_t payload) const noexcept;
     void require(int error);
