@@ -11,6 +11,7 @@ import os
 import pathlib
 import resource
 import statistics
+import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -92,6 +93,17 @@ def rows(options: argparse.Namespace, setting: Setting, work: str) -> Iterator[R
             yield "distance", f"{broker.title}, {direction}, {round_trip} ms", bench.rates()
 
 
+def run_work(options: argparse.Namespace, setting: Setting, work: str) -> Iterator[str]:
+    """Prints and records its rows, and yields the titles of those in which mqbridge has failed."""
+    with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
+        os.environ["MQB_STATE_DIR"] = f"{scratch}/state"
+        for table, title, rounds in rows(options, setting, work):
+            results.record(table, title, rounds)
+            print("|", " | ".join([title, *(cell(rounds.get(name)) for name in PROGRAMS), advantage(rounds)]), "|", flush=True)
+            if rounds.get(OURS) == []:
+                yield title
+
+
 def absolute(path: str) -> pathlib.Path:
     return pathlib.Path(path).resolve()
 
@@ -126,20 +138,17 @@ def main() -> None:
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))  # for the connections of HTTP
     print("| Work | mqbridge | mq-bridge | Bento | Against the better peer |\n|---|---|---|---|---|")
-    failures = []
+    failures: list[str] = []
     for work in options.work or WORKS:
         if not brokers.is_installed(work):
             print(f"skipped {work}: run tests/brokers/install-current.sh", file=sys.stderr)
             continue
-        with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
-            os.environ["MQB_STATE_DIR"] = f"{scratch}/state"
-            for table, title, rounds in rows(options, setting, work):
-                results.record(table, title, rounds)
-                print("|", " | ".join([title, *(cell(rounds.get(name)) for name in PROGRAMS), advantage(rounds)]), "|", flush=True)
-                if rounds.get(OURS) == []:
-                    failures.append(title)
+        try:
+            failures += run_work(options, setting, work)
+        except (subprocess.SubprocessError, RuntimeError) as error:
+            failures.append(f"{work} ({error})")
     if failures:
-        sys.exit(f"{OURS} has failed in: {'; '.join(failures)}")
+        sys.exit(f"failed: {'; '.join(failures)}")
 
 
 if __name__ == "__main__":

@@ -12,7 +12,8 @@ from probing import TIMEOUT, UNSTORED, Queue, Queues, read_report, read_samples
 
 LOW_RATE = 100
 LATENCY_SECONDS = 1.5
-PEER_SECONDS = 2  # after its first message, a peer is stopped and rated by what it has moved
+# So long after its first message, a peer is stopped and rated by what it has moved. Large messages arrive in few, slow batches.
+PEER_SECONDS, LARGE_PEER_SECONDS = 2, 5
 
 
 def warm_up(source: Queue, size: int, receiver: IO[bytes], process: Process) -> None:
@@ -37,7 +38,8 @@ class Bench:
 
     def rate(self, queues: Queues, count: int, size: int, program: str) -> Figures:
         """With a backlog, the time includes the program's start."""
-        limit = TIMEOUT if program == OURS else PEER_SECONDS * self.setting.scale
+        peer_seconds = LARGE_PEER_SECONDS if size > 200 else PEER_SECONDS
+        limit = TIMEOUT if program == OURS else peer_seconds * self.setting.scale
         with queues.source(count, size) as source, queues.empty() as target:
             with target.doing("watch", count, size, int(limit * 1000)) as watch, running(self.command(program, source, target)) as process:
                 if self.kind in UNSTORED:
@@ -48,10 +50,9 @@ class Bench:
                 else:
                     began = process.began
                     last = read_samples(watch, process)[-1]
-            arrived = min(last.messages, count)
+            arrived = target.distinct(process, last.messages, size, count)
             if program == OURS and arrived < count:
                 process.fail(f"{arrived} of {count} messages have arrived")
-            target.verify(process, arrived, size, count)
         return process.figures(arrived, last.time - began)
 
     def exactly_once(self, queues: Queues, count: int, size: int) -> Figures:
@@ -61,7 +62,8 @@ class Bench:
                 if not process.ends_within(TIMEOUT) or process.wait() != 0:
                     process.fail("the drain has failed")
                 seconds = time.monotonic() - process.began
-            target.verify(process, count, size, count)
+            if target.distinct(process, count, size, count) != count:
+                process.fail("messages are repeated")
         return process.figures(count, seconds)
 
     def rates(self, size: int) -> Rounds:

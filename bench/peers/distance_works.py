@@ -68,10 +68,10 @@ class Bench:
                     self.start_sender(stack, source, process)
                 samples = read_samples(watch, process)
             last = samples[-1]
-            target.verify(process, last.messages, SIZE, self.count)
-        figures = process.figures(last.messages, last.time - process.began)
+            distinct = target.distinct(process, last.messages, SIZE, self.count)
+        figures = process.figures(distinct, last.time - process.began)
         # A program that delivers everything in one early burst has no steady rate.
-        return figures | {"per_second": steady_rate(samples) or figures["per_second"]}
+        return figures | {"per_second": steady_rate(samples) * distinct / last.messages or figures["per_second"]}
 
     def rates(self) -> Rounds:
         programs = [name for name in PROGRAMS if (name, self.kind) != ("mq-bridge", "amqp1")]  # it has no AMQP 1.0

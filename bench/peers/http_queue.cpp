@@ -3,6 +3,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -25,9 +26,10 @@ struct connection {
     // False at the end of the stream.
     bool read_more() {
         static std::array<char, 1 << 16> part;
+        if (tls) ERR_clear_error();
         const ssize_t size = tls ? SSL_read(tls.get(), part.data(), part.size()) : ::read(socket, part.data(), part.size());
         if (size > 0) input.append(part.data(), static_cast<std::size_t>(size));
-        return size > 0;
+        return size > 0 || (tls && SSL_get_error(tls.get(), static_cast<int>(size)) == SSL_ERROR_WANT_READ);
     }
     // The body of the first message, if that is complete. It ends where the message ends.
     [[nodiscard]] std::optional<std::string_view> body() const {
@@ -96,7 +98,7 @@ public:
         }
         std::erase_if(links_, [](const connection& link) { return link.socket < 0; });
         while (ready[0].revents != 0 && ::poll(ready.data(), 1, 0) == 1)
-            links_.push_back(open(::accept(links_[0].socket, nullptr, nullptr), SSL_accept));
+            links_.push_back(open(::accept4(links_[0].socket, nullptr, nullptr, SOCK_NONBLOCK), SSL_set_accept_state));
     }
 
 private:
@@ -114,18 +116,19 @@ private:
         if (!link.input.starts_with("HTTP/1.1 2")) throw std::runtime_error(link.input.substr(0, 300));
         link.consume(*body);
     }
-    connection open(int socket, int (*handshake)(SSL*)) const {
+    // The handshake is part of the first reads and writes, so a server keeps serving its other connections.
+    connection open(int socket, void (*set_role)(SSL*)) const {
         if (!tls_) return {socket};
         const std::shared_ptr<SSL> session(SSL_new(tls_), SSL_free);
         SSL_set_fd(session.get(), socket);
-        if (handshake(session.get()) != 1) throw std::runtime_error("the TLS handshake has failed");
+        set_role(session.get());
         return {socket, session};
     }
     // The server may still be starting.
     connection connect() {
         for (int attempt = 0; attempt < 500; ++attempt) {
             const int made = new_socket();
-            if (::connect(made, address(), sizeof address_) == 0) return open(made, SSL_connect);
+            if (::connect(made, address(), sizeof address_) == 0) return open(made, SSL_set_connect_state);
             ::close(made);
             std::this_thread::sleep_for(std::chrono::milliseconds(20));
         }

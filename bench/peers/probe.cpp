@@ -3,7 +3,7 @@
 //   bench_probe KIND PORT NAME create|remove|rewind
 //   bench_probe KIND PORT NAME wait COUNT                  until the queue has so many messages
 //   bench_probe KIND PORT NAME send COUNT BYTES RATE FIRST  RATE 0 is unlimited; the ids begin at FIRST
-//   bench_probe KIND PORT NAME receive COUNT BYTES [SENT]   verifies COUNT distinct messages out of SENT
+//   bench_probe KIND PORT NAME receive COUNT BYTES [SENT]   verifies COUNT distinct messages, or any COUNT out of SENT
 //   bench_probe KIND PORT NAME watch COUNT BYTES MS         samples the count, for at most MS after the first message
 //
 // The last two print "ready", "first" when they have received a message, and a JSON report, each on a line.
@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <csignal>
 #include <cstdlib>
 #include <iostream>
 #include <span>
@@ -94,13 +95,13 @@ private:
     steady_clock::time_point last_ = steady_clock::now();
 };
 
-void receive(queue& from, std::int64_t count, tally seen) {
+void receive(queue& from, std::int64_t count, tally seen, bool counts_repeats) {
+    const auto missing = [&] { return std::max<std::int64_t>(count - seen.distinct() - (counts_repeats ? seen.repeated() : 0), 0); };
     from.subscribe();
     std::cout << "ready" << std::endl;
-    while (seen.distinct() < count && !seen.is_stalled()) from.receive(std::ref(seen));
-    std::cout << R"({"missing":)" << std::max<std::int64_t>(count - seen.distinct(), 0) << R"(,"repeated":)" << seen.repeated()
-              << R"(,"damaged":)" << seen.damaged() << R"(,"p50_ns":)" << seen.percentile(50) << R"(,"p99_ns":)" << seen.percentile(99)
-              << '}' << std::endl;
+    while (missing() > 0 && !seen.is_stalled()) from.receive(std::ref(seen));
+    std::cout << R"({"missing":)" << missing() << R"(,"repeated":)" << seen.repeated() << R"(,"damaged":)" << seen.damaged()
+              << R"(,"p50_ns":)" << seen.percentile(50) << R"(,"p99_ns":)" << seen.percentile(99) << '}' << std::endl;
 }
 
 std::int64_t next_count(queue& target, tally& seen, std::int64_t count) {
@@ -133,6 +134,7 @@ void watch(queue& target, std::int64_t count, tally seen, std::chrono::milliseco
 }  // namespace
 
 int main(int argc, char** argv) try {
+    std::signal(SIGPIPE, SIG_IGN);
     const std::vector<std::string> words(argv + 1, argv + argc);
     const auto number = [&](std::size_t at) { return std::stoll(words.at(at)); };
     const auto size = [&](std::size_t at) { return std::stoull(words.at(at)); };
@@ -140,7 +142,8 @@ int main(int argc, char** argv) try {
     if (words.at(3) == "create") it->create();
     while (words[3] == "wait" && it->size() < number(4)) std::this_thread::sleep_for(std::chrono::milliseconds(20));
     if (words[3] == "send") send(*it, number(4), size(5), number(6), number(7));
-    if (words[3] == "receive") receive(*it, number(4), tally(size(words.size() > 6 ? 6 : 4), size(5)));
+    const bool is_partial = words.size() > 6;
+    if (words[3] == "receive") receive(*it, number(4), tally(size(is_partial ? 6 : 4), size(5)), is_partial);
     if (words[3] == "watch") watch(*it, number(4), tally(size(4), size(5)), std::chrono::milliseconds(number(6)));
     if (words[3] == "remove") it->remove();
     if (words[3] == "rewind") it->rewind();

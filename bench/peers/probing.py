@@ -46,11 +46,12 @@ class Queue:
             finally:
                 probe.kill()
 
-    def verify(self, process: Process, arrived: int, size: int, sent: int) -> None:
-        """Each message that was counted is intact and distinct. Unstored ones were verified as they arrived."""
-        if self.kind not in UNSTORED:
-            with self.doing("receive", arrived, size, sent) as output:
-                read_report(output, process)
+    def distinct(self, process: Process, arrived: int, size: int, sent: int) -> int:
+        """Verifies the messages that have arrived, and counts them without repeats. For unstored ones, the watch has done both."""
+        if self.kind in UNSTORED:
+            return arrived
+        with self.doing("receive", arrived, size, sent) as output:
+            return arrived - int(read_report(output, process)["repeated"])
 
 
 @dataclasses.dataclass
