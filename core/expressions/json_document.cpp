@@ -70,7 +70,7 @@ std::string_view json_document::read(std::string_view text) {
 }
 
 inline std::string_view json_document::parse(std::string_view text) {
-    text_ = text;
+    text_ = {text.data(), text.size()};  // GCC 12 copies a whole view through the stack, which stalls the processor
     count_ = 0;
     if (text.empty()) return "it is empty";
     if (text.size() > longest_text) return "it is too long";

@@ -5,11 +5,21 @@
 
 namespace mqb::core {
 
+namespace {
+
+// A payload is usually in the cache of the core that ran the input.
+[[gnu::always_inline]] inline void prefetch(const buffer& payload) noexcept {
+    for (std::size_t at = 0; at < std::min<std::size_t>(payload.size, 256); at += 64) __builtin_prefetch(payload.data + at);
+}
+
+}  // namespace
+
 void staged_messages::apply(message_stage& stage, std::string_view name, const message_list& all) {
     clear();
     const auto named = [name](const std::string& text) { return name.empty() ? text : std::string{name} + ": " + text; };
     stage.begin_batch(all);
     for (std::uint32_t i = 0; i < all.count; ++i) {
+        if (i + 2 < all.count) prefetch(all[i + 2].payload);
         message m = all.copy(i);
         std::string why;
         const staged what = stage.apply(m, blocks_, why);

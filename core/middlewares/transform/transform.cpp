@@ -177,6 +177,8 @@ private:
         if (block_.get().size - used_ <= size) {
             block_ = counted_block{shared_block_size};
             used_ = 0;
+            // The output's core may still cache this memory. One bulk write claims it faster than a miss for each message.
+            std::memset(block_.bytes(), 0, shared_block_size);
         }
         if (made.empty() || made.back().get().owner != block_.get().owner) made.push_back(block_.share());
         m.payload = {block_.bytes() + used_, size, block_.get().owner};

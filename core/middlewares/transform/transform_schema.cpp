@@ -100,6 +100,8 @@ result<std::shared_ptr<const transform_schema::rule>> transform_schema::read_rul
             at->is_required = out->asks_for_all = true;
         }
     }
+    out->initials.set('\\');
+    for (const property& p : out->properties) out->initials.set(static_cast<unsigned char>(p.name.empty() ? '"' : p.name.front()));
     // Beside prefixItems, items applies only to the remaining elements.
     if (const auto items = all.find("items"); items && !(how.is_validated && all.find("prefixItems"))) {
         auto inner = read_rule(*items, where + ".items", how);
@@ -180,7 +182,25 @@ void transform_schema::put_document(const rule& r, const json_document& from, co
     w.copy_up_to(whole.data() + whole.size());
 }
 
+bool transform_schema::append_scalar(const rule& r, std::string_view text, std::string& to) {
+    return ((r.types & is_integer) != 0 && append_integer(to, text)) || ((r.types & is_number) != 0 && append_number(to, text)) ||
+           ((r.types & is_bool) != 0 && append_truth(to, text));
+}
+
+[[gnu::flatten]] bool transform_schema::put_unquoted(const rule& r, std::uint32_t where, writing& w) {
+    if (!how_.coerces || (r.types & is_string) != 0) return false;
+    const std::string_view whole = w.from.raw(where);
+    if (whole.front() != '"') return false;
+    w.copy_up_to(whole.data());
+    if (!append_scalar(r, whole.substr(1, whole.size() - 2), w.to)) return false;
+    w.copied = whole.data() + whole.size();
+    has_changed_ = true;
+    check_length(w.to);
+    return true;
+}
+
 void transform_schema::put(const rule& r, std::uint32_t where, const place& at, writing& w) {
+    if (r.choices.empty() && put_unquoted(r, where, w)) return;
     if (r.says_nothing()) return;
     if (r.choices.empty()) return put_value(r, where, at, w);
     const std::string_view whole = w.from.raw(where);
@@ -222,6 +242,7 @@ void transform_schema::put_object(const rule& r, std::uint32_t where, const plac
     bool is_empty = true;
     w.from.each_member(where, [&](std::uint32_t key_place, std::uint32_t value_place) {
         is_empty = false;
+        if (!r.initials[static_cast<unsigned char>(w.from.raw(key_place)[1])]) return;
         for (std::size_t tried = 0; tried < count; ++tried, ++next) {
             if (next == count) next = 0;
             const property& p = r.properties[next];
@@ -288,11 +309,7 @@ void transform_schema::coerce(const rule& r, const value& v, const place& at, wr
         w.to.append(1, '"').append(v.view()).append(1, '"');
         return;
     }
-    const std::string_view text = v.is_text() ? plain(v, w.memory) : std::string_view{};
-    const bool is_done = v.is_text() && (((r.types & is_integer) != 0 && append_integer(w.to, text)) ||
-                                         ((r.types & is_number) != 0 && append_number(w.to, text)) ||
-                                         ((r.types & is_bool) != 0 && append_truth(w.to, text)));
-    if (is_done) return;
+    if (v.is_text() && append_scalar(r, plain(v, w.memory), w.to)) return;
     const char* const spellings = v.is_text() && (r.types & is_bool) != 0 ? "; the accepted spellings are true, false, 1 and 0" : "";
     throw is_wrong("coercion", "cannot convert this " + name() + " to " + names_of(r.types) + spellings);
 }

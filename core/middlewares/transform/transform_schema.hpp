@@ -6,6 +6,7 @@
 #include "core/middlewares/json_view.hpp"
 #include "core/result.hpp"
 
+#include <bitset>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -48,6 +49,7 @@ private:
     struct rule {
         std::uint32_t types = 0;  // 0: any
         std::vector<property> properties;
+        std::bitset<256> initials;  // the bytes that can follow the opening quote of a property's key
         std::shared_ptr<const rule> items;
         std::vector<std::unique_ptr<choice>> choices;
         std::string choices_text;   // as JSON; empty: there are none
@@ -94,6 +96,10 @@ private:
     void put_value(const rule& r, std::uint32_t where, const place& at, writing& w);
     void put_object(const rule& r, std::uint32_t where, const place& at, writing& w);
     void put_content(const rule& r, const expressions::value& text, const place& at, writing& w);
+    // A shortcut for a string that becomes a number or a boolean. False decides nothing.
+    bool put_unquoted(const rule& r, std::uint32_t where, writing& w);
+    // False: the text has none of the rule's types, and nothing was written.
+    static bool append_scalar(const rule& r, std::string_view text, std::string& to);
     // Writes what can be made of the value, or throws.
     void coerce(const rule& r, const expressions::value& v, const place& at, writing& w);
     void check_choices(const rule& r, std::string_view written, const place& at, writing& w);

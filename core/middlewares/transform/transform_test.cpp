@@ -280,3 +280,8 @@ TEST_CASE("what is made of a message is bounded") {
     for (int i = 1; i < 20'000; ++i) many += ",{}";
     CHECK(defaults(many + ']') == "failed at $ [content]: the document would be larger than 64 MiB");
 }
+
+TEST_CASE("transform: a schema coerces values whose keys or digits are escaped") {
+    trial typed{R"({"schema":{"properties":{"id":{"type":"integer"},"":{"type":"boolean"},"é":{"type":"number"}}}})"};
+    CHECK(typed(R"({"\u0069d":"\u00312" ,"":"1","é":"2.50","x":"3"})") == R"({"\u0069d":12 ,"":true,"é":2.5,"x":"3"})");
+}

@@ -9,6 +9,7 @@
 #include "host/config/variables.hpp"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 namespace mqb::host {
@@ -120,6 +121,16 @@ node_ptr plan_target(const copy_end& from, const copy_end& to, loading::plugin_c
     return state.empty() ? target : with_option_default(target, "format_options.initial_state", without_variables(state));
 }
 
+// Between files, batches that fit the processor's cache are faster, unless each batch costs a sync, a checkpoint or a file.
+bool prefers_small_batches(const node& source, const node& target) {
+    const auto is_plain_file = [](const node& endpoint) {
+        const auto is_unset = [&](const char* option) { return file_option(endpoint, option).empty(); };
+        return !is_unset("path") && !endpoint.find("middlewares") &&
+               std::ranges::all_of(std::array{"fsync", "group_id", "delete", "name_by", "idempotency"}, is_unset);
+    };
+    return is_plain_file(source) && is_plain_file(target);
+}
+
 }  // namespace
 
 planned_copy plan_copy(const copy_options& options) {
@@ -141,6 +152,7 @@ planned_copy plan_copy(const copy_options& options) {
     root->entries = {{"input", source->at, source}, {"output", target->at, target}};
     add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
     add_number("--batch-size", "batch_size", options.batch_size, *root, out.found);
+    if (!options.batch_size && prefers_small_batches(*source, *target)) add_number("TARGET", "batch_bytes", 1U << 20, *root, out.found);
 
     config::route_set set;
     const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));

@@ -47,6 +47,11 @@ std::optional<std::uint64_t> end_of_elements(int file, std::uint64_t size) {
 // The host stops a replay whose error contains this text, because the paused route would hold the lock forever.
 constexpr std::string_view has_other_publisher = "is open in another publisher";
 
+// A payload is usually in the cache of the core that produced it.
+[[gnu::always_inline]] inline void prefetch(std::string_view payload) noexcept {
+    for (std::size_t at = 0; at < std::min<std::size_t>(payload.size(), 256); at += 64) __builtin_prefetch(payload.data() + at);
+}
+
 }  // namespace
 
 publisher::publisher(const sdk::context& made, config chosen)
@@ -327,6 +332,7 @@ int publisher::write_run(const sdk::send_call& call, std::uint32_t first, std::u
     run_text_ = 0;
     if (packer_) packer_->begin();
     for (end = first; end < call.size(); ++end) {
+        if (end + 8 < call.size()) prefetch(call[end + 8].text());
         const int error = append(call[end]);
         if (error == not_written) break;
         if (error != 0) return error;

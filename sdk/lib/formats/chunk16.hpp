@@ -24,7 +24,8 @@ struct chunk16 {
     __m128i bytes;
 
     static chunk16 load(const char* from) noexcept { return {_mm_loadu_si128(reinterpret_cast<const __m128i*>(from))}; }
-    static chunk16 filled(char with) noexcept { return {_mm_set1_epi8(with)}; }
+    // With _mm_set1_epi8, GCC 12 may store one byte and load four, which stalls the processor.
+    static chunk16 filled(char with) noexcept { return {_mm_set1_epi32(static_cast<int>(static_cast<unsigned char>(with) * 0x01010101U))}; }
     static chunk16 none() noexcept { return {_mm_setzero_si128()}; }
 
     void store(char* to) const noexcept { _mm_storeu_si128(reinterpret_cast<__m128i*>(to), bytes); }
