@@ -6,16 +6,13 @@ cmake --preset release -B build/bench -DMQB_BUILD_BENCH=ON -DMQB_BUILD_TESTS=OFF
 cmake --build build/bench
 if [[ ${1-} == --peers ]]; then
   peers=${2:?usage: ./dev bench --peers DIR [OPTION...]; bench/peers/bench.py --help lists the options}
-  python3 bench/peers/bench.py build/bench/bin "${@:2}"
-  (($# == 2)) || exit 0
-  export MQB_BENCH_PEERS
+  (($# == 2)) || exec python3 bench/peers/bench.py build/bench/bin "${@:2}"
+  export MQB_BENCH_PEERS MQB_BENCH_RESULTS=$PWD/build/bench/results.jsonl
   MQB_BENCH_PEERS=$(realpath "$peers")
-  python3 bench/http/bench.py build/bench/bin/mqbridge
-  python3 bench/transforms/bench.py build/bench/bin/mqbridge
-  python3 bench/sinks/bench.py build/bench/bin/mqbridge
-  /usr/bin/python3 bench/formats/bench.py build/bench/bin/mqbridge
-  /usr/bin/python3 bench/amqp1/bench.py build/bench/bin/mqbridge
-  exec python3 bench/databases/bench.py build/bench/bin/mqbridge
+  rm -f "$MQB_BENCH_RESULTS"
+  python3 bench/peers/bench.py build/bench/bin "$peers"
+  bench/report/others.sh build/bench/bin/mqbridge
+  exec python3 bench/report/generate.py "$MQB_BENCH_RESULTS"
 fi
 build/bench/bin/bench_engine
 build/bench/bin/bench_boundary

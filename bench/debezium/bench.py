@@ -19,7 +19,8 @@ import time
 import uuid
 from collections.abc import Callable
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"))
+sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/brokers", "bench")]
+results = importlib.import_module("results")
 confluent_kafka, admin, databases, debezium, servers = map(
     importlib.import_module, ("confluent_kafka", "confluent_kafka.admin", "databases", "debezium", "servers")
 )
@@ -75,8 +76,8 @@ class Benchmark:
         insert = "INSERT INTO orders SELECT n, 'customer ' || n % 1000, n % 997 + 0.25, clock_timestamp(), md5(n::text)"
         self.postgres.sql(*(f"{insert} FROM generate_series({first}, {first + size - 1}) n" for first in range(0, self.rows, size)))
 
-    def measure(self, title: str, start: Callable[[str, contextlib.ExitStack], int], limit: float = float("inf")) -> float:
-        """`start` gets the name of the slot and the topic prefix, and returns the process id. Returns the records per second."""
+    def measure(self, title: str, start: Callable[[str, contextlib.ExitStack], int], limit: float = float("inf")) -> dict[str, float]:
+        """`start` gets the name of the slot and the topic prefix, and returns the process id."""
         name = "b" + uuid.uuid4().hex[:8]
         topic = f"{name}.public.orders"
         self.admin.create_topics([admin.NewTopic(topic, 1, 1)])[topic].result()
@@ -92,7 +93,7 @@ class Benchmark:
         cpu_rate = records / max(last.cpu_seconds - first.cpu_seconds, 0.01)
         figures = f"  {title:22}{rate:9,.0f} /s{cpu_rate:10,.0f} /CPU s  peak {last.peak_mib:4.0f} MiB"
         print(f"{figures}{last.records:11,} records, the first after {first.seconds - began:.1f} s", flush=True)
-        return rate
+        return {"per_second": rate, "per_cpu_second": cpu_rate, "peak_mib": last.peak_mib}
 
     def wait(self, pid: int, topic: str, condition: Callable[[Sample], bool]) -> Sample:
         deadline = time.monotonic() + PATIENCE_SECONDS
@@ -135,18 +136,19 @@ class Benchmark:
         stack.callback(self.postgres.sql, "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE active")
         return int((self.connect.folder / "pid").read_text().split()[0])
 
-    def compare(self) -> None:
+    def compare(self, work: str) -> None:
         ours = self.measure("mqbridge", self.start_mqbridge)
         theirs = self.measure("Debezium", self.start_debezium, DEBEZIUM_SECONDS * self.scale)
-        print(f"  mqbridge has {ours / max(theirs, 1):.1f} times Debezium's rate", flush=True)
+        print(f"  mqbridge has {ours['per_second'] / max(theirs['per_second'], 1):.1f} times Debezium's rate", flush=True)
+        results.record("debezium", f"{self.rows:,} rows in {work}", {"mqbridge": [ours], "Debezium": [theirs]})
 
     def run(self) -> None:
         self.insert(int(1000 * self.scale), 1000)
         self.measure("Debezium, warming up", self.start_debezium, DEBEZIUM_SECONDS * self.scale)
         self.measure("mqbridge, warming up", self.start_mqbridge)  # for the broker's JVM
-        self.compare()
+        self.compare("transactions of 1,000")
         self.insert(1, int(5_000_000 * self.scale))
-        self.compare()
+        self.compare("one transaction")
 
 
 if __name__ == "__main__":

@@ -1,8 +1,8 @@
 """JSON Lines to Parquet beside mq-bridge and Bento, and CSV and lines beside another build of mqbridge.
 
-usage: bench.py MQBRIDGE [parquet] [text]
+usage: bench.py MQBRIDGE [parquet] [large] [text]
 MQB_BENCH_PEERS names a directory with the programs mq-bridge-app and bento, and MQB_BENCH_BASELINE the other mqbridge.
-MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size. Parquet also runs at ten times that size.
+MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size. `large` is Parquet at ten times that size.
 
 Each program writes a directory of Parquet files with zstd, and DuckDB must find every row. The peers write one file for each batch.
 Bento needs a declared schema; the others infer it. Run this with Debian's Python.
@@ -22,11 +22,12 @@ import time
 from collections.abc import Callable
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-if len(sys.argv) < 2 or set(sys.argv[2:]) - {"parquet", "text"}:
+if len(sys.argv) < 2 or set(sys.argv[2:]) - {"parquet", "large", "text"}:
     sys.exit(__doc__)
 MQBRIDGE = pathlib.Path(sys.argv[1]).resolve()
-sys.path += [str(ROOT / name) for name in ("tests/brokers", "bench/peers")]
+sys.path += [str(ROOT / name) for name in ("tests/brokers", "bench/peers", "bench")]
 measuring = importlib.import_module("measuring")
+results = importlib.import_module("results")
 
 MESSAGES = int(os.environ.get("MQB_BENCH_MESSAGES", "1000000"))
 ROUNDS = int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
@@ -36,6 +37,8 @@ BUILDS = {measuring.OURS: MQBRIDGE} | ({"baseline": pathlib.Path(BASELINE).resol
 SETTING = measuring.Setting(MQBRIDGE.parent, pathlib.Path(PEERS).resolve(), ROUNDS, [])
 COLUMNS = {"id": "INT64", "customer": "UTF8", "quantity": "INT64", "price": "DOUBLE", "note": "UTF8"}
 PEER_BATCH = 10_000
+
+Rounds = dict[str, list[dict[str, float]]]
 
 
 def write_orders(count: int) -> tuple[int, ...]:
@@ -78,11 +81,15 @@ def measure(command: list[str], count: int, is_complete: Callable[[], bool]) -> 
     return dict(process.figures(count, seconds))
 
 
-def compare(title: str, commands: dict[str, list[str]], count: int, is_complete: Callable[[], bool]) -> None:
+def compare(title: str, commands: dict[str, list[str]], count: int, is_complete: Callable[[], bool]) -> Rounds:
     runs = {name: functools.partial(measure, command, count, is_complete) for name, command in commands.items()}
-    for program, figures in SETTING.interleave(runs).items():
-        cells = " | ".join(f"{value:,.0f}" for value in figures.values())
+    rounds: Rounds = SETTING.compare(runs)
+    for program, figures in rounds.items():
+        cells = " | ".join(f"{value:,.0f}" for value in measuring.medians(figures).values())
         print(f"| {title} | {count:,} | {program} | {cells or 'Failed | |'} |", flush=True)
+    if not all(figures for program, figures in rounds.items() if program.startswith(measuring.OURS)):
+        sys.exit(f"{title}: mqbridge has failed")
+    return rounds
 
 
 def bento_command() -> list[str]:
@@ -108,7 +115,8 @@ def compare_parquet(count: int) -> None:
         commands[f"mq-bridge, batches of {PEER_BATCH:,}"] = SETTING.mq_bridge(*copy, directory, "--batch-size", str(PEER_BATCH))
     if PEERS and count == MESSAGES:  # the slower peer takes minutes for the large file
         commands["Bento"] = bento_command()
-    compare("JSON Lines to Parquet", commands, count, functools.partial(has_totals, totals))
+    rounds = compare("JSON Lines to Parquet", commands, count, functools.partial(has_totals, totals))
+    results.record("parquet", f"{count:,} rows", rounds)
 
 
 def compare_text() -> None:
@@ -124,14 +132,16 @@ def compare_text() -> None:
 
 
 def main() -> None:
-    parts = sys.argv[2:] or ["parquet", "text"]
+    parts = sys.argv[2:] or ["parquet", "large", "text"]
     os.environ["MQB_STATE_DIR"] = "state"
     print(f"Median of {ROUNDS}\n")
     print("| Work | Rows | Program | Rows per second | Per CPU second | Peak MiB |\n" + "|---" * 6 + "|")
     with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
-        if "parquet" in parts:
+        if "parquet" in parts or "large" in parts:
             subprocess.run([ROOT / "tests/formats/install-parquet-oracles.sh"], check=True)
+        if "parquet" in parts:
             compare_parquet(MESSAGES)
+        if "large" in parts:
             compare_parquet(10 * MESSAGES)
         if "text" in parts:
             compare_text()

@@ -17,7 +17,8 @@ import subprocess
 import sys
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"))
+sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/brokers", "bench")]
+results = importlib.import_module("results")
 confluent_kafka, mirroring = map(importlib.import_module, ("confluent_kafka", "mirroring"))
 
 RECORDS = 1_500_000
@@ -105,8 +106,8 @@ class Benchmark:
             if record.key() + b"|" + record.value() + b"\n" != self.lines[-1].encode():
                 sys.exit(f"partition {partition} of {topic} differs from the source")
 
-    def measure(self, title: str, pid: int, topic: str) -> float:
-        """Returns the records per second, from the first one in the target."""
+    def measure(self, title: str, pid: int, topic: str) -> dict[str, float]:
+        """The rate counts from the first record in the target."""
         total = self.end_offset * PARTITIONS
         size = len(self.lines) * PARTITIONS
         cpu_before = cpu_seconds(pid)
@@ -119,7 +120,7 @@ class Benchmark:
         time.sleep(0.5)  # for the last confirmations
         os.kill(pid, signal.SIGSTOP)
         print(f"  {title:16}{rate:10,.0f} /s{cpu_rate:10,.0f} /CPU s  peak {peak_mib(pid):4.0f} MiB", flush=True)
-        return rate
+        return {"per_second": rate, "per_cpu_second": cpu_rate, "peak_mib": peak_mib(pid)}
 
     def run(self) -> None:
         ours, theirs = [], []
@@ -130,7 +131,10 @@ class Benchmark:
             ours.append(self.measure("mqbridge", self.ours, "m.orders"))
         self.verify("a.orders")
         self.verify("m.orders")
-        ratio = statistics.median(ours[WARM_UP_PASSES:]) / max(statistics.median(theirs[WARM_UP_PASSES:]), 1)
+        rounds = {"mqbridge": ours[WARM_UP_PASSES:], "MirrorMaker 2": theirs[WARM_UP_PASSES:]}
+        results.record("mirror", f"{len(self.lines) * PARTITIONS:,} records", rounds)
+        our_rate, their_rate = (statistics.median(figures["per_second"] for figures in passes) for passes in rounds.values())
+        ratio = our_rate / max(their_rate, 1)
         print(f"mqbridge has {ratio:.2f} times MirrorMaker's rate, within {peak_mib(self.ours):.0f} MiB")
 
 

@@ -28,8 +28,9 @@ if len(sys.argv) < 2:
 MQBRIDGE = pathlib.Path(sys.argv[1]).resolve()
 BUILD = MQBRIDGE.parents[1]
 os.environ.update(MQB_SEARCH_HEAP="1g", MQB_BINARY=str(MQBRIDGE), MQB_TEST_BUILD=str(BUILD), MQB_TEST_PLUGINS=str(BUILD / "plugins"))
-sys.path += [str(ROOT / name) for name in ("tests/brokers", "tests/end-to-end", "bench/peers")]
+sys.path += [str(ROOT / name) for name in ("tests/brokers", "tests/end-to-end", "bench/peers", "bench")]
 measuring = importlib.import_module("measuring")
+results = importlib.import_module("results")
 
 MESSAGES = int(os.environ.get("MQB_BENCH_MESSAGES", "200000"))
 ROUNDS = int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
@@ -133,13 +134,13 @@ def measure(work: Work, command: list[str]) -> Figures:
     return dict(process.figures(MESSAGES, seconds))
 
 
-def compare(work: Work) -> dict[str, Figures]:
+def compare(work: Work) -> dict[str, list[Figures]]:
     copy = ["copy", f"file://{work.source}?format=raw", work.uri, "--drain"]
     commands = {measuring.OURS: SETTING.mqbridge(*copy), "mq-bridge": SETTING.mq_bridge(*copy)}
     if work.bento:
         commands["Bento"] = SETTING.bento({"input": {"file": {"paths": [work.source]}}, "output": work.bento})
     measure(work, commands[measuring.OURS])  # warms up the server
-    return dict(SETTING.interleave({name: functools.partial(measure, work, command) for name, command in commands.items()}))
+    return dict(SETTING.compare({name: functools.partial(measure, work, command) for name, command in commands.items()}))
 
 
 def main() -> None:
@@ -160,9 +161,13 @@ def main() -> None:
         write_sources()
         for name in sys.argv[2:] or works:
             with works[name] as work:
-                for program, figures in compare(work).items():
-                    cells = " | ".join(f"{value:,.0f}" for value in figures.values())
+                rounds = compare(work)
+                results.record("sinks", f"`{name}`, {MESSAGES:,} documents", rounds)
+                for program, figures in rounds.items():
+                    cells = " | ".join(f"{value:,.0f}" for value in measuring.medians(figures).values())
                     print(f"| {name} | {program} | {cells or 'Failed | |'} |", flush=True)
+                if not rounds[measuring.OURS]:
+                    sys.exit(f"{name}: mqbridge has failed")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,97 @@
+"""Writes performance.md and its plot from the results of one run. The text is in performance.md.in."""
+
+import argparse
+import pathlib
+import string
+import sys
+
+from plot import bar_chart
+from rows import OURS, Row, read_rows
+
+HERE = pathlib.Path(__file__).resolve().parent
+SECTIONS = {
+    "files": "Files",
+    "rates": "Queue to queue",
+    "distance": "Distance",
+    "latency": "Latency",
+    "debezium": "Change capture",
+    "mirror": "Kafka mirror",
+    "parquet": "Parquet",
+    "sinks": "Batching outputs",
+}
+RATE_FIGURES = {"per_second": "", "per_cpu_second": "", "peak_mib": " MiB"}
+LATENCY_FIGURES = {"p50_ms": " ms", "p99_ms": " ms", "switches": ""}
+
+
+def number(value: float) -> str:
+    return f"{float(f'{value:.3g}'):,.10g}"
+
+
+def cell(row: Row, program: str) -> str:
+    rounds = row.rounds.get(program)
+    if not rounds:
+        return "–" if rounds is None else "Failed"
+    units = LATENCY_FIGURES if row.is_latency else RATE_FIGURES
+    parts = [number(row.median(program, figure)) + unit for figure, unit in units.items() if figure in rounds[0]]
+    if len(rounds) > 1:
+        parts[0] += f" ±{row.spread(program):.0%}"
+    return "; ".join(parts)
+
+
+def comparison(row: Row) -> str:
+    ratio = row.ratio()
+    if ratio is None:
+        return "–"
+    return {"win": "{:.2f}", "tie": "{:.2f}, tie", "loss": "**{:.2f}, slower**"}[row.verdict()].format(ratio)
+
+
+def markdown(header: list[str], body: list[list[str]]) -> str:
+    return "\n".join(f"| {' | '.join(cells)} |" for cells in [header, ["---"] * len(header), *body])
+
+
+def table(rows: list[Row]) -> str:
+    if not rows:
+        return "This run did not measure it."
+    programs = list(dict.fromkeys([OURS, *(program for row in rows for program in row.rounds)]))
+    body = [[row.work, str(len(row.rounds[OURS])), *(cell(row, program) for program in programs), comparison(row)] for row in rows]
+    return markdown(["Work", "Rounds", *programs, "Ratio"], body)
+
+
+def summary(sections: dict[str, list[Row]]) -> str:
+    body = []
+    for title, rows in sections.items():
+        wins = sum(row.verdict() == "win" for row in rows if row.peers)
+        ties = ["{}{}".format(row.work, " (behind)" if (row.ratio() or 0) < 1 else "") for row in rows if row.verdict() == "tie"]
+        losses = [row.work for row in rows if row.verdict() == "loss"]
+        link = f"[{title}](#{title.lower().replace(' ', '-')})"
+        body.append([link, str(wins), "; ".join(ties) or "–", "; ".join(losses) or "–"])
+    return markdown(["Section", "Rows won", "Ties", "Rows lost"], body)
+
+
+def write_report(rows: list[Row], docs: pathlib.Path) -> None:
+    if unknown := {row.table for row in rows} - SECTIONS.keys():
+        raise ValueError(f"the page has no section for {', '.join(sorted(unknown))}; the tables are {', '.join(SECTIONS)}")
+    groups = {name: [row for row in rows if row.table == name] for name in SECTIONS}
+    sections = {SECTIONS[name]: group for name, group in groups.items() if group}
+    tables = {name: table(group) for name, group in groups.items()}
+    template = string.Template((HERE / "performance.md.in").read_text())
+    (docs / "images").mkdir(parents=True, exist_ok=True)
+    (docs / "performance.md").write_text(template.substitute(tables, machine=rows[0].machine, summary=summary(sections)))
+    (docs / "images/peers.svg").write_text(bar_chart(sections))
+    if missing := [name for name, group in groups.items() if not group]:
+        print(f"warning: no results for {', '.join(missing)}", file=sys.stderr)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("results", type=pathlib.Path, help="the file that MQB_BENCH_RESULTS named during the run")
+    parser.add_argument("--docs", type=pathlib.Path, default=HERE.parents[1] / "docs", help="the directory to write to")
+    options = parser.parse_args()
+    try:
+        write_report(read_rows(options.results), options.docs)
+    except (OSError, ValueError) as error:
+        sys.exit(f"{options.results}: {error}")
+
+
+if __name__ == "__main__":
+    main()
