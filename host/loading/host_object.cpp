@@ -4,6 +4,8 @@
 #include "host/loading/layout.hpp"
 #include "host/loading/library.hpp"
 
+#include <mqb/route.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <span>
@@ -89,6 +91,8 @@ mqb_status host_object::on_render(mqb_host* host, std::uint32_t number, const mq
 
 const void* host_object::on_table_of(mqb_host* host, mqb_text plugin, mqb_text id) {
     if (of(host).gate_.now() != phase::creating) return nullptr;
+    static constexpr mqb_route_settings settings{sizeof(mqb_route_settings), 0, &on_send_window};
+    if (view(plugin).empty() && view(id) == MQB_ROUTE_SETTINGS_ID) return &settings;
     try {
         if (const void* found = table_of_open_library(view(plugin), view(id)); found || !of(host).open_) return found;
         if (const std::string why = of(host).open_(view(plugin)); !why.empty()) of(host).gate_.write_log(core::log_level::warning, why);

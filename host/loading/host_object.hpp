@@ -20,6 +20,7 @@ public:
     // Before create.
     void set_render(render_function render) { render_ = std::move(render); }
     void set_open(open_function open) { open_ = std::move(open); }
+    void set_send_window(std::uint32_t sends) noexcept { send_window_ = sends; }
 
 private:
     struct face {
@@ -37,6 +38,7 @@ private:
     static void on_cancel(mqb_host* host, std::uint64_t operation);
     static mqb_status on_render(mqb_host* host, std::uint32_t number, const mqb_message* message, char* out, std::size_t* size);
     static const void* on_table_of(mqb_host* host, mqb_text plugin, mqb_text id);
+    static std::uint32_t on_send_window(mqb_host* host) { return of(host).send_window_; }
     static const mqb_host_table table_;
 
     face face_;
@@ -44,6 +46,7 @@ private:
     host_timers& timers_;
     render_function render_;
     open_function open_;
+    std::uint32_t send_window_ = 1;
 };
 
 // The first warning of the expressions that this thread has rendered for plugins, or empty. It is returned only once.

@@ -43,6 +43,7 @@ plugin_instance::plugin_instance(std::shared_ptr<const library> from, const call
                                  bool checking)
     : library_(std::move(from)), gate_(place, context), timers_(gate_), host_(gate_, timers_), operations_(gate_, &children_),
       checking_(checking) {
+    host_.set_send_window(std::max(context.send_window, 1U));
     closed_.self = this;
     closed_.deliver = &plugin_instance::on_closed;
 }

@@ -710,6 +710,17 @@
         <var-decl name='batch' type-id='eaa32e2f' visibility='default'/>
       </data-member>
     </class-decl>
+    <class-decl name='mqb_route_settings' size-in-bits='128' is-struct='yes' visibility='default' id='fa704267'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='send_window' type-id='6dd869d9' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_send' size-in-bits='576' is-struct='yes' visibility='default' id='fdd6081a'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='call' type-id='0208b8cd' visibility='default'/>
@@ -819,7 +830,7 @@
         <var-decl name='put' type-id='a334534c' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_witness' size-in-bits='2240' is-struct='yes' visibility='default' id='b7af1ec7'>
+    <class-decl name='mqb_witness' size-in-bits='2304' is-struct='yes' visibility='default' id='b7af1ec7'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='plugin' type-id='5265064c' visibility='default'/>
       </data-member>
@@ -925,6 +936,9 @@
       <data-member access='public' layout-offset-in-bits='2176'>
         <var-decl name='format' type-id='8b007834' visibility='default'/>
       </data-member>
+      <data-member access='public' layout-offset-in-bits='2240'>
+        <var-decl name='route_settings' type-id='699aee58' visibility='default'/>
+      </data-member>
     </class-decl>
     <typedef-decl name='__int32_t' type-id='95e97e5e' id='33f57a65'/>
     <typedef-decl name='__int64_t' type-id='95e97e5f' id='0c9942d2'/>
@@ -969,6 +983,7 @@
     <typedef-decl name='mqb_publisher' type-id='f248b07c' id='6d9071e3'/>
     <typedef-decl name='mqb_publisher_table' type-id='731e7413' id='a2b33688'/>
     <typedef-decl name='mqb_receive' type-id='7692de59' id='d89cfd2e'/>
+    <typedef-decl name='mqb_route_settings' type-id='fa704267' id='5ba0c592'/>
     <typedef-decl name='mqb_send' type-id='fdd6081a' id='4a090c2b'/>
     <typedef-decl name='mqb_settle' type-id='e68b0d6b' id='77bdde46'/>
     <typedef-decl name='mqb_status' type-id='3ff5601b' id='dbb5060b'/>
@@ -1070,6 +1085,8 @@
     <pointer-type-def type-id='21bcdd79' size-in-bits='64' id='6e506817'/>
     <qualified-type-def type-id='d89cfd2e' const='yes' id='baca175e'/>
     <pointer-type-def type-id='baca175e' size-in-bits='64' id='8022eb9c'/>
+    <qualified-type-def type-id='5ba0c592' const='yes' id='8dbdaf62'/>
+    <pointer-type-def type-id='8dbdaf62' size-in-bits='64' id='699aee58'/>
     <qualified-type-def type-id='4a090c2b' const='yes' id='4b64329b'/>
     <pointer-type-def type-id='4b64329b' size-in-bits='64' id='5fbbcca3'/>
     <qualified-type-def type-id='77bdde46' const='yes' id='c5af8436'/>
@@ -1138,6 +1155,7 @@
     <pointer-type-def type-id='e591be71' size-in-bits='64' id='24ddeab5'/>
     <pointer-type-def type-id='9750b835' size-in-bits='64' id='b55de369'/>
     <pointer-type-def type-id='ca4f66ef' size-in-bits='64' id='40a3f6a3'/>
+    <pointer-type-def type-id='cb6213ed' size-in-bits='64' id='6dd869d9'/>
     <pointer-type-def type-id='df2e71ce' size-in-bits='64' id='9fcf2a20'/>
     <pointer-type-def type-id='2ea97d28' size-in-bits='64' id='caa804f2'/>
     <pointer-type-def type-id='bd7f9a67' size-in-bits='64' id='5c7ce51b'/>
@@ -1340,6 +1358,10 @@
       <parameter type-id='eaa32e2f'/>
       <parameter type-id='b59d7dce'/>
       <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='cb6213ed'>
+      <parameter type-id='ff08c6ec'/>
+      <return type-id='8f92235e'/>
     </function-type>
     <function-type size-in-bits='64' id='df2e71ce'>
       <parameter type-id='ff08c6ec'/>

@@ -5,6 +5,7 @@
 #include <mqb/format.h>
 #include <mqb/needs.h>
 #include <mqb/plugin.h>
+#include <mqb/route.h>
 #include <mqb/service.h>
 #include <mqb/support.h>
 
@@ -431,6 +432,12 @@ MQB_FIELD(mqb_format, free_writer, 144, 8);
 MQB_FIELD(mqb_format, save_state, 152, 8);
 MQB_FIELD(mqb_format, load_state, 160, 8);
 MQB_FIELD(mqb_format, learn, 168, 8);
+
+/* ---- route.h ---- */
+MQB_TYPE(mqb_route_settings, 16);
+MQB_FIELD(mqb_route_settings, struct_size, 0, 4);
+MQB_FIELD(mqb_route_settings, reserved, 4, 4);
+MQB_FIELD(mqb_route_settings, send_window, 8, 8);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

@@ -38,6 +38,7 @@ struct mqb_witness {
     const mqb_coordinator *coordinator;
     const mqb_admin *admin;
     const mqb_format *format;
+    const mqb_route_settings *route_settings;
 };
 
 MQB_EXPORT const struct mqb_witness *mqb_witness(const struct mqb_witness *seen);
