@@ -62,9 +62,41 @@ void connection::queue(words fixed, std::span<const std::string> more) {
 
 void connection::flush() {
     constexpr std::size_t max_kept_capacity = 4 << 20;
-    socket_.write(output_);
+    socket_.write(std::string_view(output_).substr(std::exchange(written_, 0)));
     output_.clear();
     if (output_.capacity() > max_kept_capacity) output_.shrink_to_fit();
+}
+
+bool connection::flush_some() {
+    if (output_.empty()) return false;
+    const std::size_t bytes = socket_.write_some(std::string_view(output_).substr(written_));
+    written_ += bytes;
+    if (written_ == output_.size()) flush();
+    return bytes != 0;
+}
+
+void connection::post(words fixed, std::span<const std::string> items) {
+    queue(fixed, items);
+    flush();
+    if (posted_.empty()) posted_deadline_ = broker::clock::now() + socket_.timeout();
+    posted_.push_back(items.size());
+    posted_items_ += items.size();
+}
+
+void connection::poll_posted() {
+    while (!posted_.empty()) {
+        const reply result = poll_reply();
+        if (!result && broker::clock::now() > posted_deadline_) throw socket_.timed_out();
+        if (!result) return;
+        if (result->type == REDIS_REPLY_ERROR) throw failure_of(reply_view(result.get()).text());
+        posted_items_ -= posted_.front();
+        posted_.pop_front();
+        posted_deadline_ = broker::clock::now() + socket_.timeout();
+    }
+}
+
+void connection::await_posted() {
+    for (poll_posted(); !posted_.empty(); poll_posted()) socket_.wait(POLLIN);
 }
 
 reply connection::poll_reply() {
@@ -81,6 +113,7 @@ reply connection::poll_reply() {
 
 reply connection::await_reply() {
     flush();
+    await_posted();
     for (;; socket_.wait(POLLIN))
         if (reply one = poll_reply()) return one;
 }

@@ -4,6 +4,7 @@
 #include "socket.hpp"
 
 #include <hiredis/hiredis.h>
+#include <deque>
 
 namespace mqb::redis_streams {
 
@@ -47,6 +48,15 @@ public:
     void queue(words fixed, std::span<const std::string> more = {});
     std::size_t queued_bytes() const noexcept { return output_.size(); }
     void flush();
+    // Writes what the socket accepts, and returns whether that was anything. queued_bytes() falls only once all is written.
+    bool flush_some();
+
+    // Sends a command without waiting for its reply. If that is an error, a later call throws it. No other reply may be outstanding.
+    void post(words fixed, std::span<const std::string> items);
+    // The items of the posted commands that the server has not confirmed.
+    std::size_t posted_items() const noexcept { return posted_items_; }
+    void poll_posted();
+    void await_posted();
 
     // Null if no complete reply has arrived. An error reply is returned like any other.
     reply poll_reply();
@@ -56,6 +66,7 @@ public:
 
     const server& peer() const noexcept { return peer_; }
     const stream_socket& socket() const noexcept { return socket_; }
+    void set_timeout(int milliseconds) noexcept { socket_.set_timeout(milliseconds); }
     // A line of INFO. Empty if the user may not run it.
     std::string info(std::string_view section, std::string_view name);
 
@@ -64,6 +75,10 @@ private:
     stream_socket socket_;
     broker::owned<redisReader, redisReaderFree> reader_{redisReaderCreate()};
     std::string output_;
+    std::size_t written_ = 0;         // of `output_`
+    std::deque<std::size_t> posted_;  // the number of items in each command
+    std::size_t posted_items_ = 0;
+    broker::clock::time_point posted_deadline_;
 };
 
 // The reason why the server can lose what it has confirmed; empty if there is none.

@@ -40,8 +40,11 @@ std::string fields_as_json(reply_view fields) {
 consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<entry_id>(made), config_(with.in_route(made)), group_(with.group.value_or("mq-bridge-" + config_.stream)),
       name_(with.consumer_name.value_or(default_consumer_name(made))),
-      claims_in_order_(made.requires_order() && with.pending_first && with.redelivery_timeout_ms > 0), guarantee_(made),
-      last_read_(with.start_id()), gaps_(made, config_, group_) {}
+      claims_in_order_(made.requires_order() && with.pending_first && with.redelivery_timeout_ms > 0),
+      max_backlog_bytes_(made.byte_budget() == 0 ? 16 << 20 : made.byte_budget() / 4 + 1), duplicates_(made),
+      window_(
+          {.initial = 1, .max_messages = 16'384, .max_bytes = max_backlog_bytes_, .deadline = milliseconds(with.redelivery_timeout_ms)}),
+      guarantee_(made), last_read_(with.start_id()), gaps_(made, config_, group_) {}
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
@@ -71,7 +74,10 @@ void consumer::open() {
     if (const std::string problem = durability_problem(*commands_); !problem.empty()) guarantee_.weakened(problem);
     require_group();
     reads_->queue({"CLIENT", "ID"});
+    const auto asked_at = broker::clock::now();
     const server_reply client = reads_->await_reply();
+    window_.reset();
+    window_.note_round_trip(broker::clock::now() - asked_at);
     reader_id_ = client->type == REDIS_REPLY_INTEGER ? std::to_string(client->integer) : "";
     own_pending_ = reclaim_from_ = "0-0";
     next_reclaim_ = {};
@@ -106,13 +112,23 @@ void consumer::require_group() {
     if (pending->type == REDIS_REPLY_ERROR) throw failure_of(outcome.starts_with("NOPERM") ? reply_view(pending.get()).text() : outcome);
 }
 
+void consumer::finish_at_stop() noexcept {
+    constexpr int timeout_ms = 2000;
+    try {
+        commands_->set_timeout(timeout_ms);
+        reads_->set_timeout(timeout_ms);
+        commands_->await_posted();
+        return_prefetched();
+    } catch (const std::exception& error) { host().warning("some entries may stay pending and be delivered again: ", error.what()); }
+}
+
 void consumer::close() noexcept {
+    if (why_closed() == nullptr && !config_.subscriber_mode) finish_at_stop();
     commands_.reset();
     reads_.reset();
-    read_deadline_.reset();
+    round_ = {};
+    has_acknowledged_ = false;
     backlog_.clear();
-    reply_.reset();
-    next_ = 0;
     held_.clear();
     vanished_.clear();
     claim_until_.reset();
@@ -135,11 +151,42 @@ void consumer::unblock_read() {
     if (commands_->await_reply()->type == REDIS_REPLY_ERROR) reader_id_.clear();
 }
 
+// Delivered entries become duplicates in a crash until the server has their acknowledgement.
+bool consumer::awaits_acknowledgements() const {
+    const std::size_t posted = commands_->posted_items();
+    if (posted == 0) return false;
+    const std::size_t unsettled = held_.size() - backlog_.size();
+    return !duplicates_.allows_batch(posted + unsettled, support::is_distant(window_.round_trip()));
+}
+
+bool consumer::wants_replies() const {
+    if (round_.reads == 0) return round_.awaits_check;
+    return round_.blocks ? is_asked() : backlog_.bytes() < max_backlog_bytes_;
+}
+
+pollfd consumer::watched() {
+    if (is_asked() && awaits_acknowledgements()) return {commands_->socket().descriptor(), POLLIN, 0};
+    return {wants_replies() ? reads_->socket().descriptor() : -1, POLLIN, 0};
+}
+
+// Lets other members have what the route has not begun. This one reclaims the rest before it reads on, which keeps the order.
+void consumer::return_prefetched() {
+    for (;;) {
+        for (const entry_id& id : backlog_.remove_untouched()) give_back(id);
+        if (!round_.is_open() || round_.blocks) break;
+        accept_reply(reads_->await_reply());
+    }
+    flush();
+}
+
 // Keeps other consumers from reclaiming entries that are still in flight.
 void consumer::serve() {
-    if (read_deadline_ && !is_asked() && held_.empty()) unblock_read();
+    commands_->poll_posted();
+    if (!is_asked()) poll_round();
+    if (!config_.subscriber_mode && backlog_.age() > std::chrono::seconds(1) + 8 * window_.round_trip()) return_prefetched();
+    if (round_.reads != 0 && round_.blocks && !is_asked() && held_.empty()) unblock_read();
     // While the route takes nothing, no read looks for gaps.
-    if (has_begun_reading_ && !is_asked() && !read_deadline_ && checked_.is_due(std::chrono::seconds(1))) gaps_.check(*commands_);
+    if (has_begun_reading_ && !is_asked() && !round_.is_open() && checked_.is_due(std::chrono::seconds(1))) gaps_.check(*commands_);
     constexpr std::int64_t longest_period_ms = 20'000;  // other members may have a timeout when this one has none
     const std::int64_t period =
         config_.redelivery_timeout_ms > 0 ? std::min(config_.redelivery_timeout_ms / 3, longest_period_ms) : longest_period_ms;
@@ -171,34 +218,43 @@ std::vector<entry_id> consumer::set_idle_time(std::string_view idle_ms, std::spa
 void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::receive_call& call) {
     constexpr std::size_t wanted_bytes = 4 << 20;
     is_caught_up_ = false;
-    if (next_ == backlog_.size()) fetch(call);
-    for (; next_ < backlog_.size() && to.takes(call, backlog_[next_].second.find(payload_field).text().size()); ++next_) {
-        add_message(backlog_[next_].first, backlog_[next_].second, to);
-        receipts.push_back(backlog_[next_].first);
+    poll_round();
+    if (backlog_.empty() && !round_.is_open() && !(is_caught_up_ && call.drains())) fetch(call);
+    if (awaits_acknowledgements()) {
+        read_ahead(std::min<std::size_t>(read_count_, call.max_messages()));
+        if (wants_replies()) hurry(milliseconds(2));  // only one connection can be watched
+        return;
+    }
+    for (; !backlog_.empty() && to.takes(call, backlog_.front().fields.find(payload_field).text().size()); backlog_.pop()) {
+        add_message(backlog_.front().id, backlog_.front().fields, to);
+        receipts.push_back(backlog_.front().id);
     }
     if (to.size() == 0) return;
     if (config_.subscriber_mode) last_read_ = receipts.back().text();
     read_count_ = std::clamp<std::size_t>(wanted_bytes / (to.payload_bytes() / to.size() + 1), 1,
                                           std::min<std::size_t>(4 * read_count_, call.max_messages()));
+    window_.note_progress(to.size(), broker::clock::now());
+    read_ahead(read_count_);
 }
 
+// No round may be open: its entries are pending and not yet held, so reclaiming could take them for abandoned.
 void consumer::fetch(const sdk::receive_call& call) {
-    const std::string count = std::to_string(std::min<std::size_t>(read_count_, call.max_messages()));
-    if (claim_until_) return claim_in_order(count);
-    // The entries in a reply that waited during a pause are pending and not yet held, so reclaiming would take them for abandoned.
-    if (read_deadline_) {
-        finish_read();
-        if (!read_deadline_) return;
-    }
+    const std::size_t count = std::min<std::size_t>(read_count_, call.max_messages());
+    if (claim_until_) return claim_in_order(std::to_string(count));
     if (own_pending_)
-        read_own_pending(count);
+        read_own_pending(std::to_string(count));
     else if (!config_.subscriber_mode && broker::clock::now() >= next_reclaim_)
-        reclaim(count);
-    else if (!read_deadline_)
-        start_read(count, call.drains());
+        reclaim(std::to_string(count));
     else
-        return;
+        return start_round(count, !call.drains());
     hurry();
+}
+
+void consumer::read_ahead(std::size_t count) {
+    if (config_.subscriber_mode || round_.is_open() || !may_be_behind_) return;
+    const auto now = broker::clock::now();
+    if (claim_until_ || own_pending_ || now >= next_reclaim_) return;
+    if (window_.room(backlog_.size(), now) >= std::max(count, backlog_.size())) start_round(count, false);
 }
 
 void consumer::read_own_pending(const std::string& count) {
@@ -239,7 +295,9 @@ void consumer::claim_in_order(const std::string& count) {
 void consumer::reclaim(const std::string& count) {
     const std::string min_idle =
         config_.redelivery_timeout_ms > 0 ? std::to_string(config_.redelivery_timeout_ms) : std::string(idle_when_returned);
+    const auto asked_at = broker::clock::now();
     server_reply found = commands_->command({"XAUTOCLAIM", config_.stream, group_, name_, min_idle, reclaim_from_, "COUNT", count});
+    window_.note_round_trip(broker::clock::now() - asked_at);
     const reply_view parts(found.get());
     reclaim_from_ = parts[0].text();
     if (reclaim_from_ == "0-0") next_reclaim_ = broker::clock::now() + std::chrono::seconds(1);
@@ -255,42 +313,74 @@ void consumer::reclaim(const std::string& count) {
     adopt(std::move(found), parts[1]);
 }
 
-void consumer::start_read(const std::string& count, bool drains) {
-    if (!config_.subscriber_mode && (checked_.is_due(tick) || may_be_behind_)) gaps_.check(*commands_);
+void consumer::start_round(std::size_t count, bool may_block) {
+    constexpr std::size_t max_reads = 256;
+    const bool is_first_round = round_.count == 0;
+    // Trimming is most likely to overtake a reader that is behind, so its last check must be recent.
+    const bool is_behind = may_be_behind_ && !config_.subscriber_mode;
+    const milliseconds max_check_age = (is_behind ? milliseconds(10) : tick) + std::chrono::floor<milliseconds>(3 * window_.round_trip());
+    if (!config_.subscriber_mode && (checked_.is_due(max_check_age) || is_first_round)) gaps_.check(*commands_);
     if (claims_in_order_ && gaps_.has_seen_competitor() && !std::exchange(has_warned_of_competitor_, true))
         host().warn(sdk::join("another member reads the group ", broker::quoted(group_),
                               ", so entries are not delivered in order; for order, make the route exclusive",
                               broker::pending_first_advice));
     has_begun_reading_ = !config_.subscriber_mode;
-    std::vector<std::string> arguments{"COUNT", count};
-    if (!drains) arguments.insert(arguments.end(), {"BLOCK", std::to_string(config_.block_ms)});
+    const std::size_t room = is_behind ? window_.room(backlog_.size(), broker::clock::now()) : 0;
+    round_.reads = std::clamp<std::size_t>((room + count / 2) / count, 1, max_reads);
+    round_.count = count;
+    round_.entries = 0;
+    round_.blocks = may_block && !is_behind;
+    round_.awaits_check = is_behind;
+    std::vector<std::string> arguments{"COUNT", std::to_string(count)};
+    if (round_.blocks) arguments.insert(arguments.end(), {"BLOCK", std::to_string(config_.block_ms)});
     arguments.insert(arguments.end(),
                      {"STREAMS", std::string(std::string_view(config_.stream)), config_.subscriber_mode ? last_read_ : ">"});
-    config_.subscriber_mode ? reads_->queue({"XREAD"}, arguments) : reads_->queue({"XREADGROUP", "GROUP", group_, name_}, arguments);
+    for (std::size_t i = 0; i < round_.reads; ++i)
+        config_.subscriber_mode ? reads_->queue({"XREAD"}, arguments) : reads_->queue({"XREADGROUP", "GROUP", group_, name_}, arguments);
+    if (round_.awaits_check) gaps_.queue_request(*reads_);
     reads_->flush();
     is_read_unblocked_ = false;
-    read_deadline_ = broker::clock::now() + milliseconds(drains ? 0 : config_.block_ms) + milliseconds(config_.command_timeout_ms);
+    round_.deadline = broker::clock::now() + milliseconds(round_.blocks ? config_.block_ms : 0) + milliseconds(config_.command_timeout_ms);
 }
 
-void consumer::finish_read() {
-    server_reply found = reads_->poll_reply();
-    if (!found && broker::clock::now() > read_deadline_) throw commands_->socket().timed_out();
-    if (!found) return;
-    read_deadline_.reset();
+void consumer::poll_round() {
+    if (!round_.is_open()) return;
+    while (wants_replies()) {
+        server_reply found = reads_->poll_reply();
+        if (!found && broker::clock::now() > round_.deadline) throw commands_->socket().timed_out();
+        if (!found) return;
+        accept_reply(std::move(found));
+    }
+    if (round_.is_open() || !backlog_.empty() || round_.entries != 0) return;
+    is_caught_up_ = true;
+}
+
+void consumer::accept_reply(server_reply found) {
+    round_.deadline = broker::clock::now() + milliseconds(config_.command_timeout_ms);
+    if (round_.reads != 0) return accept_entries(std::move(found));
+    if (!round_.stream_info) {
+        round_.stream_info = std::move(found);
+        return;
+    }
+    round_.awaits_check = false;
+    gaps_.check(*commands_, std::exchange(round_.stream_info, {}), found);
+    checked_.restart();
+}
+
+void consumer::accept_entries(server_reply found) {
     if (found->type == REDIS_REPLY_ERROR) throw failure_of(reply_view(found.get()).text());
     const reply_view entries = reply_view(found.get())[0][1];
-    is_caught_up_ = entries.size() == 0;
-    may_be_behind_ = entries.size() >= read_count_;
+    --round_.reads;
+    round_.entries += entries.size();
+    may_be_behind_ = round_.entries >= round_.count;
     if (const auto last = entry_id::parse(entries[entries.size() - 1][0].text())) gaps_.note_read(entries.size(), *last);
     adopt(std::move(found), entries);
-    hurry(milliseconds(is_caught_up_ ? 10 : 0));
 }
 
 // A pending entry that was deleted has no fields.
 void consumer::adopt(server_reply owner, reply_view entries) {
-    reply_ = std::move(owner);
-    backlog_.clear();
-    next_ = 0;
+    std::vector<backlog::entry> fresh;
+    fresh.reserve(entries.size());
     std::size_t deleted = 0;
     for (std::size_t i = 0; i < entries.size(); ++i) {
         const std::optional<entry_id> id = entry_id::parse(entries[i][0].text());
@@ -300,11 +390,13 @@ void consumer::adopt(server_reply owner, reply_view entries) {
             ++deleted;
         } else if (const std::size_t before = held_.size();
                    config_.subscriber_mode || (held_.insert(held_.end(), *id), held_.size() > before)) {
-            backlog_.emplace_back(*id, entries[i][1]);
+            fresh.push_back({*id, entries[i][1]});
         }
     }
+    const std::size_t count = fresh.size();
+    window_.note_arrival(count, backlog_.push(std::move(owner), std::move(fresh)));
     gaps_.report_deleted(deleted);
-    flush();
+    if (deleted != 0) flush();
 }
 
 void consumer::add_message(entry_id id, reply_view fields, sdk::batch& to) {
@@ -329,6 +421,7 @@ void consumer::add_message(entry_id id, reply_view fields, sdk::batch& to) {
 
 // The entries of a crashed consumer are reclaimed after the timeout, so a drain waits for them.
 bool consumer::is_drained() {
+    if (is_caught_up_) hurry(milliseconds(10));
     if (is_caught_up_ && has_begun_reading_) gaps_.check(*commands_);
     if (!is_caught_up_ || config_.subscriber_mode || config_.redelivery_timeout_ms == 0) return is_caught_up_;
     const server_reply pending = commands_->command({"XPENDING", config_.stream, group_});
@@ -348,10 +441,15 @@ void consumer::give_back(const entry_id& of) {
 
 void consumer::flush() {
     gaps_.note_vanished(vanished_.size());
-    if (!acknowledged_.empty()) commands_->command({"XACK", config_.stream, group_}, acknowledged_);
+    if (!acknowledged_.empty()) {
+        commands_->post({"XACK", config_.stream, group_}, acknowledged_);
+        // Waiting for the first one lets a missing permission fail even a short run.
+        if (!std::exchange(has_acknowledged_, true)) commands_->await_posted();
+    }
     acknowledged_.clear();
     if (returned_.empty()) return;
     gaps_.report_deleted(set_idle_time(idle_when_returned, std::exchange(returned_, {})).size());
+    reclaim_from_ = "0-0";
     next_reclaim_ = {};
 }
 
@@ -361,7 +459,7 @@ std::optional<std::uint64_t> consumer::lag() {
     const server_reply groups = commands_->await_reply();
     const reply_view unread = find_group(groups, group_).find("lag");
     if (!unread.is(REDIS_REPLY_INTEGER)) return {};
-    return static_cast<std::uint64_t>(unread.integer()) + backlog_.size() - next_;
+    return static_cast<std::uint64_t>(unread.integer()) + backlog_.size();
 }
 
 }  // namespace mqb::redis_streams

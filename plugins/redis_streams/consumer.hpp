@@ -1,8 +1,11 @@
 // Reads a stream as a member of a consumer group, or as a plain subscriber.
 #pragma once
 
+#include "backlog.hpp"
 #include "gap_monitor.hpp"
+#include "support/duplicate_bound.hpp"
 
+#include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/promises.hpp>
@@ -12,6 +15,9 @@
 namespace mqb::redis_streams {
 
 // A blocking read occupies its connection, so all other commands use a second one.
+//
+// Reads are sent in rounds, one round at a time. While the stream has a backlog, a round has as many reads as the window allows, and
+// overlaps with the route's work. Each read is at most a batch, so replies can stay in the socket if entries suddenly grow.
 class consumer final : public broker::consumer<entry_id> {
 public:
     consumer(const sdk::context& made, const config& with);
@@ -24,7 +30,7 @@ private:
     void close() noexcept override;
     void interrupt() noexcept override { commands_cancellation_.interrupt(), reads_cancellation_.interrupt(); }
     void serve() override;
-    pollfd watched() override { return {read_deadline_ && is_asked() ? reads_->socket().descriptor() : -1, POLLIN, 0}; }
+    pollfd watched() override;
     void try_permissions() override;
     void take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
@@ -35,13 +41,32 @@ private:
     std::optional<std::uint64_t> lag() override;
 
     using server_reply = redis_streams::reply;
+    struct read_round {
+        std::size_t reads = 0;  // that are not answered yet
+        std::size_t count = 0;  // of each read
+        std::size_t entries = 0;
+        bool blocks = false;
+        bool awaits_check = false;  // the gap monitor's request follows the reads
+        server_reply stream_info;   // the first reply to that request
+        broker::clock::time_point deadline;
+
+        bool is_open() const noexcept { return reads != 0 || awaits_check; }
+    };
+
     void require_group();
     void claim_in_order(const std::string& count);
     void fetch(const sdk::receive_call& call);
     void read_own_pending(const std::string& count);
     void reclaim(const std::string& count);
-    void start_read(const std::string& count, bool drains);
-    void finish_read();
+    void read_ahead(std::size_t count);
+    void start_round(std::size_t count, bool may_block);
+    bool wants_replies() const;
+    void poll_round();
+    void accept_reply(server_reply found);
+    void accept_entries(server_reply found);
+    void return_prefetched();
+    void finish_at_stop() noexcept;
+    bool awaits_acknowledgements() const;
     void unblock_read();
     void adopt(server_reply owner, reply_view entries);
     void add_message(entry_id id, reply_view fields, sdk::batch& to);
@@ -50,6 +75,9 @@ private:
     config config_;
     const std::string group_, name_;
     const bool claims_in_order_;  // the pending entries of all members precede new ones
+    const std::size_t max_backlog_bytes_;
+    const support::duplicate_bound duplicates_;
+    broker::adaptive_window window_;  // of the entries that are requested or in the backlog
     broker::guarantee guarantee_;
     support::interrupter commands_cancellation_, reads_cancellation_;
     std::unique_ptr<connection> commands_, reads_;
@@ -59,15 +87,14 @@ private:
     entry_id claimed_;
     std::string reclaim_from_;
     broker::clock::time_point next_reclaim_;
-    std::optional<broker::clock::time_point> read_deadline_;  // set while a read is outstanding
+    read_round round_;
+    bool has_acknowledged_ = false;  // on this connection
     bool is_caught_up_ = false, may_be_behind_ = true, has_begun_reading_ = false, has_logged_wait_ = false;
     std::string reader_id_;  // the server's id of `reads_`; empty if its reads cannot be unblocked
     bool is_read_unblocked_ = false, has_warned_of_competitor_ = false;
     std::size_t read_count_ = 16;
 
-    server_reply reply_;
-    std::vector<std::pair<entry_id, reply_view>> backlog_;  // in `reply_`
-    std::size_t next_ = 0;
+    backlog backlog_;
     std::set<entry_id> held_;      // pending for this consumer: in the backlog or unsettled
     std::set<entry_id> vanished_;  // of those, the ones that the server has dropped because they were trimmed
     std::vector<std::string> acknowledged_, returned_;

@@ -99,12 +99,13 @@ void gap_monitor::report_deleted(std::size_t entries) const {
         static_cast<std::int64_t>(entries));
 }
 
-// Returns nothing if the user may not run XINFO, or if the group is gone, which the next read reports.
-std::optional<gap_monitor::snapshot> gap_monitor::take_snapshot(connection& server) const {
+void gap_monitor::queue_request(connection& server) const {
     server.queue({"XINFO", "STREAM", stream_});
     server.queue({"XINFO", "GROUPS", stream_});
-    const reply stream_reply = server.await_reply();
-    const reply groups_reply = server.await_reply();
+}
+
+// Returns nothing if the user may not run XINFO, or if the group is gone, which the next read reports.
+std::optional<gap_monitor::snapshot> gap_monitor::parse_snapshot(const reply& stream_reply, const reply& groups_reply) const {
     const reply_view stream(stream_reply.get());
     const reply_view group = find_group(groups_reply, group_);
     if (stream.size() == 0 || group.size() == 0) return {};
@@ -122,7 +123,17 @@ std::optional<gap_monitor::snapshot> gap_monitor::take_snapshot(connection& serv
 }
 
 void gap_monitor::compare(connection& server, bool reports) {
-    const std::optional<snapshot> taken = take_snapshot(server);
+    queue_request(server);
+    const reply stream = server.await_reply();
+    const reply groups = server.await_reply();
+    compare(server, parse_snapshot(stream, groups), reports);
+}
+
+void gap_monitor::check(connection& server, const reply& stream, const reply& groups) {
+    compare(server, parse_snapshot(stream, groups), true);
+}
+
+void gap_monitor::compare(connection& server, const std::optional<snapshot>& taken, bool reports) {
     if (!taken) return save();
     const snapshot& now = *taken;
     if (reports && is_replaced(server, now)) {

@@ -26,6 +26,9 @@ public:
     void report_deleted(std::size_t entries) const;
     // No read may be outstanding.
     void check(connection& server) { compare(server, true); }
+    // The same in two steps, so that the two commands of the request can follow reads in a pipeline.
+    void queue_request(connection& server) const;
+    void check(connection& server, const reply& stream, const reply& groups);
 
     sdk::status control(sdk::control_call& call) { return record_.control(call); }
 
@@ -35,7 +38,8 @@ public:
 private:
     struct snapshot;
 
-    std::optional<snapshot> take_snapshot(connection& server) const;
+    std::optional<snapshot> parse_snapshot(const reply& stream_reply, const reply& groups_reply) const;
+    void compare(connection& server, const std::optional<snapshot>& taken, bool reports);
     void compare(connection& server, bool reports);
     bool is_replaced(connection& server, const snapshot& now) const;
     std::optional<std::int64_t> expected_index(const snapshot& now) const;

@@ -39,7 +39,17 @@ bool publisher::has_room_in_order(std::size_t bytes) const {
 
 void publisher::flush() {
     if (std::exchange(is_transaction_open_, false)) server_->queue({"EXEC"});
-    server_->flush();
+    write_queued();
+}
+
+// Only a write that had to wait shows that the server is alive.
+void publisher::write_queued() {
+    if (server_->flush_some() && server_->queued_bytes() != 0) last_progress_ = broker::clock::now();
+}
+
+pollfd publisher::watched() {
+    const short events = server_->queued_bytes() == 0 ? POLLIN : POLLIN | POLLOUT;
+    return {server_->socket().descriptor(), events, 0};
 }
 
 void publisher::close() noexcept {
@@ -63,7 +73,8 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     constexpr std::size_t max_queued = 128 << 10;
     const std::size_t size = message.payload().size() + message.metadata().raw().size;
     if (is_order_required() && !has_room_in_order(size)) return false;
-    if (server_->queued_bytes() >= max_queued) server_->flush();
+    if (server_->queued_bytes() >= max_queued) write_queued();
+    if (server_->queued_bytes() >= max_queued) return false;
     const std::string& stream = stream_.of(message);
     if (stream_.is_templated()) {
         if (stream.size() > 1024 || stream.starts_with("mqb_")) stream_.reject("is longer than 1024 bytes, or is reserved");
@@ -105,6 +116,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
 }
 
 void publisher::serve() {
+    write_queued();
     const std::size_t before = unconfirmed_.size();
     while (const reply one = server_->poll_reply()) {
         if (unconfirmed_.empty()) throw sdk::disconnected("the server sent a reply without a command");

@@ -26,11 +26,13 @@ private:
     void close() noexcept override;
     void interrupt() noexcept override { cancellation_.interrupt(); }
     void serve() override;
-    pollfd watched() override { return {server_->socket().descriptor(), POLLIN, 0}; }
+    pollfd watched() override;
+    bool can_run_inline(broker::inline_call /*call*/) noexcept override { return !server_->socket().has_tls(); }
     void try_permissions() override;
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
+    void write_queued();
     bool allows_transactions();
     bool has_room_in_order(std::size_t bytes) const;
     void take_transaction_reply(reply_view response);

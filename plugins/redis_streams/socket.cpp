@@ -99,6 +99,16 @@ void stream_socket::write(std::string_view bytes) {
     }
 }
 
+std::size_t stream_socket::write_some(std::string_view bytes) {
+    if (tls_) {
+        write(bytes);
+        return bytes.size();
+    }
+    const ssize_t written = ::send(descriptor(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (written < 0 && errno != EAGAIN) throw system_failure(errno);
+    return written < 0 ? 0 : static_cast<std::size_t>(written);
+}
+
 std::size_t stream_socket::read(std::span<char> to) {
     const ssize_t size =
         tls_ ? SSL_read(tls_.get(), to.data(), static_cast<int>(to.size())) : ::recv(descriptor(), to.data(), to.size(), 0);

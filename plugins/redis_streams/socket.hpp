@@ -21,11 +21,15 @@ public:
 
     int descriptor() const noexcept { return descriptor_.get(); }
     void write(std::string_view bytes);
+    // Returns how much it has written. It waits only with TLS, which cannot abandon a record.
+    std::size_t write_some(std::string_view bytes);
+    bool has_tls() const noexcept { return tls_ != nullptr; }
     // Does not wait. 0: nothing has arrived.
     std::size_t read(std::span<char> to);
     // Throws after the timeout.
     void wait(short events);
     void set_timeout(int milliseconds) noexcept { timeout_ms_ = milliseconds; }
+    std::chrono::milliseconds timeout() const noexcept { return std::chrono::milliseconds(timeout_ms_); }
     sdk::failure timed_out() const { return sdk::disconnected(name_, " did not respond within ", timeout_ms_, " ms"); }
 
 private:

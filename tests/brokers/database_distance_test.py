@@ -1,0 +1,101 @@
+"""The Redis input and the PostgreSQL cursor behind a round trip of 40 ms."""
+
+import json
+
+import bridge
+import broker_faults
+import databases
+import redis
+from proxy import Proxy
+from routes import numbers
+
+BATCH = 50
+BOUND = BATCH * (8 + 2)
+
+
+class Distant(broker_faults.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(cls.server_type())
+
+    def distant_url(self):
+        self.proxy = self.enterContext(Proxy())
+        self.proxy.target, self.proxy.round_trip = self.server.port, 0.04
+        return self.server.url(port=self.proxy.port)
+
+
+class Redis(Distant):
+    server_type = databases.Redis
+
+    def source(self, payloads, **options):
+        self.client = self.enterContext(redis.Redis(port=self.server.port))
+        self.client.xgroup_create(self.name, "g", mkstream=True)
+        with self.client.pipeline() as pipeline:
+            for payload in payloads:
+                pipeline.xadd(self.name, {"payload": payload})
+            pipeline.execute()
+        return self.server.input(self.name, url=self.distant_url(), group="g", redelivery_timeout_ms=600_000, **options)
+
+    def pending(self):
+        return self.client.xpending(self.name, "g")["pending"]
+
+    def reserved(self):
+        """The pending entries that no other member may take yet."""
+        entries = self.client.xpending_range(self.name, "g", "-", "+", 100_000)
+        return sum(entry["time_since_delivered"] < 600_000 for entry in entries)
+
+    def with_grown_window(self, source):
+        running = self.resume(source, batch_size=BATCH)
+        self.until(lambda: self.pending() > BOUND + BATCH)
+        return running
+
+    def test_a_stop_returns_the_window_and_duplicates_nothing(self):
+        source = self.source(numbers(20_000))
+        self.stop(self.with_grown_window(source))
+        self.assertEqual(self.reserved(), 0)
+        self.assertEqual(self.lines() + self.drain_again(source)[0], numbers(20_000))
+
+    def test_lost_acknowledgements_stay_within_the_bound_on_duplicates(self):
+        running = self.with_grown_window(self.source(numbers(20_000), command_timeout_ms=2000))
+        self.proxy.rewrite = lambda _: b""
+        self.assertTrue(running.wait_for("did not respond"))
+        running.close()
+        group = self.client.xinfo_groups(self.name)[0]
+        acknowledged = len(self.client.xrange(self.name, "-", group["last-delivered-id"])) - group["pending"]
+        self.assertLessEqual(len(self.lines()) - acknowledged, BOUND)
+
+    def test_a_route_that_stops_taking_returns_the_window_and_continues_in_order(self):
+        running = self.with_grown_window(self.source(numbers(30_000)))
+        self.command("pause", "r")
+        self.until(lambda: self.reserved() == 0)
+        self.command("resume", "r")
+        self.until_delivered(running, "29999")
+        self.assertEqual(self.lines(), numbers(30_000))
+
+    def test_a_stalled_route_reserves_only_what_it_has_taken(self):
+        running = self.stall(self.source(numbers(5000)), BATCH, batch_size=BATCH)
+        self.until(lambda: self.reserved() == self.status(running)["in_flight"])
+        self.assertLessEqual(self.reserved(), BOUND)
+
+    def test_entries_that_outgrow_the_byte_budget_arrive_in_order(self):
+        payloads = numbers(3000) + [number.ljust(10_000, "x") for number in numbers(400)] + numbers(100)
+        self.assertEqual(self.drain_again(self.source(payloads), batch_size=BATCH, max_in_flight_bytes=2_000_000), (payloads, {}))
+
+
+class PostgreSql(Distant):
+    server_type = databases.Postgres
+
+    def test_a_cursor_is_saved_for_several_batches_at_once_within_the_bound_on_duplicates(self):
+        self.server.sql("CREATE TABLE t (id serial PRIMARY KEY)", "INSERT INTO t SELECT generate_series(1, 5000)")
+        source = self.server.table("t", cursor_column="id", cursor_id="c")
+        source["sqlx"]["url"] = self.distant_url()
+        before = self.server.sql("SELECT txid_current()")[0][0]
+        rows, _ = self.drain_again(source, batch_size=BATCH)
+        saves = self.server.sql("SELECT txid_current()")[0][0] - before
+        self.assertEqual([json.loads(row)["id"] for row in rows], list(range(1, 5001)))
+        self.assertIn(saves, range(5000 // BOUND, 5000 // BATCH // 2))
+        self.assertEqual(self.drain_again(source)[0], [])
+
+
+if __name__ == "__main__":
+    bridge.main()
