@@ -29,3 +29,4 @@ mqb_add_python_test(e2e.sqlx_connect_records brokers/connect_databases_test.py R
 mqb_add_python_test(e2e.connect_databases brokers/connect_databases_test.py Imported PLUGINS sqlx kafka connect SHARED kafka)
 mqb_add_python_test(e2e.connect_takeover brokers/connect_databases_test.py RealConnect PLUGINS sqlx kafka connect CONFIGURATIONS long)
 mqb_add_python_test(e2e.connect_avro brokers/connect_databases_test.py Avro PLUGINS sqlx kafka connect schema_registry CONFIGURATIONS long)
+mqb_add_python_test(e2e.postgres_distance brokers/database_distance_test.py PostgreSql PLUGINS sqlx)

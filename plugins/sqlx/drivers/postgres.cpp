@@ -387,7 +387,7 @@ void postgres::simple_query(const std::string& text, const row_visitor& each) {
 
 void postgres::send_copy(const statement& what) {
     constexpr std::size_t piece = 64 << 10;
-    begin_copy(what.sql);
+    begin_copy(must_commit_ && is_idle() ? "BEGIN; " + what.sql : what.sql);
     const std::string_view data = what.copy_data ? std::string_view(*what.copy_data) : "";
     for (std::size_t at = 0; at < data.size(); at += piece) put_copy_data(data.substr(at, piece));
     require(PQputCopyEnd(raw(), nullptr));
@@ -431,7 +431,8 @@ void postgres::start_writes(std::span<const statement> all, bool is_checked) {
 void postgres::submit(std::span<const statement> all) {
     must_commit_ = is_idle() && (is_pooled_ || std::ranges::any_of(all, is_copy_statement));
     try {
-        if (must_commit_) execute("BEGIN");
+        const bool begins_with_copy = must_commit_ && !is_pooled_ && is_copy_statement(all.front());
+        if (must_commit_ && !begins_with_copy) execute("BEGIN");
         start_writes(all, std::ranges::any_of(all, is_check_statement));
     } catch (const sql_error& error) {
         abandon_submitted(error);
@@ -442,11 +443,27 @@ void postgres::submit(std::span<const statement> all) {
 bool postgres::finish(bool waits) {
     try {
         if (!collect_results(waits)) return false;
+        if (must_commit_ && !is_pooled_) commit_after(std::exchange(checks_after_copy_, {}));
         for (const statement& check : std::exchange(checks_after_copy_, {})) query(check);
         if (std::exchange(must_commit_, false)) execute("COMMIT");
         return true;
     } catch (const sql_error& error) {
         abandon_submitted(error);
+        throw;
+    }
+}
+
+// Takes one round trip. A check that fails leaves the transaction open, unlike a COMMIT that fails.
+void postgres::commit_after(std::span<const statement> checks) {
+    limit_prepared();
+    std::string commands;
+    for (const statement& check : checks) commands += sdk::join("EXECUTE ", quote(language, prepare_for(check, true).name), "; ");
+    try {
+        execute(commands + "COMMIT");
+        must_commit_ = false;
+    } catch (const sql_error& error) {
+        must_commit_ = !is_idle();
+        if (must_commit_ && error.answer == sdk::status::rejected) throw outdated_table_error();
         throw;
     }
 }

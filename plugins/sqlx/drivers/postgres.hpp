@@ -79,6 +79,7 @@ private:
     void start_pipeline(std::span<const statement> all, bool is_checked);
     void start_writes(std::span<const statement> all, bool is_checked);
     bool collect_results(bool waits);
+    void commit_after(std::span<const statement> checks);
     void abandon_submitted(const sql_error& error);
 
     support::interrupter& cancellation_;
@@ -94,7 +95,7 @@ private:
     std::unordered_map<Oid, bool> bytea_types_;
     bool is_pooled_ = false, has_outdated_statements_ = false;
     bool is_submitted_ = false;
-    bool must_commit_ = false;            // submit() has sent BEGIN
+    bool must_commit_ = false;            // submit() has begun a transaction
     std::vector<bool> is_version_check_;  // for each statement of the pipeline
     std::vector<statement> checks_after_copy_;
     std::size_t awaited_results_ = 0;  // of the pipeline, before it is committed

@@ -7,7 +7,7 @@
 namespace mqb::sqlx {
 
 cursor_source::cursor_source(const sdk::context& made, const config& with)
-    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with) {
+    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), duplicates_(made) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
@@ -20,6 +20,8 @@ void cursor_source::open() {
         throw sdk::bad_config("cursor_column: the table ", table.sql_name, " has no column ",
                               broker::quoted(config_.cursor_column.value_or("")));
     table_ = table.sql_name;
+    is_distant_ = is_distant_postgres(*database_);
+    page_.set_distant(is_distant_);
     rows_.open(*database_, table);
     choose_order(table, *cursor);
     barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
@@ -120,6 +122,7 @@ void cursor_source::report_cursor_ahead() {
 
 void cursor_source::rewind() {
     backlog_.reset();
+    unsettled_rows_ = 0;
     horizon_.reset();
     is_caught_up_ = false;
     read_ = decode_position(settled_);
@@ -154,7 +157,9 @@ std::optional<owned_value> cursor_source::first_value(const statement& query) {
 
 milliseconds cursor_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     const milliseconds pause = backlog_.size() == 0 ? fill(call.drains()) : milliseconds{};
+    if (!duplicates_.allows_batch(unsettled_rows_ + unsaved_rows_, is_distant_)) save();
     backlog_.move_to(to, receipts, call);
+    unsettled_rows_ += to.size();
     return pause;
 }
 
@@ -245,8 +250,11 @@ void cursor_source::add_row(columns names, values row) {
 }
 
 bool cursor_source::record(const receipt& of) {
-    if (backlog_.is_current(of) && !of.position.empty()) settled_ = of.position;
-    return backlog_.is_current(of);
+    if (!backlog_.is_current(of)) return false;
+    if (!of.position.empty()) settled_ = of.position;
+    --unsettled_rows_;
+    ++unsaved_rows_;
+    return true;
 }
 
 void cursor_source::give_back(const receipt& of) {
@@ -255,7 +263,15 @@ void cursor_source::give_back(const receipt& of) {
     rewind();
 }
 
+// A save in a distant database costs a round trip, so it can wait for the rows in flight. The last of them always causes one.
 void cursor_source::flush() {
+    const bool can_wait = is_distant_ && unsettled_rows_ != 0 && is_checkpoint_in_source(config_);
+    if (!can_wait || save_pace_.is_due(std::chrono::seconds(1))) save();
+}
+
+void cursor_source::save() {
+    unsaved_rows_ = 0;
+    save_pace_.restart();
     if (!checkpoint_ || saved_ == settled_) return;
     checkpoint_->save(settled_);
     saved_ = settled_;

@@ -17,7 +17,7 @@ public:
     void open() override;
     void close() noexcept override;
     void interrupt() noexcept override { cancellation_.interrupt(), checkpoint_cancellation_.interrupt(); }
-    void serve() override {}
+    void serve() override { flush(); }
     void try_permissions() override;
     milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override { return is_caught_up_; }
@@ -36,6 +36,7 @@ private:
     void follow(const table_watch::renumbering& change);
     void require_same_table();
     void rewind();
+    void save();
     statement unread_rows(std::string_view selected);
     std::optional<owned_value> first_value(const statement& query);
     milliseconds fill(bool drains);
@@ -67,6 +68,11 @@ private:
     std::optional<owned_value> lower_bound_;               // a parameter of unread_rows
     backlog backlog_;
     poll_timer polls_;
+    const support::duplicate_bound duplicates_;
+    bool is_distant_ = false;
+    std::size_t unsettled_rows_ = 0;
+    std::size_t unsaved_rows_ = 0;  // settled since the last save
+    broker::pace save_pace_;
     page_size page_;
     table_rows rows_{host_, config_};
     sdk::metadata_block metadata_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "drivers/connection.hpp"
+#include "support/duplicate_bound.hpp"
 
 #include <mqb/sdk/batch.hpp>
 #include <mqb/sdk/checkpoint_control.hpp>
@@ -70,19 +71,40 @@ private:
     broker::clock::time_point due_;
 };
 
-// The number of rows to fetch at once: a power of two that gives about 2 MiB at the size of the last rows.
+// The number of rows to fetch at once: a power of two that gives about 2 MiB at the size of the last rows. Each page costs a round
+// trip and each new size two more, so pages from a distant server are larger and grow faster.
 class page_size {
 public:
     std::size_t rows() const noexcept { return rows_; }
+    void set_distant(bool is_distant) noexcept { limits_ = is_distant ? distant : nearby; }
     void adapt(std::size_t fetched_rows, std::size_t bytes) noexcept {
-        constexpr std::size_t wanted_bytes = 2 << 20, max_rows = 2048;
         if (fetched_rows == 0) return;
-        rows_ = std::bit_floor(std::clamp<std::size_t>(wanted_bytes / (bytes / fetched_rows + 1), 1, std::min(4 * rows_, max_rows)));
+        const std::size_t max_rows = std::min(limits_.growth * rows_, limits_.rows);
+        rows_ = std::bit_floor(std::clamp<std::size_t>(limits_.bytes / (bytes / fetched_rows + 1), 1, max_rows));
     }
 
 private:
+    struct limits {
+        std::size_t bytes, rows, growth;
+    };
+    static constexpr limits nearby{2 << 20, 2048, 4};
+    static constexpr limits distant{6 << 20, 16'384, 32};
+
+    limits limits_ = nearby;
     std::size_t rows_ = 16;
 };
+
+// A busy machine can delay a response, so one fast response decides.
+inline bool is_distant_postgres(connection& database) {
+    constexpr int samples = 3;
+    if (database.language != dialect::postgres) return false;
+    for (int i = 0; i < samples; ++i) {
+        const auto start = broker::clock::now();
+        database.execute("SELECT 1");
+        if (!support::is_distant(broker::clock::now() - start)) return false;
+    }
+    return true;
+}
 
 // Counts at most a million rows, so that a status request stays cheap. `rows` selects them, without a LIMIT.
 inline std::string count_as_lag(connection& database, statement rows, std::size_t adjustment = 0) {

@@ -54,6 +54,7 @@ void table_scan::open(connection& database, const table_description& table) {
     database_ = &database;
     table_ = table.sql_name;
     rows_.open(database, table);
+    page_.set_distant(is_distant_postgres(database));
     metadata_.clear();
     if (settings_.connect_record) metadata_.null(broker::keys::key);
     if (settings_.source_metadata) metadata_.text("mqb.src.sqlx_table", settings_.table);
