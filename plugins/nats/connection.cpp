@@ -11,6 +11,14 @@ namespace {
 constexpr std::size_t inbox_bytes = 4 << 20;
 constexpr int pending_messages = 100'000, pending_bytes = 64 << 20;
 constexpr const char* watch_denied = "the user may not subscribe to reply subjects";
+constexpr int max_unwritten_bytes = 128 << 10;
+
+std::uint64_t count_queued(const subscription& source) {
+    std::uint64_t count = 0;
+    return natsSubscription_QueuedMsgs(source.get(), &count) == NATS_OK ? count : 0;
+}
+
+bool is_drain_complete(const subscription& source) { return natsSubscription_DrainCompletionStatus(source.get()) != NATS_ILLEGAL_STATE; }
 
 }  // namespace
 
@@ -53,10 +61,12 @@ struct connection::inbox {
 connection::connection(const config& with, connector& by)
     : config_(with), connector_(by), inbox_(std::make_shared<inbox>()), handle_(by.connect(with)) {
     servers_ = by.address();
+    if (const auto socket = by.socket()) driver_.emplace(get(), *socket);
 }
 
 connection::~connection() {
     connector_.remember_cluster(get());
+    if (driver_) driver_->write();
     natsConnection_Close(get());
     std::unique_lock lock(inbox_->mutex);
     inbox_->is_closed = true;
@@ -64,7 +74,21 @@ connection::~connection() {
     inbox_->changed.wait_for(lock, std::chrono::seconds(1), [&] { return inbox_->subscriptions == 0; });
 }
 
-pollfd connection::watched() const noexcept { return {inbox_->bell.descriptor(), POLLIN, 0}; }
+pollfd connection::watched() const noexcept {
+    if (!driver_) return {inbox_->bell.descriptor(), POLLIN, 0};
+    pollfd events = driver_->watched();
+    // Messages that were read during await() no longer make the socket readable.
+    if (std::ranges::any_of(subscriptions_, count_queued)) events.events |= POLLOUT;
+    return events;
+}
+
+bool connection::is_congested() const noexcept { return driver_ && natsConnection_Buffered(get()) >= max_unwritten_bytes; }
+
+natsStatus connection::await(const std::function<natsStatus()>& call) { return driver_ ? driver_->await(call) : call(); }
+
+natsStatus connection::request(natsMsg** response, const std::string& subject, const std::string& body) {
+    return await([&] { return natsConnection_RequestString(response, get(), subject.c_str(), body.c_str(), config_.connect_timeout_ms); });
+}
 
 void connection::require(natsStatus status) {
     if (status == NATS_OK) return;
@@ -72,21 +96,31 @@ void connection::require(natsStatus status) {
     throw sdk::disconnected(servers_, ": ", reason(status));
 }
 
-void connection::subscribe(const std::string& subject, const std::string& group) {
+void connection::subscribe_with_thread(const std::string& subject, const std::string& group) {
     natsSubscription* made = nullptr;
     const natsStatus status = group.empty()
                                   ? natsConnection_Subscribe(&made, get(), subject.c_str(), inbox::put, inbox_.get())
                                   : natsConnection_QueueSubscribe(&made, get(), subject.c_str(), group.c_str(), inbox::put, inbox_.get());
     require(status);
     subscriptions_.emplace_back(made);
-    subjects_.push_back(subject);
     {
         std::lock_guard lock(inbox_->mutex);
         inbox_->until_the_end = inbox_;
         ++inbox_->subscriptions;
     }
     require(natsSubscription_SetOnCompleteCB(made, inbox::end, inbox_.get()));
-    require(natsSubscription_SetPendingLimits(made, pending_messages, pending_bytes));
+}
+
+void connection::subscribe(const std::string& subject, const std::string& group) {
+    if (driver_) {
+        natsSubscription* created = nullptr;
+        require(natsConnection_SubscribeSync(&created, get(), subject.c_str()));
+        subscriptions_.emplace_back(created);
+    } else {
+        subscribe_with_thread(subject, group);
+    }
+    subjects_.push_back(subject);
+    require(natsSubscription_SetPendingLimits(subscriptions_.back().get(), pending_messages, pending_bytes));
     round_trip();
 }
 
@@ -155,6 +189,7 @@ void connection::unsubscribe() {
 }
 
 bool connection::has_ended() const {
+    if (driver_) return std::ranges::all_of(subscriptions_, is_drain_complete);
     std::lock_guard lock(inbox_->mutex);
     return inbox_->subscriptions == 0 && inbox_->all.empty();
 }
@@ -178,7 +213,25 @@ void connection::check() {
         throw sdk::disconnected("the connection to ", servers_, " is lost: ", text && *text ? text : natsStatus_GetText(status));
 }
 
+void connection::collect_queued(std::deque<message>& to) {
+    for (const subscription& source : subscriptions_) {
+        for (std::uint64_t left = count_queued(source); left != 0; --left) {
+            natsMsg* next = nullptr;
+            const natsStatus status = natsSubscription_NextMsg(&next, source.get(), 0);
+            if (status == NATS_OK) to.emplace_back(next);
+            if (status == NATS_NO_RESPONDERS) lacks_responders_ = true;
+        }
+    }
+}
+
 void connection::collect(std::deque<message>& to) {
+    if (driver_) {
+        constexpr int max_reads = 4;
+        collect_queued(to);  // before each read, because the end of the connection discards the queues
+        for (int reads = 0; reads < max_reads && driver_->read(); ++reads) collect_queued(to);
+        driver_->write();
+        return;
+    }
     inbox_->bell.reset();
     std::lock_guard lock(inbox_->mutex);
     std::ranges::move(inbox_->all, std::back_inserter(to));
@@ -210,15 +263,19 @@ void connection::publish(const message& one) {
                             natsConnection_GetMaxPayload(get()));
     if (status == NATS_NO_SERVER_SUPPORT) throw sdk::bad_config(servers_, " does not support headers, which need NATS 2.2");
     require(status);
+    if (is_congested()) write_now();
 }
 
-// The library writes its buffer after a millisecond, or with a PING. A PONG that comes after the timeout is ignored.
+// Without a driver, the library writes its buffer after a millisecond, or with a PING. A PONG that comes after the timeout is ignored.
 void connection::write_now() {
+    if (driver_) return driver_->write();
     if (const natsStatus status = natsConnection_FlushTimeout(get(), 1); status != NATS_TIMEOUT) require(status);
 }
 
 void connection::round_trip() {
-    require(natsConnection_FlushTimeout(get(), config_.connect_timeout_ms));
+    const auto start = broker::clock::now();
+    require(await([this] { return natsConnection_FlushTimeout(get(), config_.connect_timeout_ms); }));
+    last_round_trip_ = broker::clock::now() - start;
     check();
 }
 

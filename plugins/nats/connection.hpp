@@ -3,6 +3,7 @@
 #pragma once
 
 #include "connector.hpp"
+#include "socket_driver.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
 
@@ -27,6 +28,12 @@ public:
 
     natsConnection* get() const noexcept { return handle_.get(); }
     pollfd watched() const noexcept;
+    // Whether the caller's thread drives the socket. Then publish() and write_now() never wait, and collect() must be called regularly.
+    bool is_driven() const noexcept { return driver_.has_value(); }
+    // Whether the socket does not take what is buffered. watched() reports when it takes more.
+    bool is_congested() const noexcept;
+    // Whether collect() has met a "no responders" status whose message nats.c has discarded. Only if is_driven().
+    bool lacks_responders() const noexcept { return lacks_responders_; }
 
     // group: empty for none.
     void subscribe(const std::string& subject, const std::string& group = {});
@@ -54,8 +61,10 @@ public:
     void publish(const char* subject, std::string_view body, const char* reply = nullptr);
     // Throws rejected for one that is larger than the server takes (C023).
     void publish(const message& one);
+    natsStatus request(natsMsg** response, const std::string& subject, const std::string& body);
     // Waits until the server has seen everything.
     void round_trip();
+    broker::clock::duration last_round_trip() const noexcept { return last_round_trip_; }
     void write_now();
 
     // Where it is set, a subject outside of JetStream that may not be published to is no error.
@@ -64,6 +73,9 @@ public:
 private:
     struct inbox;
     void require(natsStatus status);
+    natsStatus await(const std::function<natsStatus()>& call);
+    void subscribe_with_thread(const std::string& subject, const std::string& group);
+    void collect_queued(std::deque<message>& to);
     std::string probe_subscriptions(const std::string& subject, std::size_t count);
 
     const config& config_;
@@ -71,11 +83,14 @@ private:
     std::string servers_, denied_;  // for people
     std::shared_ptr<inbox> inbox_;  // with the thread of the subscription, which may outlive this
     connection_handle handle_;
+    std::optional<socket_driver> driver_;
+    bool lacks_responders_ = false;
     std::vector<subscription> subscriptions_;
     std::vector<std::string> subjects_;  // of subscriptions_
     std::string optional_subject_, watch_obstacle_;
     bool has_optional_subscriptions_ = false, has_probed_ = false;
     std::int64_t dropped_ = 0;
+    broker::clock::duration last_round_trip_{};
 };
 
 }  // namespace mqb::nats

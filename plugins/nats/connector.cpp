@@ -1,5 +1,6 @@
 #include "connector.hpp"
 
+#include "socket_driver.hpp"
 #include "trust_store.hpp"
 
 #include <mqb/sdk/broker/connect_error.hpp>
@@ -13,6 +14,7 @@ namespace {
 using option_set = broker::owned<natsOptions, natsOptions_Destroy>;
 
 constexpr std::size_t max_discovered = 64;
+constexpr int io_buffer_bytes = 128 << 10;
 constexpr int max_running_attempts = 64;
 
 void set_option(natsStatus status) {
@@ -52,6 +54,7 @@ option_set options_of(const config& with, const broker::url& server, bool is_dis
     set_option(natsOptions_SetAllowReconnect(to, false));
     set_option(natsOptions_SetTimeout(to, with.connect_timeout_ms));
     set_option(natsOptions_SetWriteDeadline(to, with.connect_timeout_ms));
+    set_option(natsOptions_SetIOBufSize(to, io_buffer_bytes));
     set_option(natsOptions_SetPingInterval(to, 5000));  // a half-open connection is found in 15 s instead of 6 minutes
     // The default one prints; check() asks for what it would be told.
     set_option(natsOptions_SetErrorHandler(
@@ -72,6 +75,7 @@ struct attempt {
     connection_handle made;
     natsStatus status = NATS_OK;
     std::string why;
+    std::optional<int> socket;
 };
 
 sdk::failure failure_of(const attempt& failed, const config& with, const std::string& address) {
@@ -101,22 +105,34 @@ connection_handle connector::connect(const config& with) {
     for (const broker::url& one : discovered_)
         if (std::ranges::count(servers, one.address(), &broker::url::address) == 0) servers.push_back(one);
     connection_handle made;
-    failover_.connect(servers, [&](const broker::url& server) { made = connect_to(with, server); });
+    // Without a stream, an input needs the library's buffering, and an output the subjects of "no responders" statuses.
+    const bool has_stream = with.stream && !with.no_jetstream && !with.request_reply;
+    const bool is_driven = socket_driver::is_supported && has_stream && !with.tls.is_on();
+    failover_.connect(servers, [&](const broker::url& server) {
+        made = connect_to(with, server, is_driven);
+        if (!is_driven || socket_) return;
+        made.reset();  // the server has demanded TLS
+        made = connect_to(with, server, false);
+    });
     return made;
 }
 
 // nats.c has no deadline for the TLS handshake, so the attempt runs on a thread that can be abandoned. It ends when the peer closes.
-connection_handle connector::connect_to(const config& with, const broker::url& server) {
+connection_handle connector::connect_to(const config& with, const broker::url& server, bool is_driven) {
     server_ = server;
     address_ = server.address();
     if (*running_attempts_ >= max_running_attempts) throw sdk::retry_later(address_, ": earlier TLS handshakes have not ended");
     const bool is_discovered = std::ranges::count(with.servers(), address_, &broker::url::address) == 0;
-    std::packaged_task<attempt()> task([options = options_of(with, server, is_discovered), running = running_attempts_] {
+    option_set options = options_of(with, server, is_discovered);
+    if (is_driven) set_option(socket_driver::prepare(options.get()));
+    std::packaged_task<attempt()> task([options = std::move(options), is_driven, running = running_attempts_] {
         ++*running;
         natsConnection* made = nullptr;
-        const natsStatus status = natsConnection_Connect(&made, options.get());
+        natsStatus status = NATS_OK;
+        const bool is_upgraded = starts_tls([&] { status = natsConnection_Connect(&made, options.get()); });
+        const auto socket = is_driven && !is_upgraded ? std::optional(socket_driver::attached_socket()) : std::nullopt;
         --*running;
-        return attempt{connection_handle(made), status, status == NATS_OK ? "" : reason(status)};
+        return attempt{connection_handle(made), status, status == NATS_OK ? "" : reason(status), socket};
     });
     std::future<attempt> result = task.get_future();
     std::thread thread = sdk::start_thread(std::move(task));
@@ -129,6 +145,7 @@ connection_handle connector::connect_to(const config& with, const broker::url& s
     attempt ended = result.get();
     if (ended.status == NATS_NO_SERVER) ended.why = broker::connect_error(server.host, server.port).value_or(ended.why);
     if (ended.status != NATS_OK) throw failure_of(ended, with, address_);
+    socket_ = ended.socket;
     return std::move(ended.made);
 }
 

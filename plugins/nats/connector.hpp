@@ -22,19 +22,22 @@ public:
     // Throws bad_config for credentials and certificates, and retry_later otherwise.
     connection_handle connect(const config& with);
     // Another connection to the server of the last one.
-    connection_handle connect_again(const config& options) { return connect_to(options, server_.value()); }
+    connection_handle connect_again(const config& options) { return connect_to(options, server_.value(), false); }
     void remember_cluster(natsConnection* of);
     // Of the last connection.
     const std::string& address() const noexcept { return address_; }
+    // Of the last connection, if it needs a socket_driver.
+    std::optional<int> socket() const noexcept { return socket_; }
 
 private:
-    connection_handle connect_to(const config& with, const broker::url& server);
+    connection_handle connect_to(const config& with, const broker::url& server, bool is_driven);
 
     const std::function<bool()> is_stopping_;
     broker::failover failover_;
     std::vector<broker::url> discovered_;
     std::optional<broker::url> server_;
     std::string address_;
+    std::optional<int> socket_;
     const std::shared_ptr<std::atomic<int>> running_attempts_ = std::make_shared<std::atomic<int>>(0);
 };
 

@@ -1,7 +1,5 @@
 #include "consumer.hpp"
 
-#include "release_batch.hpp"
-
 #include <mqb/sdk/broker/secrets.hpp>
 
 namespace mqb::nats {
@@ -10,6 +8,9 @@ namespace {
 
 constexpr std::chrono::milliseconds status_delay{10};
 constexpr std::int64_t pull_bytes = 8 << 20;
+
+// A received message is one allocation, which is a little larger than what the server counts against a pull.
+std::int64_t size_of(const message& received) { return static_cast<std::int64_t>(::malloc_usable_size(received.get())); }
 
 // A limit of the consumer, where 0 is none.
 std::int64_t within(std::int64_t wanted, std::int64_t limit) { return limit > 0 ? std::min(wanted, limit) : wanted; }
@@ -57,8 +58,23 @@ void consumer::open_jetstream() {
     report_limits(stream);
     gaps_->attach(*jetstream_, stream, consumer_);
     if (requires_order_) recovery_.emplace(host(), consumer_.name);
-    inbox_ = "_INBOX." + broker::unique_name();
-    connection_->subscribe(inbox_);
+    inbox_ = "_INBOX." + broker::unique_name() + '.';
+    connection_->subscribe(inbox_ + '*');
+    open_window();
+}
+
+// Well below the 64 MiB at which the server or nats.c drops a slow consumer's messages.
+std::int64_t consumer::read_ahead_bytes() const { return within(3 * pull_bytes, static_cast<std::int64_t>(byte_budget_ / 8 * 3)); }
+
+void consumer::open_window() {
+    constexpr std::int64_t max_window = 32'768;
+    window_ = broker::adaptive_window({.initial = 1,
+                                       .max_messages = static_cast<std::uint64_t>(within(max_window, consumer_.max_ack_pending)),
+                                       .max_bytes = static_cast<std::uint64_t>(read_ahead_bytes()),
+                                       .deadline = std::chrono::ceil<std::chrono::milliseconds>(consumer_.ack_wait)});
+    window_.note_round_trip(connection_->last_round_trip());
+    connection_->round_trip();
+    window_.note_round_trip(connection_->last_round_trip());
 }
 
 void consumer::report_limits(const stream_info& stream) {
@@ -87,8 +103,8 @@ void consumer::check_for_gaps() try { gaps_->check(*jetstream_, unsettled(true))
 // has ended, or until it is registered and every unacknowledged message is ours.
 void consumer::finish_pull() {
     collect_pulled();
-    if (awaited_ != 0) jetstream_->await_pulls(consumer_.name);
-    for (broker::pace waited; awaited_ != 0 && !waited.is_due(2 * pull_time); collect_pulled()) {
+    if (!pulls_.empty()) jetstream_->await_pulls(consumer_.name);
+    for (broker::pace waited; !pulls_.empty() && !waited.is_due(2 * pull_time); collect_pulled()) {
         if (jetstream_->consumer(consumer_.name).ack_pending <= std::ssize(held_) + std::ssize(backlog_)) return;
         pollfd rung = connection_->watched();
         ::poll(&rung, 1, 10);
@@ -118,11 +134,13 @@ void consumer::close() noexcept {
         }
     } catch (const std::exception& failed) { host().warning("the last acknowledgements and replies may be lost: ", failed.what()); }
     backlog_.clear();
+    spent_.release();
     returned_.clear();
     deferred_.clear();
     has_unconfirmed_replies_ = false;
     held_.clear();
-    awaited_ = 0;
+    pulls_ = {};
+    backlog_bytes_ = 0;
     is_unsubscribed_ = false;
     inbox_.clear();
     recovery_.reset();
@@ -151,6 +169,7 @@ void consumer::serve() {
         collect_core();
     drop_unreceived_replies(take_no_responders(reply_watch_));
     if (jetstream_ || backlog_.empty()) connection_->check();  // what core NATS has brought does not come again
+    if (is_asked() && backlog_.empty()) end_overdue_pulls();
     if (jetstream_ && extended_.is_due(consumer_.ack_wait / 3)) tell_of_all_held("+WPI");
     if (jetstream_ && gaps_->is_due(is_asked() && held_.empty())) check_for_gaps();
     if (const std::int64_t dropped = connection_->take_dropped(); dropped > 0 && !jetstream_) {
@@ -172,50 +191,104 @@ bool consumer::admits(const char* ack_subject) {
 void consumer::collect_pulled() {
     std::deque<message> came;
     connection_->collect(came);
+    std::int64_t count = 0;
+    std::int64_t bytes = 0;
     for (message& one : came) {
-        if (const char* const ack_subject = natsMsg_GetReply(one.get())) {
-            if (is_stopping() || admits(ack_subject)) backlog_.push_back(std::move(one));
-            awaited_ = std::max<std::int64_t>(awaited_ - 1, 0);
+        const char* const ack_subject = natsMsg_GetReply(one.get());
+        if (ack_subject == nullptr) {
+            take_status(one);
             continue;
         }
-        const std::string_view status = header_of(one, "Status"), text = header_of(one, "Description");
-        if (text == "Request Timeout" && pull_expires_at_ - broker::clock::now() > pull_duration() / 2) continue;  // of the previous pull
-        const bool was_in_vain = std::exchange(awaited_, 0) == asked_;
-        if (was_in_vain && text.ends_with("Exceeds MaxBytes"))
-            throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that limit");
-        const bool is_end_of_pull = status == "408" || status == "404" || text.ends_with("Exceeds MaxBytes") || text == "Batch Completed";
-        if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_.name, "\": ", status, ' ', text);
+        pulls_.note_message();
+        unserved_pull_.reset();
+        if (!is_stopping() && !admits(ack_subject)) continue;
+        ++count;
+        bytes += size_of(one);
+        backlog_.push_back(std::move(one));
     }
+    if (connection_->lacks_responders()) throw sdk::disconnected("consumer \"", consumer_.name, "\": 503 no responders");
+    if (count == 0) return;
+    backlog_bytes_ += bytes;
+    message_bytes_ = bytes / count;
+    window_.note_arrival(static_cast<std::uint64_t>(count), static_cast<std::uint64_t>(bytes));
+}
+
+void consumer::take_status(const message& received) {
+    const std::string_view subject = natsMsg_GetSubject(received.get());
+    const std::uint64_t id = broker::number_in<std::uint64_t>(subject.substr(subject.rfind('.') + 1)).value_or(0);
+    const std::string_view status = header_of(received, "Status");
+    const std::string_view text = header_of(received, "Description");
+    const bool is_full = text.ends_with("Exceeds MaxBytes");
+    pulls_.note_end(id, broker::number_in<std::int64_t>(header_of(received, "Nats-Pending-Messages")));
+    if (is_full && id == unserved_pull_)
+        throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that limit");
+    if (is_full) message_bytes_ = std::min(4 * message_bytes_, pull_bytes);  // or the next pulls ahead would be too small as well
+    const bool is_end_of_pull = status == "408" || status == "404" || is_full || text == "Batch Completed";
+    if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_.name, "\": ", status, ' ', text);
 }
 
 std::chrono::nanoseconds consumer::pull_duration() const {
     return std::chrono::nanoseconds(within(pull_time.count(), consumer_.max_expires));
 }
 
-// A pull can end without a status: the consumer may be gone, and NATS before 2.9.16 sends none if a message arrives as the pull expires.
-void consumer::pull(std::uint32_t messages) {
+void consumer::pull(std::int64_t batch_size) {
     if (recovery_ && !recovery_->may_pull(*jetstream_)) return;
-    if (awaited_ != 0) {
-        const auto left = std::chrono::ceil<std::chrono::milliseconds>(pull_expires_at_ + status_delay - broker::clock::now());
-        if (left.count() > 0) return hurry(left);
-        jetstream_->consumer(consumer_.name);  // the answer follows everything that the pull has brought
-        collect_pulled();
-        if (!backlog_.empty()) return hurry();
-    }
+    pull_ahead(batch_size);
+    if (backlog_.empty() && pulls_.empty()) pull_first(batch_size);
+    if (connection_->is_driven()) connection_->write_now();
+    if (pulls_.empty()) return;
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(pulls_.deadline() - broker::clock::now());
+    hurry(std::max(left, std::chrono::milliseconds(0)));
+}
+
+// A pull can end without a status: the consumer may be gone, and NATS before 2.9.16 sends none if a message arrives as the pull expires.
+void consumer::end_overdue_pulls() {
+    if (pulls_.empty()) return;
+    const auto now = broker::clock::now();
+    if (now < pulls_.deadline()) return;
+    jetstream_->consumer(consumer_.name);  // the answer follows everything that the pull has brought
+    collect_pulled();
+    pulls_.forget_overdue(now);
+}
+
+// Any message fits this pull.
+void consumer::pull_first(std::int64_t batch_size) {
     const std::int64_t largest_message = natsConnection_GetMaxPayload(connection_->get()) + 8192;
-    std::int64_t bytes = std::max(pull_bytes, largest_message);
-    asked_ = within(messages, consumer_.max_batch);
+    const std::int64_t bytes = std::max(pull_bytes, largest_message);
     // NATS 2.9 postpones a redelivery that exceeds the byte limit of a pull, so the number of messages bounds the size instead.
-    if (recovery_ && recovery_->expects_redeliveries()) {
-        asked_ = std::min(asked_, 4 * bytes / largest_message);
-        bytes = 0;
+    if (recovery_ && recovery_->expects_redeliveries())
+        unserved_pull_ = send_pull(std::min(batch_size, 4 * bytes / largest_message), 0);
+    else
+        unserved_pull_ = send_pull(batch_size, bytes);
+}
+
+// A pull follows the earlier acknowledgements on the connection. So the server never has more unacknowledged messages than the input
+// holds and awaits, and limiting those keeps the route's bound on duplicates.
+void consumer::pull_ahead(std::int64_t batch_size) {
+    constexpr std::int64_t min_bytes = 1 << 20;
+    constexpr std::int64_t waiting_share = 32;  // other readers of the consumer need room for their pulls
+    const auto window = static_cast<std::int64_t>(window_.size(broker::clock::now()));
+    const bool is_recovering = recovery_ && recovery_->expects_redeliveries();
+    if (window <= batch_size || is_recovering) return;
+    const std::int64_t max_unacknowledged = batch_size * (send_window_ + 2);
+    const std::int64_t max_awaited = std::min(window, max_unacknowledged - std::ssize(held_)) - std::ssize(backlog_);
+    const std::int64_t messages = std::min(batch_size, window / 4 + 1);
+    const std::int64_t bytes = std::max(min_bytes, messages * message_bytes_ * 5 / 4);
+    while (pulls_.awaited() + messages <= max_awaited && pulls_.size() < consumer_.max_waiting / waiting_share) {
+        if (backlog_bytes_ + pulls_.max_bytes() + bytes > read_ahead_bytes()) return;
+        send_pull(messages, bytes);
     }
-    awaited_ = asked_;
-    pull_expires_at_ = broker::clock::now() + pull_duration();
+}
+
+std::uint64_t consumer::send_pull(std::int64_t messages, std::int64_t bytes) {
+    messages = within(messages, consumer_.max_batch);
+    bytes = within(bytes, consumer_.max_bytes);
+    const auto round_trip = std::chrono::ceil<broker::clock::duration>(window_.round_trip());
+    const std::uint64_t id = pulls_.add(messages, bytes, broker::clock::now() + pull_duration() + round_trip + status_delay);
     connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_.name).c_str(),
-                         sdk::join(R"({"batch":)", awaited_, R"(,"max_bytes":)", within(bytes, consumer_.max_bytes), R"(,"expires":)",
-                                   pull_duration().count(), '}'),
-                         inbox_.c_str());
+                         sdk::join(R"({"batch":)", messages, R"(,"max_bytes":)", bytes, R"(,"expires":)", pull_duration().count(), '}'),
+                         sdk::join(inbox_, id).c_str());
+    return id;
 }
 
 // With the id of the message that it replaces, an idempotent output would discard it.
@@ -226,7 +299,7 @@ sdk::message_id consumer::id_of(const delivery& delivered) const {
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     for (const receipt& one : std::exchange(returned_, {})) acknowledge(one, "-NAK");
-    for (release_batch spent; !backlog_.empty() && to.takes(call, payload_of(backlog_.front()).size()); spent.take_front(backlog_)) {
+    for (; !backlog_.empty() && to.takes(call, payload_of(backlog_.front()).size()); spent_.take_front(backlog_)) {
         const message& one = backlog_.front();
         const char* const reply = natsMsg_GetReply(one.get());
         const delivery as = jetstream_ ? delivery_of(reply) : delivery{};
@@ -241,10 +314,13 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (config_.stream_timestamp && jetstream_ && !arrival_.metadata().get(broker::keys::timestamp))
             arrival_.time(broker::keys::timestamp, sdk::time_point::from_ns(as.stored_ns));
         arrival_.add_to(to, payload_of(one)).delivery_count(as.count);
+        if (jetstream_) backlog_bytes_ -= size_of(one);
         receipts.push_back(jetstream_ ? held_.emplace(held_.end(), reply) : held_.end());
     }
     if (to.size() != 0) quiet_.restart();
-    if (jetstream_ && backlog_.empty()) pull(call.max_messages());
+    if (!jetstream_) return;
+    window_.note_progress(to.size(), broker::clock::now());
+    pull(call.max_messages());
 }
 
 // What an input that has died has left unacknowledged is waited for.
@@ -265,8 +341,15 @@ void consumer::acknowledge(const receipt& of, std::string_view word) {
     held_.erase(of);
 }
 
+// A recovery queries the server, and the gap monitor writes a file.
+bool consumer::can_run_inline(broker::inline_call /*call*/) noexcept {
+    const bool is_recovering = recovery_ && !recovery_->is_ready();
+    return connection_->is_driven() && !is_recovering && !gaps_->saves_at_acknowledgement();
+}
+
 // A request is acknowledged only after the server has accepted its reply.
 void consumer::flush() {
+    if (connection_->is_driven()) connection_->write_now();
     if (!std::exchange(has_unconfirmed_replies_, false)) return;
     connection_->round_trip();
     for (const auto& [of, word] : std::exchange(deferred_, {})) acknowledge(of, word);

@@ -3,11 +3,15 @@
 
 #include "gap_monitor.hpp"
 #include "message.hpp"
+#include "open_pulls.hpp"
 #include "pending_recovery.hpp"
+#include "release_batch.hpp"
 
+#include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/promises.hpp>
+#include <mqb/sdk/route_settings.hpp>
 
 #include <list>
 
@@ -20,7 +24,8 @@ class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made),
-          requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)) {
+          requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)), byte_budget_(made.byte_budget()),
+          send_window_(sdk::send_window_of(made)) {
         if (!config_.no_jetstream) gaps_.emplace(made, config_);
     }
     ~consumer() override { stop(); }
@@ -38,6 +43,7 @@ private:
     void reply(const receipt& of, sdk::message_view question, sdk::message_view answer) override;
     void give_back(const receipt& of) override { returned_.push_back(of); }
     void flush() override;
+    bool can_run_inline(broker::inline_call call) noexcept override;
     std::optional<std::uint64_t> lag() override;
     void unsubscribe() override;
 
@@ -49,7 +55,14 @@ private:
     void finish_pull();
     void return_read_ahead();
     std::chrono::nanoseconds pull_duration() const;
-    void pull(std::uint32_t messages);
+    void open_window();
+    std::int64_t read_ahead_bytes() const;
+    void pull(std::int64_t batch_size);
+    void end_overdue_pulls();
+    void pull_first(std::int64_t batch_size);
+    void pull_ahead(std::int64_t batch_size);
+    std::uint64_t send_pull(std::int64_t messages, std::int64_t bytes);
+    void take_status(const message& received);
     bool admits(const char* ack_subject);
     void collect_pulled();
     void collect_core();
@@ -60,12 +73,15 @@ private:
     config config_;
     broker::guarantee guarantee_;
     const bool requires_order_;
+    const std::uint64_t byte_budget_;
+    const std::int64_t send_window_;
     connector connector_{[this] { return is_stopping(); }};
     std::optional<connection> connection_;
     const std::string status_subject_ = sdk::join(inbox_prefix, broker::unique_name());
     bool has_warned_of_watch_ = false;
     subscription reply_watch_;  // of status_subject_
     std::deque<message> backlog_;
+    release_batch spent_;
     broker::arrival arrival_;
     broker::omissions left_out_{host()};
     broker::pace quiet_;
@@ -75,10 +91,13 @@ private:
     consumer_info consumer_;
     broker::position_ids ids_;
     std::string inbox_;
-    std::list<std::string> held_;           // given and not settled
-    std::vector<receipt> returned_;         // of those; they go back when messages are asked for again, or at the end
-    std::int64_t asked_ = 0, awaited_ = 0;  // of the one pull that is open
-    broker::clock::time_point pull_expires_at_;
+    std::list<std::string> held_;    // given and not settled
+    std::vector<receipt> returned_;  // of those; they go back when messages are asked for again, or at the end
+    open_pulls pulls_;
+    std::optional<std::uint64_t> unserved_pull_;  // of pull_first(), until a message arrives
+    broker::adaptive_window window_;              // of the messages that are awaited or in backlog_
+    std::int64_t backlog_bytes_ = 0;
+    std::int64_t message_bytes_ = 0;  // the mean of the last arrivals
     broker::pace extended_;
     bool has_unconfirmed_replies_ = false;
     std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies

@@ -35,6 +35,7 @@ public:
         return std::cmp_less_equal(delivered.sequence, reused_to_) && delivered.stored_ns > reused_after_ns_;
     }
     void note_acknowledgements();
+    bool saves_at_acknowledgement() const noexcept { return unsettled_.count != 0; }
     bool is_due(bool is_idle) const;
     bool has_skips() const noexcept { return !skips_.empty(); }
     consumer_info check(jetstream& server, unsettled_messages unsettled);

@@ -103,6 +103,8 @@ consumer_info read_consumer(const json_value& info) {
     out.max_batch = number_at(config, "max_batch");
     out.max_bytes = number_at(config, "max_bytes");
     out.max_expires = number_at(config, "max_expires");
+    out.max_waiting = number_at(config, "max_waiting");
+    out.max_ack_pending = number_at(config, "max_ack_pending");
     out.pending = number_at(info, "num_pending");
     out.ack_pending = number_at(info, "num_ack_pending");
     out.delivered_sequence = number_at(info, "delivered.stream_seq");
@@ -138,8 +140,7 @@ void warn_of_retention(sdk::host_ref host, const config& options, const stream_i
 
 json_value jetstream::request(const std::string& operation, const std::string& body) try {
     natsMsg* made = nullptr;
-    const natsStatus status =
-        natsConnection_RequestString(&made, on_.get(), ("$JS.API." + operation).c_str(), body.c_str(), config_.connect_timeout_ms);
+    const natsStatus status = on_.request(&made, "$JS.API." + operation, body);
     const message response(made);
     if (status == NATS_OK)
         return sdk::parse_json({natsMsg_GetData(made), static_cast<std::size_t>(natsMsg_GetDataLength(made))}, {.values = 1 << 20});
@@ -154,7 +155,7 @@ json_value jetstream::request(const std::string& operation, const std::string& b
 void jetstream::await_pulls(const std::string& consumer_name) {
     natsMsg* made = nullptr;
     const std::string subject = sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_name);
-    const natsStatus status = natsConnection_RequestString(&made, on_.get(), subject.c_str(), "{", config_.connect_timeout_ms);
+    const natsStatus status = on_.request(&made, subject, "{");
     const message refusal(made);
     if (status != NATS_OK) throw sdk::disconnected("consumer \"", consumer_name, "\": ", reason(status));
 }
@@ -242,8 +243,7 @@ void jetstream::acknowledge_from(const consumer_info& reader, std::int64_t first
             continue;
         }
         natsMsg* received = nullptr;
-        const natsStatus status =
-            natsConnection_RequestString(&received, on_.get(), subject.c_str(), word.c_str(), config_.connect_timeout_ms);
+        const natsStatus status = on_.request(&received, subject, word);
         const message confirmation(received);
         if (status != NATS_OK) throw sdk::disconnected("consumer \"", reader.name, "\": ", reason(status));
     }

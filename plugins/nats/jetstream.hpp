@@ -26,7 +26,7 @@ struct consumer_info {
     std::vector<std::string> filters;
     std::chrono::nanoseconds ack_wait{};  // the shortest backoff, if it has any
     bool has_backoff = false, is_new = false;
-    std::int64_t max_deliver = 0, max_batch = 0, max_bytes = 0, max_expires = 0;
+    std::int64_t max_deliver = 0, max_batch = 0, max_bytes = 0, max_expires = 0, max_waiting = 0, max_ack_pending = 0;
     std::int64_t pending = 0, ack_pending = 0, delivered_sequence = 0;
     std::int64_t deliveries = 0;             // to all clients, redeliveries included
     std::int64_t acknowledged_sequence = 0;  // nothing up to it is pending

@@ -22,6 +22,7 @@ public:
 
     // Call it before each pull.
     bool may_pull(jetstream& server);
+    bool is_ready() const noexcept { return state_ == state::ready; }
     bool expects_redeliveries() const noexcept { return expected_ > 0; }
     // Returns false for a copy of a message that this connection has received and not returned, which must not follow later ones.
     // The server sends such copies after a stall beyond ack_wait. Warns once about any other message that is out of order.

@@ -156,7 +156,7 @@ void publisher::take_result(const receiver_check::result& result) {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view from) {
-    if (unconfirmed_.size() >= most_unconfirmed) return false;
+    if (unconfirmed_.size() >= most_unconfirmed || connection_->is_congested()) return false;
     const std::string& subject = subject_of(from);
     const bool is_core_reply = config_.no_jetstream ? broker::association::is_for_requester(from) : is_for_inbox(from, subject);
     if (is_core_reply && !config_.request_reply) return publish_to_requester(number, from, subject);
@@ -174,10 +174,20 @@ bool publisher::publish(broker::ticket number, sdk::message_view from) {
     return true;
 }
 
+// A template can make publish() query the stream, and a reply to an inbox makes flush() wait for the server.
+bool publisher::can_run_inline(broker::inline_call /*call*/) noexcept {
+    return connection_->is_driven() && !subjects_.is_templated() && !config_.subject.starts_with(inbox_prefix);
+}
+
+sdk::failure publisher::missing_stream(broker::ticket number) {
+    return sdk::disconnected("no stream stores the subject ", subject_text(number), ": the stream \"", config_.stream.value_or(""),
+                             "\" was deleted or is unavailable");
+}
+
 void publisher::flush() {
     constexpr std::size_t loaded = 256;
-    if (std::exchange(has_published_, false) && expects_replies() && unconfirmed_.size() <= loaded) connection_->write_now();
-    spent_.release();
+    const bool writes_now = connection_->is_driven() ? !connection_->is_congested() : unconfirmed_.size() <= loaded;
+    if (std::exchange(has_published_, false) && expects_replies() && writes_now) connection_->write_now();
     for (const receiver_check::result& result : receivers_.finish(*connection_)) take_result(result);
     if (expects_replies() || unconfirmed_.empty()) return;
     connection_->round_trip();
@@ -191,9 +201,7 @@ void publisher::serve() {
         const auto number = ticket_of(natsMsg_GetSubject(reply.get()) + inbox_prefix.size());
         if (!number) continue;
         if (natsMsg_IsNoResponders(reply.get())) {
-            if (config_.stream && !config_.request_reply)
-                throw sdk::disconnected("no stream stores the subject ", subject_text(*number), ": the stream \"", *config_.stream,
-                                        "\" was deleted or is unavailable");
+            if (config_.stream && !config_.request_reply) throw missing_stream(*number);
             const auto sent = message_of(*number);
             if (sent && subjects_.is_templated() && broker::association::is_for_requester(*sent)) {
                 refused(*number, "the requester has gone: no stream stores the subject " + subject_text(*number));
@@ -213,6 +221,7 @@ void publisher::serve() {
     const auto waiting = std::ranges::find_if(unconfirmed_, [&](broker::ticket number) { return message_of(number).has_value(); });
     if (waiting != unconfirmed_.begin()) progress_.restart();
     unconfirmed_.erase(unconfirmed_.begin(), waiting);
+    if (connection_->lacks_responders()) throw missing_stream(unconfirmed_.empty() ? 0 : unconfirmed_.front());
     if (!unconfirmed_.empty() && progress_.is_due(confirmation_time))
         throw sdk::disconnected("no stream has confirmed the subject ", subject_text(unconfirmed_.front()), " for ",
                                 confirmation_time.count(), " s");

@@ -28,8 +28,10 @@ private:
     pollfd watched() override { return connection_->watched(); }
     bool publish(broker::ticket number, sdk::message_view from) override;
     void flush() override;
+    bool can_run_inline(broker::inline_call call) noexcept override;
 
     void open_stream();
+    sdk::failure missing_stream(broker::ticket number);
     const std::string& subject_of(sdk::message_view from);
     std::string subject_text(broker::ticket number);
     std::string reply_subject_of(sdk::message_view from, const std::string& subject);

@@ -5,3 +5,4 @@ mqb_add_python_test(chaos.nats chaos/brokers_test.py -k nats PLUGINS nats CONFIG
 mqb_add_python_test(clusters.nats chaos/clusters_test.py -k test_nats PLUGINS nats CONFIGURATIONS clusters)
 mqb_add_python_test(e2e.nats_faults brokers/nats_faults_test.py PLUGINS nats COST 20)
 mqb_add_python_test(e2e.nats_replies brokers/nats_replies_test.py PLUGINS nats association)
+mqb_add_python_test(e2e.nats_distance brokers/nats_distance_test.py PLUGINS nats COST 20)

@@ -1,8 +1,10 @@
 """nats against nats-server, with and without JetStream."""
 import datetime
 import json
+import os
 import socket
 import time
+from unittest import mock
 
 import bridge
 import contract
@@ -217,6 +219,13 @@ class Nats(contract.Contract, routes.Case):
                 self.assertTrue(running.wait_for("cannot connect"))
                 self.assertIsNone(running.process.poll(), running.text)
             self.stop(running)
+
+    def test_a_server_that_demands_tls_gets_it_unasked(self):
+        keys = self.enterContext(servers.Nats(is_secure=True)).folder
+        server = self.enterContext(servers.Nats(f'tls {{cert_file: "{keys}/server.pem", key_file: "{keys}/server.key", timeout: 20}}'))
+        self.enterContext(mock.patch.dict(os.environ, SSL_CERT_FILE=f"{keys}/ca.pem"))
+        self.send(numbers(2000), server.output(self.name, url=server.url("localhost")))
+        self.assertEqual(self.received(server.input(self.name, url=server.url("localhost"))), numbers(2000))
 
     def test_M18_the_limits_of_the_library_are_named(self):
         done = self.check({"static": "x"}, self.asker(tls={"required": True}), "--connect")

@@ -1,0 +1,103 @@
+"""The JetStream input behind a round trip of 40 ms, observed at the server with nats-py."""
+
+import asyncio
+import importlib
+import sys
+import threading
+
+import bridge
+import broker_faults
+import servers
+from proxy import Proxy
+from routes import file, numbers
+
+sys.path.append(f"{servers.CACHE}/clients")
+nats = importlib.import_module("nats")
+
+BATCH = 20
+
+
+class Distance(broker_faults.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Nats())
+
+    def setUp(self):
+        super().setUp()
+        self.lock = threading.Lock()
+        self.link = self.enterContext(Proxy())
+        self.link.target, self.link.round_trip, self.link.rewrite = self.server.port, 0.04, self.observe
+        self.pulls_at_once = self.pending = self.max_pending = self.extensions = 0
+
+    def observe(self, piece):
+        self.pulls_at_once = max(self.pulls_at_once, piece.count(b'{"batch":'))
+        with self.lock:
+            self.pending += piece.count(f"MSG {self.name}.all ".encode()) - piece.count(b"+ACK")
+            self.max_pending = max(self.max_pending, self.pending)
+        self.extensions += piece.count(b"+WPI")
+        return piece
+
+    def ask(self, request):
+        async def connected():
+            async with await nats.connect(self.server.url(), connect_timeout=bridge.PATIENCE) as client:
+                return await request(client.jetstream(timeout=bridge.PATIENCE))
+
+        return asyncio.run(connected())
+
+    def consumer(self):
+        return self.ask(lambda api: api.consumer_info(self.name, "d"))
+
+    def backlog(self, payloads, **options):
+        self.send(payloads, self.server.output(self.name))
+        return self.server.input(self.name, url=self.server.url(port=self.link.port), durable="d", **{"ack_wait_ms": 30_000} | options)
+
+    def assert_copies(self, source, payloads, **settings):
+        running = self.drain(source, file("out"), batch_size=BATCH, **settings)
+        self.assertTrue(self.lines() == payloads, "the messages arrive once and in order")
+        self.assertEqual(self.consumer().delivered.consumer_seq, len(payloads))
+        self.assertNotIn("reconnect", running.text)
+
+    def test_a_fast_route_keeps_several_pulls_open_and_stays_in_order(self):
+        self.assert_copies(self.backlog(numbers(2000)), numbers(2000), require=["ordered"])
+        self.assertGreater(self.pulls_at_once, 1)
+
+    def test_the_window_stays_within_the_bound_on_duplicates(self):
+        self.assert_copies(self.backlog(numbers(1000)), numbers(1000), send_window=1)
+        self.assertLessEqual(self.max_pending, 4 * BATCH)  # a full route still fetches one batch, which it has not sent
+
+    def test_prefetch_count_limits_the_window(self):
+        self.assert_copies(self.backlog(numbers(300), prefetch_count=BATCH), numbers(300))
+        self.assertEqual(self.pulls_at_once, 1)
+
+    def test_a_consumer_that_allows_one_pull_gets_one(self):
+        source = self.backlog(numbers(300))
+        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_waiting=1))
+        self.assert_copies(source, numbers(300))
+        self.assertEqual(self.pulls_at_once, 1)
+
+    def test_messages_that_outgrow_the_open_pulls_arrive(self):
+        self.server = self.enterContext(servers.Nats("max_payload: 4000000"))
+        self.link.target = self.server.port
+        payloads = numbers(1000) + [letter * 3_000_000 for letter in "abcd"] + numbers(100, 1000)
+        self.assert_copies(self.backlog(payloads), payloads)
+
+    def test_an_output_that_fills_up_causes_neither_hoarding_nor_redelivery(self):
+        source = self.backlog(numbers(2000), ack_wait_ms=3000)
+        target = self.server.output(self.name + "full", stream_retention="work_queue", stream_max_messages=1000)
+        self.resume(source, target, batch_size=BATCH)
+        max_held = 11 * BATCH  # those of the route, and one batch
+        self.until(lambda: self.extensions > 5 * max_held)  # three extensions span one ack_wait
+        consumer = self.consumer()
+        self.assertLessEqual(consumer.num_ack_pending, max_held)
+        self.assertEqual(consumer.delivered.consumer_seq, consumer.delivered.stream_seq)
+
+    def test_a_stop_returns_what_was_pulled_ahead(self):
+        source = self.backlog(numbers(10_000), ack_wait_ms=600_000)
+        running = self.resume(source, batch_size=BATCH)
+        self.until_delivered(running, "1000")
+        self.stop(running)
+        self.assert_all(self.lines() + self.received(self.server.input(self.name, durable="d")), numbers(10_000))
+
+
+if __name__ == "__main__":
+    bridge.main()
