@@ -1,5 +1,7 @@
 #include "subscription.hpp"
 
+#include <mqb/sdk/route_settings.hpp>
+
 namespace mqb::amqp {
 
 namespace {
@@ -16,7 +18,7 @@ broker::window_limits limits_for(std::uint64_t byte_budget) {
 subscription::subscription(const sdk::context& context, const config& options, connection& link)
     : config_(options), connection_(link), is_ordered_(context.requires_order()),
       is_fixed_(options.prefetch_count || options.has_single_active_consumer()), window_(limits_for(context.byte_budget())),
-      batch_size_(context.batch_messages()) {}
+      max_duplicates_(std::uint64_t{context.batch_messages()} * (sdk::send_window_of(context) + 2)) {}
 
 void subscription::start(std::string_view queue, std::optional<amqp_field_value_t> offset) {
     queue_ = queue;
@@ -32,10 +34,9 @@ void subscription::start(std::string_view queue, std::optional<amqp_field_value_
     connection_.consume(queue_, state_.consumer, offset);
 }
 
-// Acknowledgements in transit can be lost in a crash, so the count stays within the default bound on duplicates.
+// Acknowledgements in transit can be lost in a crash, so the count stays within the bound on duplicates.
 std::uint16_t subscription::max_prefetch() const noexcept {
-    const std::uint64_t bound = std::uint64_t{10} * batch_size_;
-    return static_cast<std::uint16_t>(std::clamp<std::uint64_t>(bound, config::initial_prefetch, config::max_adaptive_prefetch));
+    return static_cast<std::uint16_t>(std::clamp<std::uint64_t>(max_duplicates_, config::initial_prefetch, config::max_adaptive_prefetch));
 }
 
 // A change costs up to a round trip.

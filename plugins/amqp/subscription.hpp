@@ -69,7 +69,7 @@ private:
     const bool is_ordered_;
     bool is_fixed_;
     broker::adaptive_window window_;
-    const std::uint32_t batch_size_;
+    const std::uint64_t max_duplicates_;
     std::string queue_;
     channel_state state_;
 };

@@ -1,16 +1,19 @@
 #include "consumer.hpp"
 
+#include <mqb/sdk/route_settings.hpp>
+
 namespace mqb::amqp1 {
 
 namespace {
 
 constexpr std::size_t initial_window = 1000;
 
-// Outcomes in transit can be lost in a crash, so the window grows only within the default bound on duplicates.
+// Outcomes in transit can be lost in a crash, so the window grows only within the bound on duplicates.
 // grant_credit() limits the bytes.
-broker::window_limits limits_for(const config& options, std::size_t batch_size) {
+broker::window_limits limits_for(const config& options, const sdk::context& context) {
     if (options.prefetch_count || options.azure) return {.fixed = options.max_unsettled()};
-    return {.initial = initial_window, .max_messages = std::clamp<std::size_t>(10 * batch_size, initial_window, options.max_unsettled())};
+    const std::uint64_t max_duplicates = std::uint64_t{context.batch_messages()} * (sdk::send_window_of(context) + 2);
+    return {.initial = initial_window, .max_messages = std::clamp<std::size_t>(max_duplicates, initial_window, options.max_unsettled())};
 }
 
 std::size_t max_frames_for(std::uint64_t byte_budget) { return byte_budget == 0 ? SIZE_MAX : byte_budget / 2 / connection::max_frame_size; }
@@ -34,7 +37,7 @@ void explain_rejection(pn_delivery_t* delivery, bool is_azure, std::string_view 
 consumer::consumer(const sdk::context& context, const config& options)
     : broker::consumer<receipt>(context), config_(options.in_route(context)),
       delivers_pending_first_(context.requires_order() && promise(options).has(MQB_ORDERS_ON_REQUEST)), source_(context, config_, client_),
-      window_(limits_for(options, context.batch_messages())), max_frames_(max_frames_for(context.byte_budget())) {}
+      window_(limits_for(options, context)), max_frames_(max_frames_for(context.byte_budget())) {}
 
 // No NACK: brokers count each returned message towards a delivery limit, so the route retries from memory.
 sdk::promises consumer::promise(const config& options) {

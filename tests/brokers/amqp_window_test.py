@@ -67,6 +67,10 @@ class Window(broker_faults.Case):
         self.assert_drains(self.fill(6000, auto_delete=True), self.source(queue_type="classic"), require=["ordered"])
         self.assertGreater(max(self.prefetch_counts), 100)
 
+    def test_it_stays_within_the_bound_on_duplicates(self):
+        self.assert_drains(self.fill(4000), self.source(), batch_size=50, send_window=1)
+        self.assertEqual(max(self.prefetch_counts), 150)
+
     def test_a_configured_count_is_obeyed(self):
         self.assert_drains(self.fill(1500), self.source(prefetch_count=100))
         self.assertEqual(self.prefetch_counts, [100])
