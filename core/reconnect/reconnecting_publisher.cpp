@@ -125,7 +125,8 @@ bool reconnecting_publisher::ended(send_op& op, status& answer) {
     end_call();
     op.in_flight = false;
     pass_up(op);
-    if (answer == status::ok && is_up()) has_worked();
+    // An empty send can succeed without reaching the server.
+    if (answer == status::ok && is_up() && !op.upper->messages.empty()) has_worked();
     // What a send left without outcome while the connection is lost comes before all that was started later.
     const bool is_ended_by_the_loss =
         !is_up() && !op.upper->messages.empty() && (answer == status::ok || (answer == status::cancelled && !op.cancelled));

@@ -82,7 +82,9 @@ struct setting {
     struct listener final : event_sink {
         void on_state(bool connected, std::string_view cause) override { states.push_back(connected ? "up" : std::string{cause}); }
         void on_bad_config(std::string_view text) override { states.push_back("bad: " + std::string{text}); }
+        void on_link_state(std::string_view, link_state state, std::string_view) override { reported = state; }
         std::vector<std::string> states;
+        link_state reported = link_state::up;
     } above;
     mailbox box;
     manual_timers clock{box};
@@ -221,4 +223,18 @@ TEST_CASE("an empty send that lost its connection is repeated") {
     CHECK(s.leaf->sends.size() == 2);
     s.leaf->answer(1, "");
     CHECK(flush.answers == std::vector{status::ok});
+}
+
+TEST_CASE("an empty send does not end an outage") {
+    setting s;
+    s.link->set_name("output.http");
+    one_send lost{"a"}, flush{""};
+    REQUIRE(s.link->send(lost) == status::pending);
+    s.leaf->answer(0, "u", status::disconnected);
+    s.until_next_try();
+    REQUIRE(s.link->send(flush) == status::pending);
+    s.leaf->answer(2, "");
+    CHECK(s.above.reported == link_state::unproven);
+    s.leaf->answer(1, "d");
+    CHECK(s.above.reported == link_state::up);
 }
