@@ -87,6 +87,8 @@ add_library(mqb_core STATIC
     ledger/ledger_departures.cpp
     ledger/ledger_lanes.cpp
     ledger/ledger_settle.cpp
+    limits/chain_probes.cpp
+    limits/limit_meter.cpp
     middlewares/absent_fields/absent_field_watch.cpp
     middlewares/absent_fields/field_search.cpp
     middlewares/absent_fields/watched_fields.cpp
@@ -204,6 +206,7 @@ set_source_files_properties(ledger/ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_
 
 mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/keyed_queue_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
     reconnect/reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/near_match_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp

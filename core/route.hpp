@@ -3,6 +3,7 @@
 
 #include "core/counters.hpp"
 #include "core/failure_policy.hpp"
+#include "core/limits/limiting_part.hpp"
 #include "core/registry.hpp"
 #include "core/source_lag.hpp"
 #include "core/status.hpp"
@@ -130,10 +131,11 @@ struct route_snapshot {
     std::optional<std::chrono::system_clock::time_point> next_try;  // while it is reconnecting: of the next connect
     std::optional<source_lag> lag;                                  // as the source said when it was asked last
     named_counts counts = {};
-    bool has_connected = false;             // all endpoints were connected at some time in this run
-    bool needs_operator = false;            // it has failed in a way that a restart would repeat
-    bool awaits_dead_letters = false;       // it has paused itself, because its dead letters cannot be written
-    std::vector<std::string> created = {};  // with connect_only: what the endpoints have created on their servers
+    bool has_connected = false;              // all endpoints were connected at some time in this run
+    bool needs_operator = false;             // it has failed in a way that a restart would repeat
+    bool awaits_dead_letters = false;        // it has paused itself, because its dead letters cannot be written
+    std::vector<std::string> created = {};   // with connect_only: what the endpoints have created on their servers
+    std::vector<limiting_part> limits = {};  // where its last ten seconds went, beginning with its limit; empty if unknown
 };
 
 // What a route is promised by its two chains, once they are made.

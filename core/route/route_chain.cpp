@@ -1,5 +1,6 @@
 #include "core/route/route_chain.hpp"
 
+#include "core/limits/chain_probes.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/state_path.hpp"
 
@@ -118,11 +119,13 @@ result<promises> promise_of_leaf(const endpoint_factory& factory, const endpoint
 template <class Stage>
 boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_definition& e, side which, promises inner, Stage& base,
                                               std::vector<std::unique_ptr<Stage>>& into) {
-    Stage* below = &base;
+    const bool is_measured = parts.probes && (&e == &parts.definition.input || &e == &parts.definition.output);
+    std::size_t depth = 0;
+    Stage* below = is_measured ? &parts.probes->attach(base, depth) : &base;
     for (const middleware_definition* next : innermost_first(e, which)) {
         const auto middleware = factory_of(*next, parts.middlewares);
         if (!middleware) co_return no_such("middleware", next->type, next->path);
-        if (which == consumer_side && below != &base && middleware->stands_next_to_source())
+        if (which == consumer_side && depth != 0 && middleware->stands_next_to_source())
             co_return failure{status::bad_config, next->path + ": \"" + next->type +
                                                       "\" must be next to the source: make it the last entry of the middlewares list"};
         if (middleware->injects_faults(next->config) && !parts.definition.allows_faults)
@@ -131,7 +134,8 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
         auto made = co_await std::move(wrapping);
         if (!made) co_return at(next->path, made.error());
         into.push_back(std::move(*made));
-        below = into.back().get();
+        ++depth;
+        below = is_measured ? &parts.probes->attach(*into.back(), depth) : into.back().get();
         const auto changed = middleware->promise(next->config, which, inner);
         if (!changed) co_return at(next->path, changed.error());
         inner = *changed;

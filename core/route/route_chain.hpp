@@ -18,6 +18,8 @@
 
 namespace mqb::core {
 
+class chain_probes;
+
 // What a chain is made with. The references are those of whoever runs it, a route or one of its workers, and outlive it.
 struct chain_parts {
     const route_definition& definition;
@@ -29,7 +31,8 @@ struct chain_parts {
     ledger_counters& counters;
     chain_links* links = nullptr;  // null: nested endpoints are in no list
     const instance_directories* directories = nullptr;
-    std::size_t worker = 0;  // of several
+    std::size_t worker = 0;          // of several
+    chain_probes* probes = nullptr;  // null: the chain is not measured
 };
 
 // Leaf, connection, ledger, then the middlewares from the bottom of their list up.

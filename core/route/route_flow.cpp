@@ -1,6 +1,8 @@
 // route_flow: how running_route receives, sends, settles and flushes batches.
 #include "core/route/running_route.hpp"
 
+#include "core/limits/limit_meter.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -37,8 +39,19 @@ bool running_route::may_read() const noexcept {
     return has_due || is_idle || input_->book->has_room_for_bytes();
 }
 
+route_wait running_route::current_wait() const noexcept {
+    if (paused_) return route_wait::resumption;
+    if (is_in_trouble_ && sending_ == 0 && (under_way_ != 0 || input_->book->has_waiting())) return route_wait::output;
+    if (receive_.pending || poll_.pending) return sending_ != 0 ? route_wait::both : route_wait::input;
+    const auto is_settling = [](const flight& one) { return one.at == flight::stage::settling; };
+    if (links_.settling() > sending_ || (sending_ == 0 && flights_.any(is_settling))) return route_wait::settlement;
+    const bool acks_fill_budget = !input_->book->has_room_for_bytes() && input_->book->calls_in_flight() > under_way_;
+    return under_way_ == 0 || acks_fill_budget ? route_wait::input : route_wait::output;
+}
+
 bool running_route::read() {
     if (!may_read()) return false;
+    if (receive_.batch) meter_->on_next_batch();
     has_read_last_ = stopping_;
     links_.reads = paused_ ? chain_links::reading::paused : chain_links::reading::ahead;
     receive_.batch = nullptr;
@@ -51,7 +64,7 @@ bool running_route::read() {
     asked_when_empty_ = has_nothing_unsettled();
     received_when_asked_ = counters_.received.get();
     receive_.pending = true;
-    const status answer = input_->top().receive(receive_);
+    const status answer = source_->receive(receive_);
     if (answer == status::pending) return false;
     receive_.pending = false;
     received(answer);
@@ -312,6 +325,7 @@ void running_route::start_send(flight& f) {
 
 void running_route::sent(flight& f, status answer) {
     --sending_;
+    meter_->on_send_completed();
     f.slot->flush.holds = true;
     const std::uint32_t n = f.send.messages.count;
     const std::uint64_t now = in_.observer ? clock_.now_steady() : 0;
@@ -479,7 +493,7 @@ void running_route::settle(flight& f) {
     f.settle.batch = f.batch;
     f.settled.assign(f.settle.entries.count, outcome{});
     f.settle.outcomes = list<outcome>{f.settled};
-    const status answer = input_->top().settle(f.settle);
+    const status answer = source_->settle(f.settle);
     if (answer != status::pending) settled(f, answer);
 }
 

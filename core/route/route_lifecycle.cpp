@@ -3,7 +3,9 @@
 
 #include "core/fallible_order_key.hpp"
 #include "core/ledger/endpoint_dead_letters.hpp"
+#include "core/limits/chain_probes.hpp"
 #include "core/middlewares/config_fields.hpp"
+#include "core/passing.hpp"
 #include "core/route/nested_chain.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -37,11 +39,21 @@ route_definition with_order_warning(route_definition definition, logger& log) {
         key->warn = [&log, route = definition.name](const std::string& text) { log.write(log_level::warning, route, "order_by", text); };
     return definition;
 }
+
+std::unique_ptr<limit_meter> limit_meter_for(const route_definition& route) {
+    std::vector<limiting_part> parts{{"input", route.input.path, route.input.type}};
+    for (const auto* steps : {&route.input.middlewares, &route.output.middlewares})
+        for (auto step = steps->rbegin(); step != steps->rend(); ++step) parts.push_back({"step", step->path, step->type});
+    parts.push_back({"output", route.output.path, route.output.type});
+    return std::make_unique<limit_meter>(std::move(parts), 1 + route.input.middlewares.size());
+}
 }  // namespace
 
 running_route::running_route(route_definition definition, const route_environment& in)
     : definition_(with_order_warning(std::move(definition), in.log)), in_(in), log_(definition_.borrows_output ? borrower_log_ : in.log),
-      own_clock_(in.clock_for(box_)), since_(std::chrono::system_clock::now()), started_(std::chrono::steady_clock::now()) {
+      own_clock_(in.clock_for(box_)), meter_(limit_meter_for(definition_)), since_(std::chrono::system_clock::now()),
+      started_(std::chrono::steady_clock::now()) {
+    probes_.push_back(std::make_unique<chain_probes>(*meter_, meter_->of_route()));
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {
         auto& r = static_cast<receiving&>(c);
@@ -220,6 +232,7 @@ boost::asio::awaitable<void> running_route::move_messages() {
         std::lock_guard lock{mutex_};
         answers_lag_ = true;
     }
+    meter_->set_wait(route_wait::nothing);
     for (;;) {
         check_fence();
         box_.deliver_all();
@@ -231,10 +244,13 @@ boost::asio::awaitable<void> running_route::move_messages() {
         if (is_over()) co_return;
         if (paused_) look_if_quiet();
         if (announcer_) announce_state();
-        if (!has_read && !has_sent && !box_.has_mail())
+        if (!has_read && !has_sent && !box_.has_mail()) {
+            meter_->set_wait(current_wait());
             co_await until_mail();
-        else if (coarse_now() - turn_began_ns_ >= longest_turn_ns)
+            meter_->set_wait(route_wait::nothing);
+        } else if (coarse_now() - turn_began_ns_ >= longest_turn_ns) {
             co_await let_others_run();
+        }
     }
 }
 
@@ -305,7 +321,7 @@ bool running_route::begins_emptying() {
     links_.end_paces();
     for (route_slot& s : slots_)
         if (s.worker) s.worker->end_paces();
-    if (receive_.pending) input_->top().cancel(receive_);
+    if (receive_.pending) source_->cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
     set_deadline();
     update_state();
@@ -316,7 +332,7 @@ void running_route::begin_stopping() {
     stopping_ = true;
     end_pauses();
     if (input_) input_->book->stop_presenting();
-    if (receive_.pending) input_->top().cancel(receive_);
+    if (receive_.pending) source_->cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
     set_deadline();
 }
@@ -342,7 +358,7 @@ void running_route::set_deadline() {
 
 void running_route::cancel_what_is_in_flight() {
     if (!input_) return;
-    if (receive_.pending) input_->top().cancel(receive_);
+    if (receive_.pending) source_->cancel(receive_);
     flights_.each([this](flight& f) {
         if (f.at == flight::stage::sending) f.slot->top->cancel(f.send);
         if (f.timer.pending) clock_.cancel(f.timer);
@@ -380,7 +396,7 @@ void add_essential_outputs(const endpoint_definition& output, std::vector<std::s
 }  // namespace
 
 chain_parts running_route::parts(const route_definition& of) {
-    return {of, in_.endpoints, in_.middlewares, log_, box_, clock_, counters_, &links_, &in_.directory_of};
+    return {of, in_.endpoints, in_.middlewares, log_, box_, clock_, counters_, &links_, &in_.directory_of, 0, probes_.front().get()};
 }
 
 boost::asio::awaitable<bool> running_route::make_chains() {
@@ -461,6 +477,7 @@ boost::asio::awaitable<bool> running_route::make_the_input() {
     auto making = make_until_it_works(input_, [this] { return make_input(parts(definition_)); });
     const bool made = co_await std::move(making);
     if (made) input_->book->listen(this);
+    if (made) source_ = &probes_.front()->input();
     co_return made;
 }
 
@@ -516,10 +533,10 @@ void running_route::set_up() {
     for (std::uint32_t n = 0; n < slots; ++n) {
         route_slot& s = slots_.emplace_back();
         s.number = n;
-        s.top = &output_->top();
+        s.top = &probes_.front()->output();
         if (joins_) {
             const buffer_publisher::limits most{definition_.batch_size, 0, definition_.batch_bytes};
-            s.joined = std::make_unique<buffer_publisher>(output_->top(), most, false, box_, clock_);
+            s.joined = std::make_unique<buffer_publisher>(probes_.front()->output(), most, false, box_, clock_);
             s.top = s.joined.get();
         }
         set_up_flush(s.flush, *s.top, definition_.output.path.c_str());
@@ -542,19 +559,21 @@ void running_route::set_up() {
 
 boost::asio::awaitable<bool> running_route::make_workers() {
     if (!definition_.has_workers()) co_return true;
-    gate_.emplace(*output_->link, output_->leaf_promises, box_);
+    gate_.emplace(probes_.front()->output(), output_->leaf_promises, box_);
     backoff pauses{first_making_pause_ns, nanoseconds(definition_.reconnect_interval)};
     for (route_slot& s : slots_) {
         publisher& door = gate_->add_door();
+        chain_probes& probes = *probes_.emplace_back(std::make_unique<chain_probes>(*meter_, meter_->add_worker()));
         for (;;) {
             auto worker = std::make_shared<route_worker>(door, box_, in_);
             report_retries_of(worker->links());
-            const chain_parts its{definition_, in_.endpoints,    in_.middlewares,   log_,    worker->box(), worker->clock(),
-                                  counters_,   &worker->links(), &in_.directory_of, s.number};
+            const chain_parts its{definition_, in_.endpoints,    in_.middlewares,   log_,     worker->box(), worker->clock(),
+                                  counters_,   &worker->links(), &in_.directory_of, s.number, &probes};
             std::vector<std::unique_ptr<publisher>> stack;
             auto making = wrap_output(its, definition_.output, output_->leaf_promises, worker->base(), stack);
             auto made = co_await std::move(making);
             if (made) {
+                stack.push_back(std::make_unique<passing_publisher>(probes.output()));
                 worker->start(std::move(stack), shared_from_this());
                 worker->top().listen(this);
                 worker->on_next_try([this] { note_next_try(); });
@@ -772,7 +791,7 @@ void running_route::fail(std::string cause) {
         cause_ = std::move(cause);
     }
     if (has_finished_) return;
-    if (input_ && receive_.pending) input_->top().cancel(receive_);
+    if (input_ && receive_.pending) source_->cancel(receive_);
     end_pauses();
     stopping_ = true;
     if (poll_.pending) clock_.cancel(poll_);
@@ -862,6 +881,7 @@ route_snapshot running_route::snapshot() const {
     if (state_ == route_state::reconnecting && next_try_ns_ > now)
         next_try = std::chrono::system_clock::now() +
                    std::chrono::duration_cast<std::chrono::system_clock::duration>(std::chrono::nanoseconds{next_try_ns_ - now});
+    const bool is_moving = state_ == route_state::running || state_ == route_state::draining;
     return {state_,
             since_,
             cause_now(),
@@ -876,7 +896,8 @@ route_snapshot running_route::snapshot() const {
             report_.has_connected,
             report_.needs_operator,
             state_ == route_state::paused && cause_.starts_with(unwritable_dead_letters),
-            report_.created};
+            report_.created,
+            is_moving ? meter_->recent() : std::vector<limiting_part>{}};
 }
 
 void running_route::update_state() {
@@ -909,7 +930,7 @@ void running_route::pause_for(std::string cause) {
     paused_ = true;
     pause_cause_ = std::move(cause);
     log_.write_uncollapsed(log_level::warning, definition_.name, {}, pause_cause_ == "paused" ? pause_cause_ : "paused: " + pause_cause_);
-    if (receive_.pending) input_->top().cancel(receive_);
+    if (receive_.pending) source_->cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
     update_state();
 }

@@ -25,7 +25,9 @@
 
 namespace mqb::core {
 
+class limit_meter;
 class running_route;
+enum class route_wait : std::uint8_t;
 
 // An empty send: whoever holds messages back ends that.
 struct flushing : send_call {
@@ -172,6 +174,7 @@ private:
     void divide();
     [[nodiscard]] bool may_read() const noexcept;
     [[nodiscard]] bool has_nothing_unsettled() const noexcept;
+    [[nodiscard]] route_wait current_wait() const noexcept;
     void update_bytes() noexcept;
     flight& take_flight();
 
@@ -256,6 +259,10 @@ private:
     ledger_counters counters_;
     counter bytes_in_flight_;
     std::function<void()> on_ended_;
+
+    const std::unique_ptr<limit_meter> meter_;
+    std::vector<std::unique_ptr<chain_probes>> probes_;  // the route's, then each worker's
+    consumer* source_ = nullptr;  // the probe over input_->top(); receives, their cancellation and settlements go through it
 
     chain_links links_;  // of nested endpoints
     std::optional<input_chain> input_;

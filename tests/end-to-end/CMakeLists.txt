@@ -100,6 +100,7 @@ foreach(entry IN ITEMS
     endif()
 endforeach()
 
+mqb_add_python_test(e2e.limits end-to-end/limits_test.py PLUGINS compression)
 mqb_add_python_test(e2e.ordered_sends end-to-end/ordered_sends_test.py Scripted)
 mqb_add_python_test(e2e.ordered_sends_http end-to-end/ordered_sends_test.py Http PLUGINS http)
 mqb_add_python_test(e2e.departed_caller end-to-end/departed_caller_test.py Memory PLUGINS memory)

@@ -115,6 +115,12 @@ class Page(operations.Case):
         self.click("[aria-label='Fed by webhook']")
         self.wait_for_text("#diagram .links", "Feeds load")
 
+    def test_the_limit_is_named_and_marked_in_the_diagram(self):
+        self.open_pipeline()
+        self.click("[aria-label='Fed by webhook']")
+        self.until(lambda: "limited by input (file)" in self.texts("#limit")[0])
+        self.assertEqual(self.texts("#diagram .limit strong"), ["file"])
+
     def test_N13_a_replay_fails_again_until_the_payload_is_edited(self):
         self.open_pipeline()
         self.click("[aria-label='Replay dead letter 1']")

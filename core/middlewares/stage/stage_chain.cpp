@@ -1,22 +1,28 @@
 #include "core/middlewares/stage/stage_chain.hpp"
 
 #include "core/expressions/json_document.hpp"
+#include "core/limits/step_cost.hpp"
 
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace mqb::core {
 
 stage_chain::stage_chain(std::vector<member> members)
-    : members_(std::move(members)), document_(std::make_shared<expressions::json_document>()) {
+    : members_(std::move(members)), document_(std::make_shared<expressions::json_document>()),
+      is_measured_(std::ranges::all_of(members_, [](const member& one) { return one.cost != nullptr; })) {
     for (const member& one : members_) one.stage->use_document(document_);
 }
 
-staged stage_chain::apply(message& m, std::vector<counted_block>& made, std::string& why) {
+template <class Observer>
+staged stage_chain::apply_members(message& m, std::vector<counted_block>& made, std::string& why, Observer after_member) {
     staged result = staged::passes;
     document_->pin(m.payload.text());
     for (const member& one : members_) {
         std::string reason;
         const staged what = one.stage->apply(m, made, reason);
+        after_member();
         if (!reason.empty()) reason.insert(0, one.name + ": ");
         if (what != staged::passes && what != staged::changed) {
             why = std::move(reason);
@@ -27,6 +33,28 @@ staged stage_chain::apply(message& m, std::vector<counted_block>& made, std::str
         result = staged::changed;
         document_->pin(m.payload.text());
     }
+    return result;
+}
+
+staged stage_chain::apply(message& m, std::vector<counted_block>& made, std::string& why) {
+    if (--until_sample_ < 0 && is_measured_) return apply_timed(m, made, why);
+    return apply_members(m, made, why, [] {});
+}
+
+// Times about one message in 200 microseconds of work. The interval follows the means, so that it favours no kind of message.
+staged stage_chain::apply_timed(message& m, std::vector<counted_block>& made, std::string& why) {
+    auto next = members_.begin();
+    auto began = std::chrono::steady_clock::now();
+    const staged result = apply_members(m, made, why, [&] {
+        const auto now = std::chrono::steady_clock::now();
+        next->cost->add_sample(std::chrono::duration<double, std::nano>(now - began).count());
+        began = now;
+        ++next;
+    });
+    for (; next != members_.end(); ++next) next->cost->add_miss();
+    double total_ns = 0;
+    for (const member& one : members_) total_ns += one.cost->mean_ns();
+    until_sample_ = static_cast<std::int64_t>(std::min(200'000 / total_ns, 508.0));
     return result;
 }
 

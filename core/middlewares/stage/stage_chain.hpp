@@ -9,12 +9,15 @@
 
 namespace mqb::core {
 
+class step_cost;
+
 // Every reason and warning begins with the name of the middleware that gave it.
 class stage_chain final : public message_stage {
 public:
     struct member {
         std::string name;
         std::unique_ptr<message_stage> stage;
+        step_cost* cost = nullptr;  // null in a chain that is not measured
     };
     // In the order in which a message passes them.
     explicit stage_chain(std::vector<member> members);
@@ -24,8 +27,14 @@ public:
     [[nodiscard]] bool is_stateless() const noexcept override { return true; }
 
 private:
+    template <class Observer>
+    staged apply_members(message& m, std::vector<counted_block>& made, std::string& why, Observer after_member);
+    staged apply_timed(message& m, std::vector<counted_block>& made, std::string& why);
+
     const std::vector<member> members_;
     const std::shared_ptr<expressions::json_document> document_;
+    const bool is_measured_;
+    std::int64_t until_sample_ = 0;  // messages
 };
 
 }  // namespace mqb::core

@@ -1,6 +1,7 @@
 #include "core/middlewares/stage/stage_factory.hpp"
 
 #include "core/call.hpp"
+#include "core/limits/chain_probes.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/stage/parallel_stage.hpp"
 #include "core/middlewares/stage/stage_chain.hpp"
@@ -20,6 +21,7 @@ struct stage_recipe {
     stage_log::place place;
     std::function<result<std::unique_ptr<message_stage>>()> make;
     std::shared_ptr<absent_field_watch> watch;  // may be null
+    step_cost* cost = nullptr;                  // null in a chain that is not measured
 };
 using stage_recipes = std::vector<stage_recipe>;  // in the order in which a message passes them
 using stage_instances = std::vector<std::unique_ptr<message_stage>>;
@@ -53,6 +55,19 @@ struct fusable final : Wrapper {
     event_sink* events = nullptr;
 };
 
+// Finds the stages that `own` can take over, also behind a probe, and registers the fusion with that probe's meter.
+template <class Wrapper, class Side>
+const Wrapper* fuse_with(Side& inner, stage_recipe& own) {
+    auto* const measured = dynamic_cast<probe<Side>*>(&inner);
+    if (!measured) return dynamic_cast<Wrapper*>(&inner);
+    own.cost = &measured->wrapper_cost;
+    const auto* const neighbour = dynamic_cast<Wrapper*>(&measured->target);
+    if (neighbour)
+        for (const stage_recipe& recipe : neighbour->recipes)
+            if (recipe.cost) recipe.cost->is_fused = true;
+    return neighbour;
+}
+
 result<stage_instances> instances_of(const stage_recipes& recipes, unsigned count) {
     stage_instances all;
     while (all.size() < count) {
@@ -61,7 +76,7 @@ result<stage_instances> instances_of(const stage_recipes& recipes, unsigned coun
             auto made = one.make();
             if (!made) return made.error();
             (*made)->use_field_watch(one.watch);
-            members.push_back({one.place.name, std::move(*made)});
+            members.push_back({one.place.name, std::move(*made), one.cost});
         }
         all.push_back(members.size() == 1 ? std::move(members[0].stage) : std::make_unique<stage_chain>(std::move(members)));
     }
@@ -85,7 +100,7 @@ stage_log log_of(const stage_recipes& recipes, const instance_context& context) 
 result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const instance_context& context, consumer& inner,
                                                      const boost::asio::any_io_executor& pool) {
     using wrapper = fusable<stage_consumer, consumer>;
-    const auto* const previous = dynamic_cast<wrapper*>(&inner);
+    const auto* const previous = fuse_with<wrapper>(inner, own);
     consumer& source = previous ? previous->below : inner;
     stage_recipes recipes = previous ? previous->recipes : stage_recipes{};
     recipes.push_back(std::move(own));
@@ -110,7 +125,7 @@ result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const ins
 result<std::unique_ptr<publisher>> stateless_publisher(stage_recipe own, const instance_context& context, publisher& inner,
                                                        const boost::asio::any_io_executor& pool) {
     using wrapper = fusable<stage_publisher, publisher>;
-    const auto* const next = dynamic_cast<wrapper*>(&inner);
+    const auto* const next = fuse_with<wrapper>(inner, own);
     stage_recipes recipes = next ? next->recipes : stage_recipes{};
     recipes.insert(recipes.begin(), std::move(own));
     auto stage =

@@ -40,8 +40,8 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 9> no_counters{"state",           "since",  "cause",    "next_try",     "lag",
-                                                      "in_flight_bytes", "counts", "warnings", "warning_times"};
+constexpr std::array<std::string_view, 10> no_counters{"state",           "since",  "cause",    "next_try",      "lag",
+                                                       "in_flight_bytes", "counts", "warnings", "warning_times", "limited_by"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
@@ -72,6 +72,19 @@ std::string warning_lines(const std::string& name, const json::object& route) {
     return lines;
 }
 
+// As in "orders: limited by steps[1] (lookup) 81%, then output (file) 14%".
+std::string limit_line(const std::string& name, const json::object& route) {
+    const json::value* const parts = route.if_contains("limited_by");
+    if (parts == nullptr || !parts->is_array()) return {};
+    std::string line;
+    for (const json::value& entry : parts->get_array()) {
+        const json::object& part = entry.as_object();
+        line += line.empty() ? name + ": limited by " : ", then ";
+        line += fmt::format("{} ({}) {}%", text_at(part, "path"), text_at(part, "type"), text_at(part, "percent"));
+    }
+    return line + '\n';
+}
+
 void print(const json::object& status) {
     static const json::object none;
     const auto object_at = [](const json::object& in, const char* key) -> const json::object& {
@@ -98,6 +111,7 @@ void print(const json::object& status) {
         const json::object& counts = object_at(of, "counts");
         for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
+        causes += limit_line(name, of);
         causes += warning_lines(name, of);
         const char* const attempt = text_at(of, "state") == "failed" ? ": restarts at " : ": next connection attempt at ";
         if (text_at(of, "next_try") != "-") causes += name + attempt + text_at(of, "next_try") + '\n';

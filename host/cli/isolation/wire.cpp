@@ -35,8 +35,9 @@ MQB_WIRE_MEMBERS(core::ledger_totals, received, delivered, replied, filtered, du
                  returned, in_flight)
 MQB_WIRE_MEMBERS(core::control_outcome, answer, text)
 MQB_WIRE_MEMBERS(core::source_lag, messages, bytes)
+MQB_WIRE_MEMBERS(core::limiting_part, kind, path, type, percent)
 MQB_WIRE_MEMBERS(core::route_snapshot, state, since, cause, totals, in_flight_bytes, seconds, is_quiet, abandoned, next_try, lag, counts,
-                 has_connected, needs_operator, awaits_dead_letters, created)
+                 has_connected, needs_operator, awaits_dead_letters, created, limits)
 MQB_WIRE_MEMBERS(config::isolation, max_memory_bytes, hang_timeout, stall_timeout, order_by, input_resumes, plugin_dirs, plugin_files,
                  secrets)
 MQB_WIRE_MEMBERS(suspect, limit, crash)

@@ -146,6 +146,18 @@ std::string warnings_json(const std::vector<recent_warning>& warnings) {
     return ",\"warnings\":[" + texts + "],\"warning_times\":[" + times + ']';
 }
 
+std::string limits_json(const route_report& route) {
+    using config::json_string;
+    if (route.state_text() != "running" && route.state_text() != "draining") return {};
+    std::string parts;
+    for (const core::limiting_part& part : route.snapshot.limits) {
+        if (!parts.empty()) parts += ',';
+        parts += "{\"kind\":" + json_string(part.kind) + ",\"path\":" + json_string(part.path) + ",\"type\":" + json_string(part.type) +
+                 ",\"percent\":" + std::to_string(part.percent) + '}';
+    }
+    return parts.empty() ? "" : ",\"limited_by\":[" + parts + ']';
+}
+
 std::string lag_json(const std::optional<core::source_lag>& lag) {
     if (!lag) return "null";
     std::string out;
@@ -168,7 +180,7 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
                ",\"since\":" + time_or_null(s.since) + ",\"cause\":" + (s.cause.empty() ? "null" : json_string(clean.clean(s.cause))) +
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
                ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);
-        out += warnings_json(routes[i].warnings) + '}';
+        out += limits_json(routes[i]) + warnings_json(routes[i].warnings) + '}';
     }
     return out + "}}";
 }

@@ -116,8 +116,8 @@ function drawLine(stages) {
   const arrows = { away: "→", failure: "⇢", toward: "←", both: "↔" };
   const drawBranch = ({ label, flow, stages }) =>
     html("div", { class: `branch ${flow}` }, html("span", {}, `${label} ${arrows[flow]}`), drawLine(stages));
-  const drawStage = ({ kind, type, detail, notes = [], branches }) => {
-    const box = html("div", { class: `box ${kind}` }, html("strong", {}, type), html("small", {}, detail));
+  const drawStage = ({ kind, type, path = "", detail, notes = [], branches }) => {
+    const box = html("div", { class: `box ${kind}`, "data-path": path }, html("strong", {}, type), html("small", {}, detail));
     box.append(...notes.map((note) => html("small", { class: "note" }, note)));
     return html("div", { class: "stage" }, html("div", {}, box, ...branches.map(drawBranch)));
   };
@@ -165,6 +165,12 @@ function drawPlot(title, series, format, emptyText) {
   return html("figure", { class: "card" }, html("figcaption", {}, html("strong", {}, title), ...legend), chart);
 }
 
+function showLimit(parts) {
+  const shares = parts.map(({ path, type, percent }) => `${path} (${type}) ${percent}%`);
+  setText(byId("limit"), parts.length ? `In the last 10 s, limited by ${shares.join(", then ")}` : "");
+  for (const box of byId("diagram").querySelectorAll(".box")) box.classList.toggle("limit", box.dataset.path === parts[0]?.path);
+}
+
 function showRoute(route) {
   byId("route").dataset.state = route.state;
   setText(byId("name"), page.selected);
@@ -180,6 +186,7 @@ function showRoute(route) {
   const diagramKey = JSON.stringify([page.selected, page.topologyKey]);
   if (diagramKey !== page.diagramKey) byId("diagram").replaceChildren(...drawDiagram(page.selected));
   page.diagramKey = diagramKey;
+  showLimit(route.limited_by ?? []);
   const lossyRows = route.counts?.rows_with_lost_cells;
   const loss = `Fields without a column were dropped from ${whole(lossyRows)} ${lossyRows === 1 ? "row" : "rows"}. The log names the first.`;
   setText(byId("dropped"), lossyRows ? loss : "");
