@@ -33,6 +33,7 @@ private:
         if (sink_.schema_) sink_.schema_->save();
         request.is_stream = sink_.stream_target_ != nullptr;
         request.keeps_headers = wants_replies() || request.is_stream;
+        request.may_leave_curl = true;
         return step::send();
     }
 

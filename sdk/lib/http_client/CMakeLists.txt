@@ -1,7 +1,8 @@
 # http_client: an asynchronous HTTP client on libcurl, with OAuth 2.0, for linking privately.
 find_package(CURL REQUIRED)
+find_package(ZLIB REQUIRED)
 add_library(mqb_http_client STATIC blocking_client.cpp client.cpp oauth2.cpp plain_connection.cpp transfer.cpp)
 add_library(mqb::http_client ALIAS mqb_http_client)
 target_include_directories(mqb_http_client PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(mqb_http_client PUBLIC mqb::sdk CURL::libcurl PRIVATE Boost::headers)
+target_link_libraries(mqb_http_client PUBLIC mqb::sdk CURL::libcurl PRIVATE Boost::headers ZLIB::ZLIB)
 set_target_properties(mqb_http_client PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

@@ -118,9 +118,28 @@ bool client::is_poll_outdated() const noexcept {
     });
 }
 
+// Empty if libcurl must run the transfer, which may then become a trial of the server.
+std::string_view client::choose_plain_authority(transfer& one) const {
+    const std::string_view authority = uses_plain_connections_ ? plain_connection::authority_if_suitable(one.request) : "";
+    if (authority.empty() || !one.request.keeps_headers || authority == strict_authority_) return authority;
+    if (strict_authority_.empty()) one.trial_head_.emplace();
+    return {};
+}
+
+// libcurl is more lenient than Beast, so one response that Beast refuses ends the use of plain connections.
+void client::judge_server(const transfer& ended) {
+    const fault failure = ended.response.failure;
+    if (ended.connection_ != nullptr && failure == fault::interrupted && ended.connection_->needs_leniency())
+        uses_plain_connections_ = false;
+    if (ended.trial_head_ && failure == fault::none) {
+        strict_authority_ = plain_connection::authority_if_suitable(ended.request);
+        if (!plain_connection::is_strict(*ended.trial_head_)) uses_plain_connections_ = false;
+    }
+}
+
 void client::start(transfer& one) {
     one.reset();
-    const std::string_view authority = uses_plain_connections_ ? plain_connection::authority_if_suitable(one.request) : "";
+    const std::string_view authority = choose_plain_authority(one);
     const auto idle = std::ranges::find_if(plain_connections_, [&](const auto& each) { return each->is_idle_for(authority); });
     if (idle == plain_connections_.end()) {
         start_with_curl(one, !authority.empty());
@@ -315,9 +334,7 @@ void client::finish(transfer& one, CURLcode result) {
     one.end(result);
     reuses_connections_ = result == CURLE_OK && one.suggests_reuse();
     choose_version(one, result);
-    // libcurl is more lenient than Beast, so it may accept this server's responses.
-    const bool was_interrupted = one.connection_ != nullptr && one.response.failure == fault::interrupted;
-    if (was_interrupted && one.connection_->has_unparsed_head()) uses_plain_connections_ = false;
+    judge_server(one);
     detach(one, result == CURLE_OK && !one.request.only_connects);
     one.on_done();
 }

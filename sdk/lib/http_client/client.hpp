@@ -68,6 +68,8 @@ private:
     void expire(clock::time_point now);
     void finish(transfer& one, CURLcode result);
     void choose_version(transfer& ended, CURLcode result);
+    std::string_view choose_plain_authority(transfer& one) const;
+    void judge_server(const transfer& ended);
     void start_with_curl(transfer& one, bool opens_plain_connection);
     bool continue_on_plain_connection(transfer& one);
     void advance_plain_connection(int socket);
@@ -88,6 +90,7 @@ private:
     std::vector<CURL*> idle_handles_;
     std::vector<transfer*> running_;
     bool uses_plain_connections_;
+    std::string strict_authority_;  // the one server whose plain connections also keep headers
     std::vector<std::unique_ptr<plain_connection>> plain_connections_;
     std::vector<pollfd> watched_;  // the doorbell, then libcurl's sockets
     std::vector<pollfd> polled_;   // those, then the plain connections

@@ -1,13 +1,15 @@
 #include "http_client/plain_connection.hpp"
 
+#include "http_client/gzip_reader.hpp"
+
 #include <boost/beast/http/basic_parser.hpp>
 
-#include <strings.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstring>
 #include <ctime>
 #include <system_error>
 
@@ -27,6 +29,12 @@ std::chrono::seconds retry_after_of(const std::string& value) {
     return std::chrono::seconds(std::clamp<std::int64_t>(seconds, 0, 3600));
 }
 
+bool has_header(const request& wanted, std::string_view name) noexcept {
+    for (const sdk::metadata_entry header : wanted.headers.view())
+        if (boost::beast::iequals(header.key(), name)) return true;
+    return false;
+}
+
 }  // namespace
 
 class plain_connection::parser final : public boost::beast::http::basic_parser<false> {
@@ -38,6 +46,8 @@ public:
         eager(true);
     }
 
+    bool has_unknown_coding() const noexcept { return has_unknown_coding_; }
+
 private:
     using text = boost::beast::string_view;
     using error_code = boost::system::error_code;
@@ -48,16 +58,36 @@ private:
         if (!of_.count_header(0)) error = boost::beast::http::error::header_limit;
     }
     void on_field_impl(boost::beast::http::field field, text name, text value, error_code& error) override {
-        if (!of_.count_header(name.size() + value.size())) error = boost::beast::http::error::header_limit;
+        if (of_.response.status != 0) return;  // a trailer
+        // The name points into the input, where Beast has found the end of the line that libcurl would report.
+        const std::string_view line(name.data(), std::strcspn(name.data(), "\n") + 1);
+        if (!of_.count_header(line.size())) error = boost::beast::http::error::header_limit;
+        if (status_ >= 200 && of_.request.keeps_headers) {
+            of_.keep_header(line);
+            note_coding(field, value);
+        }
         if (field == boost::beast::http::field::retry_after) of_.response.retry_after = retry_after_of(std::string(value));
     }
-    void on_header_impl(error_code& /*error*/) override {
-        if (status_ < 200) return;
+    void note_coding(boost::beast::http::field field, text value) {
+        using boost::beast::iequals;
+        if (value.empty() || iequals(value, "identity")) return;
+        if (field == boost::beast::http::field::transfer_encoding && !iequals(value, "chunked")) has_unknown_coding_ = true;
+        if (field != boost::beast::http::field::content_encoding) return;
+        if (!gzip_ && (iequals(value, "gzip") || iequals(value, "x-gzip")))
+            gzip_.emplace();
+        else
+            has_unknown_coding_ = true;
+    }
+    void on_header_impl(error_code& error) override {
+        if (!of_.count_header(0)) error = boost::beast::http::error::header_limit;
+        if (error || status_ < 200) return;
         of_.response.status = status_;
         of_.received_ = 0;
     }
     std::size_t on_body_impl(text data, error_code& error) override {
-        if (of_.take_body(data) != data.size()) error = boost::beast::http::error::body_limit;
+        const auto take = [this](std::string_view part) { return of_.take_body(part) == part.size(); };
+        const bool is_taken = !has_unknown_coding_ && (gzip_ ? gzip_->read(data, take) : take(data));
+        if (!is_taken) error = boost::beast::http::error::body_limit;
         return data.size();
     }
     std::size_t on_chunk_body_impl(std::uint64_t /*remaining*/, text data, error_code& error) override { return on_body_impl(data, error); }
@@ -69,13 +99,29 @@ private:
 
     transfer& of_;
     int status_ = 0;
+    std::optional<gzip_reader> gzip_;
+    bool has_unknown_coding_ = false;
 };
+
+bool plain_connection::is_strict(std::string_view head) {
+    struct : transfer {
+        void on_done() override {}
+    } scratch;
+    while (scratch.response.status == 0) {
+        parser reader(scratch);
+        boost::system::error_code error;
+        head.remove_prefix(reader.put(boost::asio::const_buffer(head.data(), head.size()), error));
+        if (error || reader.has_unknown_coding()) return false;
+    }
+    return true;
+}
 
 // libcurl would rewrite or interpret a URL with credentials, a fragment, dot segments or characters that need encoding.
 std::string_view plain_connection::authority_if_suitable(const request& candidate) noexcept {
     std::string_view url = candidate.url;
-    const bool needs_curl = candidate.keeps_headers || candidate.is_stream || candidate.only_connects || candidate.expects_continue;
+    const bool needs_curl = candidate.is_stream || candidate.only_connects || candidate.expects_continue;
     if (needs_curl || !url.starts_with(plain_scheme)) return {};
+    if (candidate.keeps_headers && (!candidate.may_leave_curl || has_header(candidate, "Accept-Encoding"))) return {};
     url.remove_prefix(plain_scheme.size());
     const std::string_view authority = url.substr(0, url.find_first_of("/?"));
     const bool is_literal = std::ranges::all_of(url, [](char c) { return c > ' ' && c < '\x7F' && c != '#'; }) &&
@@ -92,7 +138,7 @@ pollfd plain_connection::wanted_events() const noexcept {
     return {socket_.get(), static_cast<short>(parser_->is_done() ? POLLOUT : POLLIN | POLLOUT), 0};
 }
 
-bool plain_connection::has_unparsed_head() const noexcept { return has_received_ && !parser_->is_header_done(); }
+bool plain_connection::needs_leniency() const noexcept { return has_parse_failed_ || (has_received_ && !parser_->is_header_done()); }
 
 // The default headers are those that libcurl sends.
 void plain_connection::begin(transfer& one) {
@@ -101,13 +147,13 @@ void plain_connection::begin(transfer& one) {
     const std::string_view target = std::string_view(wanted.url).substr(plain_scheme.size() + authority_.size());
     head_.assign(wanted.method).append(target.starts_with('/') ? " " : " /").append(target).append(" HTTP/1.1\r\n");
     const auto add_default = [&](std::string_view name, std::string_view value) {
-        for (const sdk::metadata_entry header : wanted.headers.view())
-            if (header.key().size() == name.size() && ::strncasecmp(header.key().data(), name.data(), name.size()) == 0) return;
+        if (has_header(wanted, name)) return;
         head_.append(name).append(": ").append(value).append("\r\n");
     };
     add_default("Host", std::string_view(authority_).substr(0, authority_.size() - (authority_.ends_with(":80") ? 3 : 0)));
     add_default("User-Agent", "mqbridge");
     add_default("Accept", "*/*");
+    if (wanted.keeps_headers) add_default("Accept-Encoding", "gzip");
     for (const sdk::metadata_entry header : wanted.headers.view())
         head_.append(header.key()).append(": ").append(header.value()).append("\r\n");
     if (has_body) {
@@ -163,6 +209,9 @@ plain_connection::progress plain_connection::parse(std::string_view data) {
             return progress::finished;
         }
         if (error == boost::beast::http::error::need_more) break;
+        has_parse_failed_ = error.failed();
+        // `fail` keeps the reason of a body that is too large.
+        if (error == boost::beast::http::error::body_limit) return fail("the response's compression is damaged or was not requested");
         if (error) return fail("the response is not valid HTTP/1.1: " + error.message());
         if (parser_->is_done() && user_->response.status != 0) {
             unparsed_.clear();

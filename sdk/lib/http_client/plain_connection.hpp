@@ -15,6 +15,8 @@ class plain_connection {
 public:
     // The host and port of a request that needs none of libcurl's features, or an empty string.
     static std::string_view authority_if_suitable(const request& candidate) noexcept;
+    // Whether this class can read a response with this head.
+    static bool is_strict(std::string_view head);
 
     plain_connection(sdk::unique_fd socket, std::string_view authority);
     plain_connection(const plain_connection&) = delete;
@@ -37,7 +39,8 @@ public:
     };
     // Call when the socket of a connection in use is ready.
     progress advance();
-    bool has_unparsed_head() const noexcept;
+    // After a failure: whether the response may be one that only libcurl can read.
+    bool needs_leniency() const noexcept;
     void end() noexcept;
 
 private:
@@ -58,7 +61,7 @@ private:
     std::string_view unsent_head_, unsent_body_;
     clock::time_point idle_since_;
     int early_status_ = 0;
-    bool is_reused_ = false, has_received_ = false, has_write_failed_ = false;
+    bool is_reused_ = false, has_received_ = false, has_write_failed_ = false, has_parse_failed_ = false;
 };
 
 }  // namespace mqb::http_client

@@ -31,6 +31,7 @@ void transfer::restart_limits() noexcept {
 
 void transfer::reset() noexcept {
     response = {};
+    trial_head_.reset();
     is_paused_ = was_sent_earlier_ = false;
     restart_limits();
 }
@@ -65,6 +66,8 @@ void transfer::begin(CURL* handle) {
                      long{request.is_stream || avoids_http2_ ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS});
     curl_easy_setopt(handle, CURLOPT_ACCEPT_ENCODING, request.is_stream ? nullptr : "gzip");
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects || opens_plain_connection_ ? 1L : 0L);
+    // An unused connection would block a server that serves one at a time.
+    curl_easy_setopt(handle, CURLOPT_FORBID_REUSE, trial_head_ ? 1L : 0L);
     curl_easy_setopt(handle, CURLOPT_PRIVATE, this);
     curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, write_header);
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, this);
@@ -110,9 +113,9 @@ void transfer::end(CURLcode result) {
 }
 
 void transfer::add_header(std::string_view line) {
-    line = line.substr(0, line.find_last_not_of("\r\n \t") + 1);
     if (response.status != 0) return;  // a trailer
-    if (line.empty()) {
+    if (trial_head_) trial_head_->append(line);
+    if (line.find_first_not_of("\r\n \t") == std::string_view::npos) {
         const auto status = static_cast<int>(number_info(handle_, CURLINFO_RESPONSE_CODE));
         if (status < 200) return response.headers.clear();
         const long version = number_info(handle_, CURLINFO_HTTP_VERSION);
@@ -121,8 +124,14 @@ void transfer::add_header(std::string_view line) {
         received_ = 0;
         return;
     }
+    keep_header(line);
+}
+
+void transfer::keep_header(std::string_view line) {
+    if (!request.keeps_headers) return;
+    line = line.substr(0, line.find_last_not_of("\r\n \t") + 1);
     const std::size_t colon = line.find_first_of(": ");
-    if (!request.keeps_headers || colon == 0 || colon > 1024 || line[colon] != ':') return;
+    if (colon == 0 || colon > 1024 || line[colon] != ':') return;
     std::string name(line.substr(0, colon));
     std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
     if (name == "content-encoding" && !request.is_stream) return;

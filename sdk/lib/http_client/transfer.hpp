@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace mqb::http_client {
@@ -27,6 +28,7 @@ struct request {
     bool keeps_headers = true;                    // of the response
     bool only_connects = false;                   // nothing is sent
     bool expects_continue = false;                // the body waits for status 100
+    bool may_leave_curl = false;                  // despite keeps_headers, once the server has sent a strict response
 };
 
 enum class fault {
@@ -83,6 +85,7 @@ private:
     // At its end: whether the next request is likely to find an open connection.
     bool suggests_reuse() const noexcept;
     void add_header(std::string_view line);
+    void keep_header(std::string_view line);
     // False, with the failure set, if the header is too large.
     bool count_header(std::size_t bytes);
     void fail_with_large_header();
@@ -95,6 +98,7 @@ private:
     std::uint64_t handle_generation_ = 0;
     plain_connection* connection_ = nullptr;  // instead of the handle
     bool opens_plain_connection_ = false;     // the handle only connects
+    std::optional<std::string> trial_head_;   // the raw head, if this response decides whether to leave libcurl
     std::string header_lines_;
     std::vector<curl_slist> header_list_;  // points into header_lines_
     clock::time_point deadline_;
