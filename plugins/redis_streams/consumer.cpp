@@ -156,7 +156,7 @@ bool consumer::awaits_acknowledgements() const {
     const std::size_t posted = commands_->posted_items();
     if (posted == 0) return false;
     const std::size_t unsettled = held_.size() - backlog_.size();
-    return !duplicates_.allows_batch(posted + unsettled, support::is_distant(window_.round_trip()));
+    return !duplicates_.allows_batch(posted + unsettled);
 }
 
 bool consumer::wants_replies() const {

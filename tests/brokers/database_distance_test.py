@@ -10,7 +10,8 @@ from proxy import Proxy
 from routes import numbers
 
 BATCH = 50
-BOUND = BATCH * (8 + 2)
+SEND_WINDOW = 6
+BOUND = BATCH * (SEND_WINDOW + 2)
 
 
 class Distant(broker_faults.Case):
@@ -45,7 +46,7 @@ class Redis(Distant):
         return sum(entry["time_since_delivered"] < 600_000 for entry in entries)
 
     def with_grown_window(self, source):
-        running = self.resume(source, batch_size=BATCH)
+        running = self.resume(source, batch_size=BATCH, send_window=SEND_WINDOW)
         self.until(lambda: self.pending() > BOUND + BATCH)
         return running
 
@@ -73,7 +74,7 @@ class Redis(Distant):
         self.assertEqual(self.lines(), numbers(30_000))
 
     def test_a_stalled_route_reserves_only_what_it_has_taken(self):
-        running = self.stall(self.source(numbers(5000)), BATCH, batch_size=BATCH)
+        running = self.stall(self.source(numbers(5000)), BATCH * SEND_WINDOW, batch_size=BATCH, send_window=SEND_WINDOW)
         self.until(lambda: self.reserved() == self.status(running)["in_flight"])
         self.assertLessEqual(self.reserved(), BOUND)
 
@@ -90,7 +91,7 @@ class PostgreSql(Distant):
         source = self.server.table("t", cursor_column="id", cursor_id="c")
         source["sqlx"]["url"] = self.distant_url()
         before = self.server.sql("SELECT txid_current()")[0][0]
-        rows, _ = self.drain_again(source, batch_size=BATCH)
+        rows, _ = self.drain_again(source, batch_size=BATCH, send_window=SEND_WINDOW)
         saves = self.server.sql("SELECT txid_current()")[0][0] - before
         self.assertEqual([json.loads(row)["id"] for row in rows], list(range(1, 5001)))
         self.assertIn(saves, range(5000 // BOUND, 5000 // BATCH // 2))

@@ -157,7 +157,7 @@ std::optional<owned_value> cursor_source::first_value(const statement& query) {
 
 milliseconds cursor_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     const milliseconds pause = backlog_.size() == 0 ? fill(call.drains()) : milliseconds{};
-    if (!duplicates_.allows_batch(unsettled_rows_ + unsaved_rows_, is_distant_)) save();
+    if (!duplicates_.allows_batch(unsettled_rows_ + unsaved_rows_)) save();
     backlog_.move_to(to, receipts, call);
     unsettled_rows_ += to.size();
     return pause;

@@ -3,6 +3,7 @@
 
 #include "backlog.hpp"
 #include "checkpoint.hpp"
+#include "support/duplicate_bound.hpp"
 #include "table_rows.hpp"
 #include "table_watch.hpp"
 #include "writer_barrier.hpp"

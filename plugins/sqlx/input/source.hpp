@@ -2,7 +2,6 @@
 #pragma once
 
 #include "drivers/connection.hpp"
-#include "support/duplicate_bound.hpp"
 
 #include <mqb/sdk/batch.hpp>
 #include <mqb/sdk/checkpoint_control.hpp>
@@ -101,7 +100,7 @@ inline bool is_distant_postgres(connection& database) {
     for (int i = 0; i < samples; ++i) {
         const auto start = broker::clock::now();
         database.execute("SELECT 1");
-        if (!support::is_distant(broker::clock::now() - start)) return false;
+        if (broker::clock::now() - start < milliseconds(2)) return false;
     }
     return true;
 }

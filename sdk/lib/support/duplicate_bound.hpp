@@ -1,26 +1,20 @@
 // Limits the messages that an input has handed to its route while their acknowledgement is not yet stored.
 #pragma once
 
-#include <mqb/sdk/context.hpp>
+#include <mqb/sdk/route_settings.hpp>
 
 namespace mqb::support {
 
-// Whether waiting for each response would limit the rate.
-inline bool is_distant(std::chrono::duration<double> round_trip) noexcept { return round_trip >= std::chrono::milliseconds(2); }
-
-// A crash may duplicate batch_size × (send_window + 2) messages. A plugin is not told the send window, so this assumes the default
-// for a distant server and the smallest one otherwise.
+// A crash may duplicate batch_size × (send_window + 2) messages.
 class duplicate_bound {
 public:
-    explicit duplicate_bound(const sdk::context& context) noexcept : batch_size_(context.batch_messages()) {}
+    explicit duplicate_bound(const sdk::context& context) noexcept
+        : max_before_batch_(std::size_t{context.batch_messages()} * (sdk::send_window_of(context) + 1)) {}
 
-    bool allows_batch(std::size_t unacknowledged, bool is_server_distant) const noexcept {
-        const std::size_t send_window = is_server_distant ? 8 : 1;
-        return unacknowledged <= batch_size_ * (send_window + 1);
-    }
+    bool allows_batch(std::size_t unacknowledged) const noexcept { return unacknowledged <= max_before_batch_; }
 
 private:
-    std::size_t batch_size_;
+    std::size_t max_before_batch_;
 };
 
 }  // namespace mqb::support
