@@ -35,6 +35,7 @@ mqb_plugin_needs(kafka pugixml_FOUND "pugixml (Debian: libpugixml-dev)")
 mqb_add_room(sdk/lib/aws)
 
 if(COMMAND mqb_add_test)
+    mqb_add_test(kafka_commit_window_test SINGLE_THREADED LABEL unit SOURCES commit_window_test.cpp)
     mqb_add_test(kafka_offset_map_test SINGLE_THREADED LABEL unit SOURCES mirror/offset_map.cpp mirror/offset_map_test.cpp)
 endif()
 

@@ -8,6 +8,19 @@
 
 namespace mqb::kafka {
 
+namespace {
+
+// Sizes that the user has set are obeyed. Only a library with librdkafka.patch knows the property.
+void adapt_fetch_size(properties& defaults, const properties& options) {
+    for (const char* size : {"fetch.max.bytes", "fetch.min.bytes", "max.partition.fetch.bytes", "fetch.message.max.bytes"})
+        if (value_of(options, size)) return;
+    const char* const name = "fetch.max.unpacked.bytes";
+    const configuration trial(rd_kafka_conf_new());
+    if (!property_of(trial.get(), name).empty()) defaults.push_back({name, "16777216"});
+}
+
+}  // namespace
+
 consumer::consumer(const sdk::context& made, config with)
     : broker::consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
       names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()),
@@ -34,21 +47,22 @@ sdk::promises consumer::promise(const config& with) {
 
 void consumer::open() {
     broker::reread_secrets(config_);
-    const properties ours{{"group.id", config_.group_id.value_or("event-sub-" + broker::unique_name())},
-                          {"auto.offset.reset", config_.group_id || config_.start ? "earliest" : "latest"},
-                          {"partition.assignment.strategy", "cooperative-sticky"},
-                          {"enable.partition.eof", "true"},
-                          // 7 % of the rate; a damaged record would leave with a new checksum.
-                          {"check.crcs", "true"},
-                          // So long the partitions of a member that was killed lie idle; 45 s by default.
-                          {"session.timeout.ms", "10000"},
-                          {"heartbeat.interval.ms", "1000"},
-                          // The end of a partition is told by a fetch that finds nothing: each drain waits for one.
-                          {"fetch.wait.max.ms", "50"},
-                          // With these three a backlog costs about 20 MiB.
-                          {"queued.min.messages", "20000"},
-                          {"queued.max.messages.kbytes", "16384"},
-                          {"fetch.max.bytes", "1048576"}};
+    properties ours{{"group.id", config_.group_id.value_or("event-sub-" + broker::unique_name())},
+                    {"auto.offset.reset", config_.group_id || config_.start ? "earliest" : "latest"},
+                    {"partition.assignment.strategy", "cooperative-sticky"},
+                    {"enable.partition.eof", "true"},
+                    // 7 % of the rate; a damaged record would leave with a new checksum.
+                    {"check.crcs", "true"},
+                    // So long the partitions of a member that was killed lie idle; 45 s by default.
+                    {"session.timeout.ms", "10000"},
+                    {"heartbeat.interval.ms", "1000"},
+                    // The end of a partition is told by a fetch that finds nothing: each drain waits for one.
+                    {"fetch.wait.max.ms", "50"},
+                    // With these three a backlog costs about 20 MiB.
+                    {"queued.min.messages", "20000"},
+                    {"queued.max.messages.kbytes", "16384"},
+                    {"fetch.max.bytes", "1048576"}};
+    adapt_fetch_size(ours, config_.consumer_options);
     bell_.emplace();
     client_.emplace(host(), config_, RD_KAFKA_CONSUMER, ours, *bell_).reach();
     host().debug("librdkafka ", rd_kafka_version_str(), " with ", client_->property("builtin.features"));
@@ -83,9 +97,10 @@ void consumer::close() noexcept {
     replies_.reset();
     client_.reset();
     assigned_at_.reset();
-    is_committing_ = has_joined_ = was_assigned_ = has_lost_offsets_ = has_reply_error_ = false;
+    has_joined_ = was_assigned_ = has_lost_offsets_ = has_reply_error_ = false;
     replies_in_flight_.clear();
-    settled_count_ = committing_count_ = committed_count_ = 0;
+    settled_count_ = committing_count_ = 0;
+    commit_window_ = {};
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "assignment.hpp"
+#include "commit_window.hpp"
 #include "gap_tracker.hpp"
 #include "mirror/input.hpp"
 #include "record.hpp"
@@ -45,7 +46,9 @@ private:
     void drop_fetched(const partition* of);
     void add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
     void note_gap(const partition& of, std::int64_t next_offset);
-    bool is_at_commit_limit() const noexcept { return config_.group_id && settled_count_ - committed_count_ >= config_.max_uncommitted; }
+    bool is_at_commit_limit() const noexcept {
+        return config_.group_id && settled_count_ - commit_window_.committed_count() >= config_.max_uncommitted;
+    }
     void note_error(const rd_kafka_message_t& error, partition& of);
     // ---- consumer_group.cpp ----
     void serve_transaction();
@@ -61,7 +64,9 @@ private:
     void require_same_topics();
     void note_commit(broker::clock::time_point started);
     void start_commit();
-    void await_commit(int timeout_ms);
+    void overlap_commit();
+    void await_commits(int timeout_ms);
+    void finish_commit(rd_kafka_event_t* answer);
     void commit_now();
     bool await_replies(int timeout_ms);
     void leave();
@@ -90,13 +95,14 @@ private:
     event revocation_;                                      // waits for lanes_done
     std::int64_t token_ = 0;
     broker::pace revoked_, committed_;
-    bool is_committing_ = false, has_joined_ = false, was_assigned_ = false;
+    bool has_joined_ = false, was_assigned_ = false;
     std::set<std::uint64_t> replies_in_flight_;  // by their numbers
     std::uint64_t last_reply_ = 0;
     partition_list next_commit_;  // waits for the replies up to this one:
     std::uint64_t last_reply_of_commit_ = 0;
-    // Records that were settled; of those, the ones in the commit that is prepared or under way, and the ones that are committed.
-    std::uint64_t settled_count_ = 0, committing_count_ = 0, committed_count_ = 0;
+    // Records that were settled; of those, the ones in the last commit that was prepared.
+    std::uint64_t settled_count_ = 0, committing_count_ = 0;
+    commit_window commit_window_;
 };
 
 }  // namespace mqb::kafka

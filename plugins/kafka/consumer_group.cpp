@@ -3,14 +3,17 @@
 
 #include "admin.hpp"
 
+#include <bit>
+
 namespace mqb::kafka {
 
 namespace {
 
 // A commit for each batch would make a lane wait for the coordinator each time. What a kill repeats grows by this much.
 constexpr std::chrono::milliseconds commit_period{20};
-constexpr std::chrono::seconds revocation_time{5};  // for what is in flight, while the whole group waits
-constexpr int parting_ms = 2000;                    // for each step of giving partitions up
+constexpr std::chrono::milliseconds overlap_period{4};  // a near coordinator answers sooner
+constexpr std::chrono::seconds revocation_time{5};      // for what is in flight, while the whole group waits
+constexpr int parting_ms = 2000;                        // for each step of giving partitions up
 // After a commit or a check, a topic is assumed not to be deleted, recreated and refilled within this time.
 constexpr std::chrono::milliseconds offset_trust_period{250};
 
@@ -31,11 +34,12 @@ void consumer::serve() {
         if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE) rebalance(std::move(one));
     if (transaction_) return serve_transaction();
     if (revocation_ && revoked_.is_due(revocation_time)) end_revocation();
-    await_commit(0);
+    await_commits(0);
     await_replies(0);
+    if (!commit_window_.is_empty()) return overlap_commit();
     // Early enough not to pause reading, but not in a loop while commits fail.
     const bool is_urgent = 2 * (settled_count_ - committing_count_) >= config_.max_uncommitted;
-    if (!is_committing_ && (is_urgent || committed_.is_due(commit_period))) start_commit();
+    if (is_urgent || committed_.is_due(commit_period)) start_commit();
 }
 
 // A route that has nothing left to do commits at once, so the interval adds no latency at low load.
@@ -181,7 +185,7 @@ void consumer::warn_of_late_start(const rd_kafka_topic_partition_t& entry) {
 // pause in committing, this checks that the group still has its offsets. False: it has lost some.
 bool consumer::verify_group_offsets() {
     if (has_lost_offsets_) return false;
-    const bool is_commit_pending = is_committing_ || (transaction_ && transaction_->has_sent_offsets());
+    const bool is_commit_pending = !commit_window_.is_empty() || (transaction_ && transaction_->has_sent_offsets());
     if (is_commit_pending || broker::clock::now() < offsets_trusted_until_) return true;
     const partition_list known = partitions_.with_group_offset();
     if (!known) return true;
@@ -241,33 +245,55 @@ void consumer::end_revocation() {
 void consumer::start_commit() {
     if (!config_.group_id || rd_kafka_assignment_lost(client_->get())) return;
     if (!next_commit_) next_commit_ = partitions_.uncommitted(), last_reply_of_commit_ = last_reply_, committing_count_ = settled_count_;
-    if (!next_commit_) committed_count_ = settled_count_;
+    if (!next_commit_) commit_window_.advance_to(settled_count_);
     // No question is committed before its reply has arrived, or has failed for good.
     if (!replies_in_flight_.empty() && *replies_in_flight_.begin() <= last_reply_of_commit_) return;
     if (next_commit_ && !verify_group_offsets()) return;
     commit_started_ = broker::clock::now();
-    if (const partition_list offsets = std::move(next_commit_))
-        is_committing_ = !rd_kafka_commit_queue(client_->get(), offsets.get(), commits_.get(), nullptr, nullptr);
+    const partition_list offsets = std::move(next_commit_);
+    if (!offsets) return;
+    const std::uint64_t number = commit_window_.start(committing_count_, commit_started_);
+    if (rd_kafka_commit_queue(client_->get(), offsets.get(), commits_.get(), nullptr, std::bit_cast<void*>(std::uintptr_t{number})))
+        commit_window_.finish(number, false);
+}
+
+// With one commit at a time, only half of max_uncommitted could be read in each round trip.
+void consumer::overlap_commit() {
+    const auto now = broker::clock::now();
+    if (commit_window::max_commits * (settled_count_ - committing_count_) < config_.max_uncommitted) return;
+    if (!commit_window_.can_overlap(now - offset_trust_period)) return;
+    const auto wait = std::chrono::ceil<std::chrono::milliseconds>(commit_started_ + overlap_period - now);
+    if (wait.count() > 0) return hurry(wait);
+    start_commit();
+}
+
+void consumer::await_commits(int timeout_ms) {
+    const auto deadline = broker::clock::now() + std::chrono::milliseconds(timeout_ms);
+    while (!commit_window_.is_empty()) {
+        const auto wait = std::chrono::ceil<std::chrono::milliseconds>(deadline - broker::clock::now());
+        const event answer(rd_kafka_queue_poll(commits_.get(), std::max(0, static_cast<int>(wait.count()))));
+        if (!answer) return;
+        finish_commit(answer.get());
+    }
 }
 
 // What has failed is part of the next one.
-void consumer::await_commit(int timeout_ms) {
-    const event answer(is_committing_ ? rd_kafka_queue_poll(commits_.get(), timeout_ms) : nullptr);
-    if (!answer) return;
-    is_committing_ = false;
-    if (const auto error = rd_kafka_event_error(answer.get()))
+void consumer::finish_commit(rd_kafka_event_t* answer) {
+    const auto error = rd_kafka_event_error(answer);
+    const auto started = commit_window_.finish(reinterpret_cast<std::uintptr_t>(rd_kafka_event_opaque(answer)), !error);
+    if (error)
         return host().log(error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS ? MQB_LOG_DEBUG : MQB_LOG_WARNING,
                           "an offset commit failed: ", rd_kafka_err2str(error));
-    committed_count_ = committing_count_;
-    if (const auto* offsets = rd_kafka_event_topic_partition_list(answer.get())) partitions_.set_committed(*offsets);
-    note_commit(commit_started_);
+    if (!started) return;
+    if (const auto* offsets = rd_kafka_event_topic_partition_list(answer)) partitions_.set_committed(*offsets);
+    note_commit(*started);
 }
 
 void consumer::commit_now() {
     if (transaction_) return;
     next_commit_.reset();
-    await_commit(parting_ms);
-    if (!is_committing_ && await_replies(parting_ms)) start_commit(), await_commit(parting_ms);
+    await_commits(parting_ms);
+    if (commit_window_.is_empty() && await_replies(parting_ms)) start_commit(), await_commits(parting_ms);
     if (config_.group_id && !has_lost_offsets_ && partitions_.uncommitted())
         host().warning("the last offsets were not committed: records after the previous commit will be redelivered");
 }
