@@ -35,7 +35,7 @@ string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "mqbridge (= ${PROJECT
     libyaml-cpp-dev)
 # The libraries are for the SDK's optional components.
 string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS g++
-    libboost-url${boost}-dev libcurl4-openssl-dev liblz4-dev libzstd-dev zlib1g-dev)
+    libboost-url${boost}-dev libbrotli-dev libcurl4-openssl-dev liblz4-dev libzstd-dev zlib1g-dev)
 
 foreach(name IN LISTS mqb_all_plugins)
     string(TOUPPER "CPACK_DEBIAN_PLUGIN_${name}" prefix)

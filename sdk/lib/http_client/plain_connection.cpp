@@ -1,7 +1,5 @@
 #include "http_client/plain_connection.hpp"
 
-#include "http_client/gzip_reader.hpp"
-
 #include <boost/beast/http/basic_parser.hpp>
 
 #include <sys/socket.h>
@@ -9,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cstring>
 #include <ctime>
 #include <system_error>
 
@@ -35,8 +32,15 @@ bool has_header(const request& wanted, std::string_view name) noexcept {
     return false;
 }
 
+bool concerns_parser(std::string_view line) noexcept {
+    constexpr std::array<std::string_view, 5> names{"content-length", "transfer-encoding", "connection", "proxy-connection", "retry-after"};
+    const std::string_view name = line.substr(0, line.find_first_of(": \t"));
+    return std::ranges::any_of(names, [name](std::string_view known) { return boost::beast::iequals(name, known); });
+}
+
 }  // namespace
 
+// Beast refuses heads that libcurl accepts, so it gets only the lines that it acts on, each ending in CRLF.
 class plain_connection::parser final : public boost::beast::http::basic_parser<false> {
 public:
     explicit parser(transfer& of) : of_(of) {
@@ -46,48 +50,57 @@ public:
         eager(true);
     }
 
-    bool has_unknown_coding() const noexcept { return has_unknown_coding_; }
+    // Like `put`.
+    std::size_t read(std::string_view input, boost::system::error_code& error) {
+        if (is_header_done()) return put(boost::asio::const_buffer(input.data(), input.size()), error);
+        const std::size_t end = input.find('\n');
+        if (end == std::string_view::npos) {
+            const bool may_be_http = !reduced_head_.empty() || std::string_view("HTTP/").starts_with(input.substr(0, 5));
+            error = may_be_http ? boost::beast::http::error::need_more : boost::beast::http::error::bad_version;
+            return 0;
+        }
+        std::string_view line = input.substr(0, end);
+        if (line.ends_with('\r')) line.remove_suffix(1);
+        error = of_.count_header(end + 1) ? read_head_line(line) : boost::beast::http::error::header_limit;
+        return end + 1;
+    }
 
 private:
     using text = boost::beast::string_view;
     using error_code = boost::system::error_code;
 
-    void on_response_impl(int status, text /*reason*/, int version, error_code& error) override {
+    error_code read_head_line(std::string_view line) {
+        if (line.find('\r') != std::string_view::npos || line.find('\0') != std::string_view::npos)
+            return boost::beast::http::error::bad_value;
+        if (reduced_head_.empty()) {
+            if (!line.starts_with("HTTP/")) return boost::beast::http::error::bad_version;
+            reduced_head_.append(line).append(" \r\n");  // Beast requires a space after the status, even without a reason
+            return {};
+        }
+        if (of_.request.keeps_headers) of_.unfold_header(line);
+        if (!line.starts_with(' ') && !line.starts_with('\t')) passes_header_ = line.empty() || concerns_parser(line);
+        if (passes_header_) reduced_head_.append(line).append("\r\n");
+        error_code error;
+        if (line.empty()) put(boost::asio::buffer(reduced_head_), error);
+        if (error == boost::beast::http::error::need_more) return is_header_done() ? error_code() : boost::beast::http::error::bad_value;
+        return error;
+    }
+
+    void on_response_impl(int status, text /*reason*/, int version, error_code& /*error*/) override {
         status_ = status;
         of_.response.version = version == 10 ? "HTTP/1.0" : "HTTP/1.1";
-        if (!of_.count_header(0)) error = boost::beast::http::error::header_limit;
     }
-    void on_field_impl(boost::beast::http::field field, text name, text value, error_code& error) override {
+    void on_field_impl(boost::beast::http::field field, text /*name*/, text value, error_code& /*error*/) override {
         if (of_.response.status != 0) return;  // a trailer
-        // The name points into the input, where Beast has found the end of the line that libcurl would report.
-        const std::string_view line(name.data(), std::strcspn(name.data(), "\n") + 1);
-        if (!of_.count_header(line.size())) error = boost::beast::http::error::header_limit;
-        if (status_ >= 200 && of_.request.keeps_headers) {
-            of_.keep_header(line);
-            note_coding(field, value);
-        }
         if (field == boost::beast::http::field::retry_after) of_.response.retry_after = retry_after_of(std::string(value));
     }
-    void note_coding(boost::beast::http::field field, text value) {
-        using boost::beast::iequals;
-        if (value.empty() || iequals(value, "identity")) return;
-        if (field == boost::beast::http::field::transfer_encoding && !iequals(value, "chunked")) has_unknown_coding_ = true;
-        if (field != boost::beast::http::field::content_encoding) return;
-        if (!gzip_ && (iequals(value, "gzip") || iequals(value, "x-gzip")))
-            gzip_.emplace();
-        else
-            has_unknown_coding_ = true;
-    }
-    void on_header_impl(error_code& error) override {
-        if (!of_.count_header(0)) error = boost::beast::http::error::header_limit;
-        if (error || status_ < 200) return;
+    void on_header_impl(error_code& /*error*/) override {
+        if (status_ < 200) return of_.forget_headers();
         of_.response.status = status_;
         of_.received_ = 0;
     }
     std::size_t on_body_impl(text data, error_code& error) override {
-        const auto take = [this](std::string_view part) { return of_.take_body(part) == part.size(); };
-        const bool is_taken = !has_unknown_coding_ && (gzip_ ? gzip_->read(data, take) : take(data));
-        if (!is_taken) error = boost::beast::http::error::body_limit;
+        if (of_.take_body(data) != data.size()) error = boost::beast::http::error::body_limit;
         return data.size();
     }
     std::size_t on_chunk_body_impl(std::uint64_t /*remaining*/, text data, error_code& error) override { return on_body_impl(data, error); }
@@ -99,8 +112,8 @@ private:
 
     transfer& of_;
     int status_ = 0;
-    std::optional<gzip_reader> gzip_;
-    bool has_unknown_coding_ = false;
+    std::string reduced_head_;
+    bool passes_header_ = false;  // to Beast, with its continuation lines
 };
 
 bool plain_connection::is_strict(std::string_view head) {
@@ -111,7 +124,7 @@ bool plain_connection::is_strict(std::string_view head) {
         parser reader(scratch);
         boost::system::error_code error;
         head.remove_prefix(reader.put(boost::asio::const_buffer(head.data(), head.size()), error));
-        if (error || reader.has_unknown_coding()) return false;
+        if (error) return false;
     }
     return true;
 }
@@ -138,7 +151,10 @@ pollfd plain_connection::wanted_events() const noexcept {
     return {socket_.get(), static_cast<short>(parser_->is_done() ? POLLOUT : POLLIN | POLLOUT), 0};
 }
 
-bool plain_connection::needs_leniency() const noexcept { return has_parse_failed_ || (has_received_ && !parser_->is_header_done()); }
+bool plain_connection::needs_leniency() const noexcept {
+    const bool has_unread_line = unparsed_.find('\n') != std::string::npos;  // Beast waits for a CR in a chunk's header
+    return has_parse_failed_ || has_unread_line || (has_received_ && !parser_->is_header_done());
+}
 
 // The default headers are those that libcurl sends.
 void plain_connection::begin(transfer& one) {
@@ -194,24 +210,19 @@ plain_connection::progress plain_connection::advance() {
 }
 
 plain_connection::progress plain_connection::parse(std::string_view data) {
-    constexpr std::size_t status_end = std::string_view("HTTP/1.1 200").size();
     unparsed_.append(data);
-    // Beast requires a space after the status, which some servers omit along with the reason.
-    if (!parser_->is_header_done() && unparsed_.starts_with("HTTP/") && unparsed_.find('\r') == status_end)
-        unparsed_.insert(status_end, " ");
     std::string_view input = unparsed_;
     while (!input.empty()) {
         boost::system::error_code error;
-        const std::size_t used = parser_->put(boost::asio::const_buffer(input.data(), input.size()), error);
+        const std::size_t used = parser_->read(input, error);
         input.remove_prefix(used);
         if (error == boost::beast::http::error::header_limit || input.size() > max_response_header_bytes) {
             if (user_->response.failure == fault::none) user_->fail_with_large_header();
             return progress::finished;
         }
         if (error == boost::beast::http::error::need_more) break;
+        if (user_->response.failure != fault::none) return progress::finished;
         has_parse_failed_ = error.failed();
-        // `fail` keeps the reason of a body that is too large.
-        if (error == boost::beast::http::error::body_limit) return fail("the response's compression is damaged or was not requested");
         if (error) return fail("the response is not valid HTTP/1.1: " + error.message());
         if (parser_->is_done() && user_->response.status != 0) {
             unparsed_.clear();

@@ -15,7 +15,7 @@ class plain_connection {
 public:
     // The host and port of a request that needs none of libcurl's features, or an empty string.
     static std::string_view authority_if_suitable(const request& candidate) noexcept;
-    // Whether this class can read a response with this head.
+    // Whether this head is well-formed, which suggests that the server also frames its bodies correctly.
     static bool is_strict(std::string_view head);
 
     plain_connection(sdk::unique_fd socket, std::string_view authority);

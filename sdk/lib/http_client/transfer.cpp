@@ -32,6 +32,8 @@ void transfer::restart_limits() noexcept {
 void transfer::reset() noexcept {
     response = {};
     trial_head_.reset();
+    forget_headers();
+    decoder_.reset();
     is_paused_ = was_sent_earlier_ = false;
     restart_limits();
 }
@@ -65,6 +67,7 @@ void transfer::begin(CURL* handle) {
     curl_easy_setopt(handle, CURLOPT_HTTP_VERSION,
                      long{request.is_stream || avoids_http2_ ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS});
     curl_easy_setopt(handle, CURLOPT_ACCEPT_ENCODING, request.is_stream ? nullptr : "gzip");
+    curl_easy_setopt(handle, CURLOPT_HTTP_CONTENT_DECODING, request.is_stream ? 1L : 0L);
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects || opens_plain_connection_ ? 1L : 0L);
     // An unused connection would block a server that serves one at a time.
     curl_easy_setopt(handle, CURLOPT_FORBID_REUSE, trial_head_ ? 1L : 0L);
@@ -86,7 +89,15 @@ bool transfer::suggests_reuse() const noexcept {
     return response.status != 0 && number_info(handle_, CURLINFO_NUM_CONNECTS) == 0;
 }
 
+void transfer::check_body_end() {
+    if (response.failure != fault::none || !decoder_ || decoder_->is_complete()) return;
+    response.failure = fault::interrupted;
+    response.error = "the response's compressed body lacks its end";
+}
+
 void transfer::end(CURLcode result) {
+    if (result == CURLE_OK) check_body_end();
+    decoder_.reset();
     if (handle_ == nullptr) {
         if (result != CURLE_OPERATION_TIMEDOUT) return;
         response.failure = fault::interrupted;
@@ -115,27 +126,47 @@ void transfer::end(CURLcode result) {
 void transfer::add_header(std::string_view line) {
     if (response.status != 0) return;  // a trailer
     if (trial_head_) trial_head_->append(line);
-    if (line.find_first_not_of("\r\n \t") == std::string_view::npos) {
+    unfold_header(line);
+    if (line.find_first_not_of("\r\n") == std::string_view::npos) {
         const auto status = static_cast<int>(number_info(handle_, CURLINFO_RESPONSE_CODE));
-        if (status < 200) return response.headers.clear();
+        if (status < 200) return forget_headers();
         const long version = number_info(handle_, CURLINFO_HTTP_VERSION);
         response.status = status;
         response.version = version == CURL_HTTP_VERSION_2_0 ? "HTTP/2.0" : version == CURL_HTTP_VERSION_1_0 ? "HTTP/1.0" : "HTTP/1.1";
         received_ = 0;
-        return;
     }
-    keep_header(line);
+}
+
+void transfer::forget_headers() noexcept {
+    response.headers.clear();
+    open_header_.clear();
+    content_codings_.clear();
+    transfer_codings_.clear();
+}
+
+void transfer::unfold_header(std::string_view line) {
+    const bool is_continuation = line.starts_with(' ') || line.starts_with('\t');
+    line = line.substr(0, line.find_last_not_of("\r\n \t") + 1);
+    if (!is_continuation) {
+        keep_header(open_header_);
+        open_header_ = line;
+    } else if (!line.empty()) {
+        open_header_ += ' ';
+        open_header_ += line.substr(line.find_first_not_of(" \t"));
+    }
 }
 
 void transfer::keep_header(std::string_view line) {
-    if (!request.keeps_headers) return;
-    line = line.substr(0, line.find_last_not_of("\r\n \t") + 1);
     const std::size_t colon = line.find_first_of(": ");
     if (colon == 0 || colon > 1024 || line[colon] != ':') return;
     std::string name(line.substr(0, colon));
     std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-    if (name == "content-encoding" && !request.is_stream) return;
-    response.headers.raw_bytes(name, line.substr(std::min(line.find_first_not_of(" \t", colon + 1), line.size())));
+    const std::string_view value = line.substr(std::min(line.find_first_not_of(" \t", colon + 1), line.size()));
+    if (name == "transfer-encoding" && value != "chunked" && !request.is_stream) transfer_codings_.append(value).push_back(',');
+    if (name == "content-encoding" && !request.is_stream)
+        content_codings_.append(value).push_back(',');
+    else if (request.keeps_headers)
+        response.headers.raw_bytes(name, value);
 }
 
 bool transfer::count_header(std::size_t bytes) {
@@ -151,13 +182,25 @@ void transfer::fail_with_large_header() {
     response.error = "the response has more than 1000 headers or 256 KiB of them";
 }
 
+void transfer::take_text(std::string_view text) {
+    received_ += text.size();
+    if (received_ > request.max_response_bytes)
+        throw sdk::rejected("the response exceeds the limit of ", request.max_response_bytes, " bytes");
+    is_paused_ = !on_data(text);
+}
+
 std::size_t transfer::take_body(std::string_view data) noexcept {
     try {
-        received_ += data.size();
-        if (received_ > request.max_response_bytes)
-            throw sdk::rejected("the response exceeds the limit of ", request.max_response_bytes, " bytes");
-        is_paused_ = !on_data(data);
+        const bool is_encoded = !data.empty() && (!content_codings_.empty() || !transfer_codings_.empty());
+        if (is_encoded && !decoder_) decoder_.emplace(content_codings_ + transfer_codings_, request.max_response_bytes);
+        if (decoder_)
+            decoder_->read(data, [this](std::string_view text) { take_text(text); });
+        else
+            take_text(data);
         return is_paused_ ? CURL_WRITEFUNC_PAUSE : data.size();
+    } catch (const undecodable_body& error) {
+        response.failure = fault::interrupted;
+        response.error = error.what();
     } catch (const std::exception& error) {
         response.failure = fault::too_large;
         response.error = error.what();

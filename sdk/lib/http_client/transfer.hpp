@@ -1,6 +1,8 @@
 // One HTTP request with its response.
 #pragma once
 
+#include "http_client/body_decoder.hpp"
+
 #include <mqb/sdk/metadata_writer.hpp>
 
 #include <curl/curl.h>
@@ -85,10 +87,15 @@ private:
     // At its end: whether the next request is likely to find an open connection.
     bool suggests_reuse() const noexcept;
     void add_header(std::string_view line);
+    // Takes each line of a head, including the empty one at its end.
+    void unfold_header(std::string_view line);
     void keep_header(std::string_view line);
+    void forget_headers() noexcept;
     // False, with the failure set, if the header is too large.
     bool count_header(std::size_t bytes);
     void fail_with_large_header();
+    void take_text(std::string_view text);
+    void check_body_end();
     // Returns what libcurl expects of a write callback.
     std::size_t take_body(std::string_view data) noexcept;
     static std::size_t write_header(char* data, std::size_t one, std::size_t size, void* self) noexcept;
@@ -99,6 +106,9 @@ private:
     plain_connection* connection_ = nullptr;  // instead of the handle
     bool opens_plain_connection_ = false;     // the handle only connects
     std::optional<std::string> trial_head_;   // the raw head, if this response decides whether to leave libcurl
+    std::string open_header_;                 // the next line may continue it
+    std::string content_codings_, transfer_codings_;
+    std::optional<body_decoder> decoder_;  // from the first byte of an encoded body
     std::string header_lines_;
     std::vector<curl_slist> header_list_;  // points into header_lines_
     clock::time_point deadline_;
