@@ -3,6 +3,8 @@
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 
+#include <boost/json.hpp>
+
 #include <algorithm>
 #include <utility>
 
@@ -77,6 +79,43 @@ void warn_of_responses(const planned_ends& ends, findings& to) {
         to.warning(one.at, one.path, "messages sent there are discarded, because " + source->name + " does not accept replies");
 }
 
+// Returns null unless a held_default rule of the option's schema applies to these options.
+const boost::json::value* held_default_of(const boost::json::value& option, const boost::json::object& options) {
+    boost::json::error_code absent;
+    const boost::json::value* const rules = option.find_pointer("/x-mqb-warnings", absent);
+    if (rules == nullptr || !rules->is_array()) return nullptr;
+    const auto is_given = [&](const boost::json::value& name) { return name.is_string() && options.contains(name.get_string()); };
+    for (const boost::json::value& rule : rules->get_array()) {
+        const boost::json::value* const others = rule.find_pointer("/without", absent);
+        if (others != nullptr && (others->is_array() ? std::ranges::any_of(others->get_array(), is_given) : is_given(*others))) continue;
+        if (const boost::json::value* const value = rule.find_pointer("/held_default", absent)) return value;
+    }
+    return nullptr;
+}
+
+void apply_held_defaults(core::endpoint_definition& input, const known_types& types) {
+    for (core::nested_definition& nested : input.nested)
+        if (!nested.store) apply_held_defaults(nested.endpoint, types);
+    const auto factory = types.endpoints.find(input.type);
+    if (!factory) return;
+    boost::json::error_code invalid;
+    const boost::json::value description = boost::json::parse(factory->schema(), invalid);
+    const boost::json::value* const properties = description.find_pointer("/properties", invalid);
+    boost::json::value options = boost::json::parse(input.config, invalid);
+    if (properties == nullptr || !properties->is_object() || !options.is_object()) return;
+    for (const auto& option : properties->get_object()) {
+        const boost::json::value* const value = held_default_of(option.value(), options.get_object());
+        if (value != nullptr && options.get_object().emplace(option.key(), *value).second) input.config = boost::json::serialize(options);
+    }
+}
+
+// An adaptive window takes a middleware that waits for further messages for a stalled route, and stays below the limit that it promises.
+void fix_window_if_held(core::route_definition& route, const known_types& types) {
+    if (route.input.middlewares.empty()) return;
+    const auto promised = core::promises_of(route, types.endpoints, types.middlewares);
+    if (promised && promised->input.holds_messages != 0) apply_held_defaults(route.input, types);
+}
+
 planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to,
                    std::vector<const endpoint_shape*>& omitted_outputs) {
     planned_route out;
@@ -101,6 +140,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
             to.error(isolate->at, isolate->path, obstacle);
     }
     if (!ends.input_chain.empty() && !ends.output_chain.empty()) {
+        fix_window_if_held(out.definition, types);
         check_promises(from, ends, types, out, to);
         warn_of_responses(ends, to);
     }

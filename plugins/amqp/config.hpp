@@ -97,6 +97,7 @@ struct config : broker::settings {
                        .doc("Broadcasts through an exchange, by default a fanout exchange named by `exchange` or `queue`. Each input has a "
                             "temporary queue of its own."),
                    option("prefetch_count", &config::prefetch_count)
+                       .warns(R"([{"unset":true,"held_default":100}])")
                        .at_least(1)
                        .consumer_only()
                        .doc("The maximum number of unacknowledged messages. By default it adapts to the round trip and the rate, from 100 "

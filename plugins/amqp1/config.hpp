@@ -82,6 +82,7 @@ struct config : broker::settings, message_options {
                        .consumer_only()
                        .doc("A JMS message selector, such as `region = 'EU' AND amount > 100`."),
                    option("prefetch_count", &config::prefetch_count)
+                       .warns(R"([{"unset":true,"without":["azure"],"held_default":1000}])")
                        .at_least(1)
                        .at_most(65535)
                        .consumer_only()
