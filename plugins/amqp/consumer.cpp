@@ -84,6 +84,7 @@ void consumer::close() noexcept {
     replies_.close(is_stopping());
     connection_.close(is_stopping());
     is_consuming_ = false;
+    is_requeueing_harmless_.reset();
     backlog_.clear();
     backlog_bytes_ = 0;
     unsettled_.clear();
@@ -105,6 +106,29 @@ void consumer::serve() {
     if (delivers_pending_first_ && is_consuming_ && !*is_stream_ && !is_full() && competitors_counted_.is_due(std::chrono::seconds(2)))
         count_competitors();
     fill_backlog();
+    if (should_requeue_backlog()) requeue_backlog();
+}
+
+// Behind a full backlog, asking for the queue's type would buffer all further deliveries.
+bool consumer::should_requeue_backlog() {
+    if (!is_consuming_ || *is_stream_ || !subscription_.is_hoarding(backlog_.size()) || is_full()) return false;
+    if (!is_requeueing_harmless_) is_requeueing_harmless_ = topology_.is_lasting_classic(queue_);
+    return *is_requeueing_harmless_;
+}
+
+// Nothing may be delivered until all are back in the queue, or it would overtake them. The first answer may overtake deliveries.
+void consumer::requeue_backlog() {
+    subscription_.suspend();
+    for (int answers = 0; answers < 2;) {
+        if (ask_counts()) ++answers;
+        for (const incoming& delivery : backlog_) connection_.reject(delivery.tag, true);
+        connection_.flush();
+        backlog_.clear();
+        backlog_bytes_ = 0;
+    }
+    subscription_.restart();
+    connection_.flush();
+    quiet_.restart();
 }
 
 void consumer::count_competitors() {
@@ -229,6 +253,7 @@ bool consumer::is_queue_empty() {
 
 bool consumer::is_drained() {
     if (!is_consuming_ || stream_.is_verifying()) return false;
+    if (*is_stream_ && subscription_.is_exhausted()) return false;  // its silence says nothing
     // Asking would delay the deliveries that the last acknowledgements have released.
     const auto quiet_time = (*is_stream_ ? 10 * tick : tick / 2) + 2 * subscription_.round_trip();
     // A stream keeps what has been read, and AMQP cannot ask for its last offset.

@@ -55,6 +55,8 @@ private:
     bool await_deliveries_in_transit();
     void accept(incoming& delivery);
     void requeue_returned();
+    bool should_requeue_backlog();
+    void requeue_backlog();
     std::uint32_t delivery_count(const incoming& one);
 
     config config_;
@@ -68,7 +70,8 @@ private:
     broker::pace competitors_counted_;
     broker::clock::time_point opened_at_, last_full_at_;
     bool has_logged_wait_ = false, has_warned_of_competitor_ = false;
-    std::optional<bool> is_stream_;  // none: not inspected yet
+    std::optional<bool> is_stream_;               // none: not inspected yet
+    std::optional<bool> is_requeueing_harmless_;  // none: not asked on this connection
     bool has_warned_of_count_ = false;
     std::string queue_;
     bool is_consuming_ = false;

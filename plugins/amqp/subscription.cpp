@@ -62,9 +62,23 @@ std::optional<std::uint16_t> subscription::plan_change() {
 }
 
 void subscription::change(std::uint16_t prefetch, std::optional<amqp_field_value_t> offset) {
-    connection_.add_consumer(queue_, state_.consumer + 1, prefetch, offset);
-    connection_.cancel_consumer(state_.consumer);
+    add_successor(prefetch, offset);
+    connection_.cancel_consumer(state_.consumer - 1);
+}
+
+bool subscription::is_hoarding(std::size_t backlog) {
+    const auto now = broker::clock::now();
+    if (!has_changed() || backlog <= 2 * std::max<std::uint64_t>(window_.size(now), config::initial_prefetch)) {
+        state_.hoarding_since.reset();
+        return false;
+    }
+    state_.hoarding_since = state_.hoarding_since.value_or(now);
+    return now - *state_.hoarding_since >= std::chrono::seconds(2);
+}
+
+void subscription::add_successor(std::uint16_t prefetch, std::optional<amqp_field_value_t> offset) {
     ++state_.consumer;
+    connection_.add_consumer(queue_, state_.consumer, prefetch, offset);
     state_.prefetch = prefetch;
     state_.held = 0;
     state_.first_tag = state_.last_tag + 1;

@@ -10,7 +10,7 @@
 namespace mqb::amqp {
 
 // RabbitMQ fixes a prefetch count when a consumer starts, so a new count needs a new consumer. Invariants:
-//   - A queue is never without a consumer, which could delete it.
+//   - A queue is never without a consumer if that could delete it.
 //   - A single active consumer is never replaced, because a standby would take over. If the queue's arguments are unknown, a probe
 //     (a second consumer, for one message) must first receive its message.
 //   - An ordered route never has two consumers on a quorum queue, which would requeue their messages consumer by consumer.
@@ -25,6 +25,11 @@ public:
     // Returns the prefetch count to change to, if a change is due. May start the probe.
     std::optional<std::uint16_t> plan_change();
     void change(std::uint16_t prefetch, std::optional<amqp_field_value_t> offset = {});
+    // Whether the backlog has been far above the window for a while.
+    bool is_hoarding(std::size_t backlog);
+    // The queue has no consumer of this input from suspend() until restart(), which uses the initial count.
+    void suspend() { connection_.cancel_consumer(state_.consumer); }
+    void restart() { add_successor(config::initial_prefetch, {}); }
     void postpone_change() noexcept { state_.next_change = broker::clock::now() + std::chrono::seconds(2); }
     void forbid_changes() noexcept { is_fixed_ = true; }
 
@@ -57,10 +62,11 @@ private:
         std::size_t held = 0;  // unacknowledged deliveries of the current consumer
         std::uint64_t first_tag = 0, last_tag = 0;
         std::set<std::uint64_t> foreign_tags;  // deliveries from first_tag on that belong to another consumer
-        std::optional<broker::clock::time_point> oversized_since;
+        std::optional<broker::clock::time_point> oversized_since, hoarding_since;
         broker::clock::time_point next_change;
     };
 
+    void add_successor(std::uint16_t prefetch, std::optional<amqp_field_value_t> offset);
     std::uint16_t max_prefetch() const noexcept;
     bool is_worth_changing(std::uint16_t wanted, broker::clock::time_point now);
 

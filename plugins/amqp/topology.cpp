@@ -150,4 +150,12 @@ bool topology::inspect(std::string_view queue) {
     return !is_classic && is_input_ && accepts_stream_offset(queue);
 }
 
+bool topology::is_lasting_classic(std::string_view queue) {
+    if (config_.subscribe_mode || config_.queue_type.value_or("classic") != "classic") return false;
+    if (config_.queue_type && !config_.no_declare_queue) return true;
+    arguments expected = config_.queue_arguments;
+    expected.insert_or_assign("x-queue-type", text_value("classic"));
+    return state_of(queue) == queue_state::present && !try_declaring(queue, !config_.no_persistence || denies_transient_, expected);
+}
+
 }  // namespace mqb::amqp

@@ -27,6 +27,8 @@ public:
     void require_writable(std::string_view exchange, std::string_view key);
     // Reports what is known about the queue that can lose messages, and returns whether it is a stream.
     bool inspect(std::string_view queue);
+    // Whether it is known to be a classic queue that outlasts its consumers. Those requeue in place and have no delivery limit.
+    bool is_lasting_classic(std::string_view queue);
 
     // What has been created, such as "the queue 'orders'". After the first call, nothing more is recorded.
     std::vector<std::string> take_created() {

@@ -74,6 +74,8 @@ void consumer::close() noexcept {
     in_route_ = 0;
     empty_drains_ = 0;
     is_reading_ = false;
+    excess_since_.reset();
+    is_releasing_harmless_.reset();
     locks_.reset();
     replies_.clear();
     source_.close();
@@ -87,6 +89,7 @@ void consumer::serve() {
     if (is_asked() && !is_reading_) try_starting();
     if (is_asked()) release_returned();
     fill_backlog();
+    release_excess();
     if (!is_asked()) client_.transport().write();  // otherwise take() follows
 }
 
@@ -192,6 +195,31 @@ void consumer::release_returned() {
     for (pn_delivery_t* const delivery : returned_) release(delivery);
     in_route_ -= returned_.size();
     returned_.clear();
+}
+
+// Returns the end of the backlog after the window has shrunk. The credit is used up first, so that nothing overtakes those messages.
+void consumer::release_excess() {
+    const auto now = broker::clock::now();
+    const std::size_t window = window_.size(now);
+    const std::size_t kept = window - std::min(in_route_, window);
+    if (backlog_.size() <= kept) {
+        excess_since_.reset();
+        return;
+    }
+    excess_since_ = excess_since_.value_or(now);
+    if (now - *excess_since_ < std::chrono::seconds(2)) return;
+    if (!is_releasing_harmless_) is_releasing_harmless_ = source_.is_releasing_harmless();
+    pn_link_t* const input = source_.input().raw();
+    if (!*is_releasing_harmless_ || pn_link_draining(input) || pn_link_current(input) != nullptr) return;
+    if (pn_link_credit(input) > 0) {
+        pn_link_drain(input, 0);
+        return;
+    }
+    for (; backlog_.size() > kept; backlog_.pop_back()) {
+        backlog_bytes_ -= backlog_.back().bytes.size();
+        release(backlog_.back().delivery);
+    }
+    client_.transport().write();
 }
 
 std::optional<std::uint64_t> consumer::lag() {

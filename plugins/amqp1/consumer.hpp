@@ -53,6 +53,7 @@ private:
     void grant_credit();
     void release(receipt delivery);
     void release_returned();
+    void release_excess();
 
     config config_;
     const bool delivers_pending_first_;
@@ -75,6 +76,8 @@ private:
     std::vector<receipt> returned_;
     int empty_drains_ = 0;  // requests to drain since the last delivery
     broker::pace quiet_;
+    std::optional<broker::clock::time_point> excess_since_;
+    std::optional<bool> is_releasing_harmless_;  // none: not asked on this connection
 };
 
 }  // namespace mqb::amqp1

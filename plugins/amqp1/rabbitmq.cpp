@@ -36,6 +36,7 @@ std::optional<queue_description> rabbitmq::describe(const std::string& address) 
     return queue_description{.exists = true,
                              .is_durable = flag_entry(body, "durable") && !flag_entry(body, "auto_delete"),
                              .is_stream = text_entry(body, "type") == "stream",
+                             .is_classic = text_entry(body, "type") == "classic",
                              .messages = number_entry(body, "message_count").value_or(0),
                              .consumers = number_entry(body, "consumer_count").value_or(0)};
 }

@@ -6,7 +6,7 @@
 namespace mqb::amqp1 {
 
 struct queue_description {
-    bool exists = false, is_durable = false, is_stream = false;
+    bool exists = false, is_durable = false, is_stream = false, is_classic = false;
     std::int64_t messages = 0, consumers = 0;
 };
 

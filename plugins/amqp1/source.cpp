@@ -193,6 +193,13 @@ void source::warn_of_order(std::string_view reason) {
         host_.warn(sdk::join(description_, " may redeliver messages behind later ones, because ", reason));
 }
 
+bool source::is_releasing_harmless() {
+    if (!config_.has_durable_source() || pn_link_remote_snd_settle_mode(link_->raw()) == PN_SND_SETTLED) return false;
+    if (client_.rabbit() == nullptr) return client_.is_artemis();
+    const auto queue = client_.rabbit()->describe(link_->address());
+    return queue && queue->is_classic;
+}
+
 std::optional<std::uint64_t> source::waiting_messages() {
     if (client_.rabbit() == nullptr) return {};
     const auto queue = client_.rabbit()->describe(link_->address());

@@ -24,6 +24,8 @@ public:
     bool try_becoming_sole_consumer();
     // Records that the source exists, before its first message is read.
     void begin_reading();
+    // Whether a released message is known to return to its place, without counting towards a delivery limit.
+    bool is_releasing_harmless();
     std::optional<std::uint64_t> waiting_messages();
     sdk::status control(sdk::control_call& call) { return record_.control(call); }
 

@@ -307,7 +307,37 @@ class Artemis(AnyBroker, Case):
         )
 
 
-class DistantArtemis(Case):
+class AnyDistantBroker:
+    def test_a_pause_returns_the_excess_in_order_without_counting_a_delivery(self):
+        link = self.enterContext(proxy.Proxy())
+        link.target, link.round_trip = self.server.port, 0.2
+        payloads = numbers(25_000)
+        self.declare_plain_queue()
+        self.send(payloads, self.server.output(self.name))
+        running = self.resume(self.server.input(self.name, url=self.server.url(port=link.port)), max_deliveries=1)
+        self.until(lambda: len(self.lines()) >= 8000)
+        self.command("pause", "r")
+        self.until(lambda: self.waiting_messages() + len(self.lines()) == len(payloads) - 1000)
+        self.command("resume", "r")
+        self.until(lambda: len(self.lines()) >= len(payloads))
+        self.stop(running)
+        self.assertTrue(self.lines() == payloads)
+
+
+class DistantRabbit(AnyDistantBroker, Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(amqp1_servers.Rabbit4.shared())
+
+    def declare_plain_queue(self):
+        self.server.declare(self.name, {"x-queue-type": "classic"})
+
+    def waiting_messages(self):
+        with self.server.channel() as channel:
+            return channel.queue_declare(self.name, passive=True).method.message_count
+
+
+class DistantArtemis(AnyDistantBroker, Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(amqp1_servers.Artemis.shared())
@@ -322,6 +352,12 @@ class DistantArtemis(Case):
         self.resume(self.server.input(self.name, url=self.server.url(port=link.port), **options), target, send_window=128)
         self.until(lambda: len(self.lines()) == count)
 
+    def declare_plain_queue(self):
+        """Artemis creates it with the first message."""
+
+    def waiting_messages(self):
+        return self.server.manage(f"queue.{self.name}", "getMessageCount") - self.outstanding()
+
     def outstanding(self):
         return self.server.manage(f"queue.{self.name}", "getDeliveringCount")
 
@@ -329,6 +365,13 @@ class DistantArtemis(Case):
         self.stall_after(8000)
         self.until(lambda: self.outstanding() > 1000)
         self.assertLessEqual(self.outstanding(), 5000)
+
+    def test_a_join_is_refused_if_a_group_exceeds_the_window(self):
+        for options, window in (({}, 1000), ({"prefetch_count": 2000}, 2000), ({"azure": {"token": "t"}}, 100)):
+            for count in (window, window + 1):
+                join = {"weak_join": {"group_by": "key", "expected_count": count, "timeout_ms": 1000}}
+                result = self.check({"amqp1": {"url": self.server.url(), "queue": self.name} | options, "middlewares": [join]}, None)
+                self.assertEqual("hold more unsettled messages" in result.stdout + result.stderr, count > window, result)
 
     def test_a_configured_window_is_obeyed(self):
         self.stall_after(2000, prefetch_count=500)

@@ -12,6 +12,11 @@ import servers
 from routes import file
 
 BASIC_QOS = re.compile(rb"\x01\x00\x01\x00\x00\x00\x0b\x00\x3c\x00\x0a\x00{4}(..)\x00\xce", re.DOTALL)
+BASIC_REJECT = b"\x01\x00\x01\x00\x00\x00\x0d\x00\x3c\x00\x5a"
+
+
+def joined(source, count, timeout_ms=1000):
+    return source | {"middlewares": [{"weak_join": {"group_by": "key", "expected_count": count, "timeout_ms": timeout_ms}}]}
 
 
 def slow_from(number, delay_ms):
@@ -30,11 +35,14 @@ class Window(broker_faults.Case):
         self.channel = self.client.channel()
         self.addCleanup(self.channel.queue_delete, self.name)
         self.prefetch_counts = []
+        self.has_asked_for_type = self.has_rejected = False
         self.link = self.enterContext(proxy.Proxy())
         self.link.target, self.link.round_trip, self.link.rewrite = self.server.port, 0.04, self.record_prefetch
 
     def record_prefetch(self, data):
         self.prefetch_counts += [int.from_bytes(count) for count in BASIC_QOS.findall(data)]
+        self.has_asked_for_type |= b"classic" in data
+        self.has_rejected |= BASIC_REJECT in data
         return data
 
     def fill(self, count, queue_type="classic", arguments=None, **properties):
@@ -97,6 +105,52 @@ class Window(broker_faults.Case):
         self.stop(running)
         self.assertEqual(self.link.accepted, 1)
         self.assert_all(self.lines("out", "slow") + self.received(self.source()), payloads)
+
+    def test_a_pause_returns_the_excess_to_a_classic_queue_in_order(self):
+        payloads = self.fill(30_000)
+        running = self.resume(self.source(queue_type="classic"), require=["ordered"], max_deliveries=1)
+        self.until(lambda: max(self.prefetch_counts, default=0) > 500)
+        self.command("pause", "r")
+        self.until(lambda: self.prefetch_counts[-1] == 100 and self.queue().message_count + len(self.lines()) == 29_900)
+        self.command("resume", "r")
+        self.until(lambda: len(self.lines()) >= len(payloads))
+        self.stop(running)
+        self.assertTrue(self.lines() == payloads)
+        self.assertEqual(self.link.accepted, 1)
+
+    def test_a_pause_neither_counts_a_delivery_nor_deletes_the_queue(self):
+        for properties in ({"queue_type": "quorum"}, {"auto_delete": True}):
+            self.prefetch_counts.clear()
+            self.write("out", "")
+            payloads = self.fill(15_000, **properties)
+            running = self.resume(self.source(), max_deliveries=1)
+            self.until(lambda: max(self.prefetch_counts, default=0) > 500)
+            self.has_asked_for_type = False
+            self.command("pause", "r")
+            self.until(lambda: self.has_asked_for_type)
+            self.command("resume", "r")
+            self.until(lambda: len(self.lines()) >= 15_000)
+            self.stop(running)
+            self.assertTrue(self.lines() == payloads)
+            self.assertFalse(self.has_rejected)
+            self.channel.queue_delete(self.name)
+
+    def test_a_join_is_refused_if_a_group_exceeds_the_count(self):
+        for source in (self.source(), {"sequence": {"endpoints": [self.source()]}}):
+            result = self.check(joined(source, 101), None)
+            self.assertIn("hold more unsettled messages", result.stdout + result.stderr)
+        self.fill(300)
+        groups = self.received(joined(self.source(prefetch_count=150), 150, timeout_ms=600_000))
+        self.assertEqual([len(json.loads(group)) for group in groups], [150, 150])
+
+    def test_a_join_warns_if_open_groups_use_up_the_count(self):
+        self.fill(0)
+        for number in range(150):
+            self.channel.basic_publish("", self.name, "{}", pika.BasicProperties(headers={"key": str(number)}))
+        self.until(lambda: self.queue().message_count == 150)
+        running = self.resume(joined(self.source(), 2), None, "--drain")
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertIn("groups are timing out while no more messages can be read", running.text)
 
     def test_a_crash_returns_the_messages_of_a_replaced_consumer(self):
         payloads = self.fill(7000, "quorum")
