@@ -117,17 +117,18 @@ void consumer::finish_at_stop() noexcept {
     try {
         commands_->set_timeout(timeout_ms);
         reads_->set_timeout(timeout_ms);
-        commands_->await_posted();
         return_prefetched();
     } catch (const std::exception& error) { host().warning("some entries may stay pending and be delivered again: ", error.what()); }
 }
 
 void consumer::close() noexcept {
     if (why_closed() == nullptr && !config_.subscriber_mode) finish_at_stop();
+    if (commands_) settlements_.complete_confirmed(commands_->posted_items());
+    if (why_closed() != nullptr) settlements_.fail(*why_closed());
     commands_.reset();
     reads_.reset();
     round_ = {};
-    has_acknowledged_ = false;
+    batch_entries_.clear();
     backlog_.clear();
     held_.clear();
     vanished_.clear();
@@ -164,8 +165,12 @@ bool consumer::wants_replies() const {
     return round_.blocks ? is_asked() : backlog_.bytes() < max_backlog_bytes_;
 }
 
+// Only one connection can be watched, so the other is polled while acknowledgements are in flight.
 pollfd consumer::watched() {
-    if (is_asked() && awaits_acknowledgements()) return {commands_->socket().descriptor(), POLLIN, 0};
+    if (!settlements_.empty()) {
+        hurry(milliseconds(settlements_.has_confirmed(commands_->posted_items()) ? 0 : 10));
+        if (!is_asked() || !wants_replies() || awaits_acknowledgements()) return {commands_->socket().descriptor(), POLLIN, 0};
+    }
     return {wants_replies() ? reads_->socket().descriptor() : -1, POLLIN, 0};
 }
 
@@ -182,6 +187,7 @@ void consumer::return_prefetched() {
 // Keeps other consumers from reclaiming entries that are still in flight.
 void consumer::serve() {
     commands_->poll_posted();
+    settlements_.complete_confirmed(commands_->posted_items());
     if (!is_asked()) poll_round();
     if (!config_.subscriber_mode && backlog_.age() > std::chrono::seconds(1) + 8 * window_.round_trip()) return_prefetched();
     if (round_.reads != 0 && round_.blocks && !is_asked() && held_.empty()) unblock_read();
@@ -230,6 +236,7 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
         receipts.push_back(backlog_.front().id);
     }
     if (to.size() == 0) return;
+    batch_entries_[&to] = receipts;
     if (config_.subscriber_mode) last_read_ = receipts.back().text();
     read_count_ = std::clamp<std::size_t>(wanted_bytes / (to.payload_bytes() / to.size() + 1), 1,
                                           std::min<std::size_t>(4 * read_count_, call.max_messages()));
@@ -428,6 +435,33 @@ bool consumer::is_drained() {
     return std::cmp_less_equal(reply_view(pending.get())[0].integer(), held_.size());
 }
 
+// The base class would complete the call before the server responds. It later gives back these entries, which are no longer held.
+sdk::status consumer::settle(sdk::settle_call& call) {
+    has_settled_ = true;
+    return hand_over(call, [this](settlements::call& taken) {
+        guarded([&] { acknowledge(taken); });
+        if (!taken) return;
+        taken->all_gone();
+        if (why_closed() != nullptr) return taken.complete(*why_closed());
+        taken.complete(sdk::status::done);
+    });
+}
+
+// Takes the call, unless its batch is from an earlier connection.
+void consumer::acknowledge(settlements::call& call) {
+    const auto ids = batch_entries_.find(call->batch());
+    if (ids == batch_entries_.end()) return;
+    for (const sdk::settle_entry entry : *call)
+        if (entry.is_final()) record(ids->second[entry.index()], entry);
+    flush();
+    settlements_.add(std::move(call));
+}
+
+void consumer::cancel(std::uint64_t id) {
+    if (has_settled_) post([this, id] { settlements_.cancel(id); });
+    broker::consumer<entry_id>::cancel(id);
+}
+
 bool consumer::record(const entry_id& of, const sdk::settle_entry& /*entry*/) {
     vanished_.erase(of);
     if (held_.erase(of) != 0) acknowledged_.push_back(of.text());
@@ -443,8 +477,7 @@ void consumer::flush() {
     gaps_.note_vanished(vanished_.size());
     if (!acknowledged_.empty()) {
         commands_->post({"XACK", config_.stream, group_}, acknowledged_);
-        // Waiting for the first one lets a missing permission fail even a short run.
-        if (!std::exchange(has_acknowledged_, true)) commands_->await_posted();
+        settlements_.note_posted(acknowledged_.size());
     }
     acknowledged_.clear();
     if (returned_.empty()) return;

@@ -3,6 +3,7 @@
 
 #include "backlog.hpp"
 #include "gap_monitor.hpp"
+#include "settlements.hpp"
 #include "support/duplicate_bound.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
@@ -10,6 +11,7 @@
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/promises.hpp>
 
+#include <map>
 #include <set>
 
 namespace mqb::redis_streams {
@@ -24,6 +26,8 @@ public:
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
     sdk::status control(sdk::control_call& call);
+    sdk::status settle(sdk::settle_call& call);
+    void cancel(std::uint64_t id);
 
 private:
     void open() override;
@@ -53,6 +57,7 @@ private:
         bool is_open() const noexcept { return reads != 0 || awaits_check; }
     };
 
+    void acknowledge(settlements::call& call);
     void require_group();
     void claim_in_order(const std::string& count);
     void fetch(const sdk::receive_call& call);
@@ -88,7 +93,6 @@ private:
     std::string reclaim_from_;
     broker::clock::time_point next_reclaim_;
     read_round round_;
-    bool has_acknowledged_ = false;  // on this connection
     bool is_caught_up_ = false, may_be_behind_ = true, has_begun_reading_ = false, has_logged_wait_ = false;
     std::string reader_id_;  // the server's id of `reads_`; empty if its reads cannot be unblocked
     bool is_read_unblocked_ = false, has_warned_of_competitor_ = false;
@@ -98,6 +102,9 @@ private:
     std::set<entry_id> held_;      // pending for this consumer: in the backlog or unsettled
     std::set<entry_id> vanished_;  // of those, the ones that the server has dropped because they were trimmed
     std::vector<std::string> acknowledged_, returned_;
+    std::map<const void*, std::vector<entry_id>> batch_entries_;  // of this connection, by the address of a pooled batch
+    settlements settlements_;
+    std::atomic<bool> has_settled_ = false;
     broker::pace renewed_, checked_;
     broker::arrival head_;
     broker::omissions left_out_{host()};
