@@ -52,6 +52,7 @@ std::vector<std::string> scan_key(connection& database, const table_description&
 void table_scan::open(connection& database, const table_description& table) {
     if (database_ == nullptr) key_ = scan_key(database, table);
     database_ = &database;
+    lost_connection_ = nullptr;
     table_ = table.sql_name;
     rows_.open(database, table);
     page_.set_distant(is_distant_postgres(database));
@@ -91,14 +92,24 @@ milliseconds table_scan::await_next_pass() {
 milliseconds table_scan::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     const bool is_between_passes = is_drained() && settings_.reread_interval_ms && !call.drains();
     const milliseconds pause = is_between_passes ? await_next_pass() : milliseconds{};
-    if (backlog_.size() == 0 && !is_read_) {
-        if (key_.empty())
-            read_spool();
-        else
-            read_key_range();
-    }
+    if (backlog_.size() == 0 && !is_read_) read_page();
     backlog_.move_to(to, receipts, call);
     return pause;
+}
+
+// Reporting a lost connection returns the rows in flight, which duplicates them and fails the run. They need no connection to settle,
+// so the report waits for them. The wait is limited, because an output may hold rows until more arrive.
+void table_scan::read_page() {
+    constexpr std::chrono::seconds patience{10};
+    if (key_.empty()) return read_spool();
+    try {
+        if (!lost_connection_) return read_key_range();
+    } catch (const sql_error& error) {
+        if (error.answer != sdk::status::disconnected) throw;
+        lost_connection_ = std::current_exception();
+        since_loss_.restart();
+    }
+    if (unsettled_.empty() || since_loss_.is_due(patience)) std::rethrow_exception(lost_connection_);
 }
 
 void table_scan::push(std::string_view payload, std::string position) {

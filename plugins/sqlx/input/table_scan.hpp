@@ -29,6 +29,7 @@ public:
 private:
     void rewind();
     milliseconds await_next_pass();
+    void read_page();
     void read_key_range();
     void fill_spool();
     void read_spool();
@@ -46,6 +47,8 @@ private:
     page_size page_;
     sdk::metadata_block metadata_;
     std::optional<broker::clock::time_point> next_pass_;
+    std::exception_ptr lost_connection_;
+    broker::pace since_loss_;
     bool is_read_ = false;
 };
 
