@@ -59,10 +59,12 @@ class Route:
             "amqp1": ({"queue": source}, {"queue": target}),
             "mqtt": ({"topic": source, "client_id": source}, {"topic": target, "client_id": target}),
             "redis": ({"stream": source, "group": "g", "read_from_start": True}, {"stream": target}),
-            "postgres": ({"table": source, "cursor_column": "id"}, {"table": target, "columns": "auto", "bulk_copy": True}),
+            "postgres": ({"table": source, "cursor_column": "id"}, {"table": target, "columns": "auto"}),
             "http": ({}, {}),
         }
         reader, writer = options[self.kind]
+        if self.kind == "postgres" and self.source.kind not in FILES:  # the distance rows measure the default output
+            writer["bulk_copy"] = True
         if self.has_tls:
             reader["tls"] = {"required": True, **SERVER_KEYS} if self.kind == "http" else CLIENT_TLS
             writer["tls"] = CLIENT_TLS

@@ -1,5 +1,6 @@
-"""The Redis input and the PostgreSQL cursor behind a round trip of 40 ms."""
+"""The Redis input and PostgreSQL behind a round trip of 40 ms."""
 
+import contextlib
 import json
 
 import bridge
@@ -65,6 +66,15 @@ class Redis(Distant):
         acknowledged = len(self.client.xrange(self.name, "-", group["last-delivered-id"])) - group["pending"]
         self.assertLessEqual(len(self.lines()) - acknowledged, BOUND)
 
+    def test_an_unconfirmed_acknowledgement_fails_the_stop(self):
+        running = self.resume(self.source(["first"], command_timeout_ms=1000))
+        self.until(lambda: self.lines() and self.pending() == 0)
+        self.proxy.rewrite = lambda data: data[:-4] if b"XACK" in data else data
+        self.client.xadd(self.name, {"payload": "second"})
+        self.until(lambda: "second" in self.lines())
+        self.stop(running, code=1)
+        self.assertEqual((self.pending(), running.ledgers()["r"]["returned"]), (1, 1))
+
     def test_a_route_that_stops_taking_returns_the_window_and_continues_in_order(self):
         running = self.with_grown_window(self.source(numbers(30_000)))
         self.command("pause", "r")
@@ -76,7 +86,7 @@ class Redis(Distant):
     def test_a_stalled_route_reserves_only_what_it_has_taken(self):
         running = self.stall(self.source(numbers(5000)), BATCH * SEND_WINDOW, batch_size=BATCH, send_window=SEND_WINDOW)
         self.until(lambda: self.reserved() == self.status(running)["in_flight"])
-        self.assertLessEqual(self.reserved(), BOUND)
+        self.until(lambda: self.reserved() <= BOUND)  # a read may have been on its way
 
     def test_entries_that_outgrow_the_byte_budget_arrive_in_order(self):
         payloads = numbers(3000) + [number.ljust(10_000, "x") for number in numbers(400)] + numbers(100)
@@ -85,6 +95,32 @@ class Redis(Distant):
 
 class PostgreSql(Distant):
     server_type = databases.Postgres
+
+    def target(self):
+        self.server.sql(f"CREATE TABLE {self.name} (place serial, id int UNIQUE CHECK (id >= 0))")
+        target = self.server.table(self.name, columns="auto")
+        target["sqlx"]["url"] = self.distant_url()
+        return target
+
+    def stored(self):
+        return [row[0] for row in self.server.sql(f"SELECT id FROM {self.name} ORDER BY place")]
+
+    def test_inserts_keep_their_order_around_a_refused_row(self):
+        ids = [*range(1000), -1, *range(1000, 6000)]
+        running = self.send([json.dumps({"id": n}) for n in ids], self.target())
+        self.assertEqual((self.stored(), len(self.dead_letters(running))), (list(range(6000)), 1))
+
+    def test_an_insert_that_waits_for_a_lock_does_not_outlive_a_crash(self):
+        target = self.target()
+        sessions = "SELECT 1 FROM pg_stat_activity WHERE application_name = 'mqbridge'"
+        with contextlib.closing(self.server.session()) as blocker:
+            blocker.cursor().execute(f"BEGIN; INSERT INTO {self.name} (id) VALUES (1)")
+            running = self.resume(self.append(['{"id":1}'], "sent"), target)
+            self.until(lambda: self.server.sql(sessions + " AND wait_event_type = 'Lock' AND now() - xact_start > '0.5 s'"))
+            running.process.kill()
+            running.end()
+        self.until(lambda: not self.server.sql(sessions))
+        self.assertEqual(self.stored(), [])
 
     def test_a_cursor_is_saved_for_several_batches_at_once_within_the_bound_on_duplicates(self):
         self.server.sql("CREATE TABLE t (id serial PRIMARY KEY)", "INSERT INTO t SELECT generate_series(1, 5000)")

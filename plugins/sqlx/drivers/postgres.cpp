@@ -1,6 +1,7 @@
 #include "postgres.hpp"
 
 #include "catalog.hpp"
+#include "early_commit.hpp"
 
 #include <openssl/x509.h>
 
@@ -293,10 +294,21 @@ const postgres::prepared& postgres::prepare(const std::string& text, bool is_nam
     auto& cache = is_named ? prepared_ : unnamed_;
     if (const auto known = cache.find(text); known != cache.end()) return known->second;
     prepared plan{is_named ? "mqb_" + broker::hex_of(content_id(text).data()) : "", {}};
+    require(PQenterPipelineMode(raw()));
     require(PQsendPrepare(raw(), plan.name.c_str(), text.c_str(), 0, nullptr));
-    last_result();
     require(PQsendDescribePrepared(raw(), plan.name.c_str()));
-    const result described = last_result();
+    require(PQpipelineSync(raw()));
+    flush();
+    result described;
+    std::optional<sql_error> error;
+    for (result next = next_result(); PQresultStatus(next.get()) != PGRES_PIPELINE_SYNC; next = next_result()) {
+        if (next && PQresultStatus(next.get()) == PGRES_FATAL_ERROR && !error) error = error_of(next.get());
+        if (error && error->answer == sdk::status::disconnected) throw sql_error(*error);
+        require(PQstatus(raw()) == CONNECTION_OK ? 1 : 0);
+        if (next) described = std::move(next);
+    }
+    require(PQexitPipelineMode(raw()));
+    if (error) throw sql_error(*error);
     for (int i = 0; i < PQnparams(described.get()); ++i) plan.is_bytea.push_back(is_bytea(PQparamtype(described.get(), i)));
     return cache.emplace(text, std::move(plan)).first->second;
 }
@@ -393,7 +405,7 @@ void postgres::send_copy(const statement& what) {
     require(PQputCopyEnd(raw(), nullptr));
 }
 
-// The statements of a pipeline form one transaction, which its Sync commits. That is sent only after the last result. Otherwise a
+// The statements of a pipeline form one transaction, which its Sync commits. That normally follows the last result. Otherwise a
 // transaction that waits for a lock would outlive a crashed bridge, and could overwrite the newer rows of its successor.
 void postgres::start_pipeline(std::span<const statement> all, bool is_checked) {
     limit_prepared();
@@ -406,8 +418,9 @@ void postgres::start_pipeline(std::span<const statement> all, bool is_checked) {
     }
     require(PQenterPipelineMode(raw()));
     for (std::size_t i = 0; i < all.size(); ++i) send(all[i], *plans[i], i > 0 && plans[i] == plans[i - 1]);
-    require(PQsendFlushRequest(raw()));
-    awaited_results_ = all.size();
+    const bool commits_early = all.front().sql == early_commit_sql;
+    require(commits_early ? PQpipelineSync(raw()) : PQsendFlushRequest(raw()));
+    awaited_results_ = commits_early ? 0 : all.size();
 }
 
 // COPY cannot be part of a pipeline, so each COPY and each run of other statements is a step. Only the last step is left running.

@@ -13,7 +13,7 @@ consumer::consumer(const sdk::context& made, const config& with) : broker::consu
     if (with.publication)
         source_ = std::make_unique<change_source>(made, with.as_capture());
     else if (with.cursor_column)
-        source_ = std::make_unique<cursor_source>(made, with);
+        source_ = std::make_unique<cursor_source>(made, with, [this] { return is_asked(); });
     else
         source_ = std::make_unique<queue_source>(made, with);
 }

@@ -6,8 +6,23 @@
 
 namespace mqb::sqlx {
 
-cursor_source::cursor_source(const sdk::context& made, const config& with)
-    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), duplicates_(made) {
+namespace {
+
+// Without statistics, as after a bulk load, PostgreSQL expects fewer rows than a large page has, and sorts all unread rows for each page.
+// The penalty on a sort that it cannot avoid would start the JIT compiler.
+void prefer_index_order(connection& database) {
+    try {
+        database.set_parameter("jit", "off");
+        database.set_parameter("enable_sort", "off");
+    } catch (const sql_error& error) {
+        if (error.answer != sdk::status::bad_config) throw;  // a compatible server may lack these settings
+    }
+}
+
+}  // namespace
+
+cursor_source::cursor_source(const sdk::context& made, const config& with, std::function<bool()> is_asked)
+    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), duplicates_(made), is_asked_(std::move(is_asked)) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
@@ -24,6 +39,7 @@ void cursor_source::open() {
     page_.set_distant(is_distant_);
     rows_.open(*database_, table);
     choose_order(table, *cursor);
+    if (is_distant_ && is_order_unique_) prefer_index_order(*database_);
     barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
     if (config_.cursor_id) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
     // After a failover, the server may lack the last rows and assign their numbers again. Its own copy of the cursor fits its rows.
@@ -74,6 +90,7 @@ sdk::checkpoint_reports cursor_source::handle_checkpoint(const sdk::checkpoint_r
 void cursor_source::close() noexcept {
     try {
         watch_.save();
+        if (unsaved_rows_ != 0 && unsettled_rows_ == 0) save();  // the route has stopped instead of taking more rows
     } catch (const std::exception& error) { host_.warning(error.what()); }
     barrier_.reset();
     checkpoint_.reset();
@@ -263,9 +280,10 @@ void cursor_source::give_back(const receipt& of) {
     rewind();
 }
 
-// A save in a distant database costs a round trip, so it can wait for the rows in flight. The last of them always causes one.
+// A save in a distant database costs a round trip, so it can wait for rows that the route has or is about to take.
 void cursor_source::flush() {
-    const bool can_wait = is_distant_ && unsettled_rows_ != 0 && is_checkpoint_in_source(config_);
+    const bool expects_settlement = unsettled_rows_ != 0 || (backlog_.size() != 0 && is_asked_());
+    const bool can_wait = is_distant_ && expects_settlement && is_checkpoint_in_source(config_);
     if (!can_wait || save_pace_.is_due(std::chrono::seconds(1))) save();
 }
 

@@ -13,7 +13,8 @@ namespace mqb::sqlx {
 // Each round finds the highest new value (the horizon), waits for the writers that could still add rows below it, and reads up to it.
 class cursor_source final : public source {
 public:
-    cursor_source(const sdk::context& made, const config& with);
+    // `is_asked` tells whether the route is waiting for rows.
+    cursor_source(const sdk::context& made, const config& with, std::function<bool()> is_asked);
 
     void open() override;
     void close() noexcept override;
@@ -70,6 +71,7 @@ private:
     backlog backlog_;
     poll_timer polls_;
     const support::duplicate_bound duplicates_;
+    const std::function<bool()> is_asked_;
     bool is_distant_ = false;
     std::size_t unsettled_rows_ = 0;
     std::size_t unsaved_rows_ = 0;  // settled since the last save

@@ -71,7 +71,7 @@ private:
 };
 
 // The number of rows to fetch at once: a power of two that gives about 2 MiB at the size of the last rows. Each page costs a round
-// trip and each new size two more, so pages from a distant server are larger and grow faster.
+// trip and each new size another, so pages from a distant server are larger and grow faster.
 class page_size {
 public:
     std::size_t rows() const noexcept { return rows_; }
@@ -87,7 +87,7 @@ private:
         std::size_t bytes, rows, growth;
     };
     static constexpr limits nearby{2 << 20, 2048, 4};
-    static constexpr limits distant{6 << 20, 16'384, 32};
+    static constexpr limits distant{6 << 20, 16'384, 1024};
 
     limits limits_ = nearby;
     std::size_t rows_ = 16;

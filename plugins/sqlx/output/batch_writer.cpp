@@ -1,5 +1,8 @@
 #include "batch_writer.hpp"
 
+#include "drivers/early_commit.hpp"
+#include "input/source.hpp"
+
 #include <set>
 
 namespace mqb::sqlx {
@@ -24,14 +27,40 @@ std::string refusal_reason(const row_shape& shape, const sql_error& error) {
 
 batch_writer::batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report)
     : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)),
-      pending_(std::make_unique<bulk>(database.language)) {}
+      pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant_postgres(database)) {}
+
+// A slow statement can still commit after a crash. For a plain INSERT, that adds only duplicates.
+bool batch_writer::may_commit_early(row_span rows) const {
+    if (!is_distant_ || config_.mirror || config_.key || config_.format == "debezium" || ignores_foreign_keys_) return false;
+    return std::ranges::all_of(rows,
+                               [](const bulk::row& row) { return row.shape->kind == row_shape::form::multi && row.shape->tail.empty(); });
+}
+
+// A few rows are no sign of a full send window, and waiting would only delay them.
+void batch_writer::expect_refill() {
+    constexpr std::size_t min_rows = 256;
+    constexpr broker::clock::duration max_wait = milliseconds(20);
+    const std::size_t rows = running_->rows().size() + pending_->rows().size();
+    expected_rows_ = rows >= min_rows ? rows : 0;
+    const auto now = broker::clock::now();
+    gather_until_ = now + std::min((now - started_at_) / 4, max_wait);
+}
+
+milliseconds batch_writer::gathering_time() const {
+    if (running_ || is_full() || pending_->rows().size() >= expected_rows_) return {};
+    return std::max(std::chrono::ceil<milliseconds>(gather_until_ - broker::clock::now()), milliseconds{});
+}
 
 bool batch_writer::start() {
     pending_->statements();  // built while the server works
     if (running_ || pending_->rows().empty()) return false;
     running_ = std::exchange(pending_, std::make_unique<bulk>(database_.language));
+    started_at_ = broker::clock::now();
+    commits_early_ = may_commit_early(running_->rows());
+    std::vector<statement> statements = running_->take_statements();
+    if (commits_early_) statements.insert(statements.begin(), database_.sql(early_commit_sql));
     try {
-        submit(running_->take_statements(), running_->rows(), ignores_foreign_keys_);
+        submit(std::move(statements), running_->rows(), ignores_foreign_keys_);
     } catch (const sql_error& error) { recover(error); }
     finish(false);
     return true;
@@ -43,6 +72,7 @@ void batch_writer::finish(bool waits) {
         if (!database_.finish(waits)) return;
     } catch (const sql_error& error) { return recover(error); }
     limit_.committed(running_->rows().size());
+    if (is_distant_) expect_refill();
     confirm(running_->rows());
     submitted_.clear();
     running_.reset();
@@ -93,6 +123,7 @@ void batch_writer::recover(const sql_error& error) {
         const bool is_same = current && current->columns == table->columns && current->unique_keys == table->unique_keys;
         if (!is_same) throw sdk::disconnected("the definition of the table has changed");
     }
+    if (commits_early_) return write(*failed, failed->rows(), 1);
     isolate(*failed, failed->rows(), error, 1);
 }
 

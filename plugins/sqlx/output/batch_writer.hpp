@@ -22,6 +22,9 @@ public:
     bool is_full() const noexcept { return pending_->is_full() || pending_->rows().size() >= limit_.rows(); }
     bool is_running() const noexcept { return running_ != nullptr; }
 
+    // How long start() should wait for the rows that replace the last confirmed ones. Otherwise the route's send window splits into
+    // two transactions that take turns, which halves the rate to a distant server.
+    std::chrono::milliseconds gathering_time() const;
     // Submits the pending batch unless one is running, and returns whether it did.
     bool start();
     void finish(bool waits);
@@ -35,6 +38,8 @@ public:
 private:
     using row_span = std::span<const bulk::row>;
 
+    bool may_commit_early(row_span rows) const;
+    void expect_refill();
     void submit(std::vector<statement> statements, row_span rows, bool ignores_foreign_keys);
     void switch_foreign_keys(bool ignores);
     void recover(const sql_error& error);
@@ -50,6 +55,10 @@ private:
     outcomes report_;
     std::unique_ptr<bulk> pending_, running_;
     std::vector<statement> submitted_;
+    const bool is_distant_;
+    bool commits_early_ = false;  // the running batch
+    broker::clock::time_point started_at_, gather_until_;
+    std::size_t expected_rows_ = 0;
     bool ignores_foreign_keys_ = false, session_ignores_foreign_keys_ = false;
     bool has_warned_of_foreign_key_ = false, has_failed_ = false;
 };

@@ -184,6 +184,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
 void publisher::flush() {
     turn_.restart();
     ++turns_;
+    if (const auto wait = writer_->gathering_time(); wait.count() > 0) return hurry(wait);
     if (writer_->start()) hurry();
 }
 
