@@ -17,8 +17,10 @@ public:
     explicit reply_view(const redisReply* raw) noexcept : raw_(raw) {}
 
     bool is(int type) const noexcept { return raw_ != nullptr && raw_->type == type; }
-    std::size_t size() const noexcept { return is(REDIS_REPLY_ARRAY) ? raw_->elements : 0; }
-    reply_view operator[](std::size_t index) const noexcept { return reply_view(index < size() ? raw_->element[index] : nullptr); }
+    std::size_t size() const noexcept { return raw_ != nullptr && raw_->type == REDIS_REPLY_ARRAY ? raw_->elements : 0; }
+    reply_view operator[](std::size_t index) const noexcept {
+        return reply_view(raw_ != nullptr && index < size() ? raw_->element[index] : nullptr);
+    }
     std::string_view text() const noexcept { return raw_ != nullptr && raw_->str != nullptr ? std::string_view(raw_->str, raw_->len) : ""; }
     std::int64_t integer() const noexcept { return is(REDIS_REPLY_INTEGER) ? raw_->integer : 0; }
     // In an array of alternating names and values.

@@ -321,7 +321,7 @@ void consumer::reclaim(const std::string& count) {
 }
 
 void consumer::start_round(std::size_t count, bool may_block) {
-    constexpr std::size_t max_reads = 256;
+    constexpr std::size_t max_reads = 256, max_entries_ahead = 64;
     const bool is_first_round = round_.count == 0;
     // Trimming is most likely to overtake a reader that is behind, so its last check must be recent.
     const bool is_behind = may_be_behind_ && !config_.subscriber_mode;
@@ -338,7 +338,10 @@ void consumer::start_round(std::size_t count, bool may_block) {
     round_.entries = 0;
     round_.blocks = may_block && !is_behind;
     round_.awaits_check = is_behind;
-    std::vector<std::string> arguments{"COUNT", std::to_string(count)};
+    // A reply is held whole, so small ones limit the excess over the byte budget if entries suddenly grow.
+    const std::size_t parts = round_.reads == 1 ? 1 : (count + max_entries_ahead - 1) / max_entries_ahead;
+    round_.reads *= parts;
+    std::vector<std::string> arguments{"COUNT", std::to_string((count + parts - 1) / parts)};
     if (round_.blocks) arguments.insert(arguments.end(), {"BLOCK", std::to_string(config_.block_ms)});
     arguments.insert(arguments.end(),
                      {"STREAMS", std::string(std::string_view(config_.stream)), config_.subscriber_mode ? last_read_ : ">"});
