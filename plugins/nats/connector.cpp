@@ -97,7 +97,8 @@ std::string reason(natsStatus status) {
     const char* const text = nats_GetLastError(&last);
     if (!text || last != status) return natsStatus_GetText(status);
     const std::string_view all = text;  // "(file.c:12): what"
-    return std::string(all.starts_with('(') && all.find("): ") != all.npos ? all.substr(all.find("): ") + 3) : all);
+    const std::string_view detail = all.starts_with('(') && all.find("): ") != all.npos ? all.substr(all.find("): ") + 3) : all;
+    return detail.empty() ? natsStatus_GetText(status) : std::string(detail);
 }
 
 connection_handle connector::connect(const config& with) {

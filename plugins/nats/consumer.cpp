@@ -57,6 +57,7 @@ void consumer::open_jetstream() {
     if (consumer_.is_new && !config_.subscriber_mode) report_created(sdk::join("the consumer '", consumer_.name, '\''));
     report_limits(stream);
     gaps_->attach(*jetstream_, stream, consumer_);
+    is_redelivering_ = consumer_.ack_pending != 0;
     if (requires_order_) recovery_.emplace(host(), consumer_.name);
     inbox_ = "_INBOX." + broker::unique_name() + '.';
     connection_->subscribe(inbox_ + '*');
@@ -94,9 +95,39 @@ unsettled_messages consumer::unsettled(bool includes_held) const {
 }
 
 // A slow response or an election is no reason to give up the messages in flight. A lasting fault also fails the next pull.
-void consumer::check_for_gaps() try { gaps_->check(*jetstream_, unsettled(true)); } catch (const sdk::failure& failed) {
+void consumer::check_for_gaps() try {
+    const consumer_info reader = gaps_->check(*jetstream_, unsettled(true));
+    const bool has_waiting_competitor = pulls_.empty() && reader.open_pulls != 0;
+    if (has_waiting_competitor) release_excess();
+} catch (const sdk::failure& failed) {
     if (failed.answer != sdk::status::disconnected) throw;
     connection_->check();
+}
+
+// A paused or stalled route keeps one batch. A release counts as a delivery, so no message is released twice, and none under a limit.
+void consumer::release_excess() {
+    constexpr std::chrono::seconds patience{2};
+    if (requires_order_ || consumer_.max_deliver > 0 || broker::clock::now() - taken_at_ < patience) return;
+    for (message& fetched : std::exchange(backlog_, {})) {
+        const char* const ack_subject = natsMsg_GetReply(fetched.get());
+        if (backlog_.size() < batch_size_ || delivery_of(ack_subject).count > 1) {
+            backlog_.push_back(std::move(fetched));
+            continue;
+        }
+        gaps_->note_acknowledgements();
+        connection_->publish(ack_subject, "-NAK");
+        backlog_bytes_ -= size_of(fetched);
+    }
+}
+
+void consumer::warn_of_last_deliveries() {
+    if (consumer_.max_deliver <= 0) return;
+    const auto is_last = [this](std::string_view ack_subject) { return delivery_of(ack_subject).count >= consumer_.max_deliver; };
+    const auto ack_subject_of = [](const message& fetched) { return natsMsg_GetReply(fetched.get()); };
+    const auto count = std::ranges::count_if(held_, is_last) + std::ranges::count_if(backlog_, is_last, ack_subject_of);
+    if (count == 0) return;
+    host().warning(count, " unacknowledged messages have reached the max_deliver of the consumer \"", consumer_.name,
+                   "\" and will not be redelivered: raise or remove that limit");
 }
 
 // NATS 2.9 repeats a message if it has one to redeliver and finds only a pull whose inbox is gone. So the inbox stays until the pull
@@ -122,6 +153,7 @@ void consumer::return_read_ahead() {
     // The question makes the server forget our pull. 2.9 would try to serve that, and repeat another message in the place of this one.
     jetstream_->consumer(consumer_.name);
     tell_of_all_held("-NAK");
+    warn_of_last_deliveries();
 }
 
 void consumer::close() noexcept {
@@ -141,6 +173,7 @@ void consumer::close() noexcept {
     held_.clear();
     pulls_ = {};
     backlog_bytes_ = 0;
+    message_bytes_ = 0;
     is_unsubscribed_ = false;
     inbox_.clear();
     recovery_.reset();
@@ -181,6 +214,7 @@ void consumer::serve() {
 bool consumer::admits(const char* ack_subject) {
     const delivery delivered = delivery_of(ack_subject);
     gaps_->note_delivery(delivered);
+    is_redelivering_ = delivered.count > 1;
     if (!recovery_ || recovery_->admits(delivered)) return true;
     // If the original is settled, the server may have lost its acknowledgement.
     const unsettled_messages in_flight = unsettled(true);
@@ -222,6 +256,7 @@ void consumer::take_status(const message& received) {
     pulls_.note_end(id, broker::number_in<std::int64_t>(header_of(received, "Nats-Pending-Messages")));
     if (is_full && id == unserved_pull_)
         throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that limit");
+    if (is_full && recovery_) recovery_->note_full_pull();
     if (is_full) message_bytes_ = std::min(4 * message_bytes_, pull_bytes);  // or the next pulls ahead would be too small as well
     const bool is_end_of_pull = status == "408" || status == "404" || is_full || text == "Batch Completed";
     if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_.name, "\": ", status, ' ', text);
@@ -251,15 +286,31 @@ void consumer::end_overdue_pulls() {
     pulls_.forget_overdue(now);
 }
 
+bool consumer::expects_redeliveries() const noexcept { return is_redelivering_ || (recovery_ && recovery_->expects_redeliveries()); }
+
+// How many messages of the recent size fit a pull, or 0 if their size is unknown.
+std::int64_t consumer::messages_within(std::int64_t bytes) const noexcept {
+    return message_bytes_ == 0 ? 0 : std::max<std::int64_t>(within(bytes, consumer_.max_bytes) / message_bytes_, 1);
+}
+
 // Any message fits this pull.
 void consumer::pull_first(std::int64_t batch_size) {
     const std::int64_t largest_message = natsConnection_GetMaxPayload(connection_->get()) + 8192;
     const std::int64_t bytes = std::max(pull_bytes, largest_message);
-    // NATS 2.9 postpones a redelivery that exceeds the byte limit of a pull, so the number of messages bounds the size instead.
-    if (recovery_ && recovery_->expects_redeliveries())
-        unserved_pull_ = send_pull(std::min(batch_size, 4 * bytes / largest_message), 0);
+    const std::int64_t messages = within(batch_size, messages_within(bytes));
+    if (!expects_redeliveries()) {
+        unserved_pull_ = send_pull(messages, bytes);
+        return;
+    }
+    // NATS 2.9 postpones a redelivery that exceeds the byte limit of a pull, and repeats another message. So the limit is generous, or
+    // the number of messages bounds the size instead.
+    const std::int64_t max_bytes = 4 * bytes;
+    const std::int64_t safe_count = max_bytes / largest_message;
+    const std::int64_t likely_count = std::min(messages, messages_within(max_bytes) / 2);
+    if (likely_count > safe_count && (!recovery_ || recovery_->tolerates_full_pull()))
+        send_pull(likely_count, max_bytes);
     else
-        unserved_pull_ = send_pull(batch_size, bytes);
+        send_pull(std::min(messages, safe_count), 0);
 }
 
 // A pull follows the earlier acknowledgements on the connection. So the server never has more unacknowledged messages than the input
@@ -268,15 +319,15 @@ void consumer::pull_ahead(std::int64_t batch_size) {
     constexpr std::int64_t min_bytes = 1 << 20;
     constexpr std::int64_t waiting_share = 32;  // other readers of the consumer need room for their pulls
     const auto window = static_cast<std::int64_t>(window_.size(broker::clock::now()));
-    const bool is_recovering = recovery_ && recovery_->expects_redeliveries();
-    if (window <= batch_size || is_recovering) return;
+    const bool is_lost_at_stop = consumer_.max_deliver == 1;
+    if (window <= batch_size || expects_redeliveries() || is_lost_at_stop) return;
     const std::int64_t max_unacknowledged = batch_size * (send_window_ + 2);
     const std::int64_t max_awaited = std::min(window, max_unacknowledged - std::ssize(held_)) - std::ssize(backlog_);
     const std::int64_t messages = std::min(batch_size, window / 4 + 1);
     const std::int64_t bytes = std::max(min_bytes, messages * message_bytes_ * 5 / 4);
     while (pulls_.awaited() + messages <= max_awaited && pulls_.size() < consumer_.max_waiting / waiting_share) {
         if (backlog_bytes_ + pulls_.max_bytes() + bytes > read_ahead_bytes()) return;
-        send_pull(messages, bytes);
+        send_pull(within(messages, messages_within(bytes)), bytes);
     }
 }
 
@@ -319,7 +370,9 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     }
     if (to.size() != 0) quiet_.restart();
     if (!jetstream_) return;
-    window_.note_progress(to.size(), broker::clock::now());
+    taken_at_ = broker::clock::now();
+    batch_size_ = call.max_messages();
+    window_.note_progress(to.size(), taken_at_);
     pull(call.max_messages());
 }
 

@@ -52,6 +52,8 @@ private:
     unsettled_messages unsettled(bool includes_held) const;
     sdk::message_id id_of(const delivery& delivered) const;
     void check_for_gaps();
+    void release_excess();
+    void warn_of_last_deliveries();
     void finish_pull();
     void return_read_ahead();
     std::chrono::nanoseconds pull_duration() const;
@@ -59,6 +61,8 @@ private:
     std::int64_t read_ahead_bytes() const;
     void pull(std::int64_t batch_size);
     void end_overdue_pulls();
+    bool expects_redeliveries() const noexcept;
+    std::int64_t messages_within(std::int64_t bytes) const noexcept;
     void pull_first(std::int64_t batch_size);
     void pull_ahead(std::int64_t batch_size);
     std::uint64_t send_pull(std::int64_t messages, std::int64_t bytes);
@@ -98,6 +102,9 @@ private:
     broker::adaptive_window window_;              // of the messages that are awaited or in backlog_
     std::int64_t backlog_bytes_ = 0;
     std::int64_t message_bytes_ = 0;  // the mean of the last arrivals
+    bool is_redelivering_ = false;    // the server sends redeliveries first, so a new message ends them
+    std::size_t batch_size_ = 0;
+    broker::clock::time_point taken_at_;
     broker::pace extended_;
     bool has_unconfirmed_replies_ = false;
     std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies

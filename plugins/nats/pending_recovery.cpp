@@ -2,7 +2,22 @@
 
 namespace mqb::nats {
 
+namespace {
+
+// A message that is already queued for redelivery would keep its place. A NAK with a delay takes it out of that queue.
+void requeue_from(jetstream& server, const consumer_info& reader, std::int64_t first) {
+    server.acknowledge_from(reader, first, sdk::join(R"(-NAK {"delay":)", reader.ack_wait.count(), '}'));
+    server.acknowledge_from(reader, first, "-NAK");
+}
+
+}  // namespace
+
 bool pending_recovery::may_pull(jetstream& server) {
+    if (state_ == state::interrupted && requested_) {
+        requeue_from(server, *requested_, static_cast<std::int64_t>(highest_sequence_) + 1);
+        requested_.reset();
+        state_ = state::ready;
+    }
     if (state_ == state::ready) return true;
     const bool is_overdue = broker::clock::now() >= deadline_;
     if (state_ == state::awaiting_expiry) return is_overdue;
@@ -41,9 +56,8 @@ void pending_recovery::request_redelivery(jetstream& server, const consumer_info
     }
     host_.info("to keep the order, ", expected_, " unacknowledged messages of the consumer \"", consumer_name_,
                "\" are redelivered first, which duplicates any that another client still holds", broker::pending_first_advice);
-    // A message that is already queued for redelivery would keep its place. A NAK with a delay takes it out of that queue.
-    server.acknowledge_from(reader, first, sdk::join(R"(-NAK {"delay":)", reader.ack_wait.count(), '}'));
-    server.acknowledge_from(reader, first, "-NAK");
+    requeue_from(server, reader, first);
+    requested_ = reader;
 }
 
 bool pending_recovery::admits(const delivery& delivered) {

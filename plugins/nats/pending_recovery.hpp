@@ -14,6 +14,7 @@ namespace mqb::nats {
 //   awaiting_pulls   A pull of the earlier connection may still be open, and would take messages.
 //   observing        Messages are pending and no pull is open. A new pull proves a live competitor, which keeps its messages.
 //   awaiting_expiry  There are too many sequences to name, so the pending messages are left to expire.
+//   interrupted      A redelivery exceeded the byte limit of a pull and may have lost its place, so the rest is requested again.
 //   ready            The input may pull.
 // Threads: one. Errors: as for jetstream.
 class pending_recovery {
@@ -28,9 +29,14 @@ public:
     // The server sends such copies after a stall beyond ack_wait. Warns once about any other message that is out of order.
     bool admits(const delivery& delivered);
     void note_returned() noexcept { recognises_copies_ = false; }
+    // Whether the order can be restored after a pull that ends at its byte limit.
+    bool tolerates_full_pull() const noexcept { return !expects_redeliveries() || requested_.has_value(); }
+    void note_full_pull() noexcept {
+        if (expects_redeliveries() && requested_) state_ = state::interrupted;
+    }
 
 private:
-    enum class state { awaiting_pulls, observing, awaiting_expiry, ready };
+    enum class state { awaiting_pulls, observing, awaiting_expiry, interrupted, ready };
 
     void request_redelivery(jetstream& server, const consumer_info& reader);
 
@@ -40,6 +46,7 @@ private:
     broker::clock::time_point deadline_ = broker::clock::now() + 3 * pull_time;
     std::int64_t observed_deliveries_ = 0;
     std::int64_t expected_ = 0;
+    std::optional<consumer_info> requested_;  // the consumer when redelivery was requested, until an interruption
     std::uint64_t highest_sequence_ = 0;
     // While it holds, every delivery has come to this connection in order: `recovered_`, and then all from `first_new_sequence_` on.
     bool recognises_copies_ = true;

@@ -2,6 +2,7 @@
 
 import asyncio
 import importlib
+import json
 import sys
 import threading
 
@@ -9,7 +10,7 @@ import bridge
 import broker_faults
 import servers
 from proxy import Proxy
-from routes import file, numbers
+from routes import file, numbers, route
 
 sys.path.append(f"{servers.CACHE}/clients")
 nats = importlib.import_module("nats")
@@ -27,7 +28,7 @@ class Distance(broker_faults.Case):
         self.lock = threading.Lock()
         self.link = self.enterContext(Proxy())
         self.link.target, self.link.round_trip, self.link.rewrite = self.server.port, 0.04, self.observe
-        self.pulls_at_once = self.pending = self.max_pending = self.extensions = 0
+        self.pulls_at_once = self.pending = self.max_pending = self.extensions = self.pulls = self.full_pulls = 0
 
     def observe(self, piece):
         self.pulls_at_once = max(self.pulls_at_once, piece.count(b'{"batch":'))
@@ -35,6 +36,8 @@ class Distance(broker_faults.Case):
             self.pending += piece.count(f"MSG {self.name}.all ".encode()) - piece.count(b"+ACK")
             self.max_pending = max(self.max_pending, self.pending)
         self.extensions += piece.count(b"+WPI")
+        self.pulls += piece.count(b'{"batch":')
+        self.full_pulls += piece.count(b"Exceeds MaxBytes")
         return piece
 
     def ask(self, request):
@@ -97,6 +100,81 @@ class Distance(broker_faults.Case):
         self.until_delivered(running, "1000")
         self.stop(running)
         self.assert_all(self.lines() + self.received(self.server.input(self.name, durable="d")), numbers(10_000))
+
+    def abandon(self, count, *, returns=False, **limits):
+        """Another client fetches so many messages, and leaves without acknowledging them."""
+
+        async def fetch(api):
+            await api.add_consumer(self.name, durable_name="d", ack_wait=600, max_ack_pending=10_000)
+            reader = await api.pull_subscribe_bind("d", self.name)
+            held = []
+            while len(held) < count:
+                held += await reader.fetch(min(count - len(held), 100), timeout=bridge.PATIENCE)
+            for message in held if returns else []:
+                await message.nak()
+            config = {"durable_name": "d", "ack_policy": "explicit", "ack_wait": 600 * 10**9, "max_ack_pending": 10_000} | limits
+            return json.dumps({"stream_name": self.name, "config": config}).encode()
+
+        async def configure(request):
+            async with await nats.connect(self.server.url(), connect_timeout=bridge.PATIENCE) as client:
+                return await client.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{self.name}.d", request, timeout=bridge.PATIENCE)
+
+        self.assertNotIn(b'"error"', asyncio.run(configure(self.ask(fetch))).data)
+
+    def test_an_ordered_route_recovers_whole_batches(self):
+        source = self.backlog(numbers(3000))
+        self.abandon(3000)
+        self.drain(source, file("out"), require=["ordered"])
+        self.assertEqual(self.lines(), numbers(3000))
+        self.assertLess(self.pulls, 30)
+
+    def test_recovery_keeps_the_order_when_a_pull_overflows(self):
+        payloads = numbers(100) + [number + "x" * 30_000 for number in numbers(20, 100)] + numbers(200, 120)
+        source = self.backlog(payloads)
+        self.abandon(300, max_bytes=100_000)
+        self.drain(source, file("out"), require=["ordered"])
+        self.assertTrue(self.lines() == payloads, "the messages arrive once and in order")
+        self.assertEqual(self.full_pulls, 1)
+
+    def test_returned_messages_arrive_once_under_the_consumers_max_bytes(self):
+        payloads = [number + "x" * 200 for number in numbers(1500)]
+        source = self.backlog(payloads)
+        self.abandon(1000, returns=True, max_bytes=100_000)
+        running = self.resume(source)
+        self.until_delivered(running, payloads[-1])
+        self.assertTrue(self.lines() == payloads, "the messages arrive once and in order")
+
+    def pause_midway(self, source):
+        running = self.resume(source, batch_size=BATCH)
+        self.until_delivered(running, "1000")
+        self.command("pause", "r")
+        return running
+
+    def test_a_paused_route_leaves_all_but_one_batch_to_a_competitor(self):
+        self.pause_midway(self.backlog(numbers(10_000), ack_wait_ms=600_000))
+        competitor = {"r": route(self.server.input(self.name, durable="d"), file("other"))}
+        self.start("run", self.write("other.json", json.dumps(competitor)), "--state-dir", "other-state")
+        self.until(lambda: len(self.lines() + self.lines("other")) >= 10_000 - BATCH)
+        self.command("resume", "r")
+        self.until(lambda: len(self.lines() + self.lines("other")) >= 10_000)
+        self.assertCountEqual(self.lines() + self.lines("other"), numbers(10_000))
+
+    def test_a_consumer_that_delivers_once_gives_up_one_batch_with_a_warning(self):
+        source = self.backlog(numbers(10_000))
+        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_deliver=1))
+        running = self.pause_midway(source)
+        self.stop(running)
+        lost = self.consumer().delivered.stream_seq - len(self.lines())
+        self.assertLessEqual(lost, BATCH)
+        self.assertIn(f" {lost} unacknowledged messages have reached the max_deliver", running.text)
+
+    def test_a_silent_link_is_reported_with_a_reason(self):
+        running = self.resume(self.backlog(numbers(1), connect_timeout_ms=1000))
+        self.until_delivered(running, numbers(1)[0])
+        self.link.silence()
+        self.until(lambda: running.wait_a_moment() and self.link.accepted > 1)
+        self.stop(running)
+        self.assertIn(f'stream "{self.name}": Timeout', running.text)
 
 
 if __name__ == "__main__":
