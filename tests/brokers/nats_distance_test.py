@@ -144,6 +144,14 @@ class Distance(broker_faults.Case):
         self.until_delivered(running, payloads[-1])
         self.assertTrue(self.lines() == payloads, "the messages arrive once and in order")
 
+    def test_returned_messages_of_mixed_sizes_arrive_once(self):
+        payloads = numbers(100) + [number + "x" * 100_000 for number in numbers(120, 100)] + numbers(100, 220)
+        source = self.backlog(payloads)
+        self.abandon(300, returns=True)
+        running = self.resume(source)
+        self.until_delivered(running, payloads[-1])
+        self.assertTrue(self.lines() == payloads, "the messages arrive once and in order")
+
     def pause_midway(self, source):
         running = self.resume(source, batch_size=BATCH)
         self.until_delivered(running, "1000")
