@@ -48,7 +48,8 @@ void consumer::close() noexcept {
     session_.reset();
     replies_.reset();
     unconfirmed_replies_ = 0;
-    unsettled_ = unacknowledged_ = in_window_ = 0;
+    unsettled_ = unacknowledged_ = 0;
+    window_check_ = {};
     is_given_back_ = has_asked_for_end_ = false;
 }
 
@@ -72,8 +73,17 @@ void consumer::serve() {
 void consumer::flush() {
     await_replies();
     if (!may_write()) return;
+    window_check_.note_acknowledgement(session_->socket());
     session_->write_queued();
-    unacknowledged_ = in_window_ = 0;
+    unacknowledged_ = 0;
+}
+
+void consumer::check_window() {
+    if (!config_.is_v5() || config_.qos == 0 || has_warned_of_window_) return;
+    has_warned_of_window_ = window_check_.count_message(session_->socket(), config_.window());
+    if (has_warned_of_window_)
+        host().warn(sdk::join("the broker sends more unacknowledged messages than max_inflight allows (", config_.window(),
+                              "), as Mosquitto 2.0.11 does: a crash may repeat many of them"));
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
@@ -87,7 +97,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         }
         if (!to.takes(call, messages.front().payload.size())) break;
         messages.front().head.add_to(to, messages.front().payload);
-        in_window_ += messages.front().needs_acknowledgement;
+        if (messages.front().needs_acknowledgement) check_window();
         messages.pop_front();
     }
     is_caught_up_ = to.size() == 0;
@@ -95,9 +105,6 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     receipts.resize(to.size());
     unsettled_ += to.size();
     unacknowledged_ += to.size();
-    if (config_.is_v5() && config_.qos != 0 && in_window_ > config_.window() && !std::exchange(has_warned_of_window_, true))
-        host().warn(sdk::join("the broker sends more unacknowledged messages than max_inflight allows (", config_.window(),
-                              "), as Mosquitto 2.0.11 does: a crash may repeat many of them"));
     if (to.size() != 0) quiet_.restart(), has_asked_for_end_ = false;
 }
 

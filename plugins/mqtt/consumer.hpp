@@ -3,6 +3,7 @@
 
 #include "client_id.hpp"
 #include "session.hpp"
+#include "window_check.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -42,6 +43,7 @@ private:
     bool may_read() const noexcept { return !may_write() || !session_->has_unwritten(); }
 
     void check_session();
+    void check_window();
     session& reply_session();
     void await_replies();
 
@@ -58,7 +60,7 @@ private:
     bool shares_session_ = false;  // the broker has refused that connection
     bool had_session_ = false, has_warned_of_window_ = false;
     std::uint32_t unsettled_ = 0, unacknowledged_ = 0;  // the latter: given since the last write
-    std::uint32_t in_window_ = 0;                       // of those, the ones with QoS 1
+    window_check window_check_;
     bool is_given_back_ = false, has_asked_for_end_ = false;
     bool is_caught_up_ = false;     // the last take found nothing
     bool expects_receive_ = false;  // keeps the socket watched after a take, so that the next receive need not wake the thread

@@ -27,6 +27,7 @@ public:
             broker::omissions& left_out, const std::function<bool()>& is_stopping);
     session(const session&) = delete;
 
+    int socket() const noexcept { return mosquitto_socket(get()); }
     pollfd watched(bool reads, bool writes) const noexcept;
     // Takes a packet or a few; false: nothing is there.
     bool read();

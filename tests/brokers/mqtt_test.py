@@ -241,6 +241,26 @@ class Mqtt(contract.Contract, routes.Case):
         running = self.drain(self.server.input(self.name, url=self.server.url(port=front.port), max_inflight=5), None)
         self.assertIn("more unacknowledged messages than max_inflight allows (5)", running.text)
 
+    def test_E10_a_default_window_larger_than_a_batch_is_checked(self):
+        _, target = self.prepare()
+        front, window = self.enterContext(proxy.Proxy()), b"\x21\x03\x84"  # a Receive Maximum of 900
+        front.target, front.rewrite = self.server.port, lambda data: data.replace(window, b"\x21\x10\0", 1) if b"MQTT" in data else data
+        source = self.server.input(self.name, url=self.server.url(port=front.port))
+        slow = file("out") | {"middlewares": [{"delay": {"delay_ms": 200}}]}  # the socket fills meanwhile
+        for count, is_exceeded in ((900, False), (4000, True)):
+            self.send(numbers(count), target)
+            running = self.drain(source, slow)
+            self.assertEqual("than max_inflight allows (900)" in running.text, is_exceeded, running.text)
+
+    def test_E10_acknowledged_messages_do_not_count_towards_the_window(self):
+        _, target = self.prepare()
+        running = self.until_state(self.host(r=route(self.server.input(self.name, max_inflight=10), file("out"), batch_size=2)))
+        for total in range(5, 30, 5):
+            self.send(numbers(5), target)
+            self.until(lambda total=total: len(self.lines()) == total)
+        self.stop(running)
+        self.assertNotIn("than max_inflight allows", running.text)
+
     def test_E14_a_request_is_redelivered_until_its_reply_is_confirmed(self):
         self.prepare()
         client, front, swallowed = self.client(self.name + "-replies"), self.enterContext(proxy.Proxy()), []
