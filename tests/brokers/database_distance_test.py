@@ -8,7 +8,7 @@ import broker_faults
 import databases
 import redis
 from proxy import Proxy
-from routes import numbers
+from routes import file, numbers
 
 BATCH = 50
 SEND_WINDOW = 6
@@ -132,6 +132,16 @@ class PostgreSql(Distant):
         self.assertEqual([json.loads(row)["id"] for row in rows], list(range(1, 5001)))
         self.assertIn(saves, range(5000 // BOUND, 5000 // BATCH // 2))
         self.assertEqual(self.drain_again(source)[0], [])
+
+    def test_a_refused_cursor_save_fails_the_stop(self):
+        self.server.sql("CREATE TABLE refused (id serial PRIMARY KEY)", "INSERT INTO refused SELECT generate_series(1, 50000)")
+        source = self.server.table("refused", cursor_column="id", cursor_id="c")
+        source["sqlx"]["url"] = self.distant_url()
+        running = self.resume(source, file("out") | {"middlewares": [{"delay": {"delay_ms": 300}}]}, batch_size=BATCH)
+        self.until(lambda: len(self.lines()) > 2 * BATCH)
+        self.server.sql("ALTER TABLE mqb_cursors_refused ADD CONSTRAINT no_saves CHECK (false) NOT VALID")
+        self.stop(running, code=1)
+        self.assertGreater(running.ledgers()["r"]["returned"], 0)
 
 
 if __name__ == "__main__":

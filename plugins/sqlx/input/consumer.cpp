@@ -13,7 +13,7 @@ consumer::consumer(const sdk::context& made, const config& with) : broker::consu
     if (with.publication)
         source_ = std::make_unique<change_source>(made, with.as_capture());
     else if (with.cursor_column)
-        source_ = std::make_unique<cursor_source>(made, with, [this] { return is_asked(); });
+        source_ = std::make_unique<cursor_source>(made, with);
     else
         source_ = std::make_unique<queue_source>(made, with);
 }
@@ -66,6 +66,15 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (error.answer != sdk::status::rejected) throw;
         throw sdk::bad_config("cannot read rows: ", error.what());
     }
+}
+
+// A waiting receive gets its rows first. Otherwise a fast route would often have none in flight, and save the cursor for each batch.
+sdk::status consumer::settle(sdk::settle_call& call) {
+    if (const auto* const cursor = dynamic_cast<const cursor_source*>(source_.get()))
+        post([this, cursor] {
+            if (is_asked() && cursor->can_defer_save_by_taking()) turn();
+        });
+    return broker::consumer<receipt>::settle(call);
 }
 
 void consumer::try_permissions() {

@@ -20,9 +20,12 @@ public:
     static sdk::promises promise(const capture_config& with);
     static sdk::promises promise(const mysql::capture_settings& settings);
 
+    sdk::status settle(sdk::settle_call& call);
     sdk::status control(sdk::control_call& call);
 
 private:
+    using broker::endpoint<sdk::consumer>::turn;
+
     void request_snapshot(sdk::operation<sdk::control_call>& call);
     void open() override;
     void close() noexcept override { source_->close(); }

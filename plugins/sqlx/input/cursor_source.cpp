@@ -21,8 +21,8 @@ void prefer_index_order(connection& database) {
 
 }  // namespace
 
-cursor_source::cursor_source(const sdk::context& made, const config& with, std::function<bool()> is_asked)
-    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), duplicates_(made), is_asked_(std::move(is_asked)) {
+cursor_source::cursor_source(const sdk::context& made, const config& with)
+    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), duplicates_(made) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
@@ -90,7 +90,6 @@ sdk::checkpoint_reports cursor_source::handle_checkpoint(const sdk::checkpoint_r
 void cursor_source::close() noexcept {
     try {
         watch_.save();
-        if (unsaved_rows_ != 0 && unsettled_rows_ == 0) save();  // the route has stopped instead of taking more rows
     } catch (const std::exception& error) { host_.warning(error.what()); }
     barrier_.reset();
     checkpoint_.reset();
@@ -280,10 +279,10 @@ void cursor_source::give_back(const receipt& of) {
     rewind();
 }
 
-// A save in a distant database costs a round trip, so it can wait for rows that the route has or is about to take.
+// A save in a distant database costs a round trip, so it can wait for the rows in flight. The last of them always causes one,
+// because only a settlement can report a failed save to a route that stops.
 void cursor_source::flush() {
-    const bool expects_settlement = unsettled_rows_ != 0 || (backlog_.size() != 0 && is_asked_());
-    const bool can_wait = is_distant_ && expects_settlement && is_checkpoint_in_source(config_);
+    const bool can_wait = is_distant_ && unsettled_rows_ != 0 && is_checkpoint_in_source(config_);
     if (!can_wait || save_pace_.is_due(std::chrono::seconds(1))) save();
 }
 

@@ -13,8 +13,10 @@ namespace mqb::sqlx {
 // Each round finds the highest new value (the horizon), waits for the writers that could still add rows below it, and reads up to it.
 class cursor_source final : public source {
 public:
-    // `is_asked` tells whether the route is waiting for rows.
-    cursor_source(const sdk::context& made, const config& with, std::function<bool()> is_asked);
+    cursor_source(const sdk::context& made, const config& with);
+
+    // Whether take() has rows at hand whose settlement a save could wait for.
+    bool can_defer_save_by_taking() const noexcept { return is_distant_ && backlog_.size() != 0; }
 
     void open() override;
     void close() noexcept override;
@@ -71,7 +73,6 @@ private:
     backlog backlog_;
     poll_timer polls_;
     const support::duplicate_bound duplicates_;
-    const std::function<bool()> is_asked_;
     bool is_distant_ = false;
     std::size_t unsettled_rows_ = 0;
     std::size_t unsaved_rows_ = 0;  // settled since the last save
