@@ -106,6 +106,19 @@ class Window(broker_faults.Case):
         self.assertEqual(self.link.accepted, 1)
         self.assert_all(self.lines("out", "slow") + self.received(self.source()), payloads)
 
+    def test_a_stall_after_a_fast_phase_keeps_little_more_than_the_route_has_taken(self):
+        self.fill(20_000)
+        running = self.resume(self.source(), slow_from(10_000, 600_000))
+        self.until(lambda: len(self.lines()) > 9000)
+        self.assertGreater(max(self.prefetch_counts), 200)
+
+        def only_prefetched():
+            status = self.status(running)
+            return 20_000 - self.queue().message_count - status["delivered"] - status["in_flight"]
+
+        self.until(lambda: only_prefetched() <= 200)
+        self.assertLessEqual(self.status(running)["in_flight"], 512 * (8 + 2))
+
     def test_a_pause_returns_the_excess_to_a_classic_queue_in_order(self):
         payloads = self.fill(30_000)
         running = self.resume(self.source(queue_type="classic"), require=["ordered"], max_deliveries=1)
