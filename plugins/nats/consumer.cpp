@@ -319,8 +319,8 @@ void consumer::pull_ahead(std::int64_t batch_size) {
     constexpr std::int64_t min_bytes = 1 << 20;
     constexpr std::int64_t waiting_share = 32;  // other readers of the consumer need room for their pulls
     const auto window = static_cast<std::int64_t>(window_.size(broker::clock::now()));
-    const bool is_lost_at_stop = consumer_.max_deliver == 1;
-    if (window <= batch_size || expects_redeliveries() || is_lost_at_stop) return;
+    const bool limits_deliveries = consumer_.max_deliver > 0;  // a stop uses up one of each message that was pulled
+    if (window <= batch_size || expects_redeliveries() || limits_deliveries) return;
     const std::int64_t max_unacknowledged = batch_size * (send_window_ + 2);
     const std::int64_t max_awaited = std::min(window, max_unacknowledged - std::ssize(held_)) - std::ssize(backlog_);
     const std::int64_t messages = std::min(batch_size, window / 4 + 1);

@@ -78,6 +78,12 @@ class Distance(broker_faults.Case):
         self.assert_copies(source, numbers(300))
         self.assertEqual(self.pulls_at_once, 1)
 
+    def test_a_consumer_that_limits_deliveries_gets_one_pull(self):
+        source = self.backlog(numbers(600))
+        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_deliver=3))
+        self.assert_copies(source, numbers(600))
+        self.assertEqual(self.pulls_at_once, 1)
+
     def test_messages_that_outgrow_the_open_pulls_arrive(self):
         self.server = self.enterContext(servers.Nats("max_payload: 4000000"))
         self.link.target = self.server.port
