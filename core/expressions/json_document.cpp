@@ -264,12 +264,15 @@ bool json_document::has_repeated_keys(std::uint32_t place, arena& memory) const 
     if (letter(place) != '{' && letter(place) != '[') return false;
     if (place == 0 && ends_[0] == 4 * top_count_ && !has_escaped_keys_) {
         // An object of scalars. Its keys usually differ in their first two bytes; an empty key has only its quote.
-        std::array<std::uint64_t, 64> seen{};
-        std::uint64_t repeated = 0;
+        std::array<std::uint64_t, 64> seen;  // a word is cleared on first use, which is cheaper than clearing all
+        std::uint64_t cleared = 0, repeated = 0;
         for (std::uint32_t k = 0; k < top_count_; ++k) {
             const char* const key = text_.data() + places_[top_keys_[k]] + 1;
             const std::uint64_t bit = std::uint64_t{1} << (key[0] == '"' ? 0 : key[1] & 63);
-            std::uint64_t& word = seen[static_cast<unsigned char>(key[0]) & 63];
+            const unsigned initial = static_cast<unsigned char>(key[0]) & 63;
+            std::uint64_t& word = seen[initial];
+            if ((cleared >> initial & 1) == 0) word = 0;
+            cleared |= std::uint64_t{1} << initial;
             repeated |= word & bit;
             word |= bit;
         }

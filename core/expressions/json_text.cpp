@@ -1,5 +1,6 @@
 #include "core/expressions/json_text.hpp"
 
+#include <algorithm>
 #include <cstring>
 
 namespace mqb::core::expressions {
@@ -31,6 +32,13 @@ char plain(char escape) noexcept {
         case '/': return escape;
         default: return '\0';
     }
+}
+
+// Escapes are often close together, as in embedded JSON, where a call to memchr costs more than it saves.
+std::size_t next_escape(std::string_view raw, std::size_t from) noexcept {
+    for (const std::size_t end = std::min(from + 8, raw.size()); from < end; ++from)
+        if (raw[from] == '\\') return from;
+    return raw.find('\\', from);
 }
 
 }  // namespace
@@ -90,8 +98,8 @@ char32_t next_character(std::string_view text, std::size_t& at) noexcept {
     return out;
 }
 
-bool has_good_escapes(std::string_view raw) noexcept {
-    for (std::size_t i = raw.find('\\'); i != std::string_view::npos; i = raw.find('\\', i)) {
+[[gnu::flatten]] bool has_good_escapes(std::string_view raw) noexcept {
+    for (std::size_t i = next_escape(raw, 0); i != std::string_view::npos; i = next_escape(raw, i)) {
         if (i + 1 >= raw.size()) return false;
         std::size_t read = 2;
         if (raw[i + 1] == 'u' ? !read_code_point(raw.substr(i), read) : plain(raw[i + 1]) == '\0') return false;

@@ -178,7 +178,10 @@ void transform_schema::put_document(const rule& r, const json_document& from, co
     }
     const std::string_view whole = of->raw(0);
     writing w{*of, memory, to, whole.data()};
-    put(r, 0, at, w);
+    if (of->is_object(0) && (r.types & is_object) != 0 && r.choices.empty())
+        put_object(r, 0, at, w);  // what put would choose
+    else
+        put(r, 0, at, w);
     w.copy_up_to(whole.data() + whole.size());
 }
 
@@ -211,7 +214,7 @@ void transform_schema::put(const rule& r, std::uint32_t where, const place& at, 
     check_choices(r, std::string_view{w.to}.substr(begin), at, w);
 }
 
-void transform_schema::put_value(const rule& r, std::uint32_t where, const place& at, writing& w) {
+[[gnu::noinline]] void transform_schema::put_value(const rule& r, std::uint32_t where, const place& at, writing& w) {
     const value v = w.from.at(where);
     if (r.types != 0 && (types_of(v, r.types) & r.types) == 0) {
         const std::string_view whole = w.from.raw(where);
@@ -234,7 +237,8 @@ void transform_schema::put_value(const rule& r, std::uint32_t where, const place
     }
 }
 
-void transform_schema::put_object(const rule& r, std::uint32_t where, const place& at, writing& w) {
+// Inlines the path of a coerced member, up to put_value and check_choices.
+[[gnu::flatten]] void transform_schema::put_object(const rule& r, std::uint32_t where, const place& at, writing& w) {
     const std::size_t count = r.properties.size();
     const std::span<bool> is_there = w.memory.array<bool>(r.asks_for_all ? count : 0);
     std::ranges::fill(is_there, false);
@@ -314,7 +318,7 @@ void transform_schema::coerce(const rule& r, const value& v, const place& at, wr
     throw is_wrong("coercion", "cannot convert this " + name() + " to " + names_of(r.types) + spellings);
 }
 
-void transform_schema::check_choices(const rule& r, std::string_view written, const place& at, writing& w) {
+[[gnu::noinline]] void transform_schema::check_choices(const rule& r, std::string_view written, const place& at, writing& w) {
     const bool is_read = written_.read(written).empty();
     const bool is_one = is_read && std::ranges::any_of(r.choices, [&](const auto& c) {
                             return are_same(written_, written_.at(0), c->document, c->document.at(0), w.memory);
