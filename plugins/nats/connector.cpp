@@ -108,7 +108,7 @@ connection_handle connector::connect(const config& with) {
     connection_handle made;
     // Without a stream, an input needs the library's buffering, and an output the subjects of "no responders" statuses.
     const bool has_stream = with.stream && !with.no_jetstream && !with.request_reply;
-    const bool is_driven = socket_driver::is_supported && has_stream && !with.tls.is_on();
+    const bool is_driven = socket_driver::is_supported && may_drive_ && has_stream && !with.tls.is_on();
     failover_.connect(servers, [&](const broker::url& server) {
         made = connect_to(with, server, is_driven);
         if (!is_driven || socket_) return;

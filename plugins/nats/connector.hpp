@@ -23,6 +23,8 @@ public:
     connection_handle connect(const config& with);
     // Another connection to the server of the last one.
     connection_handle connect_again(const config& options) { return connect_to(options, server_.value(), false); }
+    // No later connection gets a socket_driver.
+    void use_library_threads() noexcept { may_drive_ = false; }
     void remember_cluster(natsConnection* of);
     // Of the last connection.
     const std::string& address() const noexcept { return address_; }
@@ -38,6 +40,7 @@ private:
     std::optional<broker::url> server_;
     std::string address_;
     std::optional<int> socket_;
+    bool may_drive_ = true;
     const std::shared_ptr<std::atomic<int>> running_attempts_ = std::make_shared<std::atomic<int>>(0);
 };
 

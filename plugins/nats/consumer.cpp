@@ -34,12 +34,23 @@ sdk::status consumer::control(sdk::control_call& call) {
     return broker::consumer<receipt>::control(call);
 }
 
-void consumer::open() {
-    broker::reread_secrets(config_);
+void consumer::open_connection() {
     connection_.emplace(config_, connector_).on_denied_reply = [this](const std::string& why) {
         if (!is_stopping()) host().count("replies_dropped", 1);
         host().warning("a reply is dropped: ", why);
     };
+}
+
+void consumer::reopen_without_driver() {
+    connector_.use_library_threads();
+    jetstream_.reset();
+    open_connection();
+    jetstream_.emplace(*connection_, config_);
+}
+
+void consumer::open() {
+    broker::reread_secrets(config_);
+    open_connection();
     if (config_.no_jetstream) {
         for (const std::string& subject : config_.subject.names())
             connection_->subscribe(subject, config_.subscriber_mode ? "" : "mq-bridge-" + config_.stream.value_or("core"));
@@ -55,6 +66,7 @@ void consumer::open_jetstream() {
     if (stream.is_new) report_created(sdk::join("the stream '", *config_.stream, '\''));
     consumer_ = jetstream_->require_consumer(gaps_->is_replacement(stream) && !config_.subscriber_mode);
     if (consumer_.is_new && !config_.subscriber_mode) report_created(sdk::join("the consumer '", consumer_.name, '\''));
+    if (consumer_.max_deliver > 0 && connection_->is_driven()) reopen_without_driver();  // it can waste a delivery
     report_limits(stream);
     gaps_->attach(*jetstream_, stream, consumer_);
     is_redelivering_ = consumer_.ack_pending != 0;
@@ -240,7 +252,11 @@ void consumer::collect_pulled() {
         bytes += size_of(one);
         backlog_.push_back(std::move(one));
     }
-    if (connection_->lacks_responders()) throw sdk::disconnected("consumer \"", consumer_.name, "\": 503 no responders");
+    // With a driver, nats.c also discards a stored message that is empty and has the header "Status: 503".
+    if (connection_->lacks_responders()) {
+        connector_.use_library_threads();
+        throw sdk::disconnected("consumer \"", consumer_.name, "\": 503 no responders, or a message with that status");
+    }
     if (count == 0) return;
     backlog_bytes_ += bytes;
     message_bytes_ = bytes / count;

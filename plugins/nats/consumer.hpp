@@ -47,6 +47,8 @@ private:
     std::optional<std::uint64_t> lag() override;
     void unsubscribe() override;
 
+    void open_connection();
+    void reopen_without_driver();
     void open_jetstream();
     void report_limits(const stream_info& stream);
     unsettled_messages unsettled(bool includes_held) const;

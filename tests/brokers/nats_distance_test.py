@@ -182,6 +182,23 @@ class Distance(broker_faults.Case):
         self.assertLessEqual(lost, BATCH)
         self.assertIn(f" {lost} unacknowledged messages have reached the max_deliver", running.text)
 
+    def backlog_with_status(self):
+        """nats.c takes the second message for the server's "no responders"."""
+        source = self.backlog(["before"], ack_wait_ms=1000)
+        self.ask(lambda api: api.publish(f"{self.name}.all", b"", headers={"Status": "503"}))
+        self.ask(lambda api: api.publish(f"{self.name}.all", b"after"))
+        return source
+
+    def test_a_message_that_looks_like_a_status_arrives_in_order(self):
+        running = self.resume(self.backlog_with_status(), require=["ordered"])
+        self.until(lambda: "after" in self.lines() or self.link.accepted > 3)
+        self.assertEqual(list(dict.fromkeys(self.lines())), ["before", "", "after"], running.text)
+
+    def test_a_message_that_looks_like_a_status_needs_no_second_delivery_under_a_limit(self):
+        source = self.backlog_with_status()
+        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_deliver=1, ack_wait=3))
+        self.assert_copies(source, ["before", "", "after"])
+
     def test_a_silent_link_is_reported_with_a_reason(self):
         running = self.resume(self.backlog(numbers(1), connect_timeout_ms=1000))
         self.until_delivered(running, numbers(1)[0])
