@@ -94,7 +94,8 @@ milliseconds table_scan::take(sdk::batch& to, std::vector<receipt>& receipts, co
     const milliseconds pause = is_between_passes ? await_next_pass() : milliseconds{};
     if (backlog_.size() == 0 && !is_read_) read_page();
     backlog_.move_to(to, receipts, call);
-    return pause;
+    constexpr milliseconds settlement_pause{20};
+    return lost_connection_ ? settlement_pause : pause;
 }
 
 // Reporting a lost connection returns the rows in flight, which duplicates them and fails the run. They need no connection to settle,
