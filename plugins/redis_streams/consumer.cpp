@@ -189,7 +189,9 @@ void consumer::serve() {
     commands_->poll_posted();
     settlements_.complete_confirmed(commands_->posted_items());
     if (!is_asked()) poll_round();
-    if (!config_.subscriber_mode && backlog_.age() > std::chrono::seconds(1) + 8 * window_.round_trip()) return_prefetched();
+    const bool is_recovering = own_pending_ || claim_until_;  // a page released now would arrive after later entries
+    const bool is_stalled = backlog_.age() > std::chrono::seconds(1) + 8 * window_.round_trip();
+    if (!config_.subscriber_mode && is_stalled && !is_recovering) return_prefetched();
     if (round_.reads != 0 && round_.blocks && !is_asked() && held_.empty()) unblock_read();
     // While the route takes nothing, no read looks for gaps.
     if (has_begun_reading_ && !is_asked() && !round_.is_open() && checked_.is_due(std::chrono::seconds(1))) gaps_.check(*commands_);
