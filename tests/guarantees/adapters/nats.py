@@ -78,7 +78,7 @@ class JetStream(Nats):
         return self.client().jetstream(timeout=bridge.PATIENCE)
 
     def input(self):
-        return self.config(stream=self.name, ack_wait_ms=3000, prefetch_count=100)
+        return self.config(stream=self.name, ack_wait_ms=3000)
 
     def output(self):
         return self.config(stream=self.name)
