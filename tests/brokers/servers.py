@@ -218,8 +218,8 @@ ssl_options.fail_if_no_peer_cert = true
         return subprocess.run([own["MQB_RABBITMQCTL"], "--silent", *words], env=os.environ | own, check=True, capture_output=True, text=True).stdout
 
     def save_new_queues(self):
-        """RabbitMQ saves its list of Raft servers with a delay. After an earlier kill, a new quorum queue or stream stays down."""
-        self.control("eval", "[dets:sync(Table) || Table <- dets:all()].")
+        """RabbitMQ saves new queues with a delay. After an earlier kill, a classic queue can be gone, and a quorum queue or stream stays down."""
+        self.control("eval", "[dets:sync(Table) || Table <- dets:all()], catch mnesia:sync_log().")
 
 
 class Mosquitto(Server):

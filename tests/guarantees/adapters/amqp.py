@@ -36,7 +36,7 @@ class Rabbit(Endpoint):
         self.cell.addCleanup(self.disconnect)
         self.cell.addCleanup(lambda: self.channel().queue_delete(self.name))
         self.declare()
-        if self.cell.fault.method == "crash_server" and "x-queue-type" in self.arguments:
+        if self.cell.fault.method == "crash_server":
             self.server.save_new_queues()
 
     def declare(self):
