@@ -106,8 +106,9 @@ class Case(bridge.Case):
         return running.ledgers()["r"].get("counts", {})
 
     def use_current_library(self, name):
-        """Hosts that this test starts from now on use the newer client library."""
-        self.enterContext(mock.patch.dict(os.environ, LD_PRELOAD=f"{servers.CACHE}/current/lib/{name}"))
+        """Hosts that this test starts from now on use the newer client library, with the OpenSSL that it was built for."""
+        libraries = [f"{servers.CACHE}/current/lib/{one}" for one in ("libcrypto.so.3", "libssl.so.3", name)]
+        self.enterContext(mock.patch.dict(os.environ, LD_PRELOAD=":".join(libraries)))
 
     def assert_weakened(self, source, target, reason):
         """The route warns at connect, and fails if it requires at-least-once delivery."""
