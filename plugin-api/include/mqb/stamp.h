@@ -1,0 +1,34 @@
+/* stamp.h: exactly-once delivery between systems. The input stamps each message; the output commits the stamps together with the
+   data, and answers DONE without writing for a stamp that it has already committed.
+
+   A stamp is the last metadata entry with the key MQB_STAMP_KEY, and has the type MQB_STAMP_TYPE. An input adds it after whatever
+   came from its peer. An output never writes it as part of the message. All integers are little-endian.
+
+     stamp    := (position | id) part:u32*
+     position := 1:u32 log-size:u16 incarnation-size:u16 begin:u128 end:u128 floor:u128 log incarnation
+     id       := 2:u32 zero:u32 id:16-bytes digest:16-bytes retention-ms:u64
+
+   log          Names one sequence of positions and its reader, such as a partition and a consumer group. Not empty.
+   incarnation  Changes whenever a position of this log can come to mean another message.
+   begin, end   begin < end. `end` identifies the message and is the same at each delivery. No other message, earlier or later, has
+                its end in (begin, end]. `begin` is the end of the preceding message where that is known, so that intervals merge.
+   floor        Every message of this log with end <= floor has been finally settled, by whichever replica. 0: none is known to be.
+   id, digest   Hashes of the message's id, and of its payload as it was received.
+   retention-ms How long the output remembers the id, at least. Not 0.
+   part         A middleware that makes several messages of one appends the index of each, the same at each delivery. */
+#ifndef MQB_STAMP_H
+#define MQB_STAMP_H
+#include "metadata.h"
+
+/* Flags of mqb_promises. An instance takes its role only if mqb_create.required_flags has the flag. */
+enum {
+    MQB_GIVES_STAMPS = 131072,  /* consumer: stamps every message. Needs ACKNOWLEDGES */
+    MQB_COMMITS_STAMPS = 262144 /* publisher: skips duplicates, and refuses a missing stamp or a known id with another digest */
+};
+
+enum { MQB_STAMP_POSITION = 1, MQB_STAMP_ID = 2 };
+
+#define MQB_STAMP_KEY "mqb.src.stamp"
+enum { MQB_STAMP_TYPE = 255 };
+
+#endif

@@ -1,0 +1,141 @@
+// What an output has committed of one incarnation of one log.
+#pragma once
+
+#include <mqb/sdk/stamp.hpp>
+
+#include <utility>
+
+namespace mqb::sdk {
+
+namespace detail {
+
+// Intervals that neither overlap nor touch.
+class interval_set {
+public:
+    [[nodiscard]] std::size_t size() const noexcept { return begins_.size(); }
+    // Whether the set has the last position of an interval with this end.
+    [[nodiscard]] bool covers(log_position end) const {
+        const auto found = begins_.lower_bound(end);
+        return found != begins_.end() && found->second < end;
+    }
+    void add(log_position begin, log_position end) {
+        auto at = begins_.lower_bound(begin);
+        for (; at != begins_.end() && at->second <= end; at = begins_.erase(at)) {
+            begin = std::min(begin, at->second);
+            end = std::max(end, at->first);
+        }
+        begins_.emplace_hint(at, end, begin);
+    }
+    void drop_up_to(log_position floor) { begins_.erase(begins_.begin(), begins_.upper_bound(floor)); }
+
+    void encode(std::string& to) const {
+        append_le(to, begins_.size(), 4);
+        for (const auto& [end, begin] : begins_) {
+            append_position(to, begin);
+            append_position(to, end);
+        }
+    }
+    [[nodiscard]] bool decode(stamp_fields& fields) {
+        for (std::uint64_t left = fields.number(4); left > 0; --left) {
+            const log_position begin = fields.position();
+            const log_position end = fields.position();
+            if (end <= begin || (!begins_.empty() && begin <= begins_.rbegin()->first)) return false;
+            begins_.emplace_hint(begins_.end(), end, begin);
+        }
+        return !fields.is_truncated();
+    }
+    friend bool operator==(const interval_set&, const interval_set&) = default;
+
+private:
+    std::map<log_position, log_position> begins_;  // by end
+};
+
+}  // namespace detail
+
+// Takes position stamps. Change a copy during a transaction, and discard the copy unless the commit succeeds.
+//
+//   encoding  := version:u8 floor:u128 intervals count:u32 (end:u128 path-size:u32 path intervals)*      little-endian, ascending
+//   intervals := count:u32 (begin:u128 end:u128)*
+class committed_set {
+public:
+    [[nodiscard]] log_position floor() const noexcept { return floor_; }
+    // The number of intervals and split messages above the floor.
+    [[nodiscard]] std::size_t size() const noexcept { return messages_.size() + parts_.size(); }
+
+    [[nodiscard]] bool contains(const stamp& value) const {
+        if (value.end <= floor_ || messages_.covers(value.end)) return true;
+        if (value.parts.empty()) return false;
+        const auto siblings = parts_.find(parent_of(value));
+        return siblings != parts_.end() && siblings->second.covers(index_of(value).next());
+    }
+
+    // Records the message, then its floor. False: it is a duplicate, and must not be written.
+    bool add(const stamp& value) {
+        const bool is_new = !contains(value);
+        if (is_new && value.parts.empty()) messages_.add(value.begin, value.end);
+        if (is_new && !value.parts.empty()) parts_[parent_of(value)].add(index_of(value), index_of(value).next());
+        raise_floor(value.floor);
+        return is_new;
+    }
+
+    void raise_floor(log_position floor) {
+        if (floor <= floor_) return;
+        floor_ = floor;
+        messages_.drop_up_to(floor);
+        while (!parts_.empty() && parts_.begin()->first.first <= floor) parts_.erase(parts_.begin());
+    }
+
+    [[nodiscard]] std::string encode() const {
+        std::string bytes;
+        detail::append_le(bytes, version, 1);
+        detail::append_position(bytes, floor_);
+        messages_.encode(bytes);
+        detail::append_le(bytes, parts_.size(), 4);
+        for (const auto& [key, indexes] : parts_) {
+            detail::append_position(bytes, key.first);
+            detail::append_le(bytes, key.second.size(), 4);
+            bytes += key.second;
+            indexes.encode(bytes);
+        }
+        return bytes;
+    }
+
+    // Nothing: the bytes are damaged or of a later version. Stop the route then, because an empty set would write duplicates.
+    [[nodiscard]] static std::optional<committed_set> decode(std::string_view bytes) {
+        detail::stamp_fields fields(bytes);
+        if (fields.number(1) != version) return std::nullopt;
+        committed_set result;
+        result.floor_ = fields.position();
+        if (!result.messages_.decode(fields) || !result.decode_parts(fields) || !fields.rest().empty()) return std::nullopt;
+        return result;
+    }
+
+    friend bool operator==(const committed_set&, const committed_set&) = default;
+
+private:
+    static constexpr std::uint8_t version = 1;
+    using parent = std::pair<log_position, std::string>;  // the end of a message, and a part path without its last index
+
+    static parent parent_of(const stamp& part) {
+        return {part.end, std::string(part.parts.substr(0, part.parts.size() - stamp_part_size))};
+    }
+    static log_position index_of(const stamp& part) {
+        return detail::stamp_fields(part.parts.substr(part.parts.size() - stamp_part_size)).number(stamp_part_size);
+    }
+
+    [[nodiscard]] bool decode_parts(detail::stamp_fields& fields) {
+        for (std::uint64_t left = fields.number(4); left > 0; --left) {
+            const log_position end = fields.position();
+            const parent key(end, fields.bytes(fields.number(4)));
+            if (!parts_.empty() && key <= parts_.rbegin()->first) return false;
+            if (!parts_[key].decode(fields)) return false;
+        }
+        return !fields.is_truncated();
+    }
+
+    log_position floor_;
+    detail::interval_set messages_;
+    std::map<parent, detail::interval_set> parts_;
+};
+
+}  // namespace mqb::sdk
