@@ -1,0 +1,1 @@
+"""The pairs of a source and an output, grouped by topic."""
