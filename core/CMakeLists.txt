@@ -151,6 +151,7 @@ add_library(mqb_core STATIC
     route/route_flow.cpp
     route/route_lifecycle.cpp
     route/route_worker.cpp
+    route/stamp_roles.cpp
     route/state_path.cpp
     stateful/aggregate.cpp
     stateful/aggregate_fields.cpp

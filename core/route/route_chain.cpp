@@ -2,6 +2,7 @@
 
 #include "core/limits/chain_probes.hpp"
 #include "core/route/nested_chain.hpp"
+#include "core/route/stamp_roles.hpp"
 #include "core/route/state_path.hpp"
 
 #include <algorithm>
@@ -71,7 +72,9 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     if (!d.replayed_route.empty()) out.plugin_path = "replay." + identity;
     if (const auto input =
             promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(consumer_side)))
-        out.input_flags = input->top.flags;
+        out.input_flags = input->top.flags & ~gives_stamps;
+    // The loader asks an instance to take its role if its input gives stamps. Destinations of dead letters have no role.
+    if (parts.uses_stamps && handles_stamps(d, nested, parts.middlewares)) out.input_flags |= gives_stamps;
     // The counters belong to one running route and outlive its instances, so their address identifies it.
     if (d.requires_exactly_once) out.transaction = reinterpret_cast<std::uintptr_t>(&parts.counters);
     return out;

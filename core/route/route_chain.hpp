@@ -33,6 +33,7 @@ struct chain_parts {
     const instance_directories* directories = nullptr;
     std::size_t worker = 0;          // of several
     chain_probes* probes = nullptr;  // null: the chain is not measured
+    bool uses_stamps = false;
 };
 
 // Leaf, connection, ledger, then the middlewares from the bottom of their list up.

@@ -7,6 +7,7 @@
 #include "core/middlewares/config_fields.hpp"
 #include "core/passing.hpp"
 #include "core/route/nested_chain.hpp"
+#include "core/route/stamp_roles.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/deferred.hpp>
@@ -50,9 +51,10 @@ std::unique_ptr<limit_meter> limit_meter_for(const route_definition& route) {
 }  // namespace
 
 running_route::running_route(route_definition definition, const route_environment& in)
-    : definition_(with_order_warning(std::move(definition), in.log)), in_(in), log_(definition_.borrows_output ? borrower_log_ : in.log),
-      own_clock_(in.clock_for(box_)), meter_(limit_meter_for(definition_)), since_(std::chrono::system_clock::now()),
-      started_(std::chrono::steady_clock::now()) {
+    : uses_stamps_(uses_stamps(definition, in.endpoints)),
+      definition_(with_order_warning(effective_definition(std::move(definition), in.endpoints), in.log)), in_(in),
+      log_(definition_.borrows_output ? borrower_log_ : in.log), own_clock_(in.clock_for(box_)), meter_(limit_meter_for(definition_)),
+      since_(std::chrono::system_clock::now()), started_(std::chrono::steady_clock::now()) {
     probes_.push_back(std::make_unique<chain_probes>(*meter_, meter_->of_route()));
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {
@@ -396,7 +398,8 @@ void add_essential_outputs(const endpoint_definition& output, std::vector<std::s
 }  // namespace
 
 chain_parts running_route::parts(const route_definition& of) {
-    return {of, in_.endpoints, in_.middlewares, log_, box_, clock_, counters_, &links_, &in_.directory_of, 0, probes_.front().get()};
+    return {of, in_.endpoints,         in_.middlewares, log_, box_, clock_, counters_, &links_, &in_.directory_of,
+            0,  probes_.front().get(), uses_stamps_};
 }
 
 boost::asio::awaitable<bool> running_route::make_chains() {
@@ -568,7 +571,7 @@ boost::asio::awaitable<bool> running_route::make_workers() {
             auto worker = std::make_shared<route_worker>(door, box_, in_);
             report_retries_of(worker->links());
             const chain_parts its{definition_, in_.endpoints,    in_.middlewares,   log_,     worker->box(), worker->clock(),
-                                  counters_,   &worker->links(), &in_.directory_of, s.number, &probes};
+                                  counters_,   &worker->links(), &in_.directory_of, s.number, &probes,       uses_stamps_};
             std::vector<std::unique_ptr<publisher>> stack;
             auto making = wrap_output(its, definition_.output, output_->leaf_promises, worker->base(), stack);
             auto made = co_await std::move(making);

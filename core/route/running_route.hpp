@@ -246,6 +246,7 @@ private:
     void on_dead_lettered(std::size_t count, const failure_note& last) override;
     [[nodiscard]] std::string without_secrets(std::string_view text) const override { return log_.without_secrets(text); }
 
+    const bool uses_stamps_;
     const route_definition definition_;
     route_definition without_middlewares_;  // of the output: what the workers share
     const route_environment in_;

@@ -1,6 +1,10 @@
 #include "host/config/exactly_once.hpp"
 
 #include "core/route/route_chain.hpp"
+#include "core/route/stamp_roles.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include <algorithm>
 #include <array>
@@ -14,12 +18,25 @@ namespace {
 constexpr auto replayable_builtins = std::to_array<std::string_view>(
     {"buffer", "delay", "dlq", "echo_guard", "filter", "hop_limit", "id", "limiter", "metadata", "metrics", "random_panic", "transform"});
 
+std::string name_of(const auto& component) { return component.path + '.' + component.type; }
+
+// The loader keeps the flag only for a plugin that declares it. A middleware that also keeps an unassigned flag has declared nothing.
+bool keeps(const core::middleware_definition& middleware, core::side which, std::uint32_t flag, const known_types& types) {
+    constexpr std::uint32_t unassigned = 1U << 31;
+    if (middleware.made_by) return false;
+    if (std::ranges::find(replayable_builtins, middleware.type) != replayable_builtins.end()) return true;
+    core::promises inner;
+    inner.flags = core::promises::acknowledges | flag | unassigned;
+    inner.dispositions = bit(core::disposition::ack) | bit(core::disposition::nack) | bit(core::disposition::reject);
+    const auto kept = types.middlewares.find(middleware.type)->promise(middleware.config, which, inner);
+    return kept && kept->has(flag) && !kept->has(unassigned);
+}
+
 class transaction_check {
 public:
     transaction_check(const core::route_definition& route, const known_types& types) : route_(route), types_(types) {}
 
     [[nodiscard]] std::string of_route() const {
-        if (!takes_part(route_.input, core::consumer_side)) return name_of(route_.input) + " cannot commit its position in a transaction";
         if (route_.max_deliveries != 0) return "max_deliveries has no effect, because a failed delivery aborts the transaction; remove it";
         std::string obstacle = of_middlewares(route_.input, core::consumer_side);
         if (obstacle.empty()) obstacle = of_output(route_.output);
@@ -28,29 +45,15 @@ public:
     }
 
 private:
-    static std::string name_of(const auto& component) { return component.path + '.' + component.type; }
-
     [[nodiscard]] bool takes_part(const core::endpoint_definition& endpoint, core::side which) const {
         if (endpoint.type != route_.input.type) return false;
         const auto promised = core::promise_of_chain(endpoint, which, types_.endpoints, types_.middlewares);
         return promised && promised->leaf.has(core::promises::exactly_once);
     }
 
-    // The loader keeps the flag only for a plugin that declares it. A middleware that also keeps an unassigned flag has declared nothing.
-    [[nodiscard]] bool is_replayable(const core::middleware_definition& middleware, core::side which) const {
-        constexpr std::uint32_t unassigned = 1U << 31;
-        if (middleware.made_by) return false;
-        if (std::ranges::find(replayable_builtins, middleware.type) != replayable_builtins.end()) return true;
-        core::promises inner;
-        inner.flags = core::promises::acknowledges | core::promises::exactly_once | unassigned;
-        inner.dispositions = bit(core::disposition::ack) | bit(core::disposition::nack) | bit(core::disposition::reject);
-        const auto kept = types_.middlewares.find(middleware.type)->promise(middleware.config, which, inner);
-        return kept && kept->has(core::promises::exactly_once) && !kept->has(unassigned);
-    }
-
     [[nodiscard]] std::string of_middlewares(const core::endpoint_definition& endpoint, core::side which) const {
         for (const core::middleware_definition& middleware : endpoint.middlewares) {
-            if (!is_replayable(middleware, which))
+            if (!keeps(middleware, which, core::promises::exactly_once, types_))
                 return name_of(middleware) + " may keep state or repeat a send, which an aborted transaction does not undo";
             for (const core::nested_definition& nested : middleware.nested)
                 if (std::string obstacle = of_dead_letters(nested.endpoint); !obstacle.empty()) return obstacle;
@@ -83,10 +86,91 @@ private:
     const known_types& types_;
 };
 
+class stamp_check {
+public:
+    stamp_check(const core::route_definition& route, const known_types& types) : route_(route), types_(types) {}
+
+    [[nodiscard]] std::string of_route() const {
+        std::string obstacle = of_output(route_.output);
+        if (obstacle.empty()) obstacle = of_input(route_.input);
+        if (obstacle.empty() && route_.max_deliveries != 0)
+            obstacle = "max_deliveries could dead-letter a message that the output has committed; remove it";
+        return obstacle;
+    }
+
+private:
+    [[nodiscard]] std::string of_input(const core::endpoint_definition& input) const {
+        if (core::stamping_middleware(input, types_.middlewares) == nullptr &&
+            !core::leaf_promises(input, core::consumer_side, core::gives_stamps, types_.endpoints))
+            return name_of(input) +
+                   " gives messages no lasting position or id with these options; see docs/exactly-once.md, or declare an id with the "
+                   "middleware unique_id";
+        return of_middlewares(input, core::consumer_side, core::gives_stamps);
+    }
+
+    [[nodiscard]] std::string of_output(const core::endpoint_definition& output) const {
+        if (output.type != "switch" && output.type != "null" &&
+            !core::leaf_promises(output, core::publisher_side, core::commits_stamps, types_.endpoints))
+            return name_of(output) +
+                   " cannot write a message and its position or id in one transaction with these options; docs/exactly-once.md lists the "
+                   "outputs that can";
+        for (const core::nested_definition& branch : output.nested) {
+            if (branch.store) continue;
+            if (std::string obstacle = of_output(branch.endpoint); !obstacle.empty()) return obstacle;
+        }
+        return of_middlewares(output, core::publisher_side, core::commits_stamps);
+    }
+
+    [[nodiscard]] std::string of_middlewares(const core::endpoint_definition& endpoint, core::side which, std::uint32_t role) const {
+        for (const core::middleware_definition& middleware : endpoint.middlewares) {
+            if (middleware.type == "retry")
+                return name_of(middleware) +
+                       " could give up on a message that the output has committed; remove it, since the route retries by itself";
+            if (!keeps(middleware, which, role, types_))
+                return name_of(middleware) + " may keep state, have effects of its own or lose a message's position or id";
+        }
+        return {};
+    }
+
+    const core::route_definition& route_;
+    const known_types& types_;
+};
+
+void add_limits_of(const auto& component, std::string_view schema, std::vector<std::string>& limits) {
+    boost::json::error_code absent;
+    const boost::json::value description = boost::json::parse(schema, absent);
+    const boost::json::value options = boost::json::parse(component.config, absent);
+    const boost::json::value* const properties = description.find_pointer("/properties", absent);
+    if (properties == nullptr || !properties->is_object() || !options.is_object()) return;
+    for (const auto& option : properties->get_object()) {
+        const boost::json::value* const rules = option.value().find_pointer("/x-mqb-warnings", absent);
+        const boost::json::value* value = options.get_object().if_contains(option.key());
+        if (value == nullptr || value->is_null()) value = option.value().find_pointer("/x-mqb-implied-default", absent);
+        if (rules == nullptr || !rules->is_array() || value == nullptr) continue;
+        for (const boost::json::value& rule : rules->get_array()) {
+            const boost::json::value* const mark = rule.find_pointer("/stamps", absent);
+            const boost::json::value* const text = rule.find_pointer("/text", absent);
+            if (mark == nullptr || *mark != true || text == nullptr || !text->is_string()) continue;
+            std::string note{text->get_string()};
+            if (const std::size_t at = note.find("{}"); at != std::string::npos)
+                note.replace(at, 2, value->is_string() ? std::string{value->get_string()} : boost::json::serialize(*value));
+            limits.push_back(name_of(component) + ": " + note);
+        }
+    }
+}
+
 }  // namespace
 
 std::string exactly_once_obstacle(const core::route_definition& route, const known_types& types) {
+    if (core::uses_stamps(route, types.endpoints)) return stamp_check(route, types).of_route();
     return transaction_check(route, types).of_route();
+}
+
+void add_stamp_limits(const core::endpoint_definition& input, const known_types& types, std::vector<std::string>& limits) {
+    if (const core::middleware_definition* const origin = core::stamping_middleware(input, types.middlewares))
+        add_limits_of(*origin, types.middlewares.find(origin->type)->schema(), limits);
+    else
+        add_limits_of(input, types.endpoints.find(input.type)->schema(), limits);
 }
 
 }  // namespace mqb::config

@@ -1,5 +1,6 @@
 #include "host/config/plan.hpp"
 
+#include "core/route/stamp_roles.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 
@@ -13,9 +14,8 @@ namespace mqb::config {
 namespace {
 
 // Warns if the route starts although it does not keep the order that it asks for.
-void warn_of_order(const route_options& options, const planned_route& route, core::promises output, findings& to) {
-    const guarantee& has = *route.has;
-    const core::route_definition& definition = route.definition;
+void warn_of_order(const route_options& options, const core::route_definition& definition, const guarantee& has, core::promises output,
+                   findings& to) {
     std::string text = "the route is not ordered: " + has.disorder;
     if (has.is_ordered_until_crash)
         text += ". An old value can then overwrite a newer one, unless the destination compares versions";
@@ -34,14 +34,18 @@ void warn_of_order(const route_options& options, const planned_route& route, cor
 
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
-    const auto promised = core::promises_of(route.definition, types.endpoints, types.middlewares);
+    const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints);
+    const core::route_definition effective = core::effective_definition(route.definition, types.endpoints);
+    const auto promised = core::promises_of(effective, types.endpoints, types.middlewares);
     if (!promised) {
         // Only bad_config speaks of the file; anything else says that a plugin is not able to answer.
         if (promised.error().what == core::status::bad_config) return to.error(from.at, from.path, promised.error().text);
         route.broken = promised.error().text;
         return;
     }
-    route.has = guarantee_of(ends.input_chain, ends.output_chain, route.definition);
+    chain_promises output_chain = ends.output_chain;
+    if (uses_stamps) output_chain.back().has = promised->output;  // it was planned for a shared transaction, which asks for no order
+    route.has = guarantee_of(ends.input_chain, output_chain, effective);
     route.is_drained_at_stop = ends.input_chain.front().has.has(core::promises::emptied_at_stop);
     const core::promises& source = ends.input_chain.front().has;
     route.input_resumes = source.has(core::promises::keeps_position | core::promises::emptied_at_stop) ||
@@ -55,6 +59,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         if (obstacle.empty()) {
             route.has->how = delivery::exactly_once;
             route.has->weakness.clear();
+            if (uses_stamps) add_stamp_limits(route.definition.input, types, route.limits);
         }
     }
     for (const requirement& wanted : from.options.require) {
@@ -62,7 +67,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         const std::string text = shortfall(wanted.what, *route.has);
         if (!text.empty()) to.error(wanted.at, wanted.path, text);
     }
-    warn_of_order(from.options, route, ends.output_chain.back().has, to);
+    warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
     if ((input.dispositions & core::bit(core::disposition::reject)) == 0)

@@ -155,7 +155,7 @@ void read_rule(const json::object& rule, schema& to) {
     const bool is_durable = is_set(rule, "durable");
     if (table) to.default_table = text_of(*table);
     if (is_durable) to.why_durable = text_of(rule.at("text"));
-    if (!table && !is_durable) to.warnings.push_back(read_warning(rule));
+    if (!table && !is_durable && !is_set(rule, "stamps")) to.warnings.push_back(read_warning(rule));
 }
 
 void read_extensions(const json::object& from, schema& to) {

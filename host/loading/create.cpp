@@ -1,5 +1,6 @@
 #include "host/loading/create.hpp"
 
+#include "core/route/stamp_roles.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/layout.hpp"
@@ -12,6 +13,8 @@
 #include "host/loading/plugin_publisher.hpp"
 #include "host/loading/plugin_store.hpp"
 
+#include <mqb/stamp.h>
+
 #include <boost/asio/use_awaitable.hpp>
 
 #include <utility>
@@ -19,6 +22,8 @@
 namespace mqb::loading {
 
 namespace asio = boost::asio;
+
+static_assert(core::gives_stamps == MQB_GIVES_STAMPS && core::commits_stamps == MQB_COMMITS_STAMPS);
 
 creation::creation(offered what, std::shared_ptr<plugin_services> services, core::instance_context context, std::string config,
                    std::uint32_t side)
@@ -59,6 +64,8 @@ core::result<void> creation::prepare() {
     c.required_flags = context_.requires_at_least_once ? MQB_ACKNOWLEDGES : 0;
     if (context_.keeps_order) c.required_flags |= MQB_ORDERED;
     if (context_.requires_ordered_retry) c.required_flags |= MQB_ORDERED_RETRY;
+    if ((context_.input_flags & core::gives_stamps) != 0)
+        c.required_flags |= side_ == MQB_SIDE_CONSUMER ? core::gives_stamps : core::commits_stamps;
     c.shutdown_timeout_ms = context_.shutdown_timeout_ms;
     c.transaction = context_.transaction;
     c.made = nullptr;

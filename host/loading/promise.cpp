@@ -1,5 +1,6 @@
 #include "host/loading/promise.hpp"
 
+#include "core/route/stamp_roles.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/enter.hpp"
@@ -101,7 +102,7 @@ core::result<core::promises> ask_promises(const offered& what, std::string_view 
         return core::failure{is_known ? to_core(s) : core::status::bad_config, std::move(text)};
     }
     answer = a->answer;
-    answer.flags &= core::promises::all_flags;
+    answer.flags &= core::promises::all_flags | core::gives_stamps | core::commits_stamps;
     answer.dispositions &= all_dispositions;
     if (const std::string_view wrong = contradiction_in(answer, side); !wrong.empty())
         return core::failure{core::status::rejected, what.from->name() + " " + std::string{wrong}};

@@ -5,6 +5,8 @@
 #include "host/loading/abi_text.hpp"
 #include "host/loading/library.hpp"
 
+#include "core/route/stamp_roles.hpp"
+
 #include <mqb/service.h>
 
 #include <boost/json/parse.hpp>
@@ -38,7 +40,9 @@ constexpr flag_name flag_names[] = {{core::promises::acknowledges, "acknowledges
                                     {core::promises::unconfirmed, "unconfirmed"},
                                     {core::promises::exactly_once, "exactly_once"},
                                     {core::promises::redelivers_late, "redelivers_late"},
-                                    {core::promises::orders_on_request, "orders_on_request"}};
+                                    {core::promises::orders_on_request, "orders_on_request"},
+                                    {core::gives_stamps, "gives_stamps"},
+                                    {core::commits_stamps, "commits_stamps"}};
 
 std::vector<std::string> names_of(const core::promises& of) {
     std::vector<std::string> out;

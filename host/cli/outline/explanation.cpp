@@ -1,6 +1,7 @@
 #include "host/cli/outline/explanation.hpp"
 
 #include "core/route/route_chain.hpp"
+#include "core/route/stamp_roles.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -58,7 +59,8 @@ std::string after_a_crash(const promises& source, const promises& output, const 
 }
 
 route_facts facts_of(const route_outline& outline, const config::known_types& types) {
-    const core::route_definition& d = outline.route->definition;
+    const bool uses_stamps = core::uses_stamps(outline.route->definition, types.endpoints);
+    const core::route_definition d = core::effective_definition(outline.route->definition, types.endpoints);
     const promises source =
         core::promise_of_chain(d.input, core::consumer_side, types.endpoints, types.middlewares, d.asks_for_order(core::consumer_side))
             .value()
@@ -77,7 +79,10 @@ route_facts facts_of(const route_outline& outline, const config::known_types& ty
     out.being_sent = std::uint64_t{sends.slots} * sends.window * d.batch_size;
     out.most_bytes = d.max_in_flight_bytes;
     out.memory.push_back(size_text(out.most_bytes) + " for messages in flight, measured as received");
-    out.crash.push_back(after_a_crash(source, output, *outline.route->has, out.being_sent));
+    out.crash.push_back(
+        uses_stamps
+            ? "unacknowledged messages are redelivered, and the output skips those that it has committed; only dead letters can repeat"
+            : after_a_crash(source, output, *outline.route->has, out.being_sent));
     if (sends.one_by_one)
         out.crash.push_back(std::string{"only one message of each "} + (d.orders_by_key(output) ? "key" : "lane") +
                             " is being sent at a time");
