@@ -41,6 +41,7 @@ consumer::consumer(const sdk::context& made, config chosen)
     : sdk::consumer(made), config_(with_checkpoints(with_stream(std::move(chosen), MQB_SIDE_CONSUMER), made)), drains_(made.drains()),
       files_(make_file_order(config_, host(), drains_)), intake_(configured_intake(config_)) {
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
+    if (sdk::must_give_stamps(made) && record_stamps::are_possible(config_)) stamps_ = std::make_unique<record_stamps>(made, config_);
     for (const std::string& text : config_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", config_.path, "': ", text);
 }
 
@@ -52,6 +53,7 @@ sdk::promises consumer::promise(const config& chosen) {
     if (chosen.mode == read_mode::subscribe) kept.clear(MQB_ACKNOWLEDGES);
     if (chosen.is_group() || chosen.remove) kept.keeps_position();
     if (chosen.path == standard_input || chosen.path == "-") kept.finite();
+    if (record_stamps::are_possible(chosen)) kept.set(MQB_GIVES_STAMPS);
     return kept;
 }
 
@@ -87,6 +89,7 @@ void consumer::begin_file() {
     start_known_ = position > 0;
     asks_for_earlier_ = position == 0;
     if (position > 0) resume(position);
+    if (stamps_) stamps_->begin_file(begin_);
     ++readings_;
     has_begun_ = true;
 }
@@ -117,6 +120,7 @@ void consumer::resume(std::uint64_t position) {
 }
 
 sdk::status consumer::receive(sdk::receive_call& call) {
+    if (stamps_) stamps_->require_intact();
     if (rewinds_ && !told_end_) {
         files_->rewind();
         postponed_.reset();
@@ -138,7 +142,7 @@ sdk::status consumer::receive(sdk::receive_call& call) {
         note.lane = lane_;
         note.settled = 0;
         note.ends.clear();
-        intake_->begin(*batch, lane_, files_->keeps_place() ? &note.ends : nullptr);
+        intake_->begin(*batch, lane_, needs_ends() ? &note.ends : nullptr);
         time_slice slice(host());
         try {
             fill(*batch, note.ends, call, slice);
@@ -146,6 +150,7 @@ sdk::status consumer::receive(sdk::receive_call& call) {
         pass_on_warnings();
         if (batch->size() > 0) {
             note.file = files_->current().number;
+            if (stamps_) note.stamped = stamps_->stamp(*batch, note.ends, input());
             files_->gave(batch->size());
             return batch.give(call);
         }
@@ -205,7 +210,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (asks_for_earlier_ && input().position() > 0) {
             if (files_->has_earlier()) {
                 begin_file();
-                intake_->begin(to, lane_, files_->keeps_place() ? &ends : nullptr);
+                intake_->begin(to, lane_, needs_ends() ? &ends : nullptr);
             }
             asks_for_earlier_ = input().position() == 0;
         }
@@ -299,11 +304,12 @@ bool consumer::has_quiet_tail() {
 
 // With the next file; the batch is empty.
 void consumer::go_on(sdk::batch& to, std::vector<std::uint64_t>& ends) {
+    if (stamps_ && files_->current().lost) stamps_->note_truncation(input());
     files_->proceed();
     // In the middle of a member nothing can be begun: a copy of a packed file is read from its beginning, and what was given comes again.
     if (packed_ && input().position() > 0) input().go_to(0);
     begin_file();
-    intake_->begin(to, lane_, files_->keeps_place() ? &ends : nullptr);
+    intake_->begin(to, lane_, needs_ends() ? &ends : nullptr);
 }
 
 look consumer::take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call) {
@@ -403,7 +409,7 @@ void consumer::set_aside(const look& record) {
 bool consumer::put_aside(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call) {
     if (!to.takes(call, broken_.bytes.size())) return false;
     name_source(to.add_broken(broken_.bytes, broken_.reason).lane(lane_), broken_.number);
-    if (files_->keeps_place()) ends.push_back(broken_.end);
+    if (needs_ends()) ends.push_back(broken_.end);
     broken_ = {};
     return true;
 }
@@ -413,6 +419,9 @@ void consumer::settle(sdk::settle_call& call) {
     if (batch.lane != lane_) return call.all_gone();
     if (files_->keeps_place() && call.size() > 0) files_->settle(batch.file, batch.ends[batch.settled + call.size() - 1], call.size());
     batch.settled += call.size();
+    // Without a saved position, a batch that was freed unsettled is redelivered only by the next run.
+    const bool has_settled_prefix = files_->keeps_place() || lane_ == 0;
+    if (batch.stamped && batch.settled > 0 && has_settled_prefix) batch.stamped->floor = batch.ends[batch.settled - 1];
     call.all_ok();
 }
 

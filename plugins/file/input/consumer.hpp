@@ -21,6 +21,7 @@
 #include "formats/intake/time_slice.hpp"
 #include "formats/text_decoder.hpp"
 #include "packed/packed_input.hpp"
+#include "record_stamps.hpp"
 
 namespace mqb::file {
 
@@ -45,7 +46,8 @@ private:
         std::uint64_t lane = 0;
         std::uint64_t file = 0;
         std::uint32_t settled = 0;
-        std::vector<std::uint64_t> ends;  // of a group: the byte behind each message
+        std::vector<std::uint64_t> ends;  // if needs_ends(): the byte behind each message
+        std::shared_ptr<incarnation> stamped;
     };
 
     // A record of which no message can be made, on its way into a batch: its first max_record_bytes bytes.
@@ -72,6 +74,7 @@ private:
     std::size_t read(std::span<char> to) { return packed_ ? packed_->read(to) : input().read(to); }
     std::uint64_t position() noexcept { return packed_ ? packed_->position() : input().position(); }
 
+    bool needs_ends() const noexcept { return files_->keeps_place() || stamps_; }
     void begin_file();
     void resume(std::uint64_t position);
     void go_on(sdk::batch& to, std::vector<std::uint64_t>& ends);
@@ -110,6 +113,7 @@ private:
     block block_;                       // always UTF-8 once the start of the file is known
     std::uint64_t undecoded_size_ = 0;  // if the decoder converts: the size in the file of the block and of what is held back
     std::unique_ptr<intake> intake_;
+    std::unique_ptr<record_stamps> stamps_;  // null unless the route requires exactly_once
     sdk::batch_pool<given> batches_;
     std::uint64_t lane_ = 0;     // another one after a batch was freed unsettled
     std::uint64_t begin_ = 0;    // where reading of this file began

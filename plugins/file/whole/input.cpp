@@ -17,7 +17,9 @@ input::input(const sdk::context& context, config settings)
     for (const std::string& text : settings_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", settings_.path, "': ", text);
 }
 
-sdk::promises input::promise(const config& settings) { return file::consumer::promise(settings).clear(MQB_NEEDS_POLLING); }
+sdk::promises input::promise(const config& settings) {
+    return file::consumer::promise(settings).clear(MQB_NEEDS_POLLING).clear(MQB_GIVES_STAMPS);
+}
 
 void input::connect() {
     if (is_connected_) return;

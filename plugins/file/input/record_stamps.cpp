@@ -1,0 +1,96 @@
+#include "record_stamps.hpp"
+
+#include "file_order.hpp"
+
+namespace mqb::file {
+namespace {
+
+// Hosts that share a group's position share this too. It is hidden from patterns and from the search for rotated files.
+std::filesystem::path incarnation_directory(const sdk::context& context, const config& settings) {
+    if (settings.is_group()) {
+        std::filesystem::path position = settings.position_file(reads_pattern(settings));
+        const std::string name = position.filename();
+        return position.replace_filename(sdk::join(name.starts_with('.') ? "" : ".", name, ".stamps"));
+    }
+    if (context.directory().empty()) return {};
+    return std::filesystem::path(context.directory()) / "stamps";
+}
+
+}  // namespace
+
+bool record_stamps::are_possible(const config& settings) {
+    const bool is_stream = settings.path == standard_input || settings.path == "-";
+    return !is_stream && !settings.remove && settings.mode != read_mode::subscribe;
+}
+
+record_stamps::record_stamps(const sdk::context& context, const config& settings)
+    : host_(context.host()), settings_(settings), is_plain_(settings.packed().is_plain()),
+      directory_(incarnation_directory(context, settings)) {}
+
+incarnation_table& record_stamps::table() {
+    if (table_) return *table_;
+    if (directory_.empty())
+        host_.warning("file source '", settings_.path, "': without a state directory or a group, the next run writes the whole file ",
+                      "again if it has changed or grown");
+    return table_.emplace(directory_, reads_pattern(settings_) ? std::string() : std::string(settings_.path));
+}
+
+void record_stamps::begin_file(std::uint64_t position) noexcept {
+    current_.reset();
+    previous_end_ = position;
+}
+
+// Appending to an array replaces its closing bracket, which looks like a truncation. Its checksums decide instead.
+void record_stamps::note_truncation(const input_file& input) {
+    if (!settings_.is_array()) table().note_truncation(input);
+}
+
+void record_stamps::require_intact() const {
+    if (!failure_.empty()) throw sdk::bad_config("file source '", settings_.path, "': ", failure_);
+}
+
+std::shared_ptr<incarnation> record_stamps::stamp(sdk::batch& batch, std::span<const std::uint64_t> ends, input_file& input) {
+    try {
+        if (!current_) {
+            current_ = table().identify(input, previous_end_);
+            log_ = sdk::join("file/", settings_.is_group() ? settings_.group_id.value_or("") : "", current_->path);
+        }
+        for (std::uint32_t i = 0; i < batch.size(); ++i) stamp_record({batch, i}, ends[i], input);
+        remember(input);
+    } catch (const std::exception& error) { failure_ = error.what(); }
+    require_intact();
+    return current_;
+}
+
+// A drain takes a last record without its delimiter. That record keeps its end when the delimiter has been appended.
+void record_stamps::stamp_record(sdk::added_message message, std::uint64_t end, const input_file& input) {
+    const auto is_inside = [&](std::uint64_t position) { return previous_end_ < position && position < end; };
+    if (is_plain_ && is_inside(current_->end)) current_->undelimited_end = current_->end;
+    const std::uint64_t earlier_end = current_->undelimited_end;
+    if (is_inside(earlier_end) && is_delimiter(input, earlier_end, end)) end = earlier_end;
+    writer_.write(message, sdk::position_stamp(log_, current_->name, previous_end_, end, current_->floor));
+    previous_end_ = end;
+}
+
+bool record_stamps::is_delimiter(const input_file& input, std::uint64_t begin, std::uint64_t end) const {
+    constexpr std::uint64_t max_size = 4;  // CR LF in UTF-16
+    if (end - begin > max_size || is_binary(settings_.format)) return false;
+    const std::string characters{'\r', '\n', '\0', settings_.delimiter_byte()};
+    return bytes_at(input.descriptor(), begin, end - begin).find_first_not_of(characters) == std::string::npos;
+}
+
+// The checksums are read after the records, so they count only if the file was not truncated in between.
+void record_stamps::remember(input_file& input) {
+    const std::uint64_t end = is_plain_ ? previous_end_ : input.position();
+    if (end <= current_->end) return;
+    incarnation extended = *current_;
+    extended.extend(input.descriptor(), end);
+    const bool has_checksums = current_->begin < current_->end;
+    if (!input.is_cut())
+        *current_ = std::move(extended);
+    else if (!settings_.is_array() || !has_checksums)
+        current_->is_truncated = true;
+    table().save(*current_);
+}
+
+}  // namespace mqb::file
