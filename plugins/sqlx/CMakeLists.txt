@@ -32,6 +32,10 @@ mqb_add_plugin(sqlx LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::l
     schema/postgres_text.cpp schema/table_builder.cpp schema/table_editor.cpp schema/type_mapping.cpp)
 target_include_directories(plugin_sqlx PRIVATE .)
 
+# Exactly-once delivery
+target_sources(plugin_sqlx PRIVATE
+    exactly_once/guarded_transaction.cpp exactly_once/id_table.cpp exactly_once/log_table.cpp exactly_once/stamped_transaction.cpp)
+
 # mysql_cdc
 find_package(ZLIB REQUIRED)
 find_library(MQB_zstd_LIBRARY zstd REQUIRED)

@@ -43,6 +43,8 @@ enum class capture_mode { capture_new, capture_all, snapshot };
 struct capture_config;
 
 struct config : server_settings {
+    static constexpr int default_stall_timeout_ms = 10'000;
+
     sdk::name_field table;
     std::uint32_t max_destinations, max_columns;
     sdk::json_value insert_query, lookup_query;
@@ -54,11 +56,11 @@ struct config : server_settings {
     std::string slot_name, timestamps, format, on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
     bool trust_topic_order, quote_table, stop_at_refusal, lowercase_columns;
-    std::optional<std::string> connect_record, key_from;
+    std::optional<std::string> connect_record, key_from, exactly_once_scope;
     std::string numeric_mapping;
     std::vector<std::string> fields;
     std::optional<std::vector<std::string>> table_changes;
-    int polling_interval_ms, lease_seconds;
+    int polling_interval_ms, lease_seconds, stall_timeout_ms;
     std::optional<int> max_polling_interval_ms, cursor_delay_ms, reread_interval_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
     std::optional<bool> test_before_acquire, shared;
@@ -304,6 +306,17 @@ struct config : server_settings {
                        R"({"is":"true","with":{"mirror":"true"},"text":"has no effect with mirror, because COPY cannot update rows"},)"
                        R"({"is":"true","with":{"key":"*"},"text":"has no effect with key, because COPY cannot update rows"}])")
                 .doc("Inserts with PostgreSQL's `COPY`, which is faster, and raises the default `send_window` to 48."),
+            option("exactly_once_scope", &config::exactly_once_scope)
+                .not_empty()
+                .publisher_only()
+                .doc("With `require: [exactly_once]`, the name under which committed messages are recorded. The default is the route's "
+                     "name."),
+            option("stall_timeout_ms", &config::stall_timeout_ms)
+                .by_default(default_stall_timeout_ms)
+                .at_least(1000)
+                .publisher_only()
+                .doc("With `require: [exactly_once]`, how long a frozen host may keep its transaction open and hold up other hosts. It has "
+                     "no effect on SQLite."),
             broker::max_destinations_option(&config::max_destinations));
     }
     static constexpr auto pool_options() {

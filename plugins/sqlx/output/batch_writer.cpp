@@ -1,6 +1,7 @@
 #include "batch_writer.hpp"
 
 #include "drivers/early_commit.hpp"
+#include "exactly_once/stamped_transaction.hpp"
 #include "input/source.hpp"
 
 #include <set>
@@ -25,12 +26,14 @@ std::string refusal_reason(const row_shape& shape, const sql_error& error) {
 
 }  // namespace
 
-batch_writer::batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report)
-    : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)),
+batch_writer::batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report,
+                           stamped_transaction* stamps)
+    : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)), stamps_(stamps),
       pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant_postgres(database)) {}
 
 // A slow statement can still commit after a crash. For a plain INSERT, that adds only duplicates.
 bool batch_writer::may_commit_early(row_span rows) const {
+    if (stamps_ != nullptr) return false;
     if (!is_distant_ || config_.mirror || config_.key || config_.format == "debezium" || ignores_foreign_keys_) return false;
     return std::ranges::all_of(rows,
                                [](const bulk::row& row) { return row.shape->kind == row_shape::form::multi && row.shape->tail.empty(); });
@@ -60,7 +63,7 @@ bool batch_writer::start() {
     std::vector<statement> statements = running_->take_statements();
     if (commits_early_) statements.insert(statements.begin(), database_.sql(early_commit_sql));
     try {
-        submit(std::move(statements), running_->rows(), ignores_foreign_keys_);
+        submit(*running_, std::move(statements), running_->rows(), ignores_foreign_keys_);
     } catch (const sql_error& error) { recover(error); }
     finish(false);
     return true;
@@ -69,7 +72,7 @@ bool batch_writer::start() {
 void batch_writer::finish(bool waits) {
     if (!running_) return;
     try {
-        if (!database_.finish(waits)) return;
+        if (!commit(waits)) return;
     } catch (const sql_error& error) { return recover(error); }
     limit_.committed(running_->rows().size());
     if (is_distant_) expect_refill();
@@ -93,16 +96,42 @@ void batch_writer::ignore_foreign_keys(bool ignores) {
     ignores_foreign_keys_ = ignores;
 }
 
-void batch_writer::submit(std::vector<statement> statements, row_span rows, bool ignores_foreign_keys) {
+void batch_writer::submit(const bulk& batch, std::vector<statement> statements, row_span rows, bool ignores_foreign_keys) {
     limit_.begin();
+    if (database_.language != dialect::postgres && !statements.empty()) switch_foreign_keys(ignores_foreign_keys);
+    if (stamps_ != nullptr) {
+        stamps_->begin(rows);
+        if (stamps_->has_duplicates()) statements = statements_without_duplicates(batch, rows);
+    }
     if (statements.empty()) return;
-    if (database_.language != dialect::postgres)
-        switch_foreign_keys(ignores_foreign_keys);
-    else if (ignores_foreign_keys)
+    if (database_.language == dialect::postgres && ignores_foreign_keys)
         statements.insert(statements.begin(), database_.sql("SELECT set_config('session_replication_role', 'replica', true)"));
     for (const table_description* const table : tables_written_by(rows)) statements.push_back(database_.version_check(*table));
     submitted_ = std::move(statements);
-    database_.submit(submitted_);
+    if (stamps_ != nullptr)
+        stamps_->submit(submitted_);
+    else
+        database_.submit(submitted_);
+}
+
+std::vector<statement> batch_writer::statements_without_duplicates(const bulk& batch, row_span rows) const {
+    std::vector<bulk::row> new_rows;
+    for (const bulk::row& row : rows)
+        if (!stamps_->is_duplicate(row.ticket)) new_rows.push_back(row);
+    if (new_rows.empty()) return {};
+    return batch.statements_for(new_rows);
+}
+
+// False: the server is still working.
+bool batch_writer::commit(bool waits) {
+    if (!database_.finish(waits)) return false;
+    if (stamps_ != nullptr) stamps_->commit();
+    return true;
+}
+
+// Without stamps, the driver has rolled back.
+void batch_writer::abandon(const sql_error& error) {
+    if (stamps_ != nullptr) stamps_->abandon(error);
 }
 
 void batch_writer::switch_foreign_keys(bool ignores) {
@@ -115,6 +144,7 @@ void batch_writer::switch_foreign_keys(bool ignores) {
 // Rows that were mapped to an outdated definition of the table are not at fault. Reconnecting maps them again.
 void batch_writer::recover(const sql_error& error) {
     const std::unique_ptr<bulk> failed = std::move(running_);
+    abandon(error);
     if (error.is_excessive) limit_.timed_out(failed->rows().size());
     if (error.answer == sdk::status::disconnected) throw sql_error(error);
     for (const table_description* const table : tables_written_by(failed->rows())) {
@@ -144,9 +174,10 @@ void batch_writer::isolate(const bulk& batch, row_span rows, const sql_error& er
 
 void batch_writer::write(const bulk& batch, row_span rows, int attempts) {
     try {
-        submit(batch.statements_for(rows), rows, ignores_foreign_keys_);
-        database_.finish(true);
+        submit(batch, batch.statements_for(rows), rows, ignores_foreign_keys_);
+        commit(true);
     } catch (const sql_error& error) {
+        abandon(error);
         if (error.is_excessive) limit_.timed_out(rows.size());
         return isolate(batch, rows, error, attempts);
     }
@@ -157,9 +188,10 @@ void batch_writer::write(const bulk& batch, row_span rows, int attempts) {
 // table that it refers to. The changes that follow make the reference valid.
 void batch_writer::write_despite_foreign_key(const bulk& batch, row_span rows, const sql_error& violation) {
     try {
-        submit(batch.statements_for(rows), rows, true);
-        database_.finish(true);
+        submit(batch, batch.statements_for(rows), rows, true);
+        commit(true);
     } catch (const sql_error& error) {
+        abandon(error);
         if (error.answer == sdk::status::rejected) return report_.refused(rows.front().ticket, error.what());
         if (error.answer != sdk::status::bad_config || database_.language != dialect::postgres) throw;
         return report_.refused(rows.front().ticket,
@@ -176,7 +208,12 @@ void batch_writer::write_despite_foreign_key(const bulk& batch, row_span rows, c
 }
 
 void batch_writer::confirm(row_span rows) const {
-    for (const bulk::row& row : rows) report_.written(row);
+    for (const bulk::row& row : rows) {
+        if (stamps_ != nullptr && stamps_->is_duplicate(row.ticket))
+            report_.duplicate(row.ticket);
+        else
+            report_.written(row);
+    }
 }
 
 }  // namespace mqb::sqlx

@@ -6,6 +6,8 @@
 
 namespace mqb::sqlx {
 
+class stamped_transaction;
+
 // Rows collect in the pending batch while the server works on the running one. Batches commit in order, and the connection is free
 // only while none is running. After an exception, the writer must be destroyed. Threads: one.
 class batch_writer {
@@ -13,10 +15,12 @@ public:
     struct outcomes {
         std::function<void(const bulk::row&)> written;
         std::function<void(std::uint64_t ticket, const std::string& reason)> refused;
+        std::function<void(std::uint64_t ticket)> duplicate;
     };
 
-    // The references must outlive the writer.
-    batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report);
+    // The references must outlive the writer, as must `stamps`, which is null without exactly-once delivery.
+    batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report,
+                 stamped_transaction* stamps);
 
     bulk& pending() noexcept { return *pending_; }
     bool is_full() const noexcept { return pending_->is_full() || pending_->rows().size() >= limit_.rows(); }
@@ -40,7 +44,10 @@ private:
 
     bool may_commit_early(row_span rows) const;
     void expect_refill();
-    void submit(std::vector<statement> statements, row_span rows, bool ignores_foreign_keys);
+    void submit(const bulk& batch, std::vector<statement> statements, row_span rows, bool ignores_foreign_keys);
+    std::vector<statement> statements_without_duplicates(const bulk& batch, row_span rows) const;
+    bool commit(bool waits);
+    void abandon(const sql_error& error);
     void switch_foreign_keys(bool ignores);
     void recover(const sql_error& error);
     void isolate(const bulk& batch, row_span rows, const sql_error& error, int attempts);
@@ -53,6 +60,7 @@ private:
     connection& database_;
     batch_limit& limit_;
     outcomes report_;
+    stamped_transaction* stamps_;
     std::unique_ptr<bulk> pending_, running_;
     std::vector<statement> submitted_;
     const bool is_distant_;

@@ -25,6 +25,10 @@ publisher::publisher(const sdk::context& made, const config& with)
     : ordered_publisher(made, with), config_(with), reader_(with.format == "debezium" ? changes::format::debezium : changes::format::row,
                                                             [this](const std::string& text) { host().warn(text); }) {
     if (config_.mirror) positions_ = std::make_unique<mirror_positions>(made, config_.trust_topic_order);
+    if (sdk::must_commit_stamps(made))
+        scope_ = config_.exactly_once_scope.value_or(std::string(made.route()));
+    else if (config_.exactly_once_scope || config_.stall_timeout_ms != config::default_stall_timeout_ms)
+        host().warn("exactly_once_scope and stall_timeout_ms have no effect without `require: [exactly_once]`");
     config_.warn_of_server_risks(host());
     if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
     query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(config_.query()).sql()});
@@ -33,6 +37,7 @@ publisher::publisher(const sdk::context& made, const config& with)
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with).ordered_retry();
     if (!with.lookup_query.text.empty()) return all.responds();
+    all.set(MQB_COMMITS_STAMPS);
     const std::string query = lower_case(with.insert_query.text);
     const bool ignores_duplicates = query.find("do nothing", query.find("on conflict")) != std::string::npos;
     return with.key || with.mirror || ignores_duplicates ? all.idempotent() : all;
@@ -49,7 +54,12 @@ void publisher::open() {
         confirmed(row.ticket, row.shape->kind == row_shape::form::skip ? MQB_DISCARDED : MQB_DELIVERED);
     };
     report.refused = [this](broker::ticket number, const std::string& reason) { refuse(number, reason); };
-    writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report));
+    report.duplicate = [this](broker::ticket number) { skip_duplicate(number); };
+    if (scope_) {
+        const auto finder = [this](broker::ticket number) { return stamp_of(number); };
+        stamps_ = std::make_unique<stamped_transaction>(host(), config_, *database_, scope_.value(), finder);
+    }
+    writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report), stamps_.get());
     if (!config_.mirror) use_server_interval_style(*database_);
     if (query_) {
         if (config_.auto_create_table) database_->create_queue_table(config_.table);
@@ -69,6 +79,7 @@ void publisher::close() noexcept {
     fixed_mapper_.reset();
     mappers_.clear();
     writer_.reset();
+    stamps_.reset();
     database_.reset();
 }
 
@@ -115,20 +126,22 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     require_no_gap();
     if (!config_.lookup_query.text.empty()) return turn_.is_due(tick) ? (hurry(), false) : (look_up(number, message), true);
     if (writer_->is_full()) return false;
-    if (query_)
-        writer_->pending().add(number, query_shape_, bind(message));
-    else
-        write(number, message);
+    write(number, message);
     return true;
 }
 
 // False: the message is ignored. A mirror leaves out the tables in which a bridge keeps its state.
 bool publisher::map(broker::ticket number, sdk::message_view message) {
     static constexpr changes::change plain_record;
+    if (query_) {
+        writer_->pending().add(number, query_shape_, bind(message));
+        return true;
+    }
     const changes::change& change = config_.columns ? reader_.read(message) : plain_record;
     const bool follows_keys =
         config_.mirror && config_.auto_create_table && config_.format != "debezium" && change.server == changes::origin::mysql;
     if ((change.action == changes::operation::none && !follows_keys) || (config_.mirror && change.table.starts_with("mqb_"))) return false;
+    if (stamps_ && (change.table == log_table_name || change.table == id_table_name)) return false;
     if (change.action == changes::operation::remove) expects_tombstones_ = true;
     // Such a tombstone follows a delete event, and may lack what the template of `table` needs.
     if (change.action == changes::operation::tombstone && config_.format == "debezium" && config_.on_delete.text != "delete") {
@@ -137,11 +150,18 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
         return false;
     }
     const outgoing item{number, turns_, message, change, reader_};
-    return mapper_for(item).map(item);
+    if (mapper_for(item).map(item)) return true;
+    if (!stamps_) return false;
+    // The stamp is committed, because a redelivery could find a row to change.
+    static const auto no_write = std::make_shared<const row_shape>(row_shape{row_shape::form::skip, {}});
+    writer_->pending().add(number, no_write, {});
+    return true;
 }
 
 void publisher::write(broker::ticket number, sdk::message_view message) {
     try {
+        if (stamps_ && !sdk::stamp_of(message.metadata()))
+            throw sdk::rejected("the message has no stamp with its id or position, which exactly_once needs");
         if (!map(number, message)) confirmed(number, MQB_DISCARDED);
     } catch (const sdk::failure& failure) {
         const bool blames_table = failure.answer == sdk::status::bad_config && config_.table.has_tokens();
@@ -149,8 +169,31 @@ void publisher::write(broker::ticket number, sdk::message_view message) {
         if (writer_->has_failed() || (failure.answer != sdk::status::rejected && !blames_table)) throw;
         writer_->pending().withdraw(number);
         if (config_.mirror || config_.stop_at_refusal) writer_->drain();
+        if (is_committed(number, message)) return skip_duplicate(number);
         refuse(number, failure.what());
     }
+}
+
+sdk::stamp publisher::stamp_of(broker::ticket number) {
+    const std::optional<sdk::message_view> message = message_of(number);
+    if (!message) throw sdk::disconnected("an earlier send was cancelled");
+    return sdk::stamp_of(message->metadata()).value();
+}
+
+// A message that was written may no longer suit the table. As a dead letter, its replay would be a duplicate.
+bool publisher::is_committed(broker::ticket number, sdk::message_view message) {
+    if (!stamps_ || !sdk::stamp_of(message.metadata())) return false;
+    writer_->drain();
+    return stamps_->has_committed(number);
+}
+
+void publisher::skip_duplicate(broker::ticket number) {
+    if (!message_of(number)) return;  // a further row of the same message
+    confirmed(number, MQB_DISCARDED);
+    host().count("duplicates_skipped", 1);
+    if (std::exchange(has_reported_duplicate_, true)) return;
+    host().warning("skipping messages that the scope ", broker::quoted(scope_.value()),
+                   " has already committed. This is expected after a failure; to write them again, set another exactly_once_scope");
 }
 
 void publisher::refuse(broker::ticket number, const std::string& reason) {

@@ -1,6 +1,7 @@
 // Writes the messages that are waiting as one transaction, or responds to each with the result of a query.
 #pragma once
 
+#include "exactly_once/stamped_transaction.hpp"
 #include "query_template.hpp"
 #include "support/ordered_publisher.hpp"
 #include "table_mapper.hpp"
@@ -29,6 +30,9 @@ private:
     bool map(broker::ticket number, sdk::message_view message);
     void write(broker::ticket number, sdk::message_view message);
     void refuse(broker::ticket number, const std::string& reason);
+    sdk::stamp stamp_of(broker::ticket number);
+    bool is_committed(broker::ticket number, sdk::message_view message);
+    void skip_duplicate(broker::ticket number);
     void warn_of_zero(values bound);
     values bind(sdk::message_view message);
     void look_up(broker::ticket number, sdk::message_view message);
@@ -39,6 +43,8 @@ private:
     std::optional<query_template> query_;
     std::shared_ptr<const row_shape> query_shape_;
     batch_limit limit_;
+    std::optional<std::string> scope_;  // only with exactly-once delivery
+    std::unique_ptr<stamped_transaction> stamps_;
     std::unique_ptr<batch_writer> writer_;
     std::unique_ptr<mirror_positions> positions_;
     changes::reader reader_;
@@ -50,6 +56,7 @@ private:
     broker::pace turn_;
     std::string numbered_column_;      // in which insert_query would replace a 0; empty after the warning
     bool expects_tombstones_ = false;  // after a delete event or a warning
+    bool has_reported_duplicate_ = false;
 };
 
 }  // namespace mqb::sqlx

@@ -1,0 +1,138 @@
+#include "guarded_transaction.hpp"
+
+#include <mysql.h>
+
+namespace mqb::sqlx {
+
+namespace {
+
+// The first key of a shared advisory lock that marks these transactions in PostgreSQL. The second is the holder's stall timeout.
+constexpr int stall_marker = 0x6D716231;
+
+int stall_seconds(const config& options) { return (options.stall_timeout_ms - 1) / 1000 + 1; }
+
+// The query has a row if the table is unsuitable.
+statement table_defect_query(const connection& database, const table_description& table) {
+    statement query = database.sql();
+    if (database.language == dialect::postgres) {
+        query << "SELECT CASE relkind WHEN 'f' THEN 'is or has a foreign table; write to its server directly' "
+                 "ELSE 'is unlogged; run ALTER TABLE ... SET LOGGED' END FROM pg_class, to_regclass("
+              << value{type::text, table.sql_name}
+              << ") root WHERE (relkind = 'f' OR relpersistence = 'u') "
+                 "AND oid IN (SELECT root UNION SELECT relid FROM pg_partition_tree(root))";
+        return query;
+    }
+    query << "SELECT CONCAT('has the engine ', t.engine, '; run ALTER TABLE ... ENGINE = InnoDB') FROM information_schema.tables t "
+             "JOIN information_schema.engines e ON e.engine = t.engine WHERE e.transactions <> 'YES' AND table_name = "
+          << value{type::text, table.location.name} << " AND table_schema = ";
+    if (table.location.schema.empty())
+        query << "DATABASE()";
+    else
+        query << value{type::text, table.location.schema};
+    return query;
+}
+
+}  // namespace
+
+guarded_transaction::guarded_transaction(sdk::host_ref host, const config& options, connection& database)
+    : host_(host), config_(options), database_(database) {
+    end_stalled_sessions();
+    if (database_.language != dialect::mariadb) return;
+    database_.execute(sdk::join("SET net_read_timeout = ", stall_seconds(config_), ", net_write_timeout = ", stall_seconds(config_)));
+}
+
+void guarded_transaction::require_transactional(const table_description& table) {
+    if (database_.language == dialect::sqlite || checked_tables_.contains(table.sql_name)) return;
+    const text_rows defects = database_.rows(table_defect_query(database_, table));
+    if (!defects.empty())
+        throw sdk::bad_config("exactly_once needs durable transactions, but the table ", table.sql_name, ' ', defects.front().at(0));
+    if (checked_tables_.size() > config_.max_destinations) checked_tables_.clear();
+    checked_tables_.insert(table.sql_name);
+    has_unproven_table_ = true;
+}
+
+// MySQL has no timeout for idle transactions alone, so that of the session is lowered while one is open.
+void guarded_transaction::begin() {
+    if (database_.language == dialect::mariadb) database_.execute(sdk::join("SET wait_timeout = ", stall_seconds(config_)));
+    database_.execute(database_.language == dialect::sqlite ? "BEGIN IMMEDIATE" : "BEGIN");
+    is_open_ = true;
+    if (database_.language != dialect::postgres) return;
+    const int timeout = config_.stall_timeout_ms;
+    database_.execute(sdk::join("SET LOCAL idle_in_transaction_session_timeout = ", timeout, "; SET LOCAL lock_timeout = ", timeout,
+                                "; SELECT pg_advisory_xact_lock_shared(", stall_marker, ", ", timeout, ')'));
+}
+
+void guarded_transaction::submit(std::span<statement> writes) {
+    if (writes.empty()) return;
+    if (database_.language == dialect::postgres) return database_.submit(writes);
+    const bool is_verified = database_.language == dialect::mariadb && (has_unproven_table_ || !config_.insert_query.text.empty());
+    if (is_verified) database_.execute("SAVEPOINT mqb_before");
+    for (statement& write : writes) {
+        write.has_message_values = true;
+        database_.query(write);
+    }
+    if (!is_verified) return;
+    require_same_transaction();
+    database_.execute("SAVEPOINT mqb_after");
+    database_.execute("ROLLBACK TO SAVEPOINT mqb_after");  // undoes nothing, but warns as a whole rollback would
+    require_complete_rollback();
+    has_unproven_table_ = false;
+}
+
+void guarded_transaction::commit() { end("COMMIT"); }
+
+void guarded_transaction::abandon(const sql_error& cause) {
+    if (!is_open_ || cause.answer == sdk::status::disconnected) return;
+    end("ROLLBACK");
+    if (cause.answer == sdk::status::retry) end_stalled_sessions();
+}
+
+void guarded_transaction::end(const std::string& command) {
+    database_.execute(command);
+    is_open_ = false;
+    if (database_.language != dialect::mariadb) return;
+    if (command == "ROLLBACK") require_complete_rollback();
+    database_.execute("SET wait_timeout = DEFAULT");
+}
+
+// PostgreSQL does not count a session as idle while it waits for the rest of a pipeline or COPY.
+void guarded_transaction::end_stalled_sessions() {
+    if (database_.language != dialect::postgres) return;
+    const std::string query = sdk::join(
+        "SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory' AND objsubid = 2 "
+        "AND classid = ",
+        stall_marker,
+        " AND usename = current_user AND datname = current_database() AND wait_event_type = 'Client' "
+        "AND state_change < clock_timestamp() - objid::bigint * interval '1 millisecond'");
+    if (!database_.rows(database_.sql(query)).empty())
+        host_.warn("rolled back the transaction of another connection, which was silent for longer than its stall_timeout_ms");
+}
+
+void guarded_transaction::require_same_transaction() {
+    try {
+        database_.execute("RELEASE SAVEPOINT mqb_before");
+    } catch (const sql_error& error) {
+        if (error.answer != sdk::status::bad_config) throw;
+        throw sdk::bad_config(
+            "insert_query: the statement has ended the transaction that exactly_once needs, so a restart repeats its last writes; "
+            "remove COMMIT, ROLLBACK, START TRANSACTION and DDL from it");
+    }
+}
+
+// A temporary table causes other warnings.
+void guarded_transaction::require_complete_rollback() {
+    constexpr std::string_view incomplete_rollback = "1196";
+    MYSQL* const handle = database_.mariadb_handle();
+    if (mysql_warning_count(handle) == 0) return;
+    database_.execute("SHOW WARNINGS");  // MySQL cannot prepare it
+    const broker::owned<MYSQL_RES, mysql_free_result> warnings(mysql_store_result(handle));
+    if (!warnings) throw sql_error(sdk::status::disconnected, mysql_error(handle));
+    while (const char* const* const warning = mysql_fetch_row(warnings.get())) {
+        if (warning[1] != incomplete_rollback) continue;
+        throw sdk::bad_config(
+            "exactly_once needs transactions, but a query, view or trigger has changed a table without them, so a restart repeats its "
+            "last writes; run ALTER TABLE ... ENGINE = InnoDB");
+    }
+}
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,42 @@
+// A transaction that a frozen host cannot keep open, and that notices writes which a rollback would not undo.
+#pragma once
+
+#include "drivers/connection.hpp"
+
+#include <mqb/sdk/host.hpp>
+
+#include <set>
+
+namespace mqb::sqlx {
+
+// One object serves the consecutive transactions of a connection. Threads: one. Errors: as for connection.
+class guarded_transaction {
+public:
+    // The references must outlive it.
+    guarded_transaction(sdk::host_ref host, const config& options, connection& database);
+
+    // Throws bad_config unless the table's rows commit and survive together with those of other tables.
+    void require_transactional(const table_description& table);
+
+    void begin();
+    // As connection::submit, but without a commit.
+    void submit(std::span<statement> writes);
+    void commit();
+    // Rolls back if a transaction is open and `cause` has left the connection usable.
+    void abandon(const sql_error& cause);
+
+private:
+    void end(const std::string& command);
+    void end_stalled_sessions();
+    void require_same_transaction();
+    void require_complete_rollback();
+
+    sdk::host_ref host_;
+    const config& config_;
+    connection& database_;
+    std::set<std::string> checked_tables_;
+    bool is_open_ = false;
+    bool has_unproven_table_ = false;  // its triggers, or the tables behind a view, have not been tried yet
+};
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,111 @@
+#include "log_table.hpp"
+
+namespace mqb::sqlx {
+
+namespace {
+
+std::string hash_of_pair(std::string_view first, std::string_view second) {
+    return broker::hex_of(sdk::stamp_hash_of(sdk::join(first.size(), ':', first, second)).data());
+}
+
+// For operators. Any database encoding can store it.
+std::string ascii_label(std::string_view name) {
+    constexpr std::size_t max_size = 1024;
+    const auto is_unprintable = [](char byte) { return byte < ' ' || byte > '~'; };
+    std::string label(name.substr(0, max_size));
+    std::ranges::replace_if(label, is_unprintable, '?');
+    return label;
+}
+
+}  // namespace
+
+log_table::log_table(sdk::host_ref host, connection& database, std::string scope)
+    : host_(host), database_(database), scope_(std::move(scope)) {}
+
+table_description log_table::create() {
+    const std::string definition = sdk::join("id VARCHAR(32) PRIMARY KEY, log_id VARCHAR(32), scope TEXT, log TEXT, incarnation TEXT, ",
+                                             "positions ", database_.language == dialect::postgres ? "BYTEA" : "LONGBLOB");
+    return database_.create_table(log_table_name, definition, "log_id");
+}
+
+void log_table::clear() noexcept {
+    logs_.clear();
+    last_wanted_ = nullptr;
+}
+
+sdk::committed_set& log_table::want(const sdk::stamp& stamp) {
+    if (last_wanted_ == nullptr || last_wanted_->log != stamp.log || last_wanted_->incarnation != stamp.incarnation) {
+        std::string log_id = hash_of_pair(scope_, stamp.log);
+        last_wanted_ = &logs_[hash_of_pair(log_id, stamp.incarnation)];
+        last_wanted_->log = stamp.log;
+        last_wanted_->incarnation = stamp.incarnation;
+        last_wanted_->log_id = std::move(log_id);
+    }
+    return last_wanted_->committed;
+}
+
+void log_table::lock() {
+    lock_existing();
+    for (const auto& [id, state] : logs_) {
+        if (state.stored) continue;
+        warn_if_recreated(id, state);
+        insert(id, state);
+    }
+    lock_existing();
+    for (auto& [id, state] : logs_) {
+        if (!state.stored) throw sdk::disconnected("a row of ", log_table_name, " was deleted or is hidden by a policy");
+        std::optional<sdk::committed_set> committed = sdk::committed_set::decode(state.stored.value());
+        if (!committed)
+            throw sdk::bad_config("the row ", id, " of ", log_table_name, " is damaged or was written by a later version; restore it, ",
+                                  "or delete it and accept that unacknowledged messages are written again");
+        state.committed = std::move(committed.value());
+    }
+}
+
+void log_table::lock_existing() {
+    std::vector<value> ids;
+    for (const auto& [id, state] : logs_)
+        if (!state.stored) ids.push_back({type::text, id});
+    for_each_key_list(ids, [this](values keys) {
+        statement query = database_.sql(sdk::join("SELECT id, positions FROM ", log_table_name, " WHERE id IN "));
+        query.in_list(keys) << (database_.language == dialect::sqlite ? "" : " ORDER BY id FOR UPDATE");
+        for (auto& row : database_.rows(query)) logs_.at(row.at(0)).stored = std::move(row.at(1));
+    });
+}
+
+// Another host may insert the same row first.
+void log_table::insert(const std::string& id, const log_state& state) {
+    const std::array<std::string, 1> key{"id"};
+    const std::array texts{id, state.log_id, ascii_label(scope_), ascii_label(state.log), ascii_label(state.incarnation)};
+    const std::string positions = sdk::committed_set().encode();
+    statement insertion = database_.sql("INSERT INTO ");
+    insertion << log_table_name << " (id, log_id, scope, log, incarnation, positions) VALUES (";
+    for (const std::string& text : texts) insertion << value{type::text, text} << ", ";
+    insertion << value{type::binary, positions} << ")" << database_.upsert_clause(key, {});
+    database_.query(insertion);
+}
+
+void log_table::warn_if_recreated(const std::string& id, const log_state& state) {
+    statement earlier = database_.sql("SELECT 1 FROM ");
+    earlier << log_table_name << " WHERE log_id = " << value{type::text, state.log_id} << " AND id <> " << value{type::text, id}
+            << " LIMIT 1";
+    if (id == last_warned_id_ || database_.rows(earlier).empty()) return;
+    last_warned_id_ = id;
+    host_.warning("the source '", ascii_label(state.log), "' was recreated or replaced, so all its messages count as new");
+}
+
+void log_table::save() {
+    const std::array<std::string, 1> key{"id"};
+    const std::array<std::string, 1> changed{"positions"};
+    const auto upsert = std::make_shared<const row_shape>(row_shape{row_shape::form::multi,
+                                                                    sdk::join("INSERT INTO ", log_table_name, " (id, positions) VALUES "),
+                                                                    database_.upsert_clause(key, changed)});
+    bulk rows(database_.language);
+    for (const auto& [id, state] : logs_) {
+        const std::string positions = state.committed.encode();
+        if (positions != state.stored) rows.add(0, upsert, std::array{value{type::text, id}, value{type::binary, positions}});
+    }
+    write_state_rows(database_, rows);
+}
+
+}  // namespace mqb::sqlx

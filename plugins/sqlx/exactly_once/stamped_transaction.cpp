@@ -1,0 +1,95 @@
+#include "stamped_transaction.hpp"
+
+namespace mqb::sqlx {
+
+namespace {
+
+// An error in the tables of stamps must not dead-letter a message.
+void access_stamps(const std::function<void()>& work) {
+    try {
+        work();
+    } catch (const sql_error& error) {
+        if (error.answer == sdk::status::retry || error.answer == sdk::status::disconnected) throw;
+        if (error.is_duplicate) throw sdk::disconnected("another connection has committed the same message: ", error.what());
+        throw sdk::bad_config("exactly_once cannot use the tables ", log_table_name, " and ", id_table_name, ": ", error.what());
+    }
+}
+
+// The user of an insert_query may lack the privileges that describe() needs.
+std::optional<table_description> configured_table(const config& options, connection& database) {
+    if (options.table.has_tokens()) return {};
+    const std::string_view name = options.table;
+    if (options.insert_query.text.empty()) return database.describe(name);
+    return table_description{std::string(name), {}, {}, {}, table_id::parse(name)};
+}
+
+}  // namespace
+
+stamped_transaction::stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope,
+                                         stamp_finder finder)
+    : transaction_(host, options, database), logs_(host, database, scope), ids_(database, scope), find_stamp_(std::move(finder)) {
+    if (const auto table = configured_table(options, database)) transaction_.require_transactional(table.value());
+    transaction_.require_transactional(logs_.create());
+    transaction_.require_transactional(ids_.create());
+}
+
+void stamped_transaction::clear() noexcept {
+    candidates_.clear();
+    duplicates_.clear();
+    logs_.clear();
+    ids_.clear();
+}
+
+void stamped_transaction::want(std::uint64_t ticket) {
+    const sdk::stamp stamp = find_stamp_(ticket);
+    sdk::committed_set& positions = logs_.want(stamp);
+    if (stamp.is_id())
+        candidates_.push_back({ticket, stamp, nullptr, &ids_.want(stamp)});
+    else
+        candidates_.push_back({ticket, stamp, &positions, nullptr});
+}
+
+void stamped_transaction::lock_and_load() {
+    access_stamps([this] {
+        ids_.purge_if_due();
+        transaction_.begin();
+        logs_.lock();
+        ids_.load();
+    });
+}
+
+void stamped_transaction::begin(std::span<const bulk::row> rows) {
+    clear();
+    const table_description* last_table = nullptr;
+    for (const bulk::row& row : rows) {
+        const table_description* const table = row.shape->table.get();
+        if (table != nullptr && table != last_table) transaction_.require_transactional(*table);
+        last_table = table;
+        if (candidates_.empty() || candidates_.back().ticket != row.ticket) want(row.ticket);
+    }
+    lock_and_load();
+    for (const candidate& message : candidates_) {
+        const bool is_new = message.id != nullptr ? ids_.add(*message.id, message.stamp) : message.positions->add(message.stamp);
+        if (!is_new) duplicates_.push_back(message.ticket);
+    }
+}
+
+// The stamps come last, so that a statement that commits by itself cannot commit those of unwritten rows.
+void stamped_transaction::commit() {
+    access_stamps([this] {
+        logs_.save();
+        ids_.save();
+    });
+    transaction_.commit();
+}
+
+bool stamped_transaction::has_committed(std::uint64_t ticket) {
+    clear();
+    want(ticket);
+    lock_and_load();
+    transaction_.commit();
+    const candidate& message = candidates_.front();
+    return message.id != nullptr ? message.id->digest == message.stamp.digest : message.positions->contains(message.stamp);
+}
+
+}  // namespace mqb::sqlx

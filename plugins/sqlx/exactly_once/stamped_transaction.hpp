@@ -1,0 +1,55 @@
+// Commits rows together with the stamps of their messages, and leaves out the messages that the database already has.
+#pragma once
+
+#include "guarded_transaction.hpp"
+#include "id_table.hpp"
+#include "log_table.hpp"
+
+namespace mqb::sqlx {
+
+// Each transaction is begin(), submit(), connection::finish() and commit(), or ends with abandon() after an sql_error.
+// Invariant: stamps are read under a lock that is held until the commit, and no transaction uses what an earlier one has read. So
+// an unknown commit, another replica and a host that was frozen need no special case. Threads: one.
+class stamped_transaction {
+public:
+    // The stamp of a message that has no outcome yet.
+    using stamp_finder = std::function<sdk::stamp(std::uint64_t ticket)>;
+
+    // Creates the tables of stamps. The references must outlive it.
+    stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope, stamp_finder finder);
+
+    // Throws a rejected sql_error if a message reuses an id.
+    void begin(std::span<const bulk::row> rows);
+    void submit(std::span<statement> writes) { transaction_.submit(writes); }
+    void commit();
+    void abandon(const sql_error& cause) { transaction_.abandon(cause); }
+
+    // These describe the rows of the last begin().
+    [[nodiscard]] bool has_duplicates() const noexcept { return !duplicates_.empty(); }
+    [[nodiscard]] bool is_duplicate(std::uint64_t ticket) const { return std::ranges::binary_search(duplicates_, ticket); }
+
+    // Looks one message up in a transaction of its own, and stores no stamp.
+    bool has_committed(std::uint64_t ticket);
+
+private:
+    // One of the pointers is set.
+    struct candidate {
+        std::uint64_t ticket;
+        sdk::stamp stamp;
+        sdk::committed_set* positions;
+        id_table::entry* id;
+    };
+
+    void clear() noexcept;
+    void want(std::uint64_t ticket);
+    void lock_and_load();
+
+    guarded_transaction transaction_;
+    log_table logs_;
+    id_table ids_;
+    stamp_finder find_stamp_;
+    std::vector<candidate> candidates_;
+    std::vector<std::uint64_t> duplicates_;  // ascending
+};
+
+}  // namespace mqb::sqlx
