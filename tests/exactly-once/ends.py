@@ -77,6 +77,10 @@ class KafkaOutput(kafka.Group):
 class TableOutput(sql_tables.Table):
     """No key of the table prevents a duplicate."""
 
+    def table(self, **options):
+        timeout = {"stall_timeout_ms": 2000} if self.cell.is_exactly_once else {}
+        return super().table(**timeout | options)
+
     def distinct(self):
         return self.server.sql(f"SELECT count(DISTINCT n) FROM {self.name}")[0][0]
 

@@ -28,7 +28,7 @@ publisher::publisher(const sdk::context& made, const config& with)
     if (sdk::must_commit_stamps(made))
         scope_ = config_.exactly_once_scope.value_or(std::string(made.route()));
     else if (config_.exactly_once_scope || config_.stall_timeout_ms != config::default_stall_timeout_ms)
-        host().warn("exactly_once_scope and stall_timeout_ms have no effect without `require: [exactly_once]`");
+        host().warning("exactly_once_scope and stall_timeout_ms have no effect without `require: [exactly_once]`");
     config_.warn_of_server_risks(host());
     if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
     query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(config_.query()).sql()});

@@ -1,0 +1,223 @@
+"""The sqlx output commits stamps with its rows. Each host has a new state directory, so it reads the whole input again."""
+
+import contextlib
+import json
+import signal
+
+import bridge
+import databases
+import durable
+from routes import Case, file, route
+from sqlx_changes_test import change
+from sqlx_drivers_test import Pooler
+
+ADD = "UPDATE {t} SET n = n + ${payload:n}"
+
+
+def records(*values):
+    return [{"n": value} for value in values]
+
+
+def by_id(retention="1h"):
+    return {"unique_id": {"id": "${payload:id}", "retention": retention}}
+
+
+class Stamps:
+    """In SQL text, {t} is the table of the test. It has no key."""
+
+    errors = durable.Queue.errors
+
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(cls.kind())
+
+    def setUp(self):
+        super().setUp()
+        self.sql("DROP TABLE IF EXISTS mqb_exactly_once", "DROP TABLE IF EXISTS mqb_exactly_once_ids")
+        self.sql("CREATE TABLE {t} (id INT, n INT CHECK (n >= 0))")
+
+    def sql(self, *statements):
+        return self.server.sql(*(text.replace("{t}", self.name) for text in statements))
+
+    def values(self):
+        return [value for (value,) in self.sql("SELECT n FROM {t} ORDER BY n")]
+
+    def definition(self, objects, *middlewares, query=None, form="raw", **options):
+        self.append(map(json.dumps, objects))
+        options |= {"insert_query": query.replace("{t}", self.name)} if query else {"columns": "auto"}
+        source = file("in", format=form) | {"middlewares": middlewares}
+        return route(source, self.server.table(self.name, **options), require=["exactly_once"], batch_size=100)
+
+    def load(self, *arguments, code=0, **options):
+        running = self.host("--drain", r=self.definition(*arguments, **options))
+        self.assertEqual(running.end(), code, running.text)
+        return running
+
+    def skipped(self, running):
+        return sum(count for name, count in self.counts(running).items() if name.endswith("duplicates_skipped"))
+
+    def test_redelivered_rows_are_skipped_counted_and_logged_once(self):
+        self.load(records(*range(250)))
+        running = self.load(records(250, 251))
+        self.assertEqual(self.values(), list(range(252)))
+        self.assertEqual((self.skipped(running), running.text.count("has already committed")), (250, 1))
+
+    def test_hosts_that_read_the_same_messages_add_each_to_a_balance_once(self):
+        self.sql("INSERT INTO {t} VALUES (1, 0)")
+        self.append(json.dumps({"id": number, "n": 1}) for number in range(1000))
+        for middlewares, balance in (([], 1000), ([by_id()], 2000)):
+            definition = self.definition([], *middlewares, query=ADD)
+            for running in [self.host("--drain", r=definition) for _ in range(3)]:
+                self.assertEqual(running.end(), 0, running.text)
+            self.assertEqual(self.values(), [balance])
+
+    def test_another_scope_writes_again(self):
+        self.load(records(1))
+        self.load([], exactly_once_scope="r")
+        self.load([], exactly_once_scope="again")
+        self.assertEqual(self.values(), [1, 1])
+
+    def test_a_replaced_source_is_not_skipped(self):
+        self.load(records(1, 2))
+        (self.folder / "in").rename(self.folder / "old")
+        self.assertIn("was recreated or replaced", self.load(records(3, 4)).text)
+        self.assertEqual(self.values(), [1, 2, 3, 4])
+
+    def test_refused_parts_leave_their_siblings_written_once(self):
+        for objects in ([{"items": records(1, -1, 2)}], [{"items": records(3)}]):
+            running = self.load(objects, {"split": {"path": "items"}})
+            self.assertEqual(len(self.errors(running)), 1)
+        self.assertEqual(self.values(), [1, 2, 3])
+
+    def test_a_written_message_that_no_longer_suits_the_table_is_no_dead_letter(self):
+        self.load([{"id": 1, "n": 1}])
+        self.sql("ALTER TABLE {t} DROP COLUMN id")
+        running = self.load([{"id": 2, "n": 2}], on_unknown_field="reject")
+        self.assertEqual((self.skipped(running), len(self.errors(running))), (1, 1))
+
+    def test_a_known_id_is_skipped_or_with_another_payload_rejected(self):
+        objects = [{"id": key, "n": value} for key, value in ((1, 1), (1, 1), (1, 9), (2, -1), (2, 2))]
+        running = self.load(objects, by_id())
+        self.assertEqual(sorted("different payload" in error for error in self.errors(running)), [False, True])
+        self.assertEqual(self.skipped(running), 1)
+        self.assertEqual(self.skipped(self.load([], by_id())), 3)
+        self.assertEqual(self.values(), [1, 2])
+
+    def test_expired_ids_are_deleted_and_can_be_used_again(self):
+        """The id 0 expires last, so the first purge leaves its row."""
+        self.load([{"id": 0, "n": 1}], by_id("2h"))
+        self.load([{"id": number, "n": 0} for number in range(1, 5101)], by_id())
+        self.sql("UPDATE mqb_exactly_once_ids SET expires_ms = expires_ms - 7200001")
+        self.write("in", "")
+        self.load([{"id": 0, "n": 2}], by_id())
+        self.load([], by_id())
+        self.assertEqual(self.values()[-3:], [0, 1, 2])
+        self.assertEqual(self.sql("SELECT count(*) FROM mqb_exactly_once_ids"), [(1,)])
+
+    def test_redelivered_changes_do_not_touch_a_reused_key(self):
+        self.sql("DROP TABLE {t}", "CREATE TABLE {t} (id INT PRIMARY KEY, n INT)")
+        changes = [change("insert", "t", {"id": 1, "n": 1}), change("update", "t", {"id": 2, "n": 2}, old_key={"id": 1})]
+        self.append(json.dumps({"message_id": 1} | entry) for entry in [*changes, change("insert", "mqb_exactly_once", {"id": 9})])
+        for scope, options in (("key", {"key": "id"}), ("mirror", {"mirror": True})):
+            self.sql("DELETE FROM {t}")
+            self.load([], form="text", exactly_once_scope=scope, **options)
+            self.sql("INSERT INTO {t} VALUES (1, 7)")
+            self.assertEqual(self.skipped(self.load([], form="text", exactly_once_scope=scope, **options)), 2)
+            self.assertEqual(self.values(), [2, 7])
+
+    def test_damaged_positions_stop_the_route(self):
+        self.load(records(1))
+        self.sql("UPDATE mqb_exactly_once SET positions = 'x'")
+        self.assertIn("is damaged", self.load([], code=1).text)
+        self.assertEqual(self.values(), [1])
+
+
+class DeferredKeys:
+    def test_a_row_that_fails_at_the_commit_leaves_no_stamp(self):
+        self.sql("DROP TABLE {t}", "CREATE TABLE {t}p (n INT PRIMARY KEY)", "INSERT INTO {t}p VALUES (1), (3)")
+        self.sql("CREATE TABLE {t} (n INT REFERENCES {t}p DEFERRABLE INITIALLY DEFERRED)")
+        self.assertEqual(len(self.errors(self.load(records(1, 2, 3)))), 1)
+        self.sql("INSERT INTO {t}p VALUES (2)")
+        self.load([])
+        self.assertEqual(self.values(), [1, 2, 3])
+
+
+class ServerStamps(Stamps):
+    def test_a_host_that_is_frozen_in_a_transaction_loses_its_locks(self):
+        self.sql("INSERT INTO {t} VALUES (1, 0)")
+        definition = self.definition(records(5), query=ADD, stall_timeout_ms=2000)
+        with contextlib.closing(self.server.session()) as blocker:
+            blocker.cursor().execute("BEGIN")
+            blocker.cursor().execute(f"SELECT * FROM {self.name} FOR UPDATE")
+            frozen = self.host("--drain", r=definition)
+            self.until(lambda: self.sql(self.waiting_updates))
+            frozen.process.send_signal(signal.SIGSTOP)
+        self.load([], query=ADD, stall_timeout_ms=1000)
+        frozen.process.send_signal(signal.SIGCONT)
+        self.assertEqual(frozen.end(), 0, frozen.text)
+        self.assertEqual((self.values(), self.skipped(frozen)), ([5], 1))
+
+    def test_a_table_without_durable_transactions_is_refused(self):
+        self.sql(self.weakening)
+        for query in (None, ADD):
+            self.assertIn("needs durable transactions", self.load(records(1), query=query, code=1).text)
+        self.assertIn("needs durable transactions", self.load([{"t": self.name, "n": 1}], table="${payload:t}", code=1).text)
+        self.assertEqual(self.values(), [])
+
+
+class PostgreSql(ServerStamps, DeferredKeys, Case):
+    kind = databases.Postgres
+    waiting_updates = "SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+    weakening = "ALTER TABLE {t} SET UNLOGGED"
+
+    def test_bulk_copy(self):
+        self.load(records(1, -1, 2), bulk_copy=True)
+        self.load(records(3), bulk_copy=True)
+        self.assertEqual(self.values(), [1, 2, 3])
+
+    def test_a_failure_to_store_stamps_rejects_no_message(self):
+        self.load([])
+        self.sql("ALTER TABLE mqb_exactly_once_ids ADD CHECK (expires_ms = 0)")
+        running = self.load([{"id": 1, "n": 1}], by_id(), code=1)
+        self.assertIn("cannot use the tables", running.text)
+        self.assertEqual((self.values(), self.errors(running)), ([], []))
+
+
+class PgBouncer(PostgreSql):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.server = cls.enterClassContext(Pooler(cls.server, "default_pool_size = 4"))
+
+
+class MariaDb(ServerStamps, Case):
+    kind = databases.MariaDb
+    waiting_updates = "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'UPDATE%' AND command = 'Execute'"
+    weakening = "ALTER TABLE {t} ENGINE = MyISAM"
+
+    def test_a_trigger_that_writes_without_a_transaction_stops_the_route(self):
+        self.sql("CREATE TABLE {t}a (n INT) ENGINE = MyISAM")
+        self.sql("CREATE TRIGGER {t} AFTER INSERT ON {t} FOR EACH ROW INSERT INTO {t}a VALUES (1)")
+        self.assertRegex(self.load(records(1), code=1).text, "has changed a table without them")
+        self.assertEqual(self.values(), [])
+
+    def test_a_procedure_that_commits_stops_the_route(self):
+        self.sql("CREATE PROCEDURE {t}(amount INT) BEGIN INSERT INTO {t} VALUES (1, amount); COMMIT; END")
+        self.assertIn("has ended the transaction", self.load(records(1), query="CALL {t}(${payload:n})", code=1).text)
+
+
+class MySql(MariaDb):
+    kind = databases.MySql
+
+
+class Sqlite(Stamps, DeferredKeys, Case):
+    kind = databases.Sqlite
+
+    def test_a_route_without_the_requirement_stores_no_stamps(self):
+        running = self.send(['{"n": 1}'], self.server.table(self.name, columns="auto", exactly_once_scope="s"))
+        self.assertIn("have no effect without", running.text)
+        self.assertEqual(self.sql("SELECT name FROM sqlite_master WHERE name LIKE 'mqb%'"), [])
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,24 @@
+"""The SQL outputs besides plain inserts into PostgreSQL."""
+
+import ends
+import pair
+
+
+class CopyOutput(ends.PostgresOutput):
+    def output(self):
+        return self.table(columns="auto", bulk_copy=True)
+
+
+class JetStreamToPostgresCopy(pair.Pair):
+    source_kind = ends.JetStreamSource
+    output_kind = CopyOutput
+
+
+class JetStreamToMariaDb(pair.Pair):
+    source_kind = ends.JetStreamSource
+    output_kind = ends.MariaDbOutput
+
+
+class JetStreamToSqlite(pair.Pair):
+    source_kind = ends.JetStreamSource
+    output_kind = ends.SqliteOutput
