@@ -45,7 +45,7 @@ mqb_add_plugin(kafka LIBS kafka_client mqb::aws
             mirror/first_start.cpp mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp
             mirror/topic_filter.cpp mirror/topic_sync.cpp
-            login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp)
+            login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp record_stamper.cpp)
 
 if(TARGET mqb::yaml)
     add_subdirectory(connect-import)

@@ -3,6 +3,8 @@
 
 #include "client.hpp"
 
+#include <mqb/sdk/stamp.hpp>
+
 namespace mqb::kafka {
 
 // Offsets are those of the next record; -1: none yet.
@@ -17,6 +19,7 @@ struct partition {
     std::int64_t resumed_at = -1;  // the group's offset when the partition was assigned
     bool is_revoked = false;       // nothing more of it is given
     bool is_rewound = false;       // it is to be read again from `settled`
+    sdk::log_position floor{};     // with stamps: the position of the last settled record
 
     // Behind the markers too, so that no tool shows a lag for them (C014).
     std::int64_t position() const noexcept { return settled == given && !is_rewound && end >= 0 ? end : settled; }

@@ -27,10 +27,12 @@ consumer::consumer(const sdk::context& made, config with)
       gaps_(made, config_.group_id.value_or("")) {
     warn_of_login_risks(host(), config_);
     if (config_.mirror) mirror_.emplace(made, config_);
+    if (sdk::must_give_stamps(made)) stamper_.emplace(made, config_);
     if (made.transaction() != 0)
         transaction_.emplace(made, config_);
     else if (config_.transactional_id || config_.transaction_interval_ms || config_.transaction_timeout_ms)
-        host().warning("the transaction options have no effect without require: [exactly_once] on the route");
+        host().warning("the transaction options have no effect ",
+                       stamper_ ? "when the output stores the positions" : "without require: [exactly_once] on the route");
     if (drains_ && !config_.group_id && !config_.start)
         host().warning("without group_id the consumer starts at the latest offset, so --drain reads nothing; set group_id or start");
     for (const std::string& topic : topics_)
@@ -41,7 +43,10 @@ consumer::consumer(const sdk::context& made, config with)
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
-    if (with.group_id && value_of(with.consumer_options, "isolation.level") != "read_uncommitted") all.exactly_once();
+    if (with.group_id && value_of(with.consumer_options, "isolation.level") != "read_uncommitted") {
+        all.exactly_once();
+        if (record_stamper::is_supported) all.set(MQB_GIVES_STAMPS);
+    }
     return with.group_id ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
 }
 
@@ -92,6 +97,7 @@ void consumer::close() noexcept {
     revocation_.reset();
     next_commit_.reset();
     partitions_.clear();
+    if (stamper_) stamper_->close();
     records_.reset();
     commits_.reset();
     replies_.reset();
@@ -124,11 +130,13 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
             continue;
         }
         if (!to.takes(call, next.len) || must_commit_start(*of, next.offset)) break;
-        add(next, *of, to);
-        receipts.push_back({of->lane, next.offset});
+        const sdk::added_message message = add(next, *of, to);
+        const sdk::log_position position = stamper_ ? stamper_->stamp(*client_, next, *of, message) : sdk::log_position{};
+        receipts.push_back({of->lane, next.offset, position});
         if (transaction_) transaction_->record_given(*arrival_.id);
     }
     if (const std::size_t left = rd_kafka_queue_length(records_.get()); 4 * left < 3 * queued_) client_->wake_fetchers(), queued_ = left;
+    if (stamper_) stamper_->finish_batch();
     if (!transaction_) return;
     if (to.size() != 0) transaction_->batch_given();
     if (!transaction_->has_batches() && !transaction_->is_committed(partitions_)) hurry();  // only the end of a partition has moved
@@ -156,7 +164,7 @@ void consumer::drop_fetched(const partition* of) {
     std::erase_if(fetched_, [&](const auto& record) { return partitions_.of_record(*record) == of; });
 }
 
-void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to) {
+sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to) {
     const std::string_view payload = read_record(from, config_.reply_headers, arrival_, left_out_, mirror_.has_value());
     if (!mirror_ && !has_seen_spring_headers_ && arrival_.metadata().get(spring::correlation_id)) {
         has_seen_spring_headers_ = true;
@@ -172,10 +180,11 @@ void consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to
             .number("mqb.src.kafka_partition", of.number)
             .number("mqb.src.kafka_offset", from.offset);
     if (mirror_) arrival_.text("mqb.src.kafka_cluster", mirror_->cluster_id());
-    arrival_.add_to(to, payload).lane(of.lane);
+    const sdk::added_message message = arrival_.add_to(to, payload).lane(of.lane);
     if (of.settled == of.given) of.settled = from.offset;
     of.given = from.offset + 1;
     of.end = -1;
+    return message;
 }
 
 void consumer::note_gap(const partition& of, std::int64_t next_offset) {
@@ -221,6 +230,7 @@ bool consumer::is_drained() {
 bool consumer::record(const receipt& of, const sdk::settle_entry&) {
     partition* const in = partitions_.of_lane(of.lane);
     if (in) in->settled = of.offset + 1, ++settled_count_;
+    if (in) in->floor = of.position;
     return in != nullptr;
 }
 

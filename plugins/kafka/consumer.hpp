@@ -6,6 +6,7 @@
 #include "gap_tracker.hpp"
 #include "mirror/input.hpp"
 #include "record.hpp"
+#include "record_stamper.hpp"
 #include "transaction_cycle.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -18,6 +19,7 @@ namespace mqb::kafka {
 struct receipt {
     std::uint64_t lane;
     std::int64_t offset;
+    sdk::log_position position;  // with stamps
 };
 
 class consumer final : public broker::consumer<receipt> {
@@ -44,7 +46,7 @@ private:
     bool must_commit_start(partition& of, std::int64_t first_offset);
     bool fetch();
     void drop_fetched(const partition* of);
-    void add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
+    sdk::added_message add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
     void note_gap(const partition& of, std::int64_t next_offset);
     bool is_at_commit_limit() const noexcept {
         return config_.group_id && settled_count_ - commit_window_.committed_count() >= config_.max_uncommitted;
@@ -80,6 +82,7 @@ private:
     std::deque<broker::owned<rd_kafka_message_t, rd_kafka_message_destroy>> fetched_;  // out of records_, and not given
     assignment partitions_;
     std::optional<transaction_cycle> transaction_;  // with exactly_once it commits the offsets
+    std::optional<record_stamper> stamper_;
     gap_tracker gaps_;
     std::optional<mirror::input> mirror_;
     broker::clock::time_point offsets_trusted_until_, commit_started_;

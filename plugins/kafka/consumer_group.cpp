@@ -114,6 +114,7 @@ void consumer::rebalance(event change) {
         const bool had_partitions = !partitions_.is_empty();
         partitions_.add(*client_, list, records_.get());
         try {
+            if (stamper_) stamper_->assign(*client_, list);
             if (list.cnt != 0 && (config_.group_id || config_.start)) position(list);
         } catch (const sdk::failure&) {
             apply(change.get());  // nothing of it is read, but leaving the group would wait for it

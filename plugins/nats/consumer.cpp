@@ -22,7 +22,7 @@ sdk::promises consumer::promise(const config& with) {
     all.takes(MQB_ACK).takes(MQB_REPLY).takes(MQB_REPLY_MORE);
     if (with.no_jetstream) return all.emptied_at_stop();
     all.stable_identity().takes(MQB_NACK).takes(MQB_REJECT);
-    if (!with.subscriber_mode) all.keeps_position().redelivers_late();
+    if (!with.subscriber_mode) all.keeps_position().redelivers_late().set(MQB_GIVES_STAMPS);
     if (!with.subscriber_mode && with.pending_first) all.orders_on_request();
     return with.subscriber_mode && (with.start_policy() != "all" && !with.start_policy().starts_with("by_"))
                ? all
@@ -69,6 +69,7 @@ void consumer::open_jetstream() {
     if (consumer_.max_deliver > 0 && connection_->is_driven()) reopen_without_driver();  // it can waste a delivery
     report_limits(stream);
     gaps_->attach(*jetstream_, stream, consumer_);
+    if (stamper_) stamper_->attach(stream, consumer_);
     is_redelivering_ = consumer_.ack_pending != 0;
     if (requires_order_) recovery_.emplace(host(), consumer_.name);
     inbox_ = "_INBOX." + broker::unique_name() + '.';
@@ -116,6 +117,12 @@ void consumer::check_for_gaps() try {
     connection_->check();
 }
 
+void consumer::verify_stamps() {
+    const consumer_info reader = jetstream_->consumer(consumer_.name);
+    collect_pulled();
+    stamper_->verify(reader, jetstream_->stream());
+}
+
 // A paused or stalled route keeps one batch. A release counts as a delivery, so no message is released twice, and none under a limit.
 void consumer::release_excess() {
     constexpr std::chrono::seconds patience{2};
@@ -128,6 +135,7 @@ void consumer::release_excess() {
         }
         gaps_->note_acknowledgements();
         connection_->publish(ack_subject, "-NAK");
+        if (stamper_) stamper_->note_release(delivery_of(ack_subject), false);
         backlog_bytes_ -= size_of(fetched);
     }
 }
@@ -248,6 +256,7 @@ void consumer::collect_pulled() {
         pulls_.note_message();
         unserved_pull_.reset();
         if (!is_stopping() && !admits(ack_subject)) continue;
+        if (stamper_) stamper_->note_arrival(delivery_of(ack_subject));
         ++count;
         bytes += size_of(one);
         backlog_.push_back(std::move(one));
@@ -366,6 +375,7 @@ sdk::message_id consumer::id_of(const delivery& delivered) const {
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     for (const receipt& one : std::exchange(returned_, {})) acknowledge(one, "-NAK");
+    if (stamper_ && !backlog_.empty() && stamper_->is_due()) verify_stamps();
     for (; !backlog_.empty() && to.takes(call, payload_of(backlog_.front()).size()); spent_.take_front(backlog_)) {
         const message& one = backlog_.front();
         const char* const reply = natsMsg_GetReply(one.get());
@@ -380,12 +390,14 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
                 .time("mqb.src.nats_timestamp", sdk::time_point::from_ns(as.stored_ns));
         if (config_.stream_timestamp && jetstream_ && !arrival_.metadata().get(broker::keys::timestamp))
             arrival_.time(broker::keys::timestamp, sdk::time_point::from_ns(as.stored_ns));
-        arrival_.add_to(to, payload_of(one)).delivery_count(as.count);
+        const sdk::added_message added = arrival_.add_to(to, payload_of(one)).delivery_count(as.count);
+        if (stamper_) stamper_->stamp(as, added);
         if (jetstream_) backlog_bytes_ -= size_of(one);
         receipts.push_back(jetstream_ ? held_.emplace(held_.end(), reply) : held_.end());
     }
     if (to.size() != 0) quiet_.restart();
     if (!jetstream_) return;
+    if (stamper_) stamper_->finish_batch();
     taken_at_ = broker::clock::now();
     batch_size_ = call.max_messages();
     window_.note_progress(to.size(), taken_at_);
@@ -407,13 +419,14 @@ void consumer::acknowledge(const receipt& of, std::string_view word) {
     if (recovery_ && word.starts_with("-NAK")) recovery_->note_returned();
     gaps_->note_acknowledgements();
     connection_->publish(of->c_str(), word);
+    if (stamper_) stamper_->note_release(delivery_of(*of), !word.starts_with("-NAK"));
     held_.erase(of);
 }
 
-// A recovery queries the server, and the gap monitor writes a file.
+// A recovery queries the server, and the gap monitor writes a file. The stamper does both.
 bool consumer::can_run_inline(broker::inline_call /*call*/) noexcept {
     const bool is_recovering = recovery_ && !recovery_->is_ready();
-    return connection_->is_driven() && !is_recovering && !gaps_->saves_at_acknowledgement();
+    return connection_->is_driven() && !is_recovering && !stamper_ && !gaps_->saves_at_acknowledgement();
 }
 
 // A request is acknowledged only after the server has accepted its reply.

@@ -1,6 +1,7 @@
 // consumer: a subscription of core NATS, or a pull consumer of JetStream, which extends the deadline of all that it holds (C020).
 #pragma once
 
+#include "delivery_stamper.hpp"
 #include "gap_monitor.hpp"
 #include "message.hpp"
 #include "open_pulls.hpp"
@@ -27,6 +28,7 @@ public:
           requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)), byte_budget_(made.byte_budget()),
           send_window_(sdk::send_window_of(made)) {
         if (!config_.no_jetstream) gaps_.emplace(made, config_);
+        if (!config_.no_jetstream && !config_.subscriber_mode && sdk::must_give_stamps(made)) stamper_.emplace(made, config_);
     }
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
@@ -54,6 +56,7 @@ private:
     unsettled_messages unsettled(bool includes_held) const;
     sdk::message_id id_of(const delivery& delivered) const;
     void check_for_gaps();
+    void verify_stamps();
     void release_excess();
     void warn_of_last_deliveries();
     void finish_pull();
@@ -112,6 +115,7 @@ private:
     std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies
     std::optional<pending_recovery> recovery_;
     std::optional<gap_monitor> gaps_;
+    std::optional<delivery_stamper> stamper_;
 };
 
 }  // namespace mqb::nats

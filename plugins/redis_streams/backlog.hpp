@@ -13,6 +13,7 @@ public:
     struct entry {
         entry_id id;
         reply_view fields;
+        std::optional<entry_id> predecessor;  // in the stream, if it is known
     };
 
     // The entries point into `owner`. Returns the size of their fields.

@@ -44,7 +44,9 @@ consumer::consumer(const sdk::context& made, const config& with)
       max_backlog_bytes_(made.byte_budget() == 0 ? 16 << 20 : made.byte_budget() / 4 + 1), duplicates_(made),
       window_(
           {.initial = 1, .max_messages = 16'384, .max_bytes = max_backlog_bytes_, .deadline = milliseconds(with.redelivery_timeout_ms)}),
-      guarantee_(made), last_read_(with.start_id()), gaps_(made, config_, group_) {}
+      guarantee_(made), last_read_(with.start_id()), gaps_(made, config_, group_) {
+    if (!config_.subscriber_mode && sdk::must_give_stamps(made)) stamper_.emplace(made, config_.stream, group_);
+}
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
@@ -54,7 +56,7 @@ sdk::promises consumer::promise(const config& with) {
         all.redelivers_late();
         if (with.pending_first && with.redelivery_timeout_ms > 0) all.orders_on_request();
     }
-    return with.subscriber_mode ? all : all.acknowledges(sdk::settles::message).keeps_position();
+    return with.subscriber_mode ? all : all.acknowledges(sdk::settles::message).keeps_position().set(MQB_GIVES_STAMPS);
 }
 
 sdk::status consumer::control(sdk::control_call& call) {
@@ -73,6 +75,7 @@ void consumer::open() {
     }
     if (const std::string problem = durability_problem(*commands_); !problem.empty()) guarantee_.weakened(problem);
     require_group();
+    if (stamper_ && stamper_->attach(*commands_)) report_created(sdk::join("the group '", entry_stamper::marker_group, '\''));
     reads_->queue({"CLIENT", "ID"});
     const auto asked_at = broker::clock::now();
     const server_reply client = reads_->await_reply();
@@ -233,11 +236,14 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
         if (wants_replies()) hurry(milliseconds(2));  // only one connection can be watched
         return;
     }
+    if (stamper_ && !backlog_.empty() && !held_.empty()) stamper_->begin_batch(*commands_, *held_.begin());
     for (; !backlog_.empty() && to.takes(call, backlog_.front().fields.find(payload_field).text().size()); backlog_.pop()) {
-        add_message(backlog_.front().id, backlog_.front().fields, to);
+        const sdk::added_message message = add_message(backlog_.front().id, backlog_.front().fields, to);
+        if (stamper_) stamper_->stamp(backlog_.front(), message);
         receipts.push_back(backlog_.front().id);
     }
     if (to.size() == 0) return;
+    if (stamper_) stamper_->finish_batch();
     batch_entries_[&to] = receipts;
     if (config_.subscriber_mode) last_read_ = receipts.back().text();
     read_count_ = std::clamp<std::size_t>(wanted_bytes / (to.payload_bytes() / to.size() + 1), 1,
@@ -385,14 +391,18 @@ void consumer::accept_entries(server_reply found) {
     --round_.reads;
     round_.entries += entries.size();
     may_be_behind_ = round_.entries >= round_.count;
-    if (const auto last = entry_id::parse(entries[entries.size() - 1][0].text())) gaps_.note_read(entries.size(), *last);
-    adopt(std::move(found), entries);
+    if (const auto last = entry_id::parse(entries[entries.size() - 1][0].text())) {
+        gaps_.note_read(entries.size(), *last);
+        if (stamper_) stamper_->note_read(entry_id::parse(entries[0][0].text()).value_or(*last), *last);
+    }
+    adopt(std::move(found), entries, true);
 }
 
 // A pending entry that was deleted has no fields.
-void consumer::adopt(server_reply owner, reply_view entries) {
+void consumer::adopt(server_reply owner, reply_view entries, bool are_consecutive) {
     std::vector<backlog::entry> fresh;
     fresh.reserve(entries.size());
+    std::optional<entry_id> predecessor;
     std::size_t deleted = 0;
     for (std::size_t i = 0; i < entries.size(); ++i) {
         const std::optional<entry_id> id = entry_id::parse(entries[i][0].text());
@@ -402,8 +412,9 @@ void consumer::adopt(server_reply owner, reply_view entries) {
             ++deleted;
         } else if (const std::size_t before = held_.size();
                    config_.subscriber_mode || (held_.insert(held_.end(), *id), held_.size() > before)) {
-            fresh.push_back({*id, entries[i][1]});
+            fresh.push_back({*id, entries[i][1], predecessor});
         }
+        if (are_consecutive) predecessor = id;
     }
     const std::size_t count = fresh.size();
     window_.note_arrival(count, backlog_.push(std::move(owner), std::move(fresh)));
@@ -411,7 +422,7 @@ void consumer::adopt(server_reply owner, reply_view entries) {
     if (deleted != 0) flush();
 }
 
-void consumer::add_message(entry_id id, reply_view fields, sdk::batch& to) {
+sdk::added_message consumer::add_message(entry_id id, reply_view fields, sdk::batch& to) {
     head_.clear();
     std::optional<std::string_view> payload;
     for (std::size_t i = 0; i + 1 < fields.size(); i += 2) {
@@ -428,7 +439,7 @@ void consumer::add_message(entry_id id, reply_view fields, sdk::batch& to) {
     if (id.milliseconds < year_10000_ms && !head_.metadata().get(broker::keys::timestamp))
         head_.time(broker::keys::timestamp, sdk::time_point::from_ms(static_cast<std::int64_t>(id.milliseconds)));
     if (config_.source_metadata) head_.any("mqb.src.redis_stream", config_.stream).text("mqb.src.redis_id", id.text());
-    payload ? head_.add_to(to, *payload) : head_.add_to(to, fields_as_json(fields));
+    return payload ? head_.add_to(to, *payload) : head_.add_to(to, fields_as_json(fields));
 }
 
 // The entries of a crashed consumer are reclaimed after the timeout, so a drain waits for them.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "backlog.hpp"
+#include "entry_stamper.hpp"
 #include "gap_monitor.hpp"
 #include "settlements.hpp"
 #include "support/duplicate_bound.hpp"
@@ -73,8 +74,8 @@ private:
     void finish_at_stop() noexcept;
     bool awaits_acknowledgements() const;
     void unblock_read();
-    void adopt(server_reply owner, reply_view entries);
-    void add_message(entry_id id, reply_view fields, sdk::batch& to);
+    void adopt(server_reply owner, reply_view entries, bool are_consecutive = false);
+    sdk::added_message add_message(entry_id id, reply_view fields, sdk::batch& to);
     std::vector<entry_id> set_idle_time(std::string_view idle_ms, std::span<const std::string> ids);
 
     config config_;
@@ -109,6 +110,7 @@ private:
     broker::arrival head_;
     broker::omissions left_out_{host()};
     gap_monitor gaps_;
+    std::optional<entry_stamper> stamper_;
 };
 
 }  // namespace mqb::redis_streams

@@ -1,0 +1,101 @@
+#include "record_stamper.hpp"
+
+namespace mqb::kafka {
+
+namespace {
+
+// A topic is assumed not to be deleted, recreated and refilled within this time.
+constexpr std::chrono::milliseconds topic_id_trust_period{250};
+
+#if RD_KAFKA_VERSION >= 0x02030000
+
+// Brokers before Kafka 2.8 report zeros.
+std::string fetch_topic_id(const client& consumer, const std::string& topic, int timeout_ms) {
+    const char* name = topic.c_str();
+    const broker::owned<rd_kafka_TopicCollection_t, rd_kafka_TopicCollection_destroy> names(
+        rd_kafka_TopicCollection_of_topic_names(&name, 1));
+    const queue responses = consumer.new_queue();
+    rd_kafka_DescribeTopics(consumer.get(), names.get(), nullptr, responses.get());
+    const event response(rd_kafka_queue_poll(responses.get(), timeout_ms));
+    const std::string problem = sdk::join("cannot fetch the id of the topic \"", topic, "\": ");
+    if (!response) throw sdk::disconnected(problem, "the brokers did not answer");
+    if (rd_kafka_event_error(response.get()) != RD_KAFKA_RESP_ERR_NO_ERROR)
+        throw sdk::disconnected(problem, rd_kafka_event_error_string(response.get()));
+    std::size_t count = 0;
+    const auto* const* topics = rd_kafka_DescribeTopics_result_topics(rd_kafka_event_DescribeTopics_result(response.get()), &count);
+    if (count == 0) throw sdk::disconnected(problem, "the response is empty");
+    if (const rd_kafka_error_t* error = rd_kafka_TopicDescription_error(topics[0]))
+        throw sdk::disconnected(problem, rd_kafka_error_string(error));
+    return rd_kafka_Uuid_base64str(rd_kafka_TopicDescription_topic_id(topics[0]));
+}
+
+std::int32_t leader_epoch_of(const rd_kafka_message_t& record) { return rd_kafka_message_leader_epoch(&record); }
+
+#else
+
+std::string fetch_topic_id(const client& /*consumer*/, const std::string& /*topic*/, int /*timeout_ms*/) {
+    throw sdk::bad_config("exactly_once to another system needs librdkafka 2.3 or later");
+}
+
+std::int32_t leader_epoch_of(const rd_kafka_message_t& /*record*/) { return -1; }
+
+#endif
+
+std::uint64_t zero_if_unknown(std::int64_t value) { return static_cast<std::uint64_t>(std::max<std::int64_t>(value, 0)); }
+
+}  // namespace
+
+record_stamper::record_stamper(const sdk::context& context, const config& options)
+    : host_(context.host()), config_(options), directory_(context.directory()) {}
+
+void record_stamper::assign(const client& consumer, const rd_kafka_topic_partition_list_t& partitions) {
+    finish_batch();
+    for (const auto& entry : std::span(partitions.elems, static_cast<std::size_t>(partitions.cnt))) {
+        const std::string name = sdk::join("kafka:", entry.topic, '/', entry.partition, '/', config_.group_id.value_or(""));
+        log& assigned = logs_.try_emplace({entry.topic, entry.partition}, log{{host_, directory_, name}}).first->second;
+        const std::string& topic_id = verify_topic(consumer, entry.topic, topic_id_trust_period);
+        const bool has_id = topic_id.find_first_not_of('A') != std::string::npos;
+        assigned.incarnation = has_id ? topic_id : consumer.cluster_id();
+        assigned.guard.attach(assigned.incarnation);
+    }
+}
+
+const std::string& record_stamper::verify_topic(const client& consumer, const std::string& name, broker::clock::duration max_age) {
+    topic& known = topics_[name];
+    if (!known.id.empty() && broker::clock::now() - known.verified_at < max_age) return known.id;
+    std::string id = fetch_topic_id(consumer, name, config_.connect_timeout_ms);
+    if (!known.id.empty() && id != known.id) throw sdk::disconnected("the topic \"", name, "\" was recreated; reconnecting to read it");
+    known = {std::move(id), broker::clock::now()};
+    return known.id;
+}
+
+void record_stamper::select(const client& consumer, const partition& source) {
+    finish_batch();
+    current_ = &logs_.at({source.topic, source.number});
+    if (current_->lane == source.lane) return;
+    verify_topic(consumer, source.topic, topic_id_trust_period);
+    current_->lane = source.lane;
+    current_->previous = {};
+}
+
+sdk::log_position record_stamper::stamp(const client& consumer, const rd_kafka_message_t& record, const partition& source,
+                                        sdk::added_message message) {
+    if (current_ == nullptr || current_->lane != source.lane) select(consumer, source);
+    sdk::log_position begin(zero_if_unknown(leader_epoch_of(record)), zero_if_unknown(record.offset));
+    const sdk::log_position end = begin.next();
+    const sdk::log_position previous = std::exchange(current_->previous, end);
+    if (end <= previous || end.low <= previous.low)
+        verify_topic(consumer, source.topic, {});
+    else if (previous != sdk::log_position{})
+        begin = previous;
+    const std::uint64_t time = zero_if_unknown(rd_kafka_message_timestamp(&record, nullptr));
+    current_->guard.admit(end, time, time);
+    writer_.write(message, sdk::position_stamp(current_->guard.log(), current_->incarnation, begin, end, source.floor));
+    return end;
+}
+
+void record_stamper::finish_batch() {
+    if (current_ != nullptr) current_->guard.save();
+}
+
+}  // namespace mqb::kafka

@@ -1,0 +1,44 @@
+// Stamps the messages of a durable consumer for exactly-once delivery.
+#pragma once
+
+#include "jetstream.hpp"
+
+#include <mqb/sdk/broker/reuse_guard.hpp>
+
+namespace mqb::nats {
+
+// A position is a stream sequence. The incarnation is the stream's creation time with the consumer's filters, because a floor also
+// covers the messages that those leave out.
+//
+// The floor follows this input's acknowledgements, and the server's where other clients leave gaps. The server's floor also passes
+// messages that the stream has discarded, so it counts only up to the first one that this input holds.
+// Threads: one. Errors: disconnected if the stream was recreated, and as for jetstream and reuse_guard.
+class delivery_stamper {
+public:
+    delivery_stamper(const sdk::context& context, const config& options);
+
+    void attach(const stream_info& stream, const consumer_info& reader);
+    void note_arrival(const delivery& delivered);
+    // `is_final`: it will not be redelivered.
+    void note_release(const delivery& delivered, bool is_final);
+
+    // Whether verify() must precede the next stamp.
+    [[nodiscard]] bool is_due() const;
+    // `reader` must be older than `stream`, and the messages that arrived before it must have been noted.
+    void verify(const consumer_info& reader, const stream_info& stream);
+    void stamp(const delivery& delivered, sdk::added_message added);
+    void finish_batch() { guard_.save(); }
+
+private:
+    broker::reuse_guard guard_;
+    std::string stream_identity_;
+    std::string incarnation_;
+    std::map<std::uint64_t, std::uint64_t> begins_;  // of the messages that this input holds, by sequence
+    sdk::floor_tracker floor_;
+    delivery previous_;
+    broker::clock::time_point trusted_until_;
+    std::size_t settled_above_floor_ = 0;  // since the last verification
+    sdk::stamp_writer writer_;
+};
+
+}  // namespace mqb::nats
