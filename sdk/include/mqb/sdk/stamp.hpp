@@ -165,8 +165,9 @@ inline std::optional<stamp> decode_stamp(std::string_view bytes) noexcept {
 
 // Nothing: the message has no valid stamp.
 inline std::optional<stamp> stamp_of(metadata_view metadata) noexcept {
-    const auto entry = metadata.get(MQB_STAMP_KEY);
-    return entry && entry->type() == MQB_STAMP_TYPE ? decode_stamp(entry->value()) : std::nullopt;
+    mqb_meta entry{};
+    if (mqb_meta_get(&metadata.raw(), text_of(MQB_STAMP_KEY), &entry) != 1 || entry.type != MQB_STAMP_TYPE) return std::nullopt;
+    return decode_stamp(view(entry.value));
 }
 
 // Encodes stamps in a buffer that it reuses. A `Target` is a metadata_block or the message of a batch.
