@@ -6,6 +6,7 @@ namespace mqb::aws {
 
 void config::check(std::uint32_t side) const {
     check_service();
+    if (side == MQB_SIDE_CONSUMER) support::parse_id_retention(id_retention);
     broker::check_name_field("queue", queue, side);
     if (queue_url && is_sns()) throw sdk::bad_config("queue_url and topic_arn cannot both be set; use `fanout` to send to both");
     if (!destination().is_set())

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "aws/settings.hpp"
+#include "support/id_retention.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/headers.hpp>
@@ -19,6 +20,7 @@ struct config : settings {
     int max_messages, wait_time_seconds;
     std::uint32_t max_requests, max_destinations;
     bool binary_payload_mode;
+    std::string id_retention = support::default_id_retention;
 
     static constexpr auto options() {
         using sdk::option;
@@ -47,6 +49,7 @@ struct config : settings {
                        .at_most(20)
                        .consumer_only()
                        .doc("How long one request waits for messages."),
+                   support::id_retention_option(&config::id_retention),
                    option("binary_payload_mode", &config::binary_payload_mode)
                        .by_default(false)
                        .publisher_only()

@@ -8,7 +8,7 @@ namespace mqb::aws {
 using namespace std::chrono_literals;
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::consumer<std::uint64_t>(made), config_(with), identity_(made, with.destination()) {
+    : broker::consumer<std::uint64_t>(made), config_(with), identity_(made, with.destination()), stamper_(made, with.id_retention) {
     state_.drains = made.drains();
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the service", false);
@@ -17,7 +17,7 @@ consumer::consumer(const sdk::context& made, const config& with)
 // A FIFO queue withholds a message group while one of its messages is in flight. A standard queue keeps no order.
 sdk::promises consumer::promise(const config& with) {
     sdk::promises promises;
-    promises.acknowledges(sdk::settles::message).takes(MQB_NACK).keeps_position().stable_identity();
+    promises.acknowledges(sdk::settles::message).takes(MQB_NACK).keeps_position().stable_identity().set(MQB_GIVES_STAMPS);
     if (!with.destination().ends_with(".fifo")) promises.redelivers_late();
     return promises;
 }
@@ -183,6 +183,7 @@ void consumer::add_message(const json::value& message, sdk::batch& to) {
         sent && !head_.metadata().get(broker::keys::timestamp))
         head_.time(broker::keys::timestamp, sdk::time_point::from_ms(*sent));
     if (config_.source_metadata) head_.text("mqb.src.sqs_queue_url", queue_url_).text("mqb.src.sqs_message_id", id);
+    if (stamper_.is_required() && !id.empty()) stamper_.write(head_, stamper_.stamp_of(id, text_in(message, "Body")));
     head_.add_to(to, payload).delivery_count(broker::number_in<std::uint32_t>(text_in(system, "ApproximateReceiveCount")).value_or(0));
 }
 

@@ -3,6 +3,7 @@
 
 #include "queue_identity.hpp"
 #include "sqs.hpp"
+#include "support/id_stamper.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
@@ -52,6 +53,7 @@ private:
 
     config config_;
     queue_identity identity_;
+    support::id_stamper stamper_;
     endpoint_state state_;
     std::unique_ptr<service> service_;
     std::string queue_url_;

@@ -124,6 +124,7 @@ void config::check(std::uint32_t side) const {
     if (request_reply && topic) throw sdk::bad_config("request_reply: needs a queue: each subscriber of a topic sees different ids");
     check_length("selector", selector, MQ_SELECTOR_LENGTH);
     check_conversion(*this);
+    if (side == MQB_SIDE_CONSUMER) support::parse_id_retention(id_retention);
     if (!target_queue_manager) return;
     if (topic) throw sdk::bad_config("target_queue_manager: cannot be combined with topic");
     if (!target_queue_manager->has_tokens()) return check_name("target_queue_manager", *target_queue_manager);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "header_chain.hpp"
+#include "support/id_retention.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
@@ -63,6 +64,7 @@ struct config : broker::settings {
     std::optional<std::string> selector, application_name, token;
     map_form map_messages = map_form::xml;
     bool reject_if_missing = false;
+    std::string id_retention = support::default_id_retention;
     sdk::json_value convert_option = {};  // in_route() sets `convert` and `manager_converts` from it
     bool manager_converts = false;
     // While one of these is not set, the first message that it would change causes a warning.
@@ -276,6 +278,7 @@ struct config : broker::settings {
                sdk::options(option("disable_status_inq", &config::disable_status_inq)
                                 .by_default(false)
                                 .doc("Makes no MQINQ calls. The input then reports no lag and uses no backout queue."),
+                            support::id_retention_option(&config::id_retention),
                             option("internal_buffer_size", &config::internal_buffer_size)
                                 .by_default(100)
                                 .without_effect()

@@ -16,7 +16,7 @@ sdk::promises consumer::promise(const config& with) {
     all.takes(MQB_REJECT);
     // The queue manager backs out the batch of a dead connection only when it notices. A subscription has one reader at a time.
     if (!with.topic && !with.open_exclusive) all.redelivers_late();
-    return with.topic && !with.subscription ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position();
+    return with.topic && !with.subscription ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position().set(MQB_GIVES_STAMPS);
 }
 
 void consumer::open() {
@@ -54,6 +54,7 @@ void consumer::open_attributes(std::string_view name) {
 
 void consumer::close() noexcept {
     connection_.reset();
+    recent_stamps_.clear();
     attributes_.reset();
     ending_ = ending::none;
     is_inhibited_ = false;
@@ -125,13 +126,24 @@ void consumer::add(sdk::batch& to, std::vector<receipt>& receipts, const MQGMO& 
     }
     receipts.push_back(backout_queue_ ? receipt{got_.descriptor, got_.properties, std::string(got_.data)}
                                       : receipt{got_.descriptor, {}, {}});
+    std::optional<sdk::stamp> stamp;  // of the message before an exit changes it
+    if (stamper_.is_required()) stamp = stamper_.stamp_of(identity_of(got_.descriptor), got_.data);
     try {
         if (broken.empty()) exits_.after_get(got_, options);
     } catch (const sdk::failure& refused) { broken = refused.what(); }
     reader_.read(got_, got);
+    if (stamp) add_stamp(*stamp);
     if (!broken.empty()) reader_.head.set_fault(broken);
     if (config_.source_metadata) reader_.head.any("mqb.src.ibmmq_queue", config_.topic ? text_in(options.ResolvedQName) : config_.queue);
     reader_.head.add_to(to, reader_.payload).delivery_count(static_cast<std::uint32_t>(backouts) + 1);
+}
+
+void consumer::add_stamp(const sdk::stamp& stamp) {
+    stamper_.write(reader_.head, stamp);
+    if (!recent_stamps_.add(stamp))
+        reader_.head.set_fault(
+            "another message has the same MsgId, put time and data, so exactly_once cannot tell them apart; "
+            "the sender must use MQPMO_NEW_MSG_ID");
 }
 
 // For a put beside the gets. Throws where the unit of work cannot go on.
@@ -200,7 +212,9 @@ void consumer::send_back(const MQMD& question, wire_message& answer, const MQPMO
 void consumer::flush() {
     const ending now = std::exchange(ending_, ending::none);
     if (now == ending::commit) connection_->commit();
-    if (now == ending::back_out) connection_->back_out();
+    if (now != ending::back_out) return;
+    recent_stamps_.clear();
+    connection_->back_out();
 }
 
 std::optional<std::uint64_t> consumer::lag() {

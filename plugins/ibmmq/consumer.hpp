@@ -2,7 +2,9 @@
 #pragma once
 
 #include "connection.hpp"
+#include "identity.hpp"
 #include "message.hpp"
+#include "support/id_stamper.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
@@ -19,7 +21,7 @@ struct receipt {
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_) {
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_), stamper_(made, with.id_retention) {
         if (made.requires_order() && promise(with).has(MQB_REDELIVERS_LATE))
             host().info("to keep the order after a crash, set open_exclusive: true; the queue then has one reader at a time");
     }
@@ -45,6 +47,7 @@ private:
     MQGMO get_options(bool waits) const;
     void note_no_message(MQLONG reason, bool is_in_group);
     void add(sdk::batch& to, std::vector<receipt>& receipts, const MQGMO& options, completion got);
+    void add_stamp(const sdk::stamp& stamp);
     std::string move_to_backout_queue(const wire_message& message);
     void send_back(const MQMD& question, wire_message& answer, const MQPMO& options);
     void report_action(const MQMD& of, bool is_positive);
@@ -53,6 +56,8 @@ private:
     config config_;
     bool rescans_ = false;  // browsing has reached the end of the queue
     user_exit exits_;
+    support::id_stamper stamper_;
+    recent_stamps recent_stamps_;
     std::optional<connection> connection_;
     MQHOBJ queue_ = MQHO_NONE;
     std::optional<MQHOBJ> attributes_;
