@@ -1,77 +1,19 @@
 """The sources and outputs that several pairs use: adapters of the guarantee suite, with what a pair needs in addition."""
 
-import asyncio
+import importlib
 
-import bridge
 import commit_link
-import confluent_kafka
 import sql_tables
-import verdict
-from adapters import kafka, mariadb, nats, postgres, sqlite
+from adapters import mariadb, postgres, sqlite
+
+ELSEWHERE = {"KafkaSource": "kafka_ends", "KafkaOutput": "kafka_ends", "JetStreamSource": "nats_ends"}
 
 
-class KafkaSource(kafka.Group):
-    def input(self):
-        """Each host is a static member, which loses its partitions soon after it is frozen."""
-        member = {"group.instance.id": self.cell.host_name, "session.timeout.ms": "6000", "heartbeat.interval.ms": "500"}
-        return self.config("consumer", member, topic=self.name, group_id=self.name)
-
-    def create_topic(self, name):
-        self.target = None  # no size limit
-        super().create_topic(name)
-
-
-class JetStreamSource(nats.JetStream):
-    def write(self, payloads):
-        streams = self.streams()
-
-        async def publish(part):
-            await asyncio.gather(*(streams.publish(self.name, payload.encode()) for payload in part))
-
-        for first in range(0, len(payloads), 500):
-            self.run(publish(payloads[first : first + 500]))
-
-
-class KafkaOutput(kafka.Group):
-    def create(self):
-        super().create()
-        self.protocol = commit_link.Kafka(self.cell.is_exactly_once)
-        self.numbers = set()
-        settings = {"group.id": "test", "enable.auto.commit": False, "isolation.level": "read_committed", "fetch.wait.max.ms": 50}
-        self.consumer = confluent_kafka.Consumer(self.settings | settings)
-        self.cell.addCleanup(self.consumer.close)
-        self.consumer.assign([confluent_kafka.TopicPartition(self.name, number, 0) for number in range(self.partitions)])
-        self.end_markers = 0
-
-    def create_topic(self, name):
-        self.target = None  # no size limit
-        super().create_topic(name)
-        self.target = name
-
-    def distinct(self):
-        for record in self.consumer.consume(10_000, 0.02):
-            self.cell.assertIsNone(record.error())
-            if record.value() == b"end":
-                self.end_markers += 1
-            else:
-                self.arrived.append(record.value())
-                self.numbers.add(verdict.number_of(record.value()))
-        return len(self.numbers)
-
-    def read(self):
-        """A marker in each partition shows that no transaction is open and that nothing is unread."""
-
-        def is_at_end():
-            self.distinct()
-            return self.end_markers == self.partitions
-
-        self.end_markers = 0
-        producer = confluent_kafka.Producer(self.settings)
-        for number in range(self.partitions):
-            producer.produce(self.name, b"end", partition=number)
-        producer.flush(bridge.PATIENCE)
-        self.cell.until(is_at_end)
-        return self.arrived
+def __getattr__(name):
+    """A broker's client is installed only for the tests of its plugin, so it is imported on first use."""
+    if name not in ELSEWHERE:
+        raise AttributeError(name)
+    return getattr(importlib.import_module(ELSEWHERE[name]), name)
 
 
 class TableOutput(sql_tables.Table):

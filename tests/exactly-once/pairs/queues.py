@@ -7,20 +7,12 @@ import pair
 import promise
 import servers
 import verdict
-from adapters import amqp, amqp1, aws, http, ibmmq
+from adapters import aws, http, ibmmq
 
 
 class DeclaredId:
     def input(self):
         return super().input() | {"middlewares": [{"unique_id": {"id": "${payload:n}"}}]}
-
-
-class RabbitQueue(DeclaredId, amqp.Queue):
-    pass
-
-
-class ArtemisQueue(DeclaredId, amqp1.Queue):
-    pass
 
 
 class Webhook(DeclaredId, http.Listener):
@@ -113,11 +105,6 @@ class IbmMqIds(BrokerIds, pair.Harness):
         self.assertEqual(self.finish(), [])
 
 
-class IbmMqToKafka(pair.Pair):
-    source_kind = ibmmq.Queue
-    output_kind = ends.KafkaOutput
-
-
 class IbmMqToPostgres(pair.Pair):
     source_kind = ibmmq.Queue
     output_kind = ends.PostgresOutput
@@ -125,16 +112,6 @@ class IbmMqToPostgres(pair.Pair):
 
 class SqsToPostgres(pair.Pair):
     source_kind = aws.Standard
-    output_kind = ends.PostgresOutput
-
-
-class AmqpToMariaDb(pair.Pair):
-    source_kind = RabbitQueue
-    output_kind = ends.MariaDbOutput
-
-
-class Amqp1ToPostgres(pair.Pair):
-    source_kind = ArtemisQueue
     output_kind = ends.PostgresOutput
 
 
