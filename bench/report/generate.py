@@ -19,6 +19,8 @@ SECTIONS = {
     "parquet": "Parquet",
     "sinks": "Batching outputs",
 }
+EXACTLY_ONCE = "exactly_once"  # a table without peers, so it is in neither the summary nor the plot
+AT_LEAST_ONCE = f"{OURS}, at least once"
 RATE_FIGURES = {"per_second": "", "per_cpu_second": "", "peak_mib": " MiB"}
 LATENCY_FIGURES = {"p50_ms": " ms", "p99_ms": " ms", "switches": ""}
 
@@ -57,6 +59,16 @@ def table(rows: list[Row]) -> str:
     return markdown(["Work", "Rounds", *programs, "Ratio"], body)
 
 
+def exactly_once_table(rows: list[Row]) -> str:
+    if not rows:
+        return table(rows)
+    body = []
+    for row in rows:
+        share = row.median(OURS, "per_second") / row.median(AT_LEAST_ONCE, "per_second")
+        body.append([row.work, str(len(row.rounds[OURS])), cell(row, OURS), cell(row, AT_LEAST_ONCE), f"{share:.2f}"])
+    return markdown(["Work", "Rounds", "Exactly once", "At least once", "Ratio"], body)
+
+
 def summary(sections: dict[str, list[Row]]) -> str:
     body = []
     for title, rows in sections.items():
@@ -69,11 +81,12 @@ def summary(sections: dict[str, list[Row]]) -> str:
 
 
 def write_report(rows: list[Row], docs: pathlib.Path) -> None:
-    if unknown := {row.table for row in rows} - SECTIONS.keys():
+    if unknown := {row.table for row in rows} - {*SECTIONS, EXACTLY_ONCE}:
         raise ValueError(f"the page has no section for {', '.join(sorted(unknown))}; the tables are {', '.join(SECTIONS)}")
     groups = {name: [row for row in rows if row.table == name] for name in SECTIONS}
     sections = {SECTIONS[name]: group for name, group in groups.items() if group}
     tables = {name: table(group) for name, group in groups.items()}
+    tables[EXACTLY_ONCE] = exactly_once_table([row for row in rows if row.table == EXACTLY_ONCE])
     template = string.Template((HERE / "performance.md.in").read_text())
     (docs / "images").mkdir(parents=True, exist_ok=True)
     (docs / "performance.md").write_text(template.substitute(tables, machine=rows[0].machine, summary=summary(sections)))

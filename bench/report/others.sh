@@ -12,6 +12,7 @@ run() {
 
 run debezium 0.6
 run mirror
+run exactly_once
 MQB_BENCH_MESSAGES=500000 run formats parquet
 MQB_BENCH_MESSAGES=100000 run sinks elasticsearch http_bulk clickhouse grpc
 MQB_BENCH_MESSAGES=20000 run sinks grpc_call
