@@ -7,6 +7,7 @@
 #include <mqb/plugin.h>
 #include <mqb/route.h>
 #include <mqb/service.h>
+#include <mqb/stamp.h>
 #include <mqb/support.h>
 
 #if UINTPTR_MAX == UINT64_MAX
@@ -438,6 +439,13 @@ MQB_TYPE(mqb_route_settings, 16);
 MQB_FIELD(mqb_route_settings, struct_size, 0, 4);
 MQB_FIELD(mqb_route_settings, reserved, 4, 4);
 MQB_FIELD(mqb_route_settings, send_window, 8, 8);
+
+/* ---- stamp.h ---- */
+MQB_VALUE(MQB_GIVES_STAMPS, 131072);
+MQB_VALUE(MQB_COMMITS_STAMPS, 262144);
+MQB_VALUE(MQB_STAMP_POSITION, 1);
+MQB_VALUE(MQB_STAMP_ID, 2);
+MQB_VALUE(MQB_STAMP_TYPE, 255);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

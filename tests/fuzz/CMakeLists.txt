@@ -38,6 +38,7 @@ mqb_add_fuzz(text_functions SOURCES text_functions.cpp LIBS mqb::core RUNS 10000
 mqb_add_fuzz(templates SOURCES templates.cpp LIBS mqb::core)
 mqb_add_fuzz(transform SOURCES transform.cpp LIBS mqb::core Boost::json)
 mqb_add_fuzz(metadata SOURCES metadata.cpp LIBS mqb::core mqb::sdk)
+mqb_add_fuzz(stamps SOURCES stamps.cpp LIBS mqb::sdk)
 mqb_add_fuzz(uri SOURCES uri.cpp ../../host/config/uri_text.cpp LIBS mqb::core)
 mqb_add_fuzz(offset_map SOURCES offset_map.cpp ../../plugins/kafka/mirror/offset_map.cpp)
 mqb_add_fuzz(config SOURCES config.cpp LIBS mqb_config CORPUS ../golden ../golden/bad RUNS 30000)

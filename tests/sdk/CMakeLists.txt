@@ -5,6 +5,7 @@ mqb_add_test(sdk_unit LABEL unit
     LIBS mqb::sdk)
 mqb_add_test(sdk_broker SINGLE_THREADED LABEL unit SOURCES broker_test.cpp LIBS mqb::sdk)
 mqb_add_test(sdk_adaptive_window SINGLE_THREADED LABEL unit SOURCES adaptive_window_test.cpp LIBS mqb::sdk)
+mqb_add_test(sdk_stamps SINGLE_THREADED LABEL unit SOURCES stamp_test.cpp LIBS mqb::sdk)
 mqb_add_test(sdk_broker_inline LABEL unit SOURCES broker_inline_test.cpp LIBS mqb::sdk)
 if(NOT TARGET sdk_unit)
     return()

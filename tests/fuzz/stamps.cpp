@@ -1,0 +1,23 @@
+// Reads any bytes as a stamp and as a committed set. What is accepted survives encoding, and can be used.
+#include "check.hpp"
+
+#include <mqb/sdk/committed_set.hpp>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    namespace sdk = mqb::sdk;
+    const std::string_view bytes(reinterpret_cast<const char*>(data), size);
+    const auto check_add = [](sdk::committed_set set, const sdk::stamp& stamp) {
+        set.add(stamp);
+        check(!set.add(stamp));
+        check(sdk::committed_set::decode(set.encode()) == set);
+    };
+    if (const auto stamp = sdk::decode_stamp(bytes)) {
+        check(sdk::stamp_writer().encode(*stamp) == bytes || stamp->retention == sdk::max_stamp_retention);
+        if (!stamp->is_id()) check_add({}, *stamp);
+    }
+    if (const auto set = sdk::committed_set::decode(bytes)) {
+        check(set->encode() == bytes);
+        check_add(*set, sdk::position_stamp("log", "", 4, 6, 3));
+    }
+    return 0;
+}
