@@ -9,4 +9,4 @@
 using namespace mqb::compressing;
 
 MQB_PLUGIN("compression", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"compression", config, consumer, publisher>,
-           mqb::sdk::offer_table<"mqb.support.compression", mqb::payload::replayable>);
+           mqb::sdk::offer_table<"mqb.support.compression", mqb::payload::keeps_stamps>);

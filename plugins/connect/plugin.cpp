@@ -57,4 +57,4 @@ private:
 }  // namespace mqb::connect
 
 MQB_PLUGIN("connect", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"connect", mqb::connect::config, mqb::connect::consumer>,
-           mqb::sdk::offer_table<"mqb.support.connect", mqb::payload::replayable>);
+           mqb::sdk::offer_table<"mqb.support.connect", mqb::payload::keeps_stamps>);

@@ -9,4 +9,4 @@
 using namespace mqb::encrypting;
 
 MQB_PLUGIN("encryption", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"encryption", config, consumer, publisher>,
-           mqb::sdk::offer_table<"mqb.support.encryption", mqb::payload::replayable>);
+           mqb::sdk::offer_table<"mqb.support.encryption", mqb::payload::keeps_stamps>);

@@ -8,4 +8,4 @@
 
 MQB_PLUGIN("json_schema", "0.3.0", "Apache-2.0",
            mqb::sdk::offer_middleware<"json_schema", mqb::json_schema::config, mqb::json_schema::consumer, mqb::json_schema::publisher>,
-           mqb::sdk::offer_table<"mqb.support.json_schema", mqb::payload::replayable>);
+           mqb::sdk::offer_table<"mqb.support.json_schema", mqb::payload::keeps_stamps>);

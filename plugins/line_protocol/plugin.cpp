@@ -7,4 +7,4 @@
 
 MQB_PLUGIN("line_protocol", "0.3.0", "Apache-2.0",
            mqb::sdk::offer_middleware<"line_protocol", mqb::line_protocol::config, mqb::conversion::consumer, mqb::conversion::publisher>,
-           mqb::sdk::offer_table<"mqb.support.line_protocol", mqb::payload::replayable>);
+           mqb::sdk::offer_table<"mqb.support.line_protocol", mqb::payload::keeps_stamps>);

@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include "payload/part_stamp.hpp"
+
 #include <algorithm>
 
 namespace mqb::packing {
@@ -33,6 +35,7 @@ void consumer::add(packed_batch& from, const mqb_message& whole, payload::part& 
     m.metadata = {};
     metadata_.clear();
     one.add_metadata(metadata_);
+    payload::stamp_part(sdk::metadata_view(whole.metadata), from.at.given, metadata_);
     if (!metadata_.empty()) {
         payload::byte_block& kept = to.bytes.emplace_back();
         kept.append(sdk::view(metadata_.buffer()));

@@ -11,4 +11,4 @@ namespace sdk = mqb::sdk;
 
 MQB_PLUGIN("pack", "0.3.0", "Apache-2.0", sdk::offer_middleware<"pack", pack_config, sdk::none, publisher>,
            sdk::offer_middleware<"unpack", unpack_config, consumer, sdk::none>,
-           mqb::sdk::offer_table<"mqb.support.unpack", mqb::payload::replayable>);
+           mqb::sdk::offer_table<"mqb.support.unpack", mqb::payload::keeps_stamps>);

@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include "payload/part_stamp.hpp"
+
 #include <mqb/sdk/metadata_writer.hpp>
 
 #include <algorithm>
@@ -35,6 +37,7 @@ void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint6
     if (has_source_position(source.metadata())) {
         sdk::metadata_block metadata;
         metadata.append(source.metadata()).number(index_key, static_cast<std::int64_t>(number));
+        payload::stamp_part(source.metadata(), number, metadata);
         made.metadata = copy_into(to, sdk::view(metadata.buffer()));
     }
     to.messages.push_back(made);

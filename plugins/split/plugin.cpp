@@ -7,4 +7,4 @@
 
 MQB_PLUGIN("split", "0.3.0", "Apache-2.0",
            mqb::sdk::offer_middleware<"split", mqb::splitting::config, mqb::splitting::consumer, mqb::sdk::none>,
-           mqb::sdk::offer_table<"mqb.support.split", mqb::payload::replayable>);
+           mqb::sdk::offer_table<"mqb.support.split", mqb::payload::keeps_stamps>);

@@ -1,5 +1,7 @@
 #include "conversion/middleware.hpp"
 
+#include "payload/part_stamp.hpp"
+
 #include <strings.h>
 
 #include <algorithm>
@@ -39,6 +41,7 @@ void distinguish_record(mqb_message& message, std::uint64_t number, std::vector<
     if (std::ranges::none_of(entries, is_position)) return;
     sdk::metadata_block metadata(entries);
     metadata.number("mqb.src.split_index", static_cast<std::int64_t>(number));
+    payload::stamp_part(entries, number, metadata);
     message.metadata = stored_copy(sdk::view(metadata.buffer()), storage);
 }
 
