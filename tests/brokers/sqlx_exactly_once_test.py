@@ -1,8 +1,9 @@
-"""The sqlx output commits stamps with its rows. Each host has a new state directory, so it reads the whole input again."""
+"""The sqlx output commits stamps with its rows. Each host reads the whole input again."""
 
 import contextlib
 import json
 import signal
+from unittest import mock
 
 import bridge
 import databases
@@ -49,7 +50,9 @@ class Stamps:
         return route(source, self.server.table(self.name, **options), require=["exactly_once"], batch_size=100)
 
     def load(self, *arguments, code=0, **options):
-        running = self.host("--drain", r=self.definition(*arguments, **options))
+        """These hosts share a state directory, with which the input recognizes a file that has grown."""
+        with mock.patch.object(self, "hosts", iter(["shared"])):
+            running = self.host("--drain", r=self.definition(*arguments, **options))
         self.assertEqual(running.end(), code, running.text)
         return running
 
@@ -86,8 +89,22 @@ class Stamps:
     def test_refused_parts_leave_their_siblings_written_once(self):
         for objects in ([{"items": records(1, -1, 2)}], [{"items": records(3)}]):
             running = self.load(objects, {"split": {"path": "items"}})
-            self.assertEqual(len(self.errors(running)), 1)
+        self.assertEqual((self.skipped(running), running.ledgers()["r"]["dead_lettered"]), (2, 1))
         self.assertEqual(self.values(), [1, 2, 3])
+
+    def test_a_refused_debit_is_written_by_its_replay_and_not_by_a_redelivery(self):
+        self.sql("INSERT INTO {t} VALUES (1, 0)")
+        self.load(records(-3, 10), query=ADD)
+        running = self.load([], query=ADD)
+        self.assertEqual((self.values(), len(self.errors(running))), ([10], 1))
+        replay = self.bridge("dlq", "replay", f"{running.state}.json", "--state-dir", running.state)
+        self.assertEqual((replay.returncode, self.values()), (0, [7]), replay.stderr)
+
+    def test_a_message_at_which_the_route_stops_is_tried_again(self):
+        self.load(records(1, -1), stop_at_refusal=True, code=1)
+        self.sql("DROP TABLE {t}", "CREATE TABLE {t} (n INT)")
+        self.load([], stop_at_refusal=True)
+        self.assertEqual(self.values(), [-1])
 
     def test_a_written_message_that_no_longer_suits_the_table_is_no_dead_letter(self):
         self.load([{"id": 1, "n": 1}])
@@ -136,9 +153,10 @@ class DeferredKeys:
     def test_a_row_that_fails_at_the_commit_leaves_no_stamp(self):
         self.sql("DROP TABLE {t}", "CREATE TABLE {t}p (n INT PRIMARY KEY)", "INSERT INTO {t}p VALUES (1), (3)")
         self.sql("CREATE TABLE {t} (n INT REFERENCES {t}p DEFERRABLE INITIALLY DEFERRED)")
-        self.assertEqual(len(self.errors(self.load(records(1, 2, 3)))), 1)
+        running = self.load([{"id": number, "n": number} for number in (1, 2, 3)], by_id())
+        self.assertEqual(len(self.errors(running)), 1)
         self.sql("INSERT INTO {t}p VALUES (2)")
-        self.load([])
+        self.load([], by_id())
         self.assertEqual(self.values(), [1, 2, 3])
 
 

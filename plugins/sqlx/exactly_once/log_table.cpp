@@ -17,14 +17,23 @@ std::string ascii_label(std::string_view name) {
     return label;
 }
 
+sdk::committed_set decode_positions(std::string_view id, std::string_view bytes) {
+    std::optional<sdk::committed_set> decoded = sdk::committed_set::decode(bytes);
+    if (!decoded)
+        throw sdk::bad_config("the row ", id, " of ", log_table_name, " is damaged or was written by a later version; restore it, ",
+                              "or delete it and accept that redelivered messages are written again");
+    return std::move(decoded.value());
+}
+
 }  // namespace
 
 log_table::log_table(sdk::host_ref host, connection& database, std::string scope)
     : host_(host), database_(database), scope_(std::move(scope)) {}
 
 table_description log_table::create() {
+    const std::string_view binary = database_.language == dialect::postgres ? "BYTEA" : "LONGBLOB";
     const std::string definition = sdk::join("id VARCHAR(32) PRIMARY KEY, log_id VARCHAR(32), scope TEXT, log TEXT, incarnation TEXT, ",
-                                             "positions ", database_.language == dialect::postgres ? "BYTEA" : "LONGBLOB");
+                                             "positions ", binary, ", refused ", binary);
     return database_.create_table(log_table_name, definition, "log_id");
 }
 
@@ -33,7 +42,7 @@ void log_table::clear() noexcept {
     last_wanted_ = nullptr;
 }
 
-sdk::committed_set& log_table::want(const sdk::stamp& stamp) {
+log_table::positions& log_table::want(const sdk::stamp& stamp) {
     if (last_wanted_ == nullptr || last_wanted_->log != stamp.log || last_wanted_->incarnation != stamp.incarnation) {
         std::string log_id = hash_of_pair(scope_, stamp.log);
         last_wanted_ = &logs_[hash_of_pair(log_id, stamp.incarnation)];
@@ -41,7 +50,7 @@ sdk::committed_set& log_table::want(const sdk::stamp& stamp) {
         last_wanted_->incarnation = stamp.incarnation;
         last_wanted_->log_id = std::move(log_id);
     }
-    return last_wanted_->committed;
+    return last_wanted_->current;
 }
 
 void log_table::lock() {
@@ -54,11 +63,7 @@ void log_table::lock() {
     lock_existing();
     for (auto& [id, state] : logs_) {
         if (!state.stored) throw sdk::disconnected("a row of ", log_table_name, " was deleted or is hidden by a policy");
-        std::optional<sdk::committed_set> committed = sdk::committed_set::decode(state.stored.value());
-        if (!committed)
-            throw sdk::bad_config("the row ", id, " of ", log_table_name, " is damaged or was written by a later version; restore it, ",
-                                  "or delete it and accept that unacknowledged messages are written again");
-        state.committed = std::move(committed.value());
+        state.current = state.stored.value();
     }
 }
 
@@ -67,9 +72,13 @@ void log_table::lock_existing() {
     for (const auto& [id, state] : logs_)
         if (!state.stored) ids.push_back({type::text, id});
     for_each_key_list(ids, [this](values keys) {
-        statement query = database_.sql(sdk::join("SELECT id, positions FROM ", log_table_name, " WHERE id IN "));
+        statement query = database_.sql(sdk::join("SELECT id, positions, refused FROM ", log_table_name, " WHERE id IN "));
         query.in_list(keys) << (database_.language == dialect::sqlite ? "" : " ORDER BY id FOR UPDATE");
-        for (auto& row : database_.rows(query)) logs_.at(row.at(0)).stored = std::move(row.at(1));
+        for (const auto& row : database_.rows(query)) {
+            positions stored{decode_positions(row.at(0), row.at(1)), {}};
+            if (!row.at(2).empty()) stored.refused = decode_positions(row.at(0), row.at(2));
+            logs_.at(row.at(0)).stored = std::move(stored);
+        }
     });
 }
 
@@ -77,11 +86,11 @@ void log_table::lock_existing() {
 void log_table::insert(const std::string& id, const log_state& state) {
     const std::array<std::string, 1> key{"id"};
     const std::array texts{id, state.log_id, ascii_label(scope_), ascii_label(state.log), ascii_label(state.incarnation)};
-    const std::string positions = sdk::committed_set().encode();
+    const std::string empty_set = sdk::committed_set().encode();
     statement insertion = database_.sql("INSERT INTO ");
     insertion << log_table_name << " (id, log_id, scope, log, incarnation, positions) VALUES (";
     for (const std::string& text : texts) insertion << value{type::text, text} << ", ";
-    insertion << value{type::binary, positions} << ")" << database_.upsert_clause(key, {});
+    insertion << value{type::binary, empty_set} << ")" << database_.upsert_clause(key, {});
     database_.query(insertion);
 }
 
@@ -96,14 +105,17 @@ void log_table::warn_if_recreated(const std::string& id, const log_state& state)
 
 void log_table::save() {
     const std::array<std::string, 1> key{"id"};
-    const std::array<std::string, 1> changed{"positions"};
-    const auto upsert = std::make_shared<const row_shape>(row_shape{row_shape::form::multi,
-                                                                    sdk::join("INSERT INTO ", log_table_name, " (id, positions) VALUES "),
-                                                                    database_.upsert_clause(key, changed)});
+    const std::array<std::string, 2> changed{"positions", "refused"};
+    const auto upsert = std::make_shared<const row_shape>(
+        row_shape{row_shape::form::multi, sdk::join("INSERT INTO ", log_table_name, " (id, positions, refused) VALUES "),
+                  database_.upsert_clause(key, changed)});
     bulk rows(database_.language);
-    for (const auto& [id, state] : logs_) {
-        const std::string positions = state.committed.encode();
-        if (positions != state.stored) rows.add(0, upsert, std::array{value{type::text, id}, value{type::binary, positions}});
+    for (auto& [id, state] : logs_) {
+        if (state.current == state.stored) continue;
+        state.current.refused.raise_floor(state.current.committed.floor());
+        const std::string committed = state.current.committed.encode();
+        const std::string refused = state.current.refused.encode();
+        rows.add(0, upsert, std::array{value{type::text, id}, value{type::binary, committed}, value{type::binary, refused}});
     }
     write_state_rows(database_, rows);
 }

@@ -12,13 +12,19 @@ namespace mqb::sqlx {
 // is only a lock. A transaction calls clear(), want() for each stamp, lock(), and after changing the sets, save(). Threads: one.
 class log_table {
 public:
+    // A refused message has a dead letter. If its redelivery were written, a replay of that letter would repeat it.
+    struct positions {
+        sdk::committed_set committed, refused;
+        bool operator==(const positions&) const = default;
+    };
+
     // `database` must outlive it.
     log_table(sdk::host_ref host, connection& database, std::string scope);
     table_description create();
 
     void clear() noexcept;
-    // The set is filled by lock(), and is valid until clear().
-    sdk::committed_set& want(const sdk::stamp& stamp);
+    // The sets are filled by lock(), and are valid until clear().
+    positions& want(const sdk::stamp& stamp);
     // Waits for the transactions of other connections, including a commit whose response was lost.
     void lock();
     void save();
@@ -26,8 +32,8 @@ public:
 private:
     struct log_state {
         std::string log, incarnation, log_id;
-        std::optional<std::string> stored;  // nothing until the row is locked
-        sdk::committed_set committed;
+        std::optional<positions> stored;  // nothing until the row is locked
+        positions current;
     };
 
     void lock_existing();

@@ -42,7 +42,7 @@ void stamped_transaction::clear() noexcept {
 
 void stamped_transaction::want(std::uint64_t ticket) {
     const sdk::stamp stamp = find_stamp_(ticket);
-    sdk::committed_set& positions = logs_.want(stamp);
+    log_table::positions& positions = logs_.want(stamp);
     if (stamp.is_id())
         candidates_.push_back({ticket, stamp, nullptr, &ids_.want(stamp)});
     else
@@ -68,10 +68,18 @@ void stamped_transaction::begin(std::span<const bulk::row> rows) {
         if (candidates_.empty() || candidates_.back().ticket != row.ticket) want(row.ticket);
     }
     lock_and_load();
-    for (const candidate& message : candidates_) {
-        const bool is_new = message.id != nullptr ? ids_.add(*message.id, message.stamp) : message.positions->add(message.stamp);
-        if (!is_new) duplicates_.push_back(message.ticket);
-    }
+    for (const candidate& message : candidates_)
+        if (!add(message)) duplicates_.push_back(message.ticket);
+}
+
+// False: a duplicate.
+bool stamped_transaction::add(const candidate& message) {
+    if (message.id != nullptr) return ids_.add(*message.id, message.stamp);
+    if (!message.positions->committed.add(message.stamp)) return false;
+    if (!message.positions->refused.contains(message.stamp)) return true;
+    throw sql_error(sdk::status::rejected,
+                    sdk::join("the message was refused at an earlier delivery; replay its dead letter, or if the route keeps none, ",
+                              "set the column `refused` of its scope in ", log_table_name, " to NULL"));
 }
 
 // The stamps come last, so that a statement that commits by itself cannot commit those of unwritten rows.
@@ -83,13 +91,20 @@ void stamped_transaction::commit() {
     transaction_.commit();
 }
 
-bool stamped_transaction::has_committed(std::uint64_t ticket) {
+// A refused id needs no record, because its replay has the same stamp.
+bool stamped_transaction::admit_refusal(std::uint64_t ticket, bool is_final) {
     clear();
     want(ticket);
     lock_and_load();
-    transaction_.commit();
     const candidate& message = candidates_.front();
-    return message.id != nullptr ? message.id->digest == message.stamp.digest : message.positions->contains(message.stamp);
+    const bool has_id = message.id != nullptr;
+    const bool is_committed = has_id ? message.id->digest == message.stamp.digest : message.positions->committed.contains(message.stamp);
+    if (is_final && !has_id && !is_committed) {
+        message.positions->refused.add(message.stamp);
+        message.positions->committed.raise_floor(message.stamp.floor);
+    }
+    commit();
+    return !is_committed;
 }
 
 }  // namespace mqb::sqlx

@@ -18,7 +18,7 @@ public:
     // Creates the tables of stamps. The references must outlive it.
     stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope, stamp_finder finder);
 
-    // Throws a rejected sql_error if a message reuses an id.
+    // Throws a rejected sql_error if a message reuses an id, or was refused before.
     void begin(std::span<const bulk::row> rows);
     void submit(std::span<statement> writes) { transaction_.submit(writes); }
     void commit();
@@ -28,21 +28,22 @@ public:
     [[nodiscard]] bool has_duplicates() const noexcept { return !duplicates_.empty(); }
     [[nodiscard]] bool is_duplicate(std::uint64_t ticket) const { return std::ranges::binary_search(duplicates_, ticket); }
 
-    // Looks one message up in a transaction of its own, and stores no stamp.
-    bool has_committed(std::uint64_t ticket);
+    // Call it before refusing a message. It runs a transaction of its own. False: the message is a duplicate instead.
+    bool admit_refusal(std::uint64_t ticket, bool is_final);
 
 private:
     // One of the pointers is set.
     struct candidate {
         std::uint64_t ticket;
         sdk::stamp stamp;
-        sdk::committed_set* positions;
+        log_table::positions* positions;
         id_table::entry* id;
     };
 
     void clear() noexcept;
     void want(std::uint64_t ticket);
     void lock_and_load();
+    bool add(const candidate& message);
 
     guarded_transaction transaction_;
     log_table logs_;

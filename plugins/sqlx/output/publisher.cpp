@@ -168,8 +168,7 @@ void publisher::write(broker::ticket number, sdk::message_view message) {
         if (writer_->has_failed() && failure.answer == sdk::status::rejected) throw sdk::disconnected(failure.what());
         if (writer_->has_failed() || (failure.answer != sdk::status::rejected && !blames_table)) throw;
         writer_->pending().withdraw(number);
-        if (config_.mirror || config_.stop_at_refusal) writer_->drain();
-        if (is_committed(number, message)) return skip_duplicate(number);
+        if (config_.mirror || config_.stop_at_refusal || stamps_) writer_->drain();
         refuse(number, failure.what());
     }
 }
@@ -178,13 +177,6 @@ sdk::stamp publisher::stamp_of(broker::ticket number) {
     const std::optional<sdk::message_view> message = message_of(number);
     if (!message) throw sdk::disconnected("an earlier send was cancelled");
     return sdk::stamp_of(message->metadata()).value();
-}
-
-// A message that was written may no longer suit the table. As a dead letter, its replay would be a duplicate.
-bool publisher::is_committed(broker::ticket number, sdk::message_view message) {
-    if (!stamps_ || !sdk::stamp_of(message.metadata())) return false;
-    writer_->drain();
-    return stamps_->has_committed(number);
 }
 
 void publisher::skip_duplicate(broker::ticket number) {
@@ -198,6 +190,9 @@ void publisher::skip_duplicate(broker::ticket number) {
 
 void publisher::refuse(broker::ticket number, const std::string& reason) {
     const std::optional<sdk::message_view> message = message_of(number);
+    const bool is_stamped = stamps_ && message && sdk::stamp_of(message->metadata());
+    const bool is_final = !config_.mirror && !config_.stop_at_refusal;
+    if (is_stamped && !stamps_->admit_refusal(number, is_final)) return skip_duplicate(number);
     const auto captured = message ? message->metadata().get("cdc.table") : std::nullopt;
     if (config_.mirror)
         throw sdk::bad_config("the mirror stops at a change", captured ? " of " + broker::quoted(captured->value()) : "",

@@ -31,7 +31,6 @@ private:
     void write(broker::ticket number, sdk::message_view message);
     void refuse(broker::ticket number, const std::string& reason);
     sdk::stamp stamp_of(broker::ticket number);
-    bool is_committed(broker::ticket number, sdk::message_view message);
     void skip_duplicate(broker::ticket number);
     void warn_of_zero(values bound);
     values bind(sdk::message_view message);
