@@ -13,11 +13,12 @@ namespace {
                        sdk::join("topic \"", topic, "\": ", text ? text : rd_kafka_err2str(error)));
 }
 
-void create(const client& of, const std::string& topic, int partitions, int timeout_ms) {
+void create(const client& of, const std::string& topic, int partitions, const properties& settings, int timeout_ms) {
     constexpr int replicas_of_the_cluster = -1;
     char why[256];
     rd_kafka_NewTopic_t* wanted = rd_kafka_NewTopic_new(topic.c_str(), partitions, replicas_of_the_cluster, why, sizeof why);
     if (!wanted) throw sdk::bad_config("partitions: ", std::string_view(why));
+    for (const auto& setting : settings) rd_kafka_NewTopic_set_config(wanted, setting[0].c_str(), setting[1].c_str());
     const queue answers = of.new_queue();
     rd_kafka_CreateTopics(of.get(), &wanted, 1, nullptr, answers.get());
     rd_kafka_NewTopic_destroy(wanted);
@@ -61,11 +62,11 @@ int count_partitions(const client& of, const std::string& topic, int timeout_ms)
     return found->topics->partition_cnt;
 }
 
-required_topic require_topic(const client& of, const std::string& topic, const config& with, int partitions) {
+required_topic require_topic(const client& of, const std::string& topic, const config& with, int partitions, const properties& settings) {
     int count = count_partitions(of, topic, with.connect_timeout_ms);
     const bool creates = count == 0 && with.create_topic;
     if (creates) {
-        create(of, topic, partitions, with.connect_timeout_ms);
+        create(of, topic, partitions, settings, with.connect_timeout_ms);
         // The brokers hear of it a moment after the controller has answered.
         for (broker::pace waited; count == 0 && !waited.is_due(std::chrono::milliseconds(with.connect_timeout_ms));) {
             std::this_thread::sleep_for(std::chrono::milliseconds(10));
@@ -80,8 +81,12 @@ std::optional<int> size_limit(const client& of, const std::string& topic, int ti
     return broker::number_in<int>(topic_setting(of, topic, "max.message.bytes", timeout_ms));
 }
 
+std::string cleanup_policy(const client& of, const std::string& topic, int timeout_ms) {
+    return topic_setting(of, topic, "cleanup.policy", timeout_ms);
+}
+
 bool is_compacted(const client& of, const std::string& topic, int timeout_ms) {
-    return topic_setting(of, topic, "cleanup.policy", timeout_ms).find("compact") != std::string::npos;
+    return cleanup_policy(of, topic, timeout_ms).find("compact") != std::string::npos;
 }
 
 partition_list committed_offsets(const client& of, const rd_kafka_topic_partition_list_t& partitions, int timeout_ms) {

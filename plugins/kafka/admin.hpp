@@ -12,7 +12,10 @@ struct required_topic {
     int partitions = 0;
     bool was_created = false;
 };
-required_topic require_topic(const client& of, const std::string& topic, const config& with, int partitions);
+required_topic require_topic(const client& of, const std::string& topic, const config& with, int partitions,
+                             const properties& settings = {});
+// Empty if the cluster does not tell.
+std::string cleanup_policy(const client& of, const std::string& topic, int timeout_ms);
 // False also if the cluster does not tell.
 bool is_compacted(const client& of, const std::string& topic, int timeout_ms);
 // max.message.bytes; none: the cluster does not tell.

@@ -142,6 +142,7 @@ client::client(sdk::host_ref host, const config& with, rd_kafka_type_t type, con
     (void)made.release();  // the handle has it
     if (type == RD_KAFKA_CONSUMER) rd_kafka_poll_set_consumer(get());
     events_.reset(type == RD_KAFKA_CONSUMER ? rd_kafka_queue_get_consumer(get()) : rd_kafka_queue_get_main(get()));
+    if (!events_) events_.reset(rd_kafka_queue_get_main(get()));  // a consumer without a group
     rd_kafka_set_log_queue(get(), events());
     ring_for(events());
     if (with.has_token_source()) tokens_.emplace(host, with, get());
@@ -212,7 +213,9 @@ event client::next_event() {
     while (event one{rd_kafka_queue_poll(events(), 0)}) {
         const char *facility = nullptr, *text = nullptr;
         int level = 0;
-        if (rd_kafka_event_log(one.get(), &facility, &text, &level) == 0)
+        const bool is_log = rd_kafka_event_log(one.get(), &facility, &text, &level) == 0;
+        if (is_log && (facility == std::string_view("FAIL") || facility == std::string_view("REQTMOUT"))) ++connection_failures_;
+        if (is_log)
             forward_log(host_, level, facility, text);
         else if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_ERROR)
             note(one.get());

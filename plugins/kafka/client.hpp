@@ -55,6 +55,7 @@ public:
     void set_trouble(std::string_view cause);
     void recovered();
     bool is_in_trouble() const noexcept { return is_in_trouble_; }
+    std::uint64_t connection_failures() const noexcept { return connection_failures_; }
     // The instance is being freed: the host takes no more events.
     void mute() noexcept { is_muted_ = true; }
     // The handle is never destroyed. Nothing but the destructor follows.
@@ -77,6 +78,7 @@ private:
     std::size_t credentials_hash_;
     bool defers_fatal_errors_ = false;
     std::string last_error_;
+    std::uint64_t connection_failures_ = 0;
     bool is_reached_ = false, is_doubted_ = false, is_down_ = false, is_in_trouble_ = false, was_denied_ = false, is_muted_ = false;
     broker::pace probe_;
 };

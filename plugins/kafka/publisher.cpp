@@ -31,9 +31,13 @@ publisher::publisher(const sdk::context& made, config with)
     if (made.transaction() != 0 && promise(config_).has(MQB_EXACTLY_ONCE)) transaction_ = transaction::of_route(made.transaction());
     warn_of_login_risks(host(), config_);
     if (acks_of(config_) == "0") host().warning("producer_options: acks=0 makes the route at most once");
+    if (sdk::must_commit_stamps(made))
+        stamps_.emplace(made, config_, topic_name_);
+    else if (config_.exactly_once_scope || config_.exactly_once_max_ids)
+        host().warning("exactly_once_scope and exactly_once_max_ids have no effect, because this output stores no positions or ids");
     if (transaction_) return;
     order_on_request(made, promise(config_));
-    if (is_order_required()) pipeline_ = ordered_pipeline();
+    if (is_order_required() && !stamps_) pipeline_ = ordered_pipeline();
     const std::string obstacle = order_obstacle(config_);
     if (!obstacle.empty() && made.requires_order())
         host().warning("with ", obstacle, ", the route keeps order by waiting for each message, which is much slower");
@@ -41,7 +45,10 @@ publisher::publisher(const sdk::context& made, config with)
 
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
-    if (waits_for_all(with) && !with.request_reply && !with.mirror) all.exactly_once();
+    if (waits_for_all(with) && !with.request_reply && !with.mirror) {
+        all.set(MQB_COMMITS_STAMPS);
+        if (!with.exactly_once_scope) all.exactly_once();
+    }
     if (order_obstacle(with).empty()) all.orders_on_request();
     return acks_of(with) == "0" && !with.request_reply ? all.unconfirmed() : all;
 }
@@ -103,6 +110,17 @@ void publisher::open() {
     if (config_.request_reply) open_answers();
     partitioner_ = producer_->property("partitioner");
     if (transaction_) transaction_->add_output(path_, config_, producer_->cluster_id(), size_limit_);
+    if (stamps_) open_stamps();
+}
+
+void publisher::open_stamps() {
+    const std::string& name = stamps_->state_topic();
+    if (stamps::require_state_topic(*producer_, name, config_)) {
+        if (stamps_->was_opened()) host().warning("exactly_once: the topic \"", name, "\" was deleted, so messages may be written again");
+        host().info("created the topic \"", name, "\", which records what this output has written");
+        report_created(sdk::join("the topic '", name, "'"));
+    }
+    stamps_->open({partitioner_, size_limit_}, *bell_);
 }
 
 publisher::placement publisher::place(broker::ticket number, sdk::message_view message) {
@@ -221,6 +239,7 @@ void publisher::open_answers() {
 }
 
 void publisher::close() noexcept {
+    if (stamps_) stamps_->close();
     if (answers_) rd_kafka_consumer_close(answers_->get());  // it is in no group: nobody is waited for
     answers_.reset();
     if (producer_) rd_kafka_purge(producer_->get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT | RD_KAFKA_PURGE_F_NON_BLOCKING);
@@ -239,6 +258,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const auto [to, partition, is_skipped] = place(number, message);
     if (!to) return is_skipped;
     if (transaction_) return publish_in_transaction(number, message, *to, partition);
+    if (stamps_) return publish_with_stamp(number, message, *to, partition);
     has_suspect_in_flight_ = suspect != suspects_.end();
     if (has_suspect_in_flight_) suspects_.erase(suspect);
     std::optional<broker::addressing> address;
@@ -266,9 +286,31 @@ bool publisher::publish_in_transaction(broker::ticket number, sdk::message_view 
     return true;
 }
 
+bool publisher::publish_with_stamp(broker::ticket number, sdk::message_view message, topic& target, std::int32_t partition) {
+    const std::size_t size = message.payload().size();
+    if (std::cmp_greater(size, size_limit_)) throw sdk::rejected(why(target.handle.get(), RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, size));
+    const std::string_view name = rd_kafka_topic_name(target.handle.get());
+    if (lacks_required_key(message, target)) throw sdk::rejected("topic \"", name, "\" is compacted and refuses a record without a key");
+    return stamps_->publish(writer_, number, message, name, partition);
+}
+
+void publisher::advance_stamps() {
+    using kind = stamps::outcome::kind;
+    if (stamps_->advance()) hurry();
+    for (const stamps::outcome& outcome : stamps_->take_outcomes()) {
+        switch (outcome.result) {
+            case kind::written:
+            case kind::skipped: confirmed(outcome.number); break;
+            case kind::refused: refused(outcome.number, outcome.reason); break;
+            case kind::aborted: resend(outcome.number); break;
+        }
+    }
+}
+
 // Each refusal by the broker costs an abort, so the usual one is predicted after it has happened once. Not all brokers have this rule.
 bool publisher::lacks_required_key(sdk::message_view message, topic& target) {
-    if (!transaction_->has_refused_keyless_record() || writer_.key_of(message).data() != nullptr) return false;
+    const bool has_happened = stamps_ ? stamps_->has_refused_keyless_record() : transaction_->has_refused_keyless_record();
+    if (!has_happened || writer_.key_of(message).data() != nullptr) return false;
     if (broker::clock::now() >= target.policy_expires) {
         target.is_compacted = is_compacted(*producer_, rd_kafka_topic_name(target.handle.get()), config_.connect_timeout_ms);
         target.policy_expires = broker::clock::now() + std::chrono::seconds(target.is_compacted ? 1 : 60);
@@ -373,6 +415,7 @@ void publisher::serve() {
     in_flight_before_turn_ = in_flight_;
     report_stall();
     if (mirror_) mirror_->serve();
+    if (stamps_) stamps_->serve();
     if (pipeline_) serve_in_order();
     if (!answers_) return;
     while (const event fetched = answers_->next_event())
@@ -381,6 +424,7 @@ void publisher::serve() {
 
 // New records wait for linger.ms only under load, or if the user has set it. rd_kafka_flush ends the wait only while it blocks.
 void publisher::flush() {
+    if (stamps_) return advance_stamps();
     constexpr std::uint64_t loaded = 1024;
     const auto now = broker::clock::now();
     if (in_flight_ > loaded) loaded_until_ = now + std::chrono::milliseconds(20);

@@ -5,6 +5,7 @@
 #include "ordered_pipeline.hpp"
 #include "partition_gate.hpp"
 #include "record.hpp"
+#include "stamps/output.hpp"
 #include "transaction.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -54,6 +55,9 @@ private:
     bool has_lost_requester(broker::ticket number, rd_kafka_resp_err_t error);
     std::int32_t partition_of(sdk::message_view message, topic& in);
     bool publish_in_transaction(broker::ticket number, sdk::message_view message, topic& to, std::int32_t partition);
+    void open_stamps();
+    bool publish_with_stamp(broker::ticket number, sdk::message_view message, topic& target, std::int32_t partition);
+    void advance_stamps();
     bool lacks_required_key(sdk::message_view message, topic& target);
     bool publish_in_order(broker::ticket number, sdk::message_view message);
     bool pass_gate(sdk::message_view message, const topic& target, std::int32_t& partition);
@@ -75,6 +79,7 @@ private:
     broker::destination topic_names_{host(), "topic", config_.topic}, partition_numbers_{host(), "partition", config_.partition};
     std::optional<broker::doorbell> bell_;
     std::optional<client> producer_, answers_;
+    std::optional<stamps::output> stamps_;  // takes the records as transaction_ does, for an input outside the cluster
     topic fixed_topic_;
     broker::destination_cache<topic> topics_{config_.max_destinations};
     std::optional<mirror::output> mirror_;

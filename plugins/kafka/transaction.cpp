@@ -45,7 +45,7 @@ void transaction::require_cluster(const std::string& cluster) {
     if (cluster_.empty()) cluster_ = cluster;
     if (cluster != cluster_)
         throw sdk::bad_config("exactly_once needs all kafka endpoints of the route in one cluster, but this one is in ", cluster,
-                              " and another is in ", cluster_);
+                              " and another is in ", cluster_, "; to write to another cluster, set exactly_once_scope on the output");
 }
 
 void transaction::add_output(const std::string& path, const config& with, const std::string& cluster, int size_limit) {

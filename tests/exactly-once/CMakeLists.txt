@@ -3,6 +3,8 @@ function(mqb_add_pair file class)
     mqb_add_python_test(guarantees.exactly_once.${class} exactly-once/run.py ${file} ${class} COST 30 ${ARGN})
 endfunction()
 
+mqb_add_pair(into_kafka KafkaToAnotherCluster PLUGINS kafka CONFIGURATIONS long)
+mqb_add_pair(into_kafka LongJetStreamToKafka PLUGINS kafka nats CONFIGURATIONS long)
 mqb_add_pair(long_sql LongKafkaToPostgres PLUGINS kafka sqlx CONFIGURATIONS long)
 mqb_add_pair(queues IbmMqIds PLUGINS ibmmq sqlx)
 mqb_add_pair(queues SqsIds PLUGINS aws sqlx)

@@ -1,0 +1,235 @@
+#include "output.hpp"
+
+#include <random>
+
+namespace mqb::kafka::stamps {
+
+namespace {
+
+constexpr std::chrono::milliseconds max_collecting_time{100};
+constexpr std::uint32_t default_max_ids = 1'000'000;
+
+std::uint64_t wall_clock_ms() {
+    const auto elapsed = std::chrono::system_clock::now().time_since_epoch();
+    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(elapsed).count());
+}
+
+}  // namespace
+
+output::output(const sdk::context& context, const config& settings, std::string_view topic)
+    : host_(context.host()), config_(settings),
+      state_topic_(state_topic_name(settings.exactly_once_scope.value_or(std::string(context.route())), topic)) {}
+
+void output::open(producer::limits limits, const broker::doorbell& bell) {
+    limits_ = std::move(limits);
+    bell_ = &bell;
+}
+
+// The topic may be another one after an outage, so it is then read from its start.
+void output::close() noexcept {
+    stand_by();
+    next_offset_ = RD_KAFKA_OFFSET_BEGINNING;
+    finished_.clear();
+    suspects_.clear();
+    is_full_ = false;
+}
+
+void output::stand_by() noexcept {
+    reader_.reset();
+    producer_.reset();
+    state_.roll_back();
+    held_.clear();
+    has_waiting_message_ = false;
+    stage_ = stage::standby;
+}
+
+void output::enter(stage next) {
+    stage_ = next;
+    stage_began_ = broker::clock::now();
+}
+
+bool output::publish(record_writer& writer, broker::ticket number, sdk::message_view message, std::string_view topic,
+                     std::int32_t partition) {
+    const std::optional<sdk::stamp> stamp = sdk::stamp_of(message.metadata());
+    if (!stamp) throw sdk::rejected("exactly_once: the message has neither a position nor an id");
+    if (topic == state_topic_) throw sdk::rejected("exactly_once: the topic \"", topic, "\" is reserved for the route's state");
+    if (stage_ != stage::collecting) {
+        has_waiting_message_ = true;
+        return false;
+    }
+    if (held_.empty()) state_.expire(wall_clock_ms());
+    switch (state_.judge(*stamp)) {
+        case verdict::duplicate: hold({number, outcome::kind::skipped}); return true;
+        case verdict::other_payload:
+            hold({number, outcome::kind::refused, "exactly_once: this id was already written with a different payload"});
+            return true;
+        case verdict::fresh: break;
+    }
+    if (stamp->is_id() && !has_room_for_id()) return false;
+    const bool is_suspect = suspects_.contains(number);
+    if (!producer_->is_confirmed() && (is_suspect || has_suspect_in_flight_)) return false;
+    if (!producer_->write(writer, number, message, topic, partition)) return false;
+    has_suspect_in_flight_ = is_suspect;
+    if (state_.is_new_incarnation(*stamp))
+        host_.warning("exactly_once: the source ", broker::quoted(stamp->log),
+                      " was recreated or rotated, so its messages are written as new ones");
+    state_.add(*stamp);
+    hold({number, outcome::kind::written});
+    return true;
+}
+
+void output::hold(outcome pending) {
+    if (held_.empty()) stage_began_ = broker::clock::now();
+    held_.push_back(std::move(pending));
+}
+
+bool output::has_room_for_id() {
+    const bool was_full = is_full_;
+    is_full_ = state_.id_count() >= config_.exactly_once_max_ids.value_or(default_max_ids);
+    if (is_full_ && !was_full)
+        host_.reconnecting(sdk::join("exactly_once: ", state_.id_count(),
+                                     " ids are stored, so new messages wait until some expire; raise exactly_once_max_ids"));
+    if (was_full && !is_full_) host_.connected();
+    return !is_full_;
+}
+
+void output::serve() {
+    if (producer_) producer_->serve();
+}
+
+bool output::advance() {
+    if (producer_ && producer_->failure()) return recover();
+    check_timeout();
+    switch (stage_) {
+        case stage::standby: return take_over();
+        case stage::initialising: return initialise();
+        case stage::marking: return mark();
+        case stage::reading: return read_state();
+        case stage::collecting: return seal();
+        case stage::committing: return commit();
+    }
+    return false;
+}
+
+void output::check_timeout() const {
+    if (stage_ == stage::standby || stage_ == stage::collecting) return;
+    if (broker::clock::now() - stage_began_ < producer_->timeout()) return;
+    if (stage_ == stage::initialising)
+        throw sdk::disconnected(
+            "no transaction coordinator answered; a cluster with fewer than three brokers needs a lower "
+            "transaction.state.log.replication.factor and transaction.state.log.min.isr");
+    if (stage_ == stage::reading) throw sdk::disconnected("timed out reading the topic \"", state_topic_, '"');
+    throw sdk::disconnected("the brokers did not confirm a transaction within transaction.timeout.ms");
+}
+
+bool output::take_over() {
+    if (!std::exchange(has_waiting_message_, false) || broker::clock::now() < next_takeover_) return false;
+    producer_.emplace(host_, config_, state_topic_, limits_, *bell_);
+    ++fruitless_takeovers_;
+    enter(stage::initialising);
+    return true;
+}
+
+bool output::initialise() {
+    if (!producer_->initialise()) return false;
+    if (producer_->write({std::string(takeover_key), ""})) enter(stage::marking);
+    return true;
+}
+
+bool output::mark() {
+    if (!producer_->commit()) return false;
+    if (producer_->last_state_offset() < next_offset_)
+        throw sdk::disconnected("exactly_once: the topic \"", state_topic_, "\" has lost records, so messages may be written again");
+    reader_.emplace(host_, config_, state_topic_, next_offset_, *bell_);
+    enter(stage::reading);
+    return true;
+}
+
+bool output::read_state() {
+    constexpr int max_records_per_turn = 1000;
+    for (int count = 0; next_offset_ <= producer_->last_state_offset(); ++count) {
+        if (count == max_records_per_turn) return true;
+        const std::optional<std::int64_t> offset = reader_->read_into(state_);
+        if (!offset) return false;
+        next_offset_ = *offset + 1;
+        stage_began_ = broker::clock::now();
+    }
+    reader_.reset();
+    enter(stage::collecting);
+    if (producer_->is_spent()) stand_by();
+    return true;
+}
+
+// A transaction collects messages for as long as it has to wait for the brokers in any case.
+bool output::seal() {
+    if (held_.empty()) return false;
+    if (!producer_->is_confirmed() && broker::clock::now() - stage_began_ < max_collecting_time) return false;
+    changes_ = state_.changes(wall_clock_ms());
+    changes_written_ = 0;
+    enter(stage::committing);
+    return true;
+}
+
+bool output::commit() {
+    for (; changes_written_ < changes_.size(); ++changes_written_) {
+        if (!producer_->write(changes_[changes_written_])) return false;
+    }
+    if (!producer_->commit()) return false;
+    state_.roll_back();
+    for (const state_record& record : changes_) {
+        if (!state_.apply(record.key, record.value)) throw std::logic_error("a state record cannot be read back");
+    }
+    next_offset_ = producer_->last_state_offset() + 1;
+    fruitless_takeovers_ = 0;
+    count_commit();
+    suspects_.erase(suspects_.begin(), suspects_.upper_bound(held_.back().number));
+    finished_ = std::exchange(held_, {});
+    enter(stage::collecting);
+    if (producer_->is_spent()) stand_by();
+    return true;
+}
+
+void output::count_commit() {
+    if (!changes_.empty()) host_.count("transactions_committed", 1);
+    const auto duplicates = std::ranges::count(held_, outcome::kind::skipped, &outcome::result);
+    if (duplicates == 0) return;
+    host_.count("duplicates_skipped", static_cast<std::uint32_t>(duplicates));
+    if (!std::exchange(has_logged_duplicate_, true))
+        host_.info("exactly_once: skipped a message that was already written; further ones are only counted, as duplicates_skipped");
+}
+
+bool output::recover() {
+    // The report that names the cause may follow those of the records that were dropped because of it.
+    constexpr std::chrono::milliseconds report_time{20};
+    std::this_thread::sleep_for(report_time);
+    producer_->serve();
+    const fault cause = *producer_->failure();
+    if (!held_.empty()) host_.count("transactions_aborted", 1);
+    if (cause.refused_batch.empty()) back_off();
+    if (cause.refused_batch.empty() && !cause.is_fenced) throw sdk::disconnected("the transaction has failed: ", cause.reason);
+    if (cause.is_fenced && !std::exchange(has_logged_fencing_, true))
+        host_.info("exactly_once: the producer was fenced; hosts that share \"", state_topic_, "\" take turns to write");
+
+    if (cause.lacks_key) has_refused_keyless_record_ = true;
+    suspects_.insert(cause.refused_batch.begin(), cause.refused_batch.end());
+    for (const outcome& pending : held_) {
+        const bool has_failed_alone = cause.refused_batch.size() == 1 && cause.refused_batch[0] == pending.number;
+        if (has_failed_alone)
+            finished_.push_back({pending.number, outcome::kind::refused, cause.reason});
+        else
+            finished_.push_back({pending.number, outcome::kind::aborted});
+    }
+    stand_by();
+    return true;
+}
+
+// The wait doubles until hosts leave each other enough time to commit.
+void output::back_off() {
+    constexpr int max_doublings = 5;
+    const int shortest_ms = 500 << std::min(fruitless_takeovers_, max_doublings);
+    std::random_device entropy;
+    const int wait_ms = std::uniform_int_distribution(shortest_ms, 2 * shortest_ms)(entropy);
+    next_takeover_ = broker::clock::now() + std::chrono::milliseconds(wait_ms);
+}
+
+}  // namespace mqb::kafka::stamps

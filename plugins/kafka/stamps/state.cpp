@@ -1,0 +1,160 @@
+#include "state.hpp"
+
+namespace mqb::kafka::stamps {
+
+namespace {
+
+constexpr char log_tag = 'L';
+constexpr char ids_tag = 'I';
+constexpr std::size_t id_entry_size = 24;
+constexpr std::size_t max_ids_per_record = 4096;
+constexpr std::size_t max_tombstones_per_transaction = 10'000;
+
+std::uint64_t shortened(const sdk::stamp_hash& hash) noexcept { return mqb_get_le(hash.data(), 8); }
+
+}  // namespace
+
+state::id_entry state::entry_of(const sdk::stamp& stamp) { return {sdk::id_key_of(stamp), shortened(stamp.digest)}; }
+
+std::string state::encode_key(group_key key) {
+    std::string bytes(1, ids_tag);
+    sdk::detail::append_le(bytes, key.first, 8);
+    sdk::detail::append_le(bytes, key.second, 8);
+    return bytes;
+}
+
+const std::string& state::key_of_log(const sdk::stamp& stamp) {
+    key_buffer_.clear();
+    key_buffer_.push_back(log_tag);
+    sdk::detail::append_le(key_buffer_, stamp.log.size(), 2);
+    return key_buffer_.append(stamp.log).append(stamp.incarnation);
+}
+
+bool state::apply(std::string_view key, std::optional<std::string_view> value) {
+    if (key.starts_with(log_tag)) return apply_log(key, value);
+    if (key.starts_with(ids_tag)) return apply_ids(key, value);
+    return key == takeover_key;
+}
+
+bool state::apply_log(std::string_view key, std::optional<std::string_view> value) {
+    if (!value) {
+        logs_.erase(std::string(key));
+        return true;
+    }
+    auto committed = sdk::committed_set::decode(*value);
+    if (!committed) return false;
+    logs_[std::string(key)] = std::move(*committed);
+    return true;
+}
+
+bool state::apply_ids(std::string_view key, std::optional<std::string_view> value) {
+    sdk::detail::stamp_fields key_fields(key.substr(1));
+    const group_key group{key_fields.number(8), key_fields.number(8)};
+    if (key_fields.is_truncated() || !key_fields.rest().empty()) return false;
+    if (value && value->size() % id_entry_size != 0) return false;
+    forget(group);
+    expired_.erase(group);
+    if (!value) return true;
+
+    std::vector<id_entry>& entries = id_groups_[group];
+    entries.resize(value->size() / id_entry_size);
+    sdk::detail::stamp_fields fields(*value);
+    for (id_entry& entry : entries) {
+        entry.id = fields.hash();
+        entry.digest = fields.number(8);
+        ids_.erase(&entry);  // an id may be used again before its expired record is deleted
+        ids_.insert(&entry);
+    }
+    return true;
+}
+
+void state::forget(group_key key) {
+    const auto group = id_groups_.find(key);
+    if (group == id_groups_.end()) return;
+    for (const id_entry& entry : group->second) {
+        const auto indexed = ids_.find(&entry);
+        if (indexed != ids_.end() && *indexed == &entry) ids_.erase(indexed);
+    }
+    id_groups_.erase(group);
+}
+
+void state::expire(std::uint64_t now_ms) {
+    while (!id_groups_.empty()) {
+        const group_key oldest = id_groups_.begin()->first;
+        if (oldest.first >= now_ms) return;
+        expired_.insert(oldest);
+        forget(oldest);
+    }
+}
+
+const sdk::committed_set* state::find_log(const sdk::stamp& stamp) {
+    const std::string& key = key_of_log(stamp);
+    for (const log_map* logs : {&pending_logs_, &logs_}) {
+        if (const auto found = logs->find(key); found != logs->end()) return &found->second;
+    }
+    return nullptr;
+}
+
+verdict state::judge(const sdk::stamp& stamp) {
+    if (!stamp.is_id()) {
+        const sdk::committed_set* const log = find_log(stamp);
+        return log && log->contains(stamp) ? verdict::duplicate : verdict::fresh;
+    }
+    const id_entry entry = entry_of(stamp);
+    for (const id_index* index : {&pending_ids_, &ids_}) {
+        const auto found = index->find(&entry);
+        if (found != index->end()) return (*found)->digest == entry.digest ? verdict::duplicate : verdict::other_payload;
+    }
+    return verdict::fresh;
+}
+
+bool state::is_new_incarnation(const sdk::stamp& stamp) {
+    if (stamp.is_id() || find_log(stamp)) return false;
+    std::string_view prefix = key_of_log(stamp);
+    prefix.remove_suffix(stamp.incarnation.size());
+    const auto sibling = logs_.lower_bound(prefix);
+    return sibling != logs_.end() && sibling->first.starts_with(prefix);
+}
+
+void state::add(const sdk::stamp& stamp) {
+    if (stamp.is_id()) {
+        pending_entries_.push_back(entry_of(stamp));
+        pending_ids_.insert(&pending_entries_.back());
+        pending_retention_ = std::max(pending_retention_, stamp.retention);
+        return;
+    }
+    const auto [pending, is_first] = pending_logs_.try_emplace(key_of_log(stamp));
+    if (is_first) {
+        if (const auto committed = logs_.find(pending->first); committed != logs_.end()) pending->second = committed->second;
+    }
+    pending->second.add(stamp);
+}
+
+std::vector<state_record> state::changes(std::uint64_t now_ms) const {
+    std::vector<state_record> records;
+    for (const group_key& group : expired_) {
+        if (records.size() == max_tombstones_per_transaction) break;
+        records.push_back({encode_key(group), std::nullopt});
+    }
+    for (const auto& [key, log] : pending_logs_) records.push_back({key, log.encode()});
+
+    const std::uint64_t expiry = now_ms + static_cast<std::uint64_t>(pending_retention_.count());
+    std::string value;
+    for (const id_entry& entry : pending_entries_) {
+        value += sdk::view_of_hash(entry.id);
+        sdk::detail::append_le(value, entry.digest, 8);
+        if (value.size() < max_ids_per_record * id_entry_size && &entry != &pending_entries_.back()) continue;
+        records.push_back({encode_key({expiry, shortened(sdk::stamp_hash_of(value))}), value});
+        value.clear();
+    }
+    return records;
+}
+
+void state::roll_back() noexcept {
+    pending_logs_.clear();
+    pending_ids_.clear();
+    pending_entries_.clear();
+    pending_retention_ = {};
+}
+
+}  // namespace mqb::kafka::stamps

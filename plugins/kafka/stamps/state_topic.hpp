@@ -1,0 +1,33 @@
+// The compacted topic that holds an output's stamps in its partition 0.
+#pragma once
+
+#include "../client.hpp"
+#include "state.hpp"
+
+namespace mqb::kafka::stamps {
+
+inline constexpr int max_state_record_size = 8 << 20;
+
+// Also the transactional id. `topic` is empty for a template. Stored state is found by this name, so it never changes.
+std::string state_topic_name(std::string_view scope, std::string_view topic);
+// True if it was created. Throws bad_config if the brokers would delete its records.
+bool require_state_topic(const client& connection, const std::string& name, const config& settings);
+
+// Reads committed records, without a consumer group. Threads: one.
+class state_reader {
+public:
+    state_reader(sdk::host_ref host, const config& settings, const std::string& topic, std::int64_t offset, const broker::doorbell& bell);
+    state_reader(const state_reader&) = delete;
+    ~state_reader();
+
+    // Applies the next record and returns its offset. Nothing: none has arrived.
+    std::optional<std::int64_t> read_into(state& target);
+
+private:
+    config config_;
+    client client_;
+    queue records_;
+    topic_handle topic_;
+};
+
+}  // namespace mqb::kafka::stamps
