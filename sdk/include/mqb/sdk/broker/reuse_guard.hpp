@@ -20,7 +20,7 @@ namespace mqb::sdk::broker {
 class reuse_guard {
 public:
     // Without a directory nothing is stored.
-    reuse_guard(host_ref host, std::string_view directory, std::string log) : host_(host), log_(std::move(log)) {
+    reuse_guard(host_ref host, std::string_view directory, std::string log) : host_(host), directory_(directory), log_(std::move(log)) {
         if (!directory.empty()) path_ = join(directory, "/stamped-", hex_of(id_from_text(log_).data()));
     }
 
@@ -100,10 +100,12 @@ private:
 
     [[noreturn]] void refuse() const {
         throw bad_config(log_, " was restored or truncated and has new messages at old positions, which exactly_once would skip; ",
-                         "to continue, give the output a new exactly_once_scope", path_.empty() ? "" : join(" and remove '", path_, '\''));
+                         "to continue, give the output a new exactly_once_scope",
+                         path_.empty() ? "" : join(" and remove the files stamped-* in '", directory_, '\''));
     }
 
     host_ref host_;
+    std::string directory_;
     std::string log_;
     std::string path_;
     state state_;

@@ -1,0 +1,48 @@
+"""JetStream as the source."""
+
+import time
+
+import ends
+import pair
+from log_history import History
+
+
+class JetStreamLog(ends.JetStreamSource):
+    def create(self):
+        super().create()
+        self.created = time.time()
+
+    def recreate(self):
+        self.cell.until(lambda: int(time.time()) > self.created)  # the resolution of a stream's identity
+        super().recreate()
+
+    def rewind(self):
+        for consumer in self.run(self.streams().consumers_info(self.name)):
+            self.run(self.streams().delete_consumer(self.name, consumer.name))
+
+
+class SharedJetStream(ends.JetStreamSource):
+    """Every second sequence has a subject that the input does not read."""
+
+    def create(self):
+        super().create()
+        self.run(self.streams().update_stream(**self.settings | {"subjects": [self.name, f"other.{self.name}"]}))
+
+    def write(self, payloads):
+        streams = self.streams()
+
+        async def publish():
+            for payload in payloads:
+                await streams.publish(f"other.{self.name}", b"")
+                await streams.publish(self.name, payload.encode())
+
+        self.run(publish())
+
+
+class JetStreamToSqlite(pair.Pair):
+    source_kind = SharedJetStream
+    output_kind = ends.SqliteOutput
+
+
+class JetStreamHistory(History, pair.Harness):
+    source_kind = JetStreamLog

@@ -1,0 +1,45 @@
+"""Redis Streams as the source."""
+
+import ends
+import pair
+from adapters import redis_streams
+from log_history import History
+
+
+class RedisLog(redis_streams.Stream):
+    def input(self):
+        return {"redis_streams": super().input()["redis_streams"] | {"group": "g", "redelivery_timeout_ms": 2000}}
+
+    def rewind(self):
+        self.client.xgroup_setid(self.name, "g", "0")
+
+
+class NumberedRedisLog(RedisLog):
+    """Its ids count the entries, so they repeat in a recreated or restored stream."""
+
+    def write(self, payloads):
+        pipeline = self.client.pipeline()
+        for payload in payloads:
+            pipeline.xadd(self.name, {"payload": payload}, id="1-*")
+        pipeline.execute()
+
+
+class RedisToPostgres(pair.Pair):
+    source_kind = RedisLog
+    output_kind = ends.PostgresOutput
+
+
+class RedisHistory(History, pair.Harness):
+    source_kind = NumberedRedisLog
+
+    def test_a_restored_stream_that_grows_later_stops_the_route(self):
+        self.restore_older_log()
+        self.drain()
+        self.send(10)
+        self.assert_stops_until_scope_changes()
+
+    def test_generated_ids_continue_after_a_restore(self):
+        self.restore_older_log()
+        self.source.write = super(NumberedRedisLog, self.source).write
+        self.deliver(80)
+        self.assertEqual(self.finish(), [])
