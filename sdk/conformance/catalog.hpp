@@ -68,6 +68,9 @@ enum class case_id {
     reconnect,
     ordered_retry,
     transactional,
+    stamps_given,
+    stamps_positions,
+    stamps_ids,
     unprovable_promises,
     middleware_consumer,
     middleware_publisher,
@@ -155,6 +158,9 @@ void responds(stage&);
 void reconnect(stage&);
 void ordered_retry(stage&);
 void transactional(stage&);
+void stamps_given(stage&);
+void stamps_positions(stage&);
+void stamps_ids(stage&);
 void unprovable_promises(stage&);
 void middleware_consumer(stage&);
 void middleware_publisher(stage&);

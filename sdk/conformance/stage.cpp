@@ -37,6 +37,7 @@ recipe stage::recipe_for(std::uint32_t side, bool drain) {
     r.q = &about.q;
     r.where = where;
     r.drain = drain;
+    r.required_flags = required_flags_[side];
     boost::system::error_code ec;
     const boost::json::value schema = boost::json::parse(as_string(as_known(r.factory).schema), ec);
     if (!ec && schema.is_object())
@@ -44,6 +45,12 @@ recipe stage::recipe_for(std::uint32_t side, bool drain) {
              lend_for(nested_places(schema.get_object(), side == MQB_SIDE_CONSUMER ? about.consumer : about.publisher, side), r))
             if (one.input) one.input->end();  // it has nothing to give
     return r;
+}
+
+bool stage::request_role(std::uint32_t side, std::uint32_t flag) {
+    if ((promises_of(recipe_for(side)).flags & flag) == 0) return false;
+    required_flags_[side] = flag | MQB_ACKNOWLEDGES;
+    return true;
 }
 
 void stage::listen_for_publisher() {

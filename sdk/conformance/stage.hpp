@@ -22,6 +22,8 @@ public:
     bool round_trips() const { return has_consumer() && has_publisher() && q().round_trip; }
 
     recipe recipe_for(std::uint32_t side, bool drain = false);
+    // Asks later instances of this side for `flag`. False: the side does not promise it.
+    bool request_role(std::uint32_t side, std::uint32_t flag);
     // With the quirk consumer_listens: opens a consumer unless one is open. It is closed when the case makes its own.
     void listen_for_publisher();
     consumer& make_consumer();
@@ -73,7 +75,8 @@ private:
     consumer* listener_ = nullptr;  // from listen_for_publisher
     std::vector<std::unique_ptr<publisher>> publishers_;
     publisher* feeder_ = nullptr;
-    std::unique_ptr<feeder> beside_;  // for sends that wait for the consumer
+    std::unique_ptr<feeder> beside_;                         // for sends that wait for the consumer
+    std::map<std::uint32_t, std::uint32_t> required_flags_;  // by side
     std::uint64_t number_ = 0;
     bool prepared_ = false;
 };
