@@ -2,6 +2,7 @@
 
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/config_fields.hpp"
+#include "core/stamp_entry.hpp"
 #include "core/templates/renderer.hpp"
 #include "core/templates/text_forms.hpp"
 
@@ -11,10 +12,6 @@
 namespace mqb::core {
 
 namespace {
-
-// Exactly-once delivery depends on this entry, so no pattern removes it.
-constexpr std::string_view stamp_key = "mqb.src.stamp";
-constexpr int stamp_type = 255;
 
 struct metadata_rules {
     std::vector<std::string> remove;
@@ -81,7 +78,7 @@ private:
     }
     // A renamed entry is not removed, and replaces the entry that had its new key.
     [[nodiscard]] std::string_view key_for(std::string_view key, const buffer& metadata) const {
-        if (key == stamp_key && last_entry(metadata, key).type == stamp_type) return key;
+        if (key == stamp_entry_key && last_entry(metadata, key).type == stamp_entry_type) return key;
         if (const auto found = rules_.rename.find(key); found != rules_.rename.end()) return found->second;
         const auto removes = [&](std::string_view pattern) {
             return pattern.ends_with('*') ? key.starts_with(pattern.substr(0, pattern.size() - 1)) : key == pattern;

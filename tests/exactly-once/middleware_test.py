@@ -70,7 +70,7 @@ class Middleware(bridge.Case):
         steps = [
             {"xml": {"to": "json"}},
             {"json_schema": {"schema": {"type": "object"}}},
-            {"connect": {"transforms": [{"type": "HoistField$Value", "field": "row"}]}},
+            {"connect": {"value": "json", "transforms": [{"type": "HoistField$Value", "field": "row"}]}},
             {"transform": {"expression": "{headers: $meta}"}},
             {"id": "${message:payload}"},
         ]
