@@ -30,3 +30,5 @@ mqb_add_python_test(e2e.connect_databases brokers/connect_databases_test.py Impo
 mqb_add_python_test(e2e.connect_takeover brokers/connect_databases_test.py RealConnect PLUGINS sqlx kafka connect CONFIGURATIONS long)
 mqb_add_python_test(e2e.connect_avro brokers/connect_databases_test.py Avro PLUGINS sqlx kafka connect schema_registry CONFIGURATIONS long)
 mqb_add_python_test(e2e.postgres_distance brokers/database_distance_test.py PostgreSql PLUGINS sqlx)
+mqb_add_python_test(e2e.sqlx_exactly_once brokers/sqlx_exactly_once_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx split unique_id COST 30)
+mqb_add_python_test(e2e.sqlx_exactly_once_pooled brokers/sqlx_exactly_once_test.py PgBouncer PLUGINS sqlx split unique_id CONFIGURATIONS long)

@@ -21,3 +21,5 @@ mqb_add_pair(from_redis RedisToPostgres PLUGINS redis_streams sqlx CONFIGURATION
 mqb_add_pair(from_kafka KafkaHistory PLUGINS kafka sqlx CONFIGURATIONS long)
 mqb_add_pair(from_jetstream JetStreamHistory PLUGINS nats sqlx)
 mqb_add_pair(from_redis RedisHistory PLUGINS redis_streams sqlx)
+mqb_add_pair(tables JetStreamToPostgresCopy PLUGINS nats sqlx CONFIGURATIONS long)
+mqb_add_pair(tables JetStreamToMariaDb PLUGINS nats sqlx CONFIGURATIONS long)

@@ -1,4 +1,4 @@
-"""The SQL outputs besides plain inserts into PostgreSQL."""
+"""PostgreSQL with bulk_copy, and MariaDB or MySQL."""
 
 import ends
 import pair
@@ -17,8 +17,3 @@ class JetStreamToPostgresCopy(pair.Pair):
 class JetStreamToMariaDb(pair.Pair):
     source_kind = ends.JetStreamSource
     output_kind = ends.MariaDbOutput
-
-
-class JetStreamToSqlite(pair.Pair):
-    source_kind = ends.JetStreamSource
-    output_kind = ends.SqliteOutput
