@@ -31,6 +31,7 @@ bool leaf_promises(const endpoint_definition& endpoint, side which, std::uint32_
 
 bool uses_stamps(const route_definition& route, const CustomEndpointFactory& endpoints) {
     if (!route.requires_exactly_once) return false;
+    if (std::ranges::count(route.input.middlewares, "unique_id", &middleware_definition::type) != 0) return true;
     return !leaf_promises(route.input, consumer_side, promises::exactly_once, endpoints) ||
            !joins_transaction(route.output, route.input.type, endpoints);
 }

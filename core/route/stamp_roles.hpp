@@ -16,7 +16,7 @@ inline constexpr std::uint32_t commits_stamps = 262144;
 [[nodiscard]] bool leaf_promises(const endpoint_definition& endpoint, side which, std::uint32_t flag,
                                  const CustomEndpointFactory& endpoints);
 
-// Whether the route requires exactly-once delivery and its endpoints cannot share a transaction.
+// Whether the route requires exactly-once delivery and either declares ids or has endpoints that cannot share a transaction.
 [[nodiscard]] bool uses_stamps(const route_definition& route, const CustomEndpointFactory& endpoints);
 
 // The definition by which a route orders and retries its sends. With stamps, it is that of an at-least-once route.

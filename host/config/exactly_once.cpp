@@ -1,5 +1,6 @@
 #include "host/config/exactly_once.hpp"
 
+#include "core/expressions/program.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/route/stamp_roles.hpp"
 
@@ -86,6 +87,18 @@ private:
     const known_types& types_;
 };
 
+// Each branch knows only the stamps that it has committed itself.
+bool has_changing_condition(const core::endpoint_definition& choice) {
+    boost::json::error_code absent;
+    const boost::json::value options = boost::json::parse(choice.config, absent);
+    const boost::json::value* const branches = options.find_pointer("/when", absent);
+    if (branches == nullptr || !branches->is_array()) return false;
+    return std::ranges::any_of(branches->get_array(), [](const boost::json::value& branch) {
+        const auto condition = core::expressions::compile(branch.at("if").as_string(), core::expressions::purpose::filter);
+        return condition && condition->generates();
+    });
+}
+
 class stamp_check {
 public:
     stamp_check(const core::route_definition& route, const known_types& types) : route_(route), types_(types) {}
@@ -114,6 +127,9 @@ private:
             return name_of(output) +
                    " cannot write a message and its position or id in one transaction with these options; docs/exactly-once.md lists the "
                    "outputs that can";
+        if (output.type == "switch" && has_changing_condition(output))
+            return name_of(output) +
+                   " could send a redelivered message to another branch; remove the time or random value from its conditions";
         for (const core::nested_definition& branch : output.nested) {
             if (branch.store) continue;
             if (std::string obstacle = of_output(branch.endpoint); !obstacle.empty()) return obstacle;

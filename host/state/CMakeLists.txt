@@ -7,6 +7,7 @@ add_library(mqb_state STATIC
     letter_archive.cpp
     letter_edits.cpp
     letter_json.cpp
+    letter_stamp.cpp
     letter_tables.cpp
     letter_writer.cpp
     metadata_entry.cpp

@@ -1,5 +1,7 @@
 #include "host/state/dead_letter_source.hpp"
 
+#include "host/state/letter_stamp.hpp"
+
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -149,6 +151,7 @@ core::result<bool> dead_letter_source::fill(batch& to, const core::receive_call&
             if (!content) return content.error();
             at_ = head.id;
             if (!*content) continue;
+            if (gives_stamps_) stamp_for_replay(head, **content);
             bytes += head.size + (*content)->metadata.size();
             ++given_;
             to.add(head, std::move(**content));

@@ -33,6 +33,8 @@ public:
 
     [[nodiscard]] static core::promises promised() noexcept;
 
+    void give_stamps() noexcept { gives_stamps_ = true; }  // before connect
+
     core::status connect(core::call& c) override;
     core::status receive(core::receive_call& c) override;
     core::status settle(core::settle_call& c) override;
@@ -60,6 +62,7 @@ private:
     core::mailbox& box_;
     text_filter clean_;
     letter_screen admits_;
+    bool gives_stamps_ = false;
     std::optional<letter_archive> archive_;  // used on the thread only, as are the next two
     std::optional<std::int64_t> last_;       // where the replay ends
     std::int64_t at_ = 0;                    // the last letter given

@@ -1,5 +1,7 @@
 #include "host/state/dead_letter_source.hpp"
 
+#include "core/route/stamp_roles.hpp"
+
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -102,8 +104,9 @@ boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> dead_lette
     core::instance_context context, std::string config) {
     auto filter = filter_of(config);
     if (!filter) co_return filter.error();
-    co_return std::unique_ptr<core::consumer>{
-        std::make_unique<dead_letter_source>(file_, std::move(*filter), context.box, clean_, admits_)};
+    auto source = std::make_unique<dead_letter_source>(file_, std::move(*filter), context.box, clean_, admits_);
+    if ((context.input_flags & core::gives_stamps) != 0) source->give_stamps();
+    co_return std::unique_ptr<core::consumer>{std::move(source)};
 }
 
 boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> dead_letter_source_factory::make_publisher(core::instance_context,

@@ -1,6 +1,7 @@
 #include "host/state/letter.hpp"
 
 #include "host/state/letter_json.hpp"
+#include "host/state/letter_stamp.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
@@ -59,6 +60,7 @@ std::string source_json(const core::message& m, const core::failure_note& note, 
     metadata_walk walk{m.metadata.text()};
     while (const auto entry = walk.next())
         if (entry->key.starts_with(prefix) && is_utf8(entry->key)) out[{entry->key.data(), entry->key.size()}] = value_text(*entry);
+    if (const std::string identity = stamp_identity(m.metadata.text()); !identity.empty()) out[stamp_key] = identity;
     return boost::json::serialize(out);
 }
 

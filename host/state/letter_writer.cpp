@@ -2,6 +2,7 @@
 
 #include "host/state/letter.hpp"
 #include "host/state/letter_edits.hpp"
+#include "host/state/letter_stamp.hpp"
 #include "host/state/letter_tables.hpp"
 #include "host/state/utf8.hpp"
 
@@ -34,10 +35,25 @@ std::string size_text(std::uint64_t bytes) {
 
 std::int64_t as_signed(std::uint64_t value) { return static_cast<std::int64_t>(value); }
 
+// The id and the metadata of a stamped message can change between deliveries.
+std::optional<bool> is_stamp_stored(database& store, const std::string& route, const std::string& identity, const std::string& payload_sql,
+                                    std::string_view payload) {
+    const std::string stamp_sql = R"(CASE WHEN json_valid(source) THEN json_extract(source, '$."mqb.src.stamp"') END)";
+    const std::string index_sql = "CREATE INDEX IF NOT EXISTS letters_by_stamp ON letters (route, " + stamp_sql + ')';
+    if (!store.run(index_sql.c_str())) return std::nullopt;
+    statement select{store, "SELECT 1 FROM letters INDEXED BY letters_by_stamp WHERE route = ?1 AND " + stamp_sql + " = ?2 AND " +
+                                payload_sql + " IS ?3"};
+    const statement::step outcome = select.bind_text(1, route).bind_text(2, identity).bind_bytes(3, payload).next();
+    if (outcome == statement::step::fault) return std::nullopt;
+    return outcome == statement::step::row;
+}
+
 // Empty after a fault of the database.
 std::optional<bool> is_stored(database& store, const std::string& route, const core::message& message) {
     const auto payload = original_payload_sql(store);
     if (!payload) return std::nullopt;
+    if (const std::string identity = stamp_identity(message.metadata.text()); !identity.empty())
+        return is_stamp_stored(store, route, identity, *payload, message.payload.text());
     statement select{store,
                      "SELECT 1 FROM letters INDEXED BY letters_by_message WHERE route = ?1 AND message_id = ?2 AND metadata = ?3 AND " +
                          *payload + " IS ?4"};

@@ -1,6 +1,8 @@
 #include "host/state/replay_plan.hpp"
 
 #include "core/departed_senders.hpp"
+#include "core/route/stamp_roles.hpp"
+#include "host/state/letter_stamp.hpp"
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -44,7 +46,7 @@ replay_screen::replay_screen(const core::route_definition& route, bool is_route_
     : has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })) {
     for (const core::middleware_definition& middleware : route.input.middlewares) {
         const bool counts = middleware.type == "aggregate" && option_of(middleware, "read_only") != true;
-        stages_.push_back({middleware.type + ": ", counts});
+        stages_.push_back({middleware.type + ": ", counts, middleware.type == "split" || middleware.type == "unpack"});
         if (counts && is_route_running && option_of(middleware, "consistency") == "single_writer") has_other_writer_ = true;
         if (is_route_running && stores_windows(middleware)) has_running_windows_ = true;
         if (middleware.type == "window" && !stores_windows(middleware)) has_unstored_windows_ = true;
@@ -91,7 +93,15 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
             return "it was stored by an earlier version and may be a record that the input could not parse (inspect it with `mqbridge "
                    "dlq show`, then use --force or --unchanged)";
     }
-    if (std::any_of(names_stage ? std::next(failed) : stages_.begin(), stages_.end(), [](const stage& s) { return s.counts; }))
+    const auto passed = names_stage ? std::next(failed) : stages_.begin();
+    if (has_position_stamp(record)) {
+        if (record.error.starts_with("one of the ") || std::any_of(passed, stages_.end(), [](const stage& s) { return s.splits; }))
+            return "other parts of the message may be committed, and would be written again (remove them with `mqbridge dlq edit`, then "
+                   "use --force)";
+        if (record.error.starts_with("isolate: "))
+            return "the output may have committed it before the route crashed (look for it at the destination, then use --force)";
+    }
+    if (std::any_of(passed, stages_.end(), [](const stage& s) { return s.counts; }))
         return "the input's aggregate middleware may have counted it already (use --force to count it again, or --unchanged to bypass "
                "the input middlewares)";
     if (has_unstored_windows_)
@@ -116,7 +126,7 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
     for (core::middleware_definition& middleware : replay.input.middlewares)
         if (stores_windows(middleware)) keep_windows_open(middleware);
     replay.drain = true;
-    replay.requires_exactly_once = false;  // the store of dead letters takes no part in a transaction
+    replay.requires_exactly_once = core::uses_stamps(route, endpoints);  // the store takes no part in a shared transaction
     replay.on_error = core::error_policy::reject;
     replay.dead_letters = {};
     replay.counts_source_deliveries = false;

@@ -31,6 +31,7 @@ private:
     struct stage {
         std::string error_prefix;  // a middleware begins its errors with its name
         bool counts = false;       // it changes stored state for each message, also for one that fails later
+        bool splits = false;
     };
     struct tally {
         std::int64_t first_id = 0;

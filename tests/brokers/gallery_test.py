@@ -52,7 +52,7 @@ class Gallery(web.Case):
 
     def test_none_is_left_out(self):
         names = [one.name for one in GALLERY.iterdir() if (one / "README.md").exists()]
-        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 21)
+        self.assertEqual([hasattr(self, "test_" + name.replace("-", "_")) for name in names], [True] * 22)
 
     def test_etl_dead_letters(self):
         good, bad = self.drained("orders.jsonl", "rejected.jsonl")
@@ -192,6 +192,20 @@ class Gallery(web.Case):
         self.send(['{"id":"a","amount":5,"via":"card"}'] * 2 + ['{"id":"b","amount":-1}'], self.use_aws(self.up(databases.Moto)).output("payments"))
         self.drained()
         self.assertEqual(postgres.sql("SELECT * FROM payments"), [("a", 5, {"via": "card"})])
+
+    def test_ledger(self):
+        import confluent_kafka
+
+        postgres, kafka = self.up(databases.Postgres), self.up(servers.Kafka)
+        self.create_table(postgres)
+        self.send(['{"account":"ada","cents":500}'] * 2, kafka.output("postings"))
+        self.drained()
+        with contextlib.closing(confluent_kafka.Consumer({"bootstrap.servers": kafka.url(), "group.id": "ledger"})) as group:
+            partitions = group.list_topics("postings").topics["postings"].partitions
+            group.commit(offsets=[confluent_kafka.TopicPartition("postings", n, 0) for n in partitions], asynchronous=False)
+        running = self.example("--drain")
+        self.assertEqual((running.end(), running.ledgers()["ledger"]["received"]), (0, 2), running.text)
+        self.assertEqual(postgres.sql("SELECT * FROM balances"), [("ada", 1000)])
 
     def test_kafka_archive(self):
         minio = self.use_aws(self.up(databases.Minio))

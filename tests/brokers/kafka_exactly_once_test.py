@@ -257,10 +257,10 @@ class Transactions(Case):
         uncommitted = self.server.input("t", consumer_options=[["isolation.level", "read_uncommitted"]])
         both = {"fanout": [target, self.target("u")]}
         for wrong, reason in (
-            (route(file("in"), target), "input.file cannot commit its position"),
+            (route(file("in", delete=True), target), "input.file gives messages no lasting position"),
             (route(self.target("t"), target), "group_id"),
-            (route(uncommitted, target), "input.kafka cannot commit its position"),
-            (route(source, file("out")), "output.file cannot write in the transaction of input.kafka"),
+            (route(uncommitted, target), "input.kafka gives messages no lasting position"),
+            (route(source, file("out")), "output.file cannot write .* in one transaction"),
             (route(source, self.target("t", producer_options=[["acks", "1"]])), "output.kafka cannot write .* with these options"),
             (route(source, both), "output.fanout cannot write"),
             (route(source, target, dead_letters={"endpoint": both}), "dead_letters.endpoint.fanout cannot write"),

@@ -1,3 +1,5 @@
+mqb_add_python_test(e2e.exactly_once exactly-once/host_test.py PLUGINS file pack split sqlx unique_id)
+
 # Exactly once between systems: one test for each class in pairs/.
 function(mqb_add_pair file class)
     mqb_add_python_test(guarantees.exactly_once.${class} exactly-once/run.py ${file} ${class} COST 30 ${ARGN})

@@ -24,7 +24,10 @@ planned_replay plan_replay(const core::route_definition& route, replay_options o
     }
     auto source = std::make_shared<state::dead_letter_source_factory>(kept.directory.letters_file(), kept.clean, std::move(admits));
     out.definition = state::replay_of(route, std::move(options.which), std::move(source), endpoints);
-    if (options.mode == replay_mode::unchanged) out.definition.input.middlewares.clear();
+    if (options.mode == replay_mode::unchanged) {
+        out.definition.input.middlewares.clear();
+        out.definition.requires_exactly_once = false;  // the way to write a message whose id was used for another one
+    }
     return out;
 }
 

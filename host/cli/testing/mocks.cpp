@@ -2,6 +2,7 @@
 
 #include "core/errand.hpp"
 #include "core/expressions/evaluator.hpp"
+#include "core/route/stamp_roles.hpp"
 #include "host/cli/testing/clock_inputs.hpp"
 
 #include <deque>
@@ -129,6 +130,7 @@ public:
         using enum core::disposition;
         promises out;
         out.flags = promises::ordered;
+        if (!stage_) out.flags |= promises::exactly_once | core::gives_stamps | core::commits_stamps;
         if (which == core::consumer_side) {
             out.flags |= promises::acknowledges | promises::stable_identity | promises::emptied_at_stop;
             out.dispositions = bit(ack) | bit(nack) | bit(reject) | bit(reply);

@@ -1,5 +1,6 @@
 #include "host/cli/testing/trial.hpp"
 
+#include "core/route/stamp_roles.hpp"
 #include "core/structural/sequence.hpp"
 #include "host/cli/testing/clock_inputs.hpp"
 
@@ -42,7 +43,8 @@ public:
         for (const std::string& name : types.endpoints.names()) endpoints_.add(name, types.endpoints.find(name));
         core::route_definition made = test.route->definition;
         made.drain = false;
-        made.requires_exactly_once = false;  // the mock input does not redeliver
+        // The mock input neither redelivers nor stamps, but a middleware that declares ids must still reject a missing one.
+        if (core::stamping_middleware(made.input, types.middlewares) == nullptr) made.requires_exactly_once = false;
         made.shutdown_timeout = endless_shutdown;
         has_handler_ = !made.output.middlewares.empty() && made.output.middlewares.back().made_by;
         const auto mock = [&](core::endpoint_definition& e, mock_role role) {

@@ -1,0 +1,21 @@
+// The exactly-once stamp of a dead letter. Its layout is that of <mqb/stamp.h>.
+#pragma once
+
+#include "host/state/letter.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace mqb::state {
+
+inline constexpr std::string_view stamp_key = "mqb.src.stamp";
+
+// "position:" or "id:", and a hash that is the same at each delivery of the message. Empty if the metadata has no valid stamp.
+[[nodiscard]] std::string stamp_identity(std::string_view metadata);
+
+[[nodiscard]] bool has_position_stamp(const letter& record);
+
+// Gives the letter an id stamp unless it has one. The output would skip its position, which was settled when the letter was stored.
+void stamp_for_replay(const letter& record, letter_content& content);
+
+}  // namespace mqb::state
