@@ -14,6 +14,7 @@ mqb_add_plugin(sqlx LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::l
     capture/change_encoder.cpp capture/change_source.cpp capture/pgoutput.cpp capture/replication_stream.cpp capture/slot.cpp
     capture/records.cpp capture/publication_watch.cpp capture/table_selection.cpp capture/catalog.cpp capture/captured_tables.cpp
     capture/omissions.cpp capture/schema_watch.cpp capture/session.cpp capture/stream_order.cpp capture/table_shape.cpp
+    capture/wal_incarnations.cpp
     drivers/catalog.cpp drivers/mariadb_rows.cpp drivers/server_formats.cpp
     drivers/connection.cpp drivers/mariadb.cpp drivers/mariadb_errors.cpp drivers/postgres.cpp drivers/sqlite.cpp
     events/debezium/column_field.cpp events/debezium/connect_schema.cpp events/debezium/event_format.cpp
@@ -45,4 +46,4 @@ target_sources(plugin_sqlx PRIVATE
     binlog/rows.cpp binlog/scalars.cpp binlog/spool.cpp binlog/sql_tokens.cpp binlog/table_map.cpp
     mysql/capture_source.cpp mysql/catalog.cpp mysql/change_stream.cpp mysql/character_sets.cpp mysql/log_link.cpp mysql/position.cpp
     mysql/schema_changes.cpp mysql/selection.cpp mysql/server.cpp mysql/session.cpp mysql/settings.cpp mysql/streamed_table.cpp
-    mysql/transaction_reader.cpp)
+    mysql/log_incarnation.cpp mysql/transaction_reader.cpp)

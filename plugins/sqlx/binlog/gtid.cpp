@@ -133,6 +133,11 @@ bool gtid_set::contains(const gtid_set& other) const {
     return std::ranges::all_of(other.domains_, [&](const auto& domain) { return contains(domain.second); });
 }
 
+std::uint64_t gtid_set::first_missing(const std::string& origin) const {
+    if (const auto last = domains_.find(origin); last != domains_.end()) return last->second.number + 1;
+    return contains_interval(origin, 1, 1) ? origins_.at(origin).begin()->second + 1 : 1;
+}
+
 std::string gtid_set::text() const {
     std::string list;
     for (const auto& [domain, last] : domains_) list += last.text() + ',';

@@ -25,6 +25,8 @@ public:
     void add(const gtid& id);
     bool contains(const gtid& id) const;
     bool contains(const gtid_set& other) const;
+    // The lowest number of this origin that the set lacks.
+    std::uint64_t first_missing(const std::string& origin) const;
     std::string text() const;
     // For MySQL's COM_BINLOG_DUMP_GTID.
     std::string encoded() const;

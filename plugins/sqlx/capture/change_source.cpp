@@ -11,6 +11,7 @@ namespace mqb::sqlx {
 change_source::change_source(const sdk::context& made, const capture_config& with)
     : host_(made.host()), config_(with), records_(support::checkpoint_context(made), with), slot_(made, config_, records_) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
+    if (sdk::must_give_stamps(made)) incarnations_ = std::make_unique<wal_incarnations>(made, config_);
 }
 
 void change_source::connect() {
@@ -46,6 +47,7 @@ void change_source::open() {
     start_engine(slot);
     if (is_finite()) return;
     order_.emplace(*replication_, slot.timeline_number);  // only now, because any command ends the export of a snapshot
+    if (incarnations_) incarnations_->open(slot, *order_);
     encoder_.emplace(config_, *database_, tables_.value(), format_.value(), *engine_, *order_);
 }
 
@@ -110,7 +112,8 @@ void change_source::report_moved_slot(const replication_slot::state& slot) {
 void change_source::start_stream() {
     if (stream_) return;
     const std::string slot = has_pending_name_ ? slot_.pending_name() : config_.slot_name;
-    stream_.emplace(config_, slot, *replication_, selection_.value(), backlog_, settled_end_, slot_position_, history_, partial_);
+    stream_.emplace(config_, slot, *replication_, selection_.value(), backlog_, settled_end_, slot_position_, history_, partial_,
+                    incarnations_.get());
 }
 
 void change_source::stop_stream() noexcept {
@@ -220,6 +223,7 @@ milliseconds change_source::take(sdk::batch& to, std::vector<receipt>& receipts,
     }
     if (!loss_.empty()) throw sdk::bad_config(loss_);
     const milliseconds pause = backlog_.size() == 0 ? fill(call) : milliseconds{};
+    if (incarnations_ && backlog_.size() > 0) incarnations_->save();
     backlog_.move_to(to, receipts, call);
     return pause;
 }

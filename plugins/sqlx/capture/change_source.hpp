@@ -22,6 +22,7 @@ public:
     milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool is_finite() const noexcept override { return config_.consume == capture_mode::snapshot; }
+    bool gives_stamps() const noexcept override { return incarnations_ != nullptr; }
     bool record(const receipt& of) override;
     void give_back(const receipt& of) override;
     void flush() override;
@@ -63,6 +64,7 @@ private:
     std::optional<events::encoder> format_;
     std::unique_ptr<snapshots::engine> engine_;
     std::optional<stream_order> order_;
+    std::unique_ptr<wal_incarnations> incarnations_;
     std::optional<change_encoder> encoder_;
     std::optional<replication_stream> stream_;
     std::string url_, timeline_, loss_;

@@ -4,9 +4,9 @@ namespace mqb::sqlx {
 
 replication_stream::replication_stream(const capture_config& with, const std::string& slot, postgres& replication,
                                        table_selection& selection, backlog& messages, std::uint64_t settled_end, lsn start,
-                                       settled_history history, partial_transaction resumed)
-    : config_(with), replication_(replication), selection_(selection), backlog_(messages), history_(history), resumed_(resumed),
-      settled_end_(settled_end), received_(start), confirmed_(start), reported_(start) {
+                                       settled_history history, partial_transaction resumed, wal_incarnations* incarnations)
+    : config_(with), replication_(replication), selection_(selection), backlog_(messages), incarnations_(incarnations), history_(history),
+      resumed_(resumed), settled_end_(settled_end), received_(start), confirmed_(start), reported_(start) {
     replication.begin_copy(sdk::join("START_REPLICATION SLOT \"", slot, "\" LOGICAL ", lsn_text(start),
                                      " (proto_version '1', publication_names '\"", with.publication, "\"'",
                                      with.logical_messages ? ", messages 'true')" : ")"));
@@ -43,6 +43,7 @@ void replication_stream::handle(const replication_event& event, change_encoder& 
             break;
         case kind::commit:
             is_in_transaction_ = false;
+            backlog_.stamps().end();
             encoder.end_transaction(event.position);
             reach(event.position);
             break;
@@ -80,6 +81,13 @@ void replication_stream::begin_transaction(const replication_event& event) {
     backlog_.skip(skipped);
     if (!unconfirmed_.empty() && unconfirmed_.back().first == backlog_.end()) unconfirmed_.pop_back();
     unconfirmed_.push_back({backlog_.end(), {event.commit, event.time_us, skipped}});
+    if (incarnations_ != nullptr) incarnations_->begin_transaction(event, backlog_.stamps());
+    update_floor();
+}
+
+void replication_stream::update_floor() {
+    if (incarnations_ == nullptr || unconfirmed_.empty()) return;
+    backlog_.stamps().set_floor({unconfirmed_.front().second.commit, partial().settled});
 }
 
 partial_transaction replication_stream::partial() const noexcept {
@@ -101,6 +109,7 @@ void replication_stream::settled(std::uint64_t end) {
     settled_end_ = end;
     for (; !boundaries_.empty() && boundaries_.front().first <= end; boundaries_.pop_front()) confirmed_ = boundaries_.front().second;
     while (!unconfirmed_.empty() && unconfirmed_.front().second.commit < confirmed_) unconfirmed_.pop_front();
+    update_floor();
 }
 
 void replication_stream::report() {

@@ -4,6 +4,7 @@
 #include "change_encoder.hpp"
 #include "drivers/postgres.hpp"
 #include "table_selection.hpp"
+#include "wal_incarnations.hpp"
 
 #include <deque>
 
@@ -27,9 +28,10 @@ struct settled_history {
 // Transactions are passed on as they arrive, so their size does not matter. Threads: one. Errors: as for connection.
 class replication_stream {
 public:
-    // All references must outlive it. `start` is the position of the slot.
+    // All references must outlive it. `start` is the position of the slot. Without `incarnations`, messages get no stamps.
     replication_stream(const capture_config& with, const std::string& slot, postgres& replication, table_selection& selection,
-                       backlog& messages, std::uint64_t settled_end, lsn start, settled_history history, partial_transaction resumed);
+                       backlog& messages, std::uint64_t settled_end, lsn start, settled_history history, partial_transaction resumed,
+                       wal_incarnations* incarnations);
     replication_stream(const replication_stream&) = delete;
     ~replication_stream() { replication_.end_replication(); }
 
@@ -53,6 +55,7 @@ private:
     void handle(const replication_event& event, change_encoder& encoder);
     void begin_transaction(const replication_event& event);
     void add_message(const replication_event& event, change_encoder& encoder);
+    void update_floor();
     void reach(lsn position);
     void send_status(bool wants_reply);
 
@@ -60,6 +63,7 @@ private:
     postgres& replication_;
     table_selection& selection_;
     backlog& backlog_;
+    wal_incarnations* incarnations_;
     settled_history history_;
     pgoutput_decoder decoder_;
     std::deque<std::pair<std::uint64_t, lsn>> boundaries_;  // the position to confirm once the messages before a number are settled

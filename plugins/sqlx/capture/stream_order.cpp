@@ -35,10 +35,14 @@ stream_order::stream_order(postgres& replication, std::uint32_t timeline) : time
     }
 }
 
-std::string stream_order::before(lsn position) const {
+std::uint32_t stream_order::timeline_at(lsn position) const {
     const auto earlier = earlier_timelines_.upper_bound(position);
+    return earlier == earlier_timelines_.end() ? timeline_ : earlier->second;
+}
+
+std::string stream_order::before(lsn position) const {
     std::string text;
-    append_sortable(text, earlier == earlier_timelines_.end() ? timeline_ : earlier->second);
+    append_sortable(text, timeline_at(position));
     append_sortable(text, position);
     return text + '0';
 }

@@ -15,6 +15,7 @@ public:
     // `timeline` is the server's present one. Errors: as for connection.
     stream_order(postgres& replication, std::uint32_t timeline);
 
+    std::uint32_t timeline_at(lsn position) const;
     // A place before the transaction that commits at `position`.
     std::string before(lsn position) const;
     void begin_transaction(lsn commit);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "source.hpp"
+#include "transaction_stamps.hpp"
 
 namespace mqb::sqlx {
 
@@ -10,10 +11,13 @@ class backlog {
 public:
     // A payload with null data is a tombstone.
     void push(std::string_view payload, sdk::metadata_view metadata, const sdk::message_id& id, std::string position = {}) {
+        const std::string_view stamp = stamps_.next();
         if (to_skip_ > 0) return void(--to_skip_);
-        entries_.push_back({bytes_.size(), payload.size(), metadata.raw().size, id, std::move(position), payload.data() == nullptr});
-        bytes_.append(payload).append(sdk::view(metadata.raw()));
+        entries_.push_back(
+            {bytes_.size(), payload.size(), metadata.raw().size, stamp.size(), id, std::move(position), payload.data() == nullptr});
+        bytes_.append(payload).append(sdk::view(metadata.raw())).append(stamp);
     }
+    transaction_stamps& stamps() noexcept { return stamps_; }
     // Discards this many of the next messages.
     void skip(std::uint64_t count) noexcept { to_skip_ = count; }
     // The position of the last message, which the route must not have taken.
@@ -26,6 +30,8 @@ public:
             const sdk::metadata_view metadata(sdk::borrowed(rest.substr(one.payload_size, one.metadata_size)));
             sdk::added_message message = one.is_tombstone ? to.add_null() : to.add(rest.substr(0, one.payload_size));
             message.id(one.id.data()).lane(lane_).metadata(metadata);
+            if (one.stamp_size > 0)
+                message.put_entry(MQB_STAMP_TYPE, MQB_STAMP_KEY, rest.substr(one.payload_size + one.metadata_size, one.stamp_size));
             receipts.push_back({taken_++, std::move(one.position)});
         }
         if (next_ == entries_.size()) drop_entries();
@@ -36,6 +42,7 @@ public:
         drop_entries();
         first_current_ = taken_;
         to_skip_ = 0;
+        stamps_ = {};
     }
     // A lane ends when the route frees one of its messages unsettled.
     void end_lane() noexcept { ++lane_; }
@@ -48,7 +55,7 @@ public:
 
 private:
     struct entry {
-        std::size_t offset, payload_size, metadata_size;
+        std::size_t offset, payload_size, metadata_size, stamp_size;
         sdk::message_id id;
         std::string position;
         bool is_tombstone;
@@ -62,6 +69,7 @@ private:
         next_ = 0;
     }
 
+    transaction_stamps stamps_;
     std::string bytes_;
     std::vector<entry> entries_;
     std::size_t next_ = 0;

@@ -8,6 +8,15 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+// A snapshot that is interrupted reads other rows when it resumes, so they have no stable position.
+bool reads_only_changes(const auto& settings) {
+    return settings.consume == capture_mode::capture_new && settings.schema_change_policy() != "snapshot";
+}
+
+}  // namespace
+
 consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made) {
     with.warn_of_server_risks(host());
     if (with.publication)
@@ -47,12 +56,14 @@ sdk::promises consumer::promise(const capture_config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.consume == capture_mode::snapshot) return all.finite();
+    if (!with.temporary_slot && !with.snapshot_at_start && reads_only_changes(with)) all.set(MQB_GIVES_STAMPS);
     return with.temporary_slot ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position();
 }
 
 sdk::promises consumer::promise(const mysql::capture_settings& settings) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
+    if (reads_only_changes(settings)) all.set(MQB_GIVES_STAMPS);
     return settings.consume == capture_mode::snapshot ? all.finite() : all.keeps_position();
 }
 
@@ -86,6 +97,9 @@ void consumer::request_snapshot(sdk::operation<sdk::control_call>& call) {
     if (why_closed() != nullptr) return call.complete(*why_closed());
     snapshots::engine* const engine = source_->snapshot_engine();
     if (engine == nullptr || source_->is_finite()) return call.complete(sdk::status::unsupported);
+    if (source_->gives_stamps())
+        return call.complete(
+            sdk::rejected("the route requires exactly_once, which a snapshot cannot keep; copy the rows with another route"));
     std::optional<sdk::failure> refusal;
     std::string scheduled;
     guarded([&] {

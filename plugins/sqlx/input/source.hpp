@@ -37,6 +37,7 @@ public:
     virtual milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) = 0;
     virtual bool is_drained() = 0;
     virtual bool is_finite() const noexcept { return false; }
+    virtual bool gives_stamps() const noexcept { return false; }
     virtual bool record(const receipt& of) = 0;
     virtual void give_back(const receipt& of) = 0;
     virtual void flush() = 0;

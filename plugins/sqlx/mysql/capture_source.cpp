@@ -21,7 +21,9 @@ public:
     capture_source(const sdk::context& context, capture_settings settings)
         : host_(context.host()), settings_(std::move(settings)), context_(context), guarantee_(context),
           saved_position_(context_, settings_, "mysql_cdc:", position::parse),
-          saved_progress_(context_, settings_, "mysql_cdc_snapshot:", snapshots::validate_progress) {}
+          saved_progress_(context_, settings_, "mysql_cdc_snapshot:", snapshots::validate_progress) {
+        if (sdk::must_give_stamps(context)) incarnation_ = std::make_unique<log_incarnation>(context_, settings_);
+    }
 
     void open() override {
         broker::reread_secrets(settings_);
@@ -83,6 +85,7 @@ public:
         if (!loss_.empty()) accept_loss();
         if (!is_receiving_) begin_receiving();
         const milliseconds pause = backlog_.size() == 0 ? fill(call) : milliseconds{};
+        if (incarnation_ && backlog_.size() > 0) incarnation_->save();
         backlog_.move_to(to, receipts, call);
         return pause;
     }
@@ -96,6 +99,8 @@ public:
     }
 
     bool is_finite() const noexcept override { return settings_.consume == capture_mode::snapshot; }
+
+    bool gives_stamps() const noexcept override { return incarnation_ != nullptr; }
 
     bool record(const receipt& of) override {
         if (!backlog_.is_current(of)) return false;
@@ -175,7 +180,9 @@ private:
         if (!was_open_) load_position();
         try {
             session_->require_history(position_, log_cancellation_);
+            if (position_.context->id.empty()) is_new_stream_ = true;
             renew_context();
+            if (incarnation_) incarnation_->open(*session_, position_, is_new_stream_, log_cancellation_);
             const bool is_mariadb = session_->origin.is_mariadb();
             reader_ = std::make_unique<transaction_reader>(session_->connect(log_cancellation_), is_mariadb, position_, *session_,
                                                            context_.directory);
@@ -187,11 +194,12 @@ private:
         }
         session_->announce(position_.context->id);
         if (is_fresh_) saved_progress_.save({});
-        if (is_fresh_ || is_receiving_) saved_position_.save(position_.text());
+        if (is_fresh_ || is_receiving_) save(position_);
         using enum snapshots::history;
         const snapshots::history past = std::exchange(is_fresh_, false) ? fresh : unfinished;
         start_snapshots(position_.has_rows ? finished : past);
-        stream_ = std::make_unique<change_stream>(host_, settings_, *session_, *reader_, encoder_.value(), *snapshot_, backlog_, position_);
+        stream_ = std::make_unique<change_stream>(host_, settings_, *session_, *reader_, encoder_.value(), *snapshot_, backlog_, position_,
+                                                  incarnation_.get());
     }
 
     void load_position() {
@@ -268,6 +276,7 @@ private:
 
     [[noreturn]] void fail_at(const change_stream::obstacle& obstacle) {
         save_position();
+        if (incarnation_) incarnation_->stop();
         throw sdk::bad_config(obstacle.description, ". The position is kept; to skip the transaction, run `mqbridge checkpoint set ",
                               context_.route, " ROUTE_FILE --to ", obstacle.gtids_behind, '`');
     }
@@ -280,8 +289,14 @@ private:
         if (saved_.is_due(has_unsaved_messages_ ? busy_interval : idle_interval)) save_position();
     }
 
+    void save(const position& settled) {
+        if (incarnation_) incarnation_->save();
+        saved_position_.save(settled.text());
+        is_new_stream_ = false;
+    }
+
     void save_position() {
-        if (stream_ && is_receiving_) saved_position_.save(stream_->ledger().settled().text());
+        if (stream_ && is_receiving_) save(stream_->ledger().settled());
         has_unsaved_messages_ = false;
     }
 
@@ -297,12 +312,14 @@ private:
     std::unique_ptr<transaction_reader> reader_;
     std::optional<events::encoder> encoder_;
     std::unique_ptr<snapshots::engine> snapshot_;
+    std::unique_ptr<log_incarnation> incarnation_;
     std::unique_ptr<change_stream> stream_;
     std::string loss_;
     std::optional<log_coordinates> drain_end_;
     std::uint64_t settled_end_ = 0;
     broker::pace saved_, checked_;
-    bool is_fresh_ = false;  // `position_` begins a stream, and is not saved yet
+    bool is_fresh_ = false;       // `position_` begins a stream, and is not saved yet
+    bool is_new_stream_ = false;  // likewise, or it comes from `mqbridge checkpoint set`
     bool has_created_position_ = false, was_open_ = false, is_receiving_ = false;
     bool must_rewind_ = false, awaits_events_ = false, has_unsaved_messages_ = false;
 };

@@ -14,8 +14,9 @@ constexpr std::size_t transaction_digits = 15, change_digits = 12;
 }  // namespace
 
 change_stream::change_stream(sdk::host_ref host, const capture_settings& settings, session& link, transaction_reader& reader,
-                             events::encoder& encoder, snapshots::engine& snapshot, backlog& messages, const position& start)
-    : host_(host), session_(link), reader_(reader), encoder_(encoder), snapshot_(snapshot), backlog_(messages),
+                             events::encoder& encoder, snapshots::engine& snapshot, backlog& messages, const position& start,
+                             log_incarnation* incarnation)
+    : host_(host), session_(link), reader_(reader), encoder_(encoder), snapshot_(snapshot), backlog_(messages), incarnation_(incarnation),
       schema_changes_(host, settings, snapshot), reached_(start), ledger_(start, messages.end()) {}
 
 snapshots::stream_point change_stream::point() const {
@@ -27,6 +28,7 @@ snapshots::stream_point change_stream::point() const {
 
 bool change_stream::read(std::size_t max_messages) {
     constexpr std::size_t max_bytes = 2 << 20, max_steps = 10'000;
+    update_floor();
     try {
         for (std::size_t steps = 0; steps < max_steps && backlog_.size() < max_messages && backlog_.bytes() < max_bytes; ++steps) {
             if (!step()) return false;
@@ -34,6 +36,10 @@ bool change_stream::read(std::size_t max_messages) {
         }
     } catch (const binlog::unreadable& error) { stop_at(error); }
     return true;
+}
+
+void change_stream::update_floor() {
+    if (incarnation_ != nullptr && transaction_) backlog_.stamps().set_floor(ledger_.floor(transaction_->start.id));
 }
 
 bool change_stream::step() {
@@ -71,6 +77,8 @@ void change_stream::begin_transaction(const binlog::transaction& current) {
     reached_.mark = reader_.mark();
     ledger_.add(reached_, backlog_.end(), true);
     backlog_.skip(reached_.partial_messages);
+    if (incarnation_ != nullptr) incarnation_->begin_transaction(current.start.id, reached_, backlog_.stamps());
+    update_floor();
     encoder_.begin_transaction();
     if (!current.effects.empty()) follow_definitions(current);
     if (current.result == binlog::outcome::xa_committed)
@@ -101,6 +109,7 @@ void change_stream::end_transaction() {
     ++reached_.transactions;
     ledger_.add(reached_, backlog_.end(), false);
     backlog_.skip(0);
+    backlog_.stamps().end();
     mapped_.clear();
     transaction_.reset();
 }

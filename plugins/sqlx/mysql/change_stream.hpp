@@ -1,6 +1,7 @@
 // Turns the transactions of the binary log into messages, and tracks the position that is settled.
 #pragma once
 
+#include "log_incarnation.hpp"
 #include "schema_changes.hpp"
 #include "session.hpp"
 #include "streamed_table.hpp"
@@ -12,9 +13,9 @@ namespace mqb::sqlx::mysql {
 // transaction only after all its messages are in the backlog. Threads: one. Errors: as for connection.
 class change_stream {
 public:
-    // The references must outlive it.
+    // The references must outlive it. Without `incarnation`, messages get no stamps.
     change_stream(sdk::host_ref host, const capture_settings& settings, session& link, transaction_reader& reader, events::encoder& encoder,
-                  snapshots::engine& snapshot, backlog& messages, const position& start);
+                  snapshots::engine& snapshot, backlog& messages, const position& start, log_incarnation* incarnation);
 
     // Fills the backlog with up to a batch, and pauses where the snapshot is due. Returns false if it has run out of events.
     bool read(std::size_t max_messages);
@@ -42,6 +43,7 @@ private:
     };
 
     bool step();
+    void update_floor();
     void begin_transaction(const binlog::transaction& current);
     void follow_definitions(const binlog::transaction& current);
     void end_transaction();
@@ -61,6 +63,7 @@ private:
     events::encoder& encoder_;
     snapshots::engine& snapshot_;
     backlog& backlog_;
+    log_incarnation* incarnation_;
     schema_changes schema_changes_;
     position reached_;
     position_ledger ledger_;

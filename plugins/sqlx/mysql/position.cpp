@@ -83,6 +83,13 @@ position position_ledger::settled() const {
     return result;
 }
 
+sdk::log_position position_ledger::floor(const binlog::gtid& id) const {
+    const entry& first = entries_.front();
+    const std::uint64_t number = first.reached.gtids.first_missing(id.origin);
+    const bool is_partly_settled = first.is_inside_transaction && number == id.number && first.reached.partial_gtid == id.text();
+    return {number, is_partly_settled ? first.reached.partial_messages + settled_end_ - first.next_message : 0};
+}
+
 saved_text::saved_text(const support::checkpoint_context& context, const capture_settings& settings, std::string_view prefix,
                        support::checkpoint::validator validate) {
     if (settings.consume == capture_mode::snapshot) return;

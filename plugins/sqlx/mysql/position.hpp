@@ -5,6 +5,8 @@
 #include "settings.hpp"
 #include "support/checkpoint.hpp"
 
+#include <mqb/sdk/stamp.hpp>
+
 #include <deque>
 
 namespace mqb::sqlx::mysql {
@@ -48,6 +50,8 @@ public:
     // The messages before this number are settled.
     void settle(std::uint64_t end);
     position settled() const;
+    // How far the messages of this transaction's origin are settled, as a position of transaction_stamps.
+    sdk::log_position floor(const binlog::gtid& id) const;
 
 private:
     struct entry {

@@ -1,0 +1,46 @@
+// Tells apart the histories in which one LSN means different transactions, for exactly-once delivery.
+#pragma once
+
+#include "input/transaction_stamps.hpp"
+#include "slot.hpp"
+#include "stream_order.hpp"
+
+namespace mqb::sqlx {
+
+// The system id and the timeline cover a new server and a promotion. A server that is restored from a copy of its files keeps both.
+// It shows in a transaction that is newer than all stamped ones but has no higher LSN; a new incarnation then begins at that time.
+// The record outlives `mqbridge checkpoint reset`, because the output's state does. Threads: one. Errors: as for support::checkpoint.
+class wal_incarnations {
+public:
+    wal_incarnations(const sdk::context& context, const capture_config& settings);
+
+    // `order` must live until the next call.
+    void open(const replication_slot::state& slot, const stream_order& order);
+    void begin_transaction(const replication_event& event, transaction_stamps& stamps);
+    // Call it before the route gets the messages.
+    void save();
+
+private:
+    struct history {
+        // Throws std::runtime_error.
+        static history parse(const std::string& text);
+
+        std::string system;
+        std::uint32_t timeline = 0;
+        lsn highest_commit = 0;
+        std::int64_t latest_time_us = 0;
+        std::vector<std::int64_t> restores = {};  // the latest commit time before each, ascending
+    };
+
+    void follow(std::uint32_t timeline, const replication_event& event);
+
+    sdk::host_ref host_;
+    capture_record record_;
+    history history_;
+    const stream_order* order_ = nullptr;
+    std::string log_, system_;
+    std::string options_;
+    bool is_loaded_ = false;
+};
+
+}  // namespace mqb::sqlx

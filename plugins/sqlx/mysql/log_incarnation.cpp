@@ -1,0 +1,67 @@
+#include "log_incarnation.hpp"
+
+#include "log_link.hpp"
+
+namespace mqb::sqlx::mysql {
+
+namespace {
+
+// A record is a position, a line feed and the name.
+position furthest_in(const std::string& record) {
+    const std::size_t size = record.find('\n');
+    if (size == std::string::npos) throw std::runtime_error("it has only one line");
+    return position::parse(record.substr(0, size));
+}
+
+}  // namespace
+
+log_incarnation::log_incarnation(const support::checkpoint_context& context, const capture_settings& settings)
+    : record_(context, settings, "mysql_cdc_stamps:", furthest_in),
+      log_prefix_(sdk::join("mysql_cdc/", settings.cursor_id.value_or(""), '/')) {}
+
+void log_incarnation::open(const session& link, const position& start, bool is_new_stream, support::interrupter& cancellation) {
+    is_saved_ = true;
+    const std::string record = record_.load();
+    name_ = record.empty() ? start.context->id : record.substr(record.find('\n') + 1);
+    furthest_ = record.empty() ? start : furthest_in(record);
+    const bool starts_at_end = is_new_stream && !start.has_rows;
+    bool is_renewed = starts_at_end;
+    try {
+        if (!starts_at_end && !start.gtids.contains(furthest_.gtids)) link.require_history(furthest_, cancellation);
+    } catch (const history_lost&) {
+        if (!is_new_stream) throw;
+        is_renewed = true;
+    }
+    if (is_renewed) name_ = start.context->id;
+    if (is_renewed || start.gtids.contains(furthest_.gtids)) furthest_ = start;
+    incarnation_ = sdk::join(name_, '/', numbering_signature(start.context->options));
+    is_saved_ = false;
+}
+
+// After a failover, MariaDB can reuse the numbers of a domain under another server id.
+void log_incarnation::begin_transaction(const binlog::gtid& id, const position& reached, transaction_stamps& stamps) {
+    has_gone_back_ = reached.gtids.contains(id);
+    if (has_gone_back_)
+        throw binlog::unreadable("its GTID is out of order, so exactly_once would take it for a duplicate; set gtid_strict_mode = ON");
+    if (!furthest_.gtids.contains(id)) {
+        furthest_.gtids.add(id);
+        furthest_.mark = reached.mark;
+        furthest_.context = reached.context;
+        is_saved_ = false;
+    }
+    std::string log = log_prefix_ + id.origin;
+    if (id.server_id) log += sdk::join('-', *id.server_id);
+    stamps.begin(log, incarnation_, id.number, id.number == stamps.transaction() + 1);
+}
+
+void log_incarnation::save() {
+    if (!is_saved_) record_.save(sdk::join(furthest_.text(), '\n', name_));
+    is_saved_ = true;
+}
+
+// Without the record, the stream that continues behind that transaction is a new incarnation.
+void log_incarnation::stop() {
+    if (has_gone_back_) record_.save({});
+}
+
+}  // namespace mqb::sqlx::mysql
