@@ -1,0 +1,177 @@
+"""The file input: a group through faults, and files that change between or during runs."""
+
+import gzip
+import json
+import shutil
+import sqlite3
+
+import bridge
+import ends
+import pair
+from adapters import file
+
+
+class FileToPostgres(pair.Pair):
+    source_kind = file.Group
+    output_kind = ends.PostgresOutput
+    freezes = False  # a group is locked by its one reader
+
+
+def lines(*numbers):
+    return "".join(json.dumps({"n": number}) + "\n" for number in numbers)
+
+
+class ChangingFiles(bridge.Case):
+    def setUp(self):
+        super().setUp()
+        self.database = sqlite3.connect(self.folder / "out.db", timeout=bridge.PATIENCE)
+        self.addCleanup(self.database.close)
+        self.database.execute("CREATE TABLE t (n INT)")
+        self.file = self.folder / "in.log"
+        self.configure()
+
+    def configure(self, **options):
+        source = {"file": {"path": "in.log", "format": "jsonl"} | options}
+        output = {"sqlx": {"url": f"sqlite://{self.folder}/out.db", "table": "t", "columns": "auto"}}
+        self.write("routes.json", json.dumps({"r": {"require": ["exactly_once"], "batch_size": 100, "input": source, "output": output}}))
+
+    def launch(self, *arguments):
+        host = bridge.Running(self.folder, ["run", "routes.json", *arguments])
+        self.addCleanup(host.close)
+        return host
+
+    def rows(self):
+        return [row[0] for row in self.database.execute("SELECT n FROM t ORDER BY rowid")]
+
+    def assert_drain_adds(self, *numbers):
+        before = self.rows()
+        host = self.launch("--drain")
+        self.assertEqual(host.end(), 0, host.text)
+        self.assertEqual(self.rows(), before + list(numbers), host.text)
+
+    def append(self, text):
+        with self.file.open("a") as stream:
+            stream.write(text)
+
+    def test_a_second_run_adds_only_what_was_appended(self):
+        self.append(lines(1, 1))
+        self.assert_drain_adds(1, 1)
+        self.assert_drain_adds()
+        self.append("\n" + lines(1, 2))
+        self.assert_drain_adds(1, 2)
+
+    def test_a_record_that_gets_its_delimiter_later_is_the_same(self):
+        self.configure(format="csv")
+        self.append("n\r\n1\r\n2")
+        self.assert_drain_adds(1, 2)
+        self.append("\r\n")
+        self.assert_drain_adds()
+        self.append("3\r\n")
+        self.assert_drain_adds(3)
+        self.assert_drain_adds()
+
+    def test_an_array_can_grow(self):
+        self.configure(format="json_array")
+        self.file.write_text('[\n{"n":1}\n]\n')
+        self.assert_drain_adds(1)
+        self.file.write_text('[\n{"n":1},\n{"n":2}\n]\n')
+        self.assert_drain_adds(2)
+
+    def test_a_compressed_file_can_grow(self):
+        self.configure(compression="gzip")
+        for numbers in (range(500), range(3)):
+            with gzip.open(self.file, "at") as stream:
+                stream.write(lines(*numbers))
+            self.assert_drain_adds(*numbers)
+
+    def test_a_file_that_differs_only_in_its_middle_is_new(self):
+        for middle in (1, 2):
+            numbers = [0] * 500 + [middle] + [0] * 500
+            self.file.write_text(lines(*numbers))
+            self.assert_drain_adds(*numbers)
+        self.assert_drain_adds()
+
+    def test_a_recreated_file_with_the_same_content_is_new(self):
+        self.append(lines(1))
+        self.assert_drain_adds(1)
+        self.file.rename(self.folder / "archived")
+        self.append(lines(1))
+        self.assert_drain_adds(1)
+
+    def test_the_same_record_after_a_truncation_is_new(self):
+        self.append(lines(1, 2))
+        host = self.launch()
+        self.until(lambda: self.rows() == [1, 2])
+        self.file.write_text(lines(1))
+        self.until(lambda: self.rows() == [1, 2, 1])
+        host.process.kill()
+        host.end()
+        self.assert_drain_adds()
+
+    def test_without_the_saved_checksums_nothing_is_skipped_or_repeated(self):
+        self.append(lines(1, 2))
+        self.assert_drain_adds(1, 2)
+        shutil.rmtree(next(self.folder.rglob("stamps")))
+        self.assert_drain_adds()
+        shutil.rmtree(next(self.folder.rglob("stamps")))
+        self.file.write_text(lines(1, 3))
+        self.assert_drain_adds(1, 3)
+
+    def test_damaged_checksums_stop_the_route(self):
+        self.append(lines(1))
+        self.assert_drain_adds(1)
+        entry = next(self.folder.rglob("stamps/*"))
+        entry.write_text("1 2")
+        host = self.launch("--drain")
+        self.assertEqual((host.end(), self.rows()), (1, [1]), host.text)
+        self.assertIn(entry.name, host.text)
+
+    def test_each_file_of_a_pattern_counts_once_under_any_name(self):
+        self.configure(path="*.log")
+        for number in range(300):
+            self.write(f"{number}.log", lines(1))
+        self.assert_drain_adds(*[1] * 300)
+        (self.folder / "0.log").rename(self.file)
+        self.append(lines(2))
+        self.assert_drain_adds(2)
+
+    def commit_without_acknowledging(self):
+        """Leaves what a kill would: the group's position is behind the rows."""
+        self.configure(mode="group_subscribe", group_id="g")
+        self.append(lines(1))
+        self.assert_drain_adds(1)
+        position = {path: path.read_bytes() for path in self.folder.glob("in.log.g.offset*")}
+        self.append(lines(2))
+        self.assert_drain_adds(2)
+        for path, content in position.items():
+            path.write_bytes(content)
+        self.append(lines(3))
+
+    def test_a_group_continues_in_a_renamed_file(self):
+        self.commit_without_acknowledging()
+        self.file.rename(self.folder / "in.log.1")
+        self.append(lines(4))
+        self.assert_drain_adds(3, 4)
+
+    def test_a_group_continues_in_the_copy_of_a_truncated_file(self):
+        self.commit_without_acknowledging()
+        shutil.copy(self.file, self.folder / "in.log.1")
+        self.file.write_text(lines(4))
+        self.assert_drain_adds(3, 4)
+
+    def test_a_group_continues_in_a_restored_file(self):
+        self.commit_without_acknowledging()
+        shutil.copy(self.file, self.folder / "backup").rename(self.file)
+        self.assert_drain_adds(3)
+
+    def test_a_group_delivers_what_has_replaced_unacknowledged_records(self):
+        self.commit_without_acknowledging()
+        self.file.write_text(lines(1, 5))
+        self.assert_drain_adds(5)
+
+    def test_inputs_without_stable_positions_are_refused(self):
+        for options in ({"path": "-"}, {"delete": True}, {"mode": "subscribe"}):
+            self.configure(**options)
+            host = self.launch("--drain")
+            self.assertNotEqual(host.end(), 0, options)
+            self.assertRegex(host.text, r"exactly_once.*input\.file")
