@@ -53,7 +53,7 @@ incarnation incarnation::load(const std::filesystem::path& entry) {
     text >> version >> saved.file >> saved.sequence >> saved.begin >> saved.end;
     text >> saved.head_checksum >> saved.tail_checksum >> saved.content_checksum >> saved.undelimited_end >> saved.is_truncated;
     std::getline(text >> std::ws, saved.path, '\0');
-    if (!text || version != incarnation_version || saved.begin > saved.end)
+    if (!text || version != incarnation_version || saved.begin > saved.end || saved.path.empty())
         throw sdk::bad_config("cannot read '", entry.string(), "', which identifies a file for exactly_once; restore it, or remove it ",
                               "and accept that records may be written again");
     return saved;

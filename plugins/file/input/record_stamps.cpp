@@ -32,7 +32,8 @@ incarnation_table& record_stamps::table() {
     if (directory_.empty())
         host_.warning("file source '", settings_.path, "': without a state directory or a group, the next run writes the whole file ",
                       "again if it has changed or grown");
-    return table_.emplace(directory_, reads_pattern(settings_) ? std::string() : std::string(settings_.path));
+    const std::string& path = settings_.path;
+    return table_.emplace(directory_, reads_pattern(settings_) ? std::string() : path);
 }
 
 void record_stamps::begin_file(std::uint64_t position) noexcept {

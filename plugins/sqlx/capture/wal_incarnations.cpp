@@ -1,21 +1,10 @@
 #include "wal_incarnations.hpp"
 
-#include <sstream>
-
 namespace mqb::sqlx {
 
-wal_incarnations::history wal_incarnations::history::parse(const std::string& text) {
-    history saved;
-    std::istringstream fields(text);
-    if (!(fields >> saved.system >> saved.timeline >> saved.highest_commit >> saved.latest_time_us))
-        throw std::runtime_error("it does not begin with four numbers");
-    for (std::int64_t time_us = 0; fields >> time_us;) saved.restores.push_back(time_us);
-    if (!fields.eof() || !std::ranges::is_sorted(saved.restores)) throw std::runtime_error("it does not end in ascending times");
-    return saved;
-}
-
 wal_incarnations::wal_incarnations(const sdk::context& context, const capture_config& settings)
-    : host_(context.host()), record_(support::checkpoint_context(context), settings, "postgres_cdc_stamps:", history::parse, "stamps.json"),
+    : host_(context.host()),
+      record_(support::checkpoint_context(context), settings, "postgres_cdc_stamps:", wal_history::parse, "stamps.json"),
       options_(numbering_signature(sdk::join(settings.publication, ' ', settings.message_count_signature(), ' ', settings.logical_messages,
                                              ' ', settings.names_tables() ? joined(settings.listed_tables(), ",") : ""))) {}
 
@@ -31,7 +20,7 @@ void wal_incarnations::open(const replication_slot::state& slot, const stream_or
 void wal_incarnations::begin_transaction(const replication_event& event, transaction_stamps& stamps) {
     if (!is_loaded_) {
         const std::string saved = record_.load();
-        history_ = saved.empty() ? history{} : history::parse(saved);
+        history_ = saved.empty() ? wal_history{} : wal_history::parse(saved);
         if (history_.system != system_) history_ = {.system = system_};
         is_loaded_ = true;
     }
@@ -56,10 +45,7 @@ void wal_incarnations::follow(std::uint32_t timeline, const replication_event& e
 }
 
 void wal_incarnations::save() {
-    if (!is_loaded_) return;
-    std::string text = sdk::join(history_.system, ' ', history_.timeline, ' ', history_.highest_commit, ' ', history_.latest_time_us);
-    for (const std::int64_t time_us : history_.restores) text += sdk::join(' ', time_us);
-    record_.save(text);
+    if (is_loaded_) record_.save(history_.text());
 }
 
 }  // namespace mqb::sqlx

@@ -4,6 +4,7 @@
 #include "input/transaction_stamps.hpp"
 #include "slot.hpp"
 #include "stream_order.hpp"
+#include "wal_history.hpp"
 
 namespace mqb::sqlx {
 
@@ -21,22 +22,11 @@ public:
     void save();
 
 private:
-    struct history {
-        // Throws std::runtime_error.
-        static history parse(const std::string& text);
-
-        std::string system;
-        std::uint32_t timeline = 0;
-        lsn highest_commit = 0;
-        std::int64_t latest_time_us = 0;
-        std::vector<std::int64_t> restores = {};  // the latest commit time before each, ascending
-    };
-
     void follow(std::uint32_t timeline, const replication_event& event);
 
     sdk::host_ref host_;
     capture_record record_;
-    history history_;
+    wal_history history_;
     const stream_order* order_ = nullptr;
     std::string log_, system_;
     std::string options_;

@@ -173,6 +173,10 @@ class MySqlHistories(Histories, pair.Harness):
 
     @unittest.skipIf(binlog_servers.IS_MYSQL, "only MariaDB can reuse a GTID")
     def test_transactions_out_of_order_stop_the_route(self):
+        self.run_route()
+        self.transfer(10)
+        self.server.sql("SET server_id = 9, gtid_seq_no = 1", f"INSERT INTO {self.source.name} (n) VALUES (-1)")
+        self.assertEqual(self.host.end(), 1, self.report())
+        self.assertIn("gtid_strict_mode", self.host.text)
+        self.change_checkpoint("set", "--to", "0-9-1")
         self.deliver(10)
-        self.server.sql("SET gtid_seq_no = 1", f"INSERT INTO {self.source.name} (n) VALUES (-1)")
-        self.assert_fails("gtid_strict_mode")
