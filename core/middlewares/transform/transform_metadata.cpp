@@ -21,7 +21,15 @@ char header_letter(char c) noexcept {
 
 bool is_content_type_key(std::string_view key) { return std::ranges::equal(key, std::string_view{"content-type"}, {}, header_letter); }
 
-bool is_json_media_type(std::string_view type) { return !std::ranges::search(type, std::string_view{"json"}, {}, header_letter).empty(); }
+// The position after the first occurrence of a lower-case word, or npos.
+std::size_t end_of_word(std::string_view type, std::string_view word) {
+    for (std::size_t end = word.size(); end <= type.size(); ++end) {
+        if (std::ranges::equal(type.substr(end - word.size(), word.size()), word, {}, header_letter)) return end;
+    }
+    return std::string_view::npos;
+}
+
+bool is_json_media_type(std::string_view type) { return end_of_word(type, "json") != std::string_view::npos; }
 
 transform_failure metadata_too_large() { return {"metadata", "expression", "the metadata would exceed 4096 entries or 16 MiB"}; }
 
@@ -76,10 +84,9 @@ void transform_metadata::describe_payload(std::optional<std::string_view> payloa
 
 void transform_metadata::correct_charset(std::string_view key, std::string_view payload) {
     const std::string_view type = last_entry(input_metadata_, key).value;
-    const auto parameter = std::ranges::search(type, std::string_view{"charset="}, {}, header_letter);
-    const auto begin = static_cast<std::size_t>(parameter.end() - type.begin());
+    const std::size_t begin = end_of_word(type, "charset=");
     const std::size_t separator = type.substr(0, begin).rfind(';');
-    if (parameter.empty() || separator == std::string_view::npos) return;
+    if (begin == std::string_view::npos || separator == std::string_view::npos) return;
     const std::size_t end = std::min(type.find(';', begin), type.size());
     const auto declares = [&](std::string_view name) {
         return std::ranges::equal(type.substr(begin, end - begin), name, {}, header_letter, header_letter);
