@@ -252,13 +252,13 @@ void publisher::close() noexcept {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    if (stamps_) return publish_with_stamp(number, message);
     if (pipeline_) return pipeline_->admits_new_records() && publish_in_order(number, message);
     const auto suspect = suspects_.find(sdk::view(message.id()));
     if (in_flight_ != 0 && (has_suspect_in_flight_ || suspect != suspects_.end())) return false;
     const auto [to, partition, is_skipped] = place(number, message);
     if (!to) return is_skipped;
     if (transaction_) return publish_in_transaction(number, message, *to, partition);
-    if (stamps_) return publish_with_stamp(number, message, *to, partition);
     has_suspect_in_flight_ = suspect != suspects_.end();
     if (has_suspect_in_flight_) suspects_.erase(suspect);
     std::optional<broker::addressing> address;
@@ -286,12 +286,31 @@ bool publisher::publish_in_transaction(broker::ticket number, sdk::message_view 
     return true;
 }
 
-bool publisher::publish_with_stamp(broker::ticket number, sdk::message_view message, topic& target, std::int32_t partition) {
+// The stamp is judged first, so that a message that was written cannot also become a dead letter.
+bool publisher::publish_with_stamp(broker::ticket number, sdk::message_view message) {
+    using admission = stamps::output::admission;
+    const std::optional<sdk::stamp> stamp = sdk::stamp_of(message.metadata());
+    if (!stamp) throw sdk::rejected("exactly_once: the message has neither a position nor an id");
+    const admission result = stamps_->admit(number, *stamp);
+    if (result != admission::granted) return result == admission::decided;
+    try {
+        return write_with_stamp(number, message, *stamp);
+    } catch (const sdk::failure& failed) {
+        if (failed.answer != sdk::status::rejected) throw;
+        stamps_->refuse(number, *stamp, failed.what());
+        return true;
+    }
+}
+
+bool publisher::write_with_stamp(broker::ticket number, sdk::message_view message, const sdk::stamp& stamp) {
+    const placement placed = place(number, message);
+    if (!placed.target) return false;
+    topic& target = *placed.target;
     const std::size_t size = message.payload().size();
     if (std::cmp_greater(size, size_limit_)) throw sdk::rejected(why(target.handle.get(), RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, size));
     const std::string_view name = rd_kafka_topic_name(target.handle.get());
     if (lacks_required_key(message, target)) throw sdk::rejected("topic \"", name, "\" is compacted and refuses a record without a key");
-    return stamps_->publish(writer_, number, message, name, partition);
+    return stamps_->write(writer_, number, stamp, message, name, placed.partition);
 }
 
 void publisher::advance_stamps() {

@@ -56,7 +56,8 @@ private:
     std::int32_t partition_of(sdk::message_view message, topic& in);
     bool publish_in_transaction(broker::ticket number, sdk::message_view message, topic& to, std::int32_t partition);
     void open_stamps();
-    bool publish_with_stamp(broker::ticket number, sdk::message_view message, topic& target, std::int32_t partition);
+    bool publish_with_stamp(broker::ticket number, sdk::message_view message);
+    bool write_with_stamp(broker::ticket number, sdk::message_view message, const sdk::stamp& stamp);
     void advance_stamps();
     bool lacks_required_key(sdk::message_view message, topic& target);
     bool publish_in_order(broker::ticket number, sdk::message_view message);

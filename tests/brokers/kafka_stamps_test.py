@@ -5,7 +5,7 @@ import re
 
 import bridge
 import kafka_exactly_once_test
-from confluent_kafka import admin
+from confluent_kafka import TopicPartition, admin
 from kafka_exactly_once_test import ONCE
 from routes import file, numbers, route
 
@@ -61,6 +61,19 @@ class Stamps(kafka_exactly_once_test.Case):
         running = self.drain(self.source(), self.target(out, exactly_once_scope="s"), require=["exactly_once", "ordered"])
         self.assert_committed(45, {out: numbers(40)})
         self.assertEqual(len(self.dead_letters(running)), 5)
+
+    def test_a_redelivery_has_the_outcome_of_the_first_delivery(self):
+        self.topic()
+        out = self.topic(".out")
+        first, second = json.dumps({"a": 0, "b": 9}), json.dumps({"a": 9, "b": 0})
+        self.produce([f"[{first},{second}]"])
+        source = self.source() | {"middlewares": [{"split": {}}]}
+        for field, reason in (("a", "has only 1 partitions"), ("b", "refused at an earlier delivery")):
+            self.reader.commit(offsets=[TopicPartition(self.name, 0, 0)], asynchronous=False)
+            running = self.drain(source, self.target(out, exactly_once_scope="s", partition=f"${{payload:{field}}}"), **ONCE)
+            (letter,) = self.dead_letters(running)
+            self.assertIn(reason, json.dumps(letter))
+        self.assertEqual([json.loads(value) for value in self.stable_values(out, 1)], [json.loads(first)])
 
     def test_replicas_with_the_same_messages_take_turns(self):
         out = self.topic()

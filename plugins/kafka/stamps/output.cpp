@@ -31,6 +31,7 @@ void output::close() noexcept {
     next_offset_ = RD_KAFKA_OFFSET_BEGINNING;
     finished_.clear();
     suspects_.clear();
+    lone_refusals_.clear();
     is_full_ = false;
 }
 
@@ -48,32 +49,47 @@ void output::enter(stage next) {
     stage_began_ = broker::clock::now();
 }
 
-bool output::publish(record_writer& writer, broker::ticket number, sdk::message_view message, std::string_view topic,
-                     std::int32_t partition) {
-    const std::optional<sdk::stamp> stamp = sdk::stamp_of(message.metadata());
-    if (!stamp) throw sdk::rejected("exactly_once: the message has neither a position nor an id");
-    if (topic == state_topic_) throw sdk::rejected("exactly_once: the topic \"", topic, "\" is reserved for the route's state");
+output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) {
     if (stage_ != stage::collecting) {
         has_waiting_message_ = true;
-        return false;
+        return admission::later;
     }
     if (held_.empty()) state_.expire(wall_clock_ms());
-    switch (state_.judge(*stamp)) {
-        case verdict::duplicate: hold({number, outcome::kind::skipped}); return true;
+    switch (state_.judge(stamp)) {
+        case verdict::duplicate: hold({number, outcome::kind::skipped}); return admission::decided;
         case verdict::other_payload:
-            hold({number, outcome::kind::refused, "exactly_once: this id was already written with a different payload"});
-            return true;
+            refuse(number, stamp, "exactly_once: this id was already written with a different payload");
+            return admission::decided;
+        case verdict::refused:
+            refuse(number, stamp,
+                   "exactly_once: the message was refused at an earlier delivery; only a replay of its dead letter writes it");
+            return admission::decided;
         case verdict::fresh: break;
     }
-    if (stamp->is_id() && !has_room_for_id()) return false;
+    if (const auto refusal = lone_refusals_.find(number); refusal != lone_refusals_.end()) {
+        refuse(number, stamp, refusal->second);
+        return admission::decided;
+    }
+    if (stamp.is_id() && !has_room_for_id()) return admission::later;
+    return admission::granted;
+}
+
+void output::refuse(broker::ticket number, const sdk::stamp& stamp, std::string reason) {
+    state_.add_refusal(stamp);
+    hold({number, outcome::kind::refused, std::move(reason)});
+}
+
+bool output::write(record_writer& writer, broker::ticket number, const sdk::stamp& stamp, sdk::message_view message, std::string_view topic,
+                   std::int32_t partition) {
+    if (topic == state_topic_) throw sdk::rejected("exactly_once: the topic \"", topic, "\" is reserved for the route's state");
     const bool is_suspect = suspects_.contains(number);
     if (!producer_->is_confirmed() && (is_suspect || has_suspect_in_flight_)) return false;
     if (!producer_->write(writer, number, message, topic, partition)) return false;
     has_suspect_in_flight_ = is_suspect;
-    if (state_.is_new_incarnation(*stamp))
-        host_.warning("exactly_once: the source ", broker::quoted(stamp->log),
+    if (state_.is_new_incarnation(stamp))
+        host_.warning("exactly_once: the source ", broker::quoted(stamp.log),
                       " was recreated or rotated, so its messages are written as new ones");
-    state_.add(*stamp);
+    state_.add(stamp);
     hold({number, outcome::kind::written});
     return true;
 }
@@ -183,6 +199,7 @@ bool output::commit() {
     fruitless_takeovers_ = 0;
     count_commit();
     suspects_.erase(suspects_.begin(), suspects_.upper_bound(held_.back().number));
+    lone_refusals_.erase(lone_refusals_.begin(), lone_refusals_.upper_bound(held_.back().number));
     finished_ = std::exchange(held_, {});
     enter(stage::collecting);
     if (producer_->is_spent()) stand_by();
@@ -212,13 +229,8 @@ bool output::recover() {
 
     if (cause.lacks_key) has_refused_keyless_record_ = true;
     suspects_.insert(cause.refused_batch.begin(), cause.refused_batch.end());
-    for (const outcome& pending : held_) {
-        const bool has_failed_alone = cause.refused_batch.size() == 1 && cause.refused_batch[0] == pending.number;
-        if (has_failed_alone)
-            finished_.push_back({pending.number, outcome::kind::refused, cause.reason});
-        else
-            finished_.push_back({pending.number, outcome::kind::aborted});
-    }
+    if (cause.refused_batch.size() == 1) lone_refusals_[cause.refused_batch[0]] = cause.reason;
+    for (const outcome& pending : held_) finished_.push_back({pending.number, outcome::kind::aborted});
     stand_by();
     return true;
 }

@@ -37,8 +37,13 @@ public:
     void open(producer::limits limits, const broker::doorbell& bell);
     void close() noexcept;
 
-    // False: call again after advance(). Throws rejected.
-    bool publish(record_writer& writer, broker::ticket number, sdk::message_view message, std::string_view topic, std::int32_t partition);
+    enum class admission { later, decided, granted };
+    // If it is granted, write() or refuse() may follow at once.
+    admission admit(broker::ticket number, const sdk::stamp& stamp);
+    // False: admit it again after advance(). Throws rejected.
+    bool write(record_writer& writer, broker::ticket number, const sdk::stamp& stamp, sdk::message_view message, std::string_view topic,
+               std::int32_t partition);
+    void refuse(broker::ticket number, const sdk::stamp& stamp, std::string reason);
     // Before the messages of a turn.
     void serve();
     // After them. True: the next turn should follow at once.
@@ -88,6 +93,7 @@ private:
 
     // The broker refuses a whole batch for one record. The records of that batch are then sent one by one.
     std::set<broker::ticket> suspects_;
+    std::map<broker::ticket, std::string> lone_refusals_;  // with the reason, until the refusal is committed
     bool has_suspect_in_flight_ = false;
     bool has_refused_keyless_record_ = false;
 

@@ -5,6 +5,7 @@ namespace mqb::kafka::stamps {
 namespace {
 
 constexpr char log_tag = 'L';
+constexpr char refusals_tag = 'R';
 constexpr char ids_tag = 'I';
 constexpr std::size_t id_entry_size = 24;
 constexpr std::size_t max_ids_per_record = 4096;
@@ -23,15 +24,15 @@ std::string state::encode_key(group_key key) {
     return bytes;
 }
 
-const std::string& state::key_of_log(const sdk::stamp& stamp) {
+const std::string& state::key_of_log(char tag, const sdk::stamp& stamp) {
     key_buffer_.clear();
-    key_buffer_.push_back(log_tag);
+    key_buffer_.push_back(tag);
     sdk::detail::append_le(key_buffer_, stamp.log.size(), 2);
     return key_buffer_.append(stamp.log).append(stamp.incarnation);
 }
 
 bool state::apply(std::string_view key, std::optional<std::string_view> value) {
-    if (key.starts_with(log_tag)) return apply_log(key, value);
+    if (key.starts_with(log_tag) || key.starts_with(refusals_tag)) return apply_log(key, value);
     if (key.starts_with(ids_tag)) return apply_ids(key, value);
     return key == takeover_key;
 }
@@ -87,8 +88,8 @@ void state::expire(std::uint64_t now_ms) {
     }
 }
 
-const sdk::committed_set* state::find_log(const sdk::stamp& stamp) {
-    const std::string& key = key_of_log(stamp);
+const sdk::committed_set* state::find_log(char tag, const sdk::stamp& stamp) {
+    const std::string& key = key_of_log(tag, stamp);
     for (const log_map* logs : {&pending_logs_, &logs_}) {
         if (const auto found = logs->find(key); found != logs->end()) return &found->second;
     }
@@ -97,8 +98,10 @@ const sdk::committed_set* state::find_log(const sdk::stamp& stamp) {
 
 verdict state::judge(const sdk::stamp& stamp) {
     if (!stamp.is_id()) {
-        const sdk::committed_set* const log = find_log(stamp);
-        return log && log->contains(stamp) ? verdict::duplicate : verdict::fresh;
+        const sdk::committed_set* const written = find_log(log_tag, stamp);
+        if (written && written->contains(stamp)) return verdict::duplicate;
+        const sdk::committed_set* const refused = find_log(refusals_tag, stamp);
+        return refused && refused->contains(stamp) ? verdict::refused : verdict::fresh;
     }
     const id_entry entry = entry_of(stamp);
     for (const id_index* index : {&pending_ids_, &ids_}) {
@@ -109,8 +112,8 @@ verdict state::judge(const sdk::stamp& stamp) {
 }
 
 bool state::is_new_incarnation(const sdk::stamp& stamp) {
-    if (stamp.is_id() || find_log(stamp)) return false;
-    std::string_view prefix = key_of_log(stamp);
+    if (stamp.is_id() || find_log(log_tag, stamp)) return false;
+    std::string_view prefix = key_of_log(log_tag, stamp);
     prefix.remove_suffix(stamp.incarnation.size());
     const auto sibling = logs_.lower_bound(prefix);
     return sibling != logs_.end() && sibling->first.starts_with(prefix);
@@ -123,11 +126,21 @@ void state::add(const sdk::stamp& stamp) {
         pending_retention_ = std::max(pending_retention_, stamp.retention);
         return;
     }
-    const auto [pending, is_first] = pending_logs_.try_emplace(key_of_log(stamp));
+    pending_log(log_tag, stamp).add(stamp);
+}
+
+void state::add_refusal(const sdk::stamp& stamp) {
+    if (stamp.is_id()) return;  // its replay has the same stamp
+    pending_log(refusals_tag, stamp).add(stamp);
+    pending_log(log_tag, stamp).raise_floor(stamp.floor);
+}
+
+sdk::committed_set& state::pending_log(char tag, const sdk::stamp& stamp) {
+    const auto [pending, is_first] = pending_logs_.try_emplace(key_of_log(tag, stamp));
     if (is_first) {
         if (const auto committed = logs_.find(pending->first); committed != logs_.end()) pending->second = committed->second;
     }
-    pending->second.add(stamp);
+    return pending->second;
 }
 
 std::vector<state_record> state::changes(std::uint64_t now_ms) const {

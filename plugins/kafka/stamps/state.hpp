@@ -14,7 +14,8 @@ namespace mqb::kafka::stamps {
 // Integers are little-endian. A new layout needs a new first byte, at which older versions stop.
 //
 //   key                                value
-//   'L' log-size:u16 log incarnation   a committed_set
+//   'L' log-size:u16 log incarnation   a committed_set of the written messages
+//   'R' log-size:u16 log incarnation   a committed_set of the refused ones
 //   'I' expiry-ms:u64 hash:u64         (id:16-bytes digest:u64)+, or a tombstone once they have expired
 //   'T'                                empty; written by each host that takes over
 struct state_record {
@@ -24,7 +25,7 @@ struct state_record {
 
 inline constexpr std::string_view takeover_key = "T";
 
-enum class verdict { fresh, duplicate, other_payload };
+enum class verdict { fresh, duplicate, other_payload, refused };
 
 // Only apply() adds to what is committed. The stamps of add() are pending until roll_back(), which also follows a commit.
 // Times are in milliseconds since 1970. Threads: one.
@@ -41,6 +42,8 @@ public:
     [[nodiscard]] std::size_t id_count() const noexcept { return ids_.size() + pending_ids_.size(); }
 
     void add(const sdk::stamp& stamp);
+    // If the redelivery of a refused message were written, a replay of its dead letter would repeat it.
+    void add_refusal(const sdk::stamp& stamp);
     // The records that commit the pending stamps and delete expired ids.
     [[nodiscard]] std::vector<state_record> changes(std::uint64_t now_ms) const;
     void roll_back() noexcept;
@@ -60,8 +63,9 @@ private:
 
     static id_entry entry_of(const sdk::stamp& stamp);
     static std::string encode_key(group_key key);
-    const std::string& key_of_log(const sdk::stamp& stamp);
-    const sdk::committed_set* find_log(const sdk::stamp& stamp);
+    const std::string& key_of_log(char tag, const sdk::stamp& stamp);
+    const sdk::committed_set* find_log(char tag, const sdk::stamp& stamp);
+    sdk::committed_set& pending_log(char tag, const sdk::stamp& stamp);
     bool apply_log(std::string_view key, std::optional<std::string_view> value);
     bool apply_ids(std::string_view key, std::optional<std::string_view> value);
     void forget(group_key key);
