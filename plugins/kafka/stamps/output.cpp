@@ -6,7 +6,8 @@ namespace mqb::kafka::stamps {
 
 namespace {
 
-constexpr std::chrono::milliseconds max_collecting_time{100};
+// Short enough that the input has not used up its window, and reads on during the commit.
+constexpr std::chrono::milliseconds max_collecting_time{15};
 constexpr std::uint32_t default_max_ids = 1'000'000;
 
 std::uint64_t wall_clock_ms() {
