@@ -75,6 +75,24 @@ class Stamps(kafka_exactly_once_test.Case):
             self.assertIn(reason, json.dumps(letter))
         self.assertEqual([json.loads(value) for value in self.stable_values(out, 1)], [json.loads(first)])
 
+    def test_a_replay_beside_the_running_route_writes_a_refused_message(self):
+        self.topic()
+        out = self.name + ".1"
+        target = self.target(self.name + ".${payload:id}", exactly_once_scope="s", create_topic=False)
+        running = self.host(r=route(self.source(), target, **ONCE))
+        self.assertTrue(running.wait_for("create the topic .* with one partition"))
+        client = admin.AdminClient(self.client)
+        state = admin.NewTopic(self.state_topic(running), 1, 1, config={"cleanup.policy": "compact"})
+        client.create_topics([state])[state.topic].result(bridge.PATIENCE)
+        self.produce([payment(1)])
+        self.until(lambda: self.committed() == 1)
+
+        self.topic(".1")
+        replay = self.bridge("dlq", "replay", "1", f"{running.state}.json", "--state-dir", running.state)
+        self.assertEqual(replay.returncode, 0, replay.stderr)
+        self.assert_values(out, [payment(1)])
+        self.stop(running)
+
     def test_replicas_with_the_same_messages_take_turns(self):
         out = self.topic()
         sent = [payment(number) for number in range(600)]
