@@ -197,6 +197,7 @@ export interface _InputAws {
   "queue"?: string;
   "max_messages"?: number | bigint | Variable;
   "wait_time_seconds"?: number | bigint | Variable;
+  "id_retention"?: string;
   "max_requests"?: number | bigint | Variable;
   "region"?: string;
   "endpoint_url"?: string;
@@ -515,6 +516,7 @@ export interface _InputIbmMq {
   "exit"?: string;
   "exit_data"?: string;
   "disable_status_inq"?: boolean | Variable;
+  "id_retention"?: string;
   "internal_buffer_size"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
@@ -1571,6 +1573,8 @@ export interface _OutputKafka {
   "brokers"?: string;
   "url"?: string;
   "topic"?: string | ReadonlyArray<string>;
+  "exactly_once_scope"?: string;
+  "exactly_once_max_ids"?: number | bigint | Variable;
   "partition_key"?: string;
   "partition"?: string;
   "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable;
@@ -1627,6 +1631,8 @@ export interface _OutputMariadb {
   "auto_create_table"?: boolean | Variable;
   "max_columns"?: number | bigint | Variable;
   "bulk_copy"?: boolean | Variable;
+  "exactly_once_scope"?: string;
+  "stall_timeout_ms"?: number | bigint | Variable;
   "max_destinations"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
@@ -2276,6 +2282,11 @@ export interface _InputMiddlewareTransform {
   "on_error"?: "reject" | "pass_through" | "drop" | Variable;
 }
 
+export interface _InputMiddlewareUniqueId {
+  "id": string;
+  "retention"?: string;
+}
+
 export interface _InputMiddlewareUnpack {
   "format"?: "mqb" | "benthos_binary" | Variable;
   "max_messages"?: number | bigint | Variable;
@@ -2361,6 +2372,7 @@ export interface StepConfig {
   "split"?: _InputMiddlewareSplit | null;
   "timeout"?: _OutputMiddlewareTimeout;
   "transform"?: string | _InputMiddlewareTransform | null;
+  "unique_id"?: _InputMiddlewareUniqueId;
   "unpack"?: _InputMiddlewareUnpack | null;
   "weak_join"?: _InputMiddlewareWeakJoin;
   "window"?: _InputMiddlewareWindow;
@@ -2433,6 +2445,7 @@ export interface InputMiddlewareConfig {
   "schema_registry"?: _InputMiddlewareSchemaRegistry;
   "split"?: _InputMiddlewareSplit | null;
   "transform"?: string | _InputMiddlewareTransform | null;
+  "unique_id"?: _InputMiddlewareUniqueId;
   "unpack"?: _InputMiddlewareUnpack | null;
   "weak_join"?: _InputMiddlewareWeakJoin;
   "window"?: _InputMiddlewareWindow;

@@ -202,6 +202,7 @@ _InputAws = TypedDict("_InputAws", {
     "queue": "_String",
     "max_messages": "int",
     "wait_time_seconds": "int",
+    "id_retention": "_String",
     "max_requests": "int",
     "region": "_String",
     "endpoint_url": "_String",
@@ -520,6 +521,7 @@ _InputIbmMq = TypedDict("_InputIbmMq", {
     "exit": "_String",
     "exit_data": "_String",
     "disable_status_inq": "bool",
+    "id_retention": "_String",
     "internal_buffer_size": "int",
     "username": "_String",
     "password": "_String",
@@ -1576,6 +1578,8 @@ _OutputKafka = TypedDict("_OutputKafka", {
     "brokers": "_String",
     "url": "_String",
     "topic": "_String | Sequence[_String]",
+    "exactly_once_scope": "_String",
+    "exactly_once_max_ids": "int",
     "partition_key": "_String",
     "partition": "_String",
     "partitioner": "Literal['crc32'] | Literal['murmur2'] | Literal['fnv1a']",
@@ -1632,6 +1636,8 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
     "auto_create_table": "bool",
     "max_columns": "int",
     "bulk_copy": "bool",
+    "exactly_once_scope": "_String",
+    "stall_timeout_ms": "int",
     "max_destinations": "int",
     "username": "_String",
     "password": "_String",
@@ -2281,6 +2287,11 @@ _InputMiddlewareTransform = TypedDict("_InputMiddlewareTransform", {
     "on_error": "Literal['reject'] | Literal['pass_through'] | Literal['drop']",
 }, total=False)
 
+_InputMiddlewareUniqueId = TypedDict("_InputMiddlewareUniqueId", {
+    "id": Required["_String"],
+    "retention": "_String",
+}, total=False)
+
 _InputMiddlewareUnpack = TypedDict("_InputMiddlewareUnpack", {
     "format": "Literal['mqb'] | Literal['benthos_binary']",
     "max_messages": "int",
@@ -2366,6 +2377,7 @@ StepConfig = TypedDict("StepConfig", {
     "split": "_InputMiddlewareSplit | None",
     "timeout": "_OutputMiddlewareTimeout",
     "transform": "_String | _InputMiddlewareTransform | None",
+    "unique_id": "_InputMiddlewareUniqueId",
     "unpack": "_InputMiddlewareUnpack | None",
     "weak_join": "_InputMiddlewareWeakJoin",
     "window": "_InputMiddlewareWindow",
@@ -2438,6 +2450,7 @@ InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "schema_registry": "_InputMiddlewareSchemaRegistry",
     "split": "_InputMiddlewareSplit | None",
     "transform": "_String | _InputMiddlewareTransform | None",
+    "unique_id": "_InputMiddlewareUniqueId",
     "unpack": "_InputMiddlewareUnpack | None",
     "weak_join": "_InputMiddlewareWeakJoin",
     "window": "_InputMiddlewareWindow",
