@@ -180,7 +180,7 @@ void publisher::write_changes() {
 }
 
 void publisher::report_unmatched_updates(std::int64_t count) {
-    host().count("changes_not_applied", static_cast<std::uint64_t>(count));
+    host().count("changes_not_applied", count);
     if (!std::exchange(has_warned_of_changes_, true))
         host().warn(
             "an update was not applied, because its document does not exist; set full_document: lookup on the capture. Further ones are "
