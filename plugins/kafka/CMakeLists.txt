@@ -37,7 +37,8 @@ mqb_add_room(sdk/lib/aws)
 if(COMMAND mqb_add_test)
     mqb_add_test(kafka_commit_window_test SINGLE_THREADED LABEL unit SOURCES commit_window_test.cpp)
     mqb_add_test(kafka_offset_map_test SINGLE_THREADED LABEL unit SOURCES mirror/offset_map.cpp mirror/offset_map_test.cpp)
-    mqb_add_test(kafka_stamps_state_test SINGLE_THREADED LABEL unit LIBS mqb::sdk SOURCES stamps/state.cpp stamps/state_test.cpp)
+    mqb_add_test(kafka_stamps_state_test SINGLE_THREADED LABEL unit LIBS mqb::sdk
+        SOURCES stamps/log_archive.cpp stamps/state.cpp stamps/state_test.cpp)
 endif()
 
 mqb_add_plugin(kafka LIBS kafka_client mqb::aws
@@ -47,7 +48,7 @@ mqb_add_plugin(kafka LIBS kafka_client mqb::aws
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp
             mirror/topic_filter.cpp mirror/topic_sync.cpp
             login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp record_stamper.cpp
-            stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp)
+            stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp)
 
 if(TARGET mqb::yaml)
     add_subdirectory(connect-import)

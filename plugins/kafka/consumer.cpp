@@ -27,7 +27,7 @@ consumer::consumer(const sdk::context& made, config with)
       gaps_(made, config_.group_id.value_or("")) {
     warn_of_login_risks(host(), config_);
     if (config_.mirror) mirror_.emplace(made, config_);
-    if (sdk::must_give_stamps(made)) stamper_.emplace(made, config_);
+    if (sdk::must_give_stamps(made)) stamper_.emplace(config_);
     if (made.transaction() != 0)
         transaction_.emplace(made, config_);
     else if (config_.transactional_id || config_.transaction_interval_ms || config_.transaction_timeout_ms)
@@ -136,7 +136,6 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (transaction_) transaction_->record_given(*arrival_.id);
     }
     if (const std::size_t left = rd_kafka_queue_length(records_.get()); 4 * left < 3 * queued_) client_->wake_fetchers(), queued_ = left;
-    if (stamper_) stamper_->finish_batch();
     if (!transaction_) return;
     if (to.size() != 0) transaction_->batch_given();
     if (!transaction_->has_batches() && !transaction_->is_committed(partitions_)) hurry();  // only the end of a partition has moved

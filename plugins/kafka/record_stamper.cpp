@@ -43,20 +43,21 @@ std::int32_t leader_epoch_of(const rd_kafka_message_t& /*record*/) { return -1; 
 
 std::uint64_t zero_if_unknown(std::int64_t value) { return static_cast<std::uint64_t>(std::max<std::int64_t>(value, 0)); }
 
+// A producer may choose the timestamp, so that alone does not tell records apart.
+std::uint64_t record_fingerprint(const rd_kafka_message_t& record, std::uint64_t time) {
+    const std::uint64_t with_key = sdk::extend_fingerprint(time, {static_cast<const char*>(record.key), record.key_len});
+    return sdk::extend_fingerprint(with_key, {static_cast<const char*>(record.payload), record.len});
+}
+
 }  // namespace
 
-record_stamper::record_stamper(const sdk::context& context, const config& options)
-    : host_(context.host()), config_(options), directory_(context.directory()) {}
-
 void record_stamper::assign(const client& consumer, const rd_kafka_topic_partition_list_t& partitions) {
-    finish_batch();
     for (const auto& entry : std::span(partitions.elems, static_cast<std::size_t>(partitions.cnt))) {
         const std::string name = sdk::join("kafka:", entry.topic, '/', entry.partition, '/', config_.group_id.value_or(""));
-        log& assigned = logs_.try_emplace({entry.topic, entry.partition}, log{{host_, directory_, name}}).first->second;
+        log& assigned = logs_.try_emplace({entry.topic, entry.partition}, log{name}).first->second;
         const std::string& topic_id = verify_topic(consumer, entry.topic, topic_id_trust_period);
         const bool has_id = topic_id.find_first_not_of('A') != std::string::npos;
         assigned.incarnation = has_id ? topic_id : consumer.cluster_id();
-        assigned.guard.attach(assigned.incarnation);
     }
 }
 
@@ -70,7 +71,6 @@ const std::string& record_stamper::verify_topic(const client& consumer, const st
 }
 
 void record_stamper::select(const client& consumer, const partition& source) {
-    finish_batch();
     current_ = &logs_.at({source.topic, source.number});
     if (current_->lane == source.lane) return;
     verify_topic(consumer, source.topic, topic_id_trust_period);
@@ -89,13 +89,9 @@ sdk::log_position record_stamper::stamp(const client& consumer, const rd_kafka_m
     else if (previous != sdk::log_position{})
         begin = previous;
     const std::uint64_t time = zero_if_unknown(rd_kafka_message_timestamp(&record, nullptr));
-    current_->guard.admit(end, time, time);
-    writer_.write(message, sdk::position_stamp(current_->guard.log(), current_->incarnation, begin, end, source.floor));
+    const std::uint64_t fingerprint = record_fingerprint(record, time);
+    writer_.write(message, sdk::position_stamp(current_->name, current_->incarnation, begin, end, source.floor, time, fingerprint));
     return end;
-}
-
-void record_stamper::finish_batch() {
-    if (current_ != nullptr) current_->guard.save();
 }
 
 }  // namespace mqb::kafka

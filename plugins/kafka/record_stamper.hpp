@@ -3,25 +3,24 @@
 
 #include "assignment.hpp"
 
-#include <mqb/sdk/broker/reuse_guard.hpp>
+#include <mqb/sdk/stamp.hpp>
 
 namespace mqb::kafka {
 
 // Each partition is a log, and the topic id is its incarnation. A position is a record's leader epoch and offset, so the records that
 // replace others after an unclean leader election have new positions.
-// Threads: one. Errors: disconnected if a topic was recreated, and as for reuse_guard.
+// Threads: one. Errors: disconnected if a topic was recreated.
 class record_stamper {
 public:
     static constexpr bool is_supported = RD_KAFKA_VERSION >= 0x02030000;  // for topic ids
 
-    record_stamper(const sdk::context& context, const config& options);
+    explicit record_stamper(const config& options) : config_(options) {}
 
     // Call it before the partitions are fetched.
     void assign(const client& consumer, const rd_kafka_topic_partition_list_t& partitions);
     void close() noexcept { topics_.clear(); }
     // Returns the record's position.
     sdk::log_position stamp(const client& consumer, const rd_kafka_message_t& record, const partition& source, sdk::added_message message);
-    void finish_batch();
 
 private:
     struct topic {
@@ -29,7 +28,7 @@ private:
         broker::clock::time_point verified_at;
     };
     struct log {
-        broker::reuse_guard guard;
+        std::string name;
         std::string incarnation{};
         std::uint64_t lane = 0;
         sdk::log_position previous{};  // in that lane
@@ -38,12 +37,10 @@ private:
     const std::string& verify_topic(const client& consumer, const std::string& name, broker::clock::duration max_age);
     void select(const client& consumer, const partition& source);
 
-    const sdk::host_ref host_;
     const config& config_;
-    const std::string directory_;
     std::map<std::string, topic> topics_;  // of this connection
     std::map<std::pair<std::string, std::int32_t>, log> logs_;
-    log* current_ = nullptr;  // the only one whose guard can be unsaved
+    log* current_ = nullptr;
     sdk::stamp_writer writer_;
 };
 

@@ -397,7 +397,6 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     }
     if (to.size() != 0) quiet_.restart();
     if (!jetstream_) return;
-    if (stamper_) stamper_->finish_batch();
     taken_at_ = broker::clock::now();
     batch_size_ = call.max_messages();
     window_.note_progress(to.size(), taken_at_);

@@ -28,7 +28,7 @@ public:
           requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)), byte_budget_(made.byte_budget()),
           send_window_(sdk::send_window_of(made)) {
         if (!config_.no_jetstream) gaps_.emplace(made, config_);
-        if (!config_.no_jetstream && !config_.subscriber_mode && sdk::must_give_stamps(made)) stamper_.emplace(made, config_);
+        if (!config_.no_jetstream && !config_.subscriber_mode && sdk::must_give_stamps(made)) stamper_.emplace(config_);
     }
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);

@@ -1,9 +1,12 @@
 #include "delivery_stamper.hpp"
 
+#include <mqb/sdk/broker/identity.hpp>
+#include <mqb/sdk/broker/values.hpp>
+
 namespace mqb::nats {
 
-delivery_stamper::delivery_stamper(const sdk::context& context, const config& options)
-    : guard_(context.host(), context.directory(), sdk::join("nats:", options.stream.value_or(""), '/', durable_of(options))) {}
+delivery_stamper::delivery_stamper(const config& options)
+    : log_(sdk::join("nats:", options.stream.value_or(""), '/', durable_of(options))) {}
 
 void delivery_stamper::attach(const stream_info& stream, const consumer_info& reader) {
     std::vector<std::string> filters = reader.filters;
@@ -16,12 +19,11 @@ void delivery_stamper::attach(const stream_info& stream, const consumer_info& re
     floor_ = sdk::floor_tracker();
     previous_ = {};
     trusted_until_ = {};
-    guard_.attach(incarnation_);
 }
 
 // The sequences between two consecutive first deliveries have other subjects or were deleted.
 void delivery_stamper::note_arrival(const delivery& delivered) {
-    if (delivered.sequence == 0) throw sdk::disconnected(guard_.log(), ": a message has no stream sequence");
+    if (delivered.sequence == 0) throw sdk::disconnected(log_, ": a message has no stream sequence");
     const bool are_first_deliveries = previous_.count == 1 && delivered.count == 1;
     const bool is_next = delivered.number == previous_.number + 1 && delivered.sequence > previous_.sequence;
     begins_.emplace_hint(begins_.end(), delivered.sequence, are_first_deliveries && is_next ? previous_.sequence : delivered.sequence - 1);
@@ -42,7 +44,7 @@ bool delivery_stamper::is_due() const {
 }
 
 void delivery_stamper::verify(const consumer_info& reader, const stream_info& stream) {
-    if (stream.identity != stream_identity_) throw sdk::disconnected(guard_.log(), ": the stream was recreated; reconnecting to read it");
+    if (stream.identity != stream_identity_) throw sdk::disconnected(log_, ": the stream was recreated; reconnecting to read it");
     const auto acknowledged = static_cast<std::uint64_t>(reader.acknowledged_sequence);
     floor_.raise(begins_.empty() ? acknowledged : std::min(acknowledged, begins_.begin()->first - 1));
     settled_above_floor_ = 0;
@@ -51,9 +53,8 @@ void delivery_stamper::verify(const consumer_info& reader, const stream_info& st
 
 void delivery_stamper::stamp(const delivery& delivered, sdk::added_message added) {
     const auto time = static_cast<std::uint64_t>(delivered.stored_ns);
-    guard_.admit(delivered.sequence, time, time);
     const std::uint64_t begin = begins_.try_emplace(delivered.sequence, delivered.sequence - 1).first->second;
-    writer_.write(added, sdk::position_stamp(guard_.log(), incarnation_, begin, delivered.sequence, floor_.floor()));
+    writer_.write(added, sdk::position_stamp(log_, incarnation_, begin, delivered.sequence, floor_.floor(), time, time));
 }
 
 }  // namespace mqb::nats

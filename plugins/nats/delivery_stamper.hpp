@@ -3,7 +3,7 @@
 
 #include "jetstream.hpp"
 
-#include <mqb/sdk/broker/reuse_guard.hpp>
+#include <mqb/sdk/stamp.hpp>
 
 namespace mqb::nats {
 
@@ -12,10 +12,10 @@ namespace mqb::nats {
 //
 // The floor follows this input's acknowledgements, and the server's where other clients leave gaps. The server's floor also passes
 // messages that the stream has discarded, so it counts only up to the first one that this input holds.
-// Threads: one. Errors: disconnected if the stream was recreated, and as for jetstream and reuse_guard.
+// Threads: one. Errors: disconnected if the stream was recreated, and as for jetstream.
 class delivery_stamper {
 public:
-    delivery_stamper(const sdk::context& context, const config& options);
+    explicit delivery_stamper(const config& options);
 
     void attach(const stream_info& stream, const consumer_info& reader);
     void note_arrival(const delivery& delivered);
@@ -27,10 +27,9 @@ public:
     // `reader` must be older than `stream`, and the messages that arrived before it must have been noted.
     void verify(const consumer_info& reader, const stream_info& stream);
     void stamp(const delivery& delivered, sdk::added_message added);
-    void finish_batch() { guard_.save(); }
 
 private:
-    broker::reuse_guard guard_;
+    std::string log_;
     std::string stream_identity_;
     std::string incarnation_;
     std::map<std::uint64_t, std::uint64_t> begins_;  // of the messages that this input holds, by sequence

@@ -19,17 +19,10 @@ std::string_view last_delivered_id(const reply& groups, std::string_view name) {
     return find_group(groups, name).find("last-delivered-id").text();
 }
 
-// A polynomial hash of the length and the beginning of each value.
 std::uint64_t fingerprint_of(reply_view fields) {
-    constexpr std::size_t max_bytes = 256;
-    constexpr std::uint64_t factor = 257;
-    std::uint64_t hash = 0;
-    for (std::size_t i = 1; i < fields.size(); i += 2) {
-        const std::string_view value = fields[i].text();
-        hash = hash * factor + value.size();
-        for (const char byte : value.substr(0, max_bytes)) hash = hash * factor + static_cast<unsigned char>(byte);
-    }
-    return hash;
+    std::uint64_t fingerprint = 0;
+    for (std::size_t i = 0; i < fields.size(); ++i) fingerprint = sdk::extend_fingerprint(fingerprint, fields[i].text());
+    return fingerprint;
 }
 
 }  // namespace
@@ -70,7 +63,7 @@ void entry_stamper::compare_history(connection& server) {
     const std::string last = entry_id{guard_.last().high, guard_.last().low}.text();
     const reply entries = server.command({"XRANGE", stream_, last, last});
     const reply_view fields = reply_view(entries.get())[0][1];
-    if (fields.size() != 0) guard_.admit(guard_.last(), 0, fingerprint_of(fields));
+    if (fields.size() != 0) guard_.admit(guard_.last(), fingerprint_of(fields));
 }
 
 void entry_stamper::note_read(entry_id first, entry_id last) {
@@ -98,8 +91,9 @@ void entry_stamper::begin_batch(connection& server, entry_id oldest_held) {
 void entry_stamper::stamp(const backlog::entry& entry, sdk::added_message message) {
     const sdk::log_position end = position_of(entry.id);
     const sdk::log_position begin = entry.predecessor ? position_of(*entry.predecessor) : position_before(entry.id);
-    guard_.admit(end, 0, fingerprint_of(entry.fields));
-    writer_.write(message, sdk::position_stamp(guard_.log(), incarnation_, begin, end, floor_));
+    const std::uint64_t fingerprint = fingerprint_of(entry.fields);
+    guard_.admit(end, fingerprint);
+    writer_.write(message, sdk::position_stamp(guard_.log(), incarnation_, begin, end, floor_, 0, fingerprint));
     ++stamped_;
 }
 

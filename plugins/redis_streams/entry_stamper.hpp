@@ -2,8 +2,7 @@
 #pragma once
 
 #include "backlog.hpp"
-
-#include <mqb/sdk/broker/reuse_guard.hpp>
+#include "reuse_guard.hpp"
 
 namespace mqb::redis_streams {
 
@@ -31,7 +30,7 @@ private:
 
     const std::string stream_;
     const std::string group_;
-    broker::reuse_guard guard_;
+    reuse_guard guard_;
     std::string incarnation_;
     sdk::log_position floor_;
     entry_id last_read_;

@@ -1,11 +1,11 @@
 """Scenarios for a source whose log is recreated, rewound or restored."""
 
 import json
-import pathlib
-import re
 
 import ends
 import verdict
+
+MAX_EVIDENCE_BYTES = 1642
 
 
 class History:
@@ -19,7 +19,8 @@ class History:
         route = super().route()
         route["input"]["middlewares"] = self.middlewares
         if self.scope:
-            route["output"]["sqlx"]["exactly_once_scope"] = self.scope
+            (output,) = route["output"].values()
+            output["exactly_once_scope"] = self.scope
         return route
 
     def deliver(self, count):
@@ -39,8 +40,7 @@ class History:
             self.assertNotEqual(self.host.end(), 0, self.report())
             self.assertIn("has new messages at old positions", self.host.text)
         self.assertEqual(self.sink.distinct(), 60)
-        directory = pathlib.Path(re.search(r"remove the files stamped-\* in '(.*?)'", self.host.text)[1])
-        for record in (self.folder / self.host_name / directory).glob("stamped-*"):
+        for record in self.folder.rglob("stamped-*"):  # of the Redis input
             record.unlink()
         self.scope = "restored"
         self.drain()
@@ -71,6 +71,8 @@ class History:
         self.source.rewind()
         self.deliver(20)
         self.assertEqual(self.host.ledgers()["r"]["counts"]["duplicates_skipped"], 200)
+        self.assertGreater(self.host.ledgers()["r"]["counts"]["skipped_below_floor"], 0)
+        self.assertRegex(self.host.text, rf"skipped \d+ messages of \w+:{self.source.name}\S+ at positions .* exactly_once_scope")
         self.assertEqual(self.finish(), [])
 
     def test_reused_positions_stop_the_route_until_the_scope_changes(self):
@@ -78,10 +80,16 @@ class History:
         self.send(80)
         self.assert_stops_until_scope_changes()
 
+    def test_a_host_without_state_stops_at_reused_positions(self):
+        self.restore_older_log()
+        self.host_name = "second"
+        self.send(80)
+        self.assert_stops_until_scope_changes()
+
     def test_the_stored_positions_of_filtering_replicas_shrink(self):
         def is_small():
             self.source.write([json.dumps({"n": -1, "k": key, "text": ""}) for key in (0, 1)])
-            return self.sink.server.sql("SELECT max(length(positions)) FROM mqb_exactly_once")[0][0] < 1000
+            return self.sink.server.sql("SELECT max(length(positions)) FROM mqb_exactly_once")[0][0] < 1000 + MAX_EVIDENCE_BYTES
 
         self.prepare()
         self.middlewares = [{"filter": "k < 2"}]

@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
     if (const auto set = sdk::committed_set::decode(bytes)) {
         check(set->encode() == bytes);
-        check_add(*set, sdk::position_stamp("log", "", 4, 6, 3));
+        check_add(*set, sdk::position_stamp("log", "", 4, 6, 3, 7, 8));
     }
     return 0;
 }

@@ -21,6 +21,33 @@ sdk::stamp stamp_at(std::uint64_t offset, std::uint64_t floor = 0, std::string_v
     return stamp;
 }
 
+sdk::stamp dated(std::uint64_t offset, std::uint64_t floor, std::uint64_t time, std::uint64_t fingerprint) {
+    return sdk::position_stamp("log", "1", offset, offset + 1, floor, time, fingerprint);
+}
+
+// Times are in any order. A message is filtered, refused, split or whole, and is delivered any number of times.
+void redeliver_honestly(unsigned seed) {
+    std::mt19937 random(seed);
+    sdk::committed_set set;
+    sdk::floor_tracker settled;
+    for (int step = 0; step < 3000; ++step) {
+        const std::uint64_t floor = settled.floor().low;
+        const std::uint64_t offset = random() % 4 == 0 ? random() % (floor + 1) : floor + (random() % 8);
+        const std::uint64_t hash = sdk::extend_fingerprint(seed, std::to_string(offset));
+        const std::string part = u32(random() % 3);
+        sdk::stamp stamp = dated(offset, floor, offset + (hash % 101), hash);
+        if (hash % 5 == 2) stamp.parts = part;
+        settled.settle(stamp.begin, stamp.end);
+        if (hash % 5 == 0) continue;
+        REQUIRE_FALSE(set.contradicts(stamp));
+        if (hash % 5 == 1 && !set.contains(stamp))
+            set.note_refusal(stamp);
+        else
+            set.add(stamp);
+    }
+    CHECK(sdk::committed_set::decode(set.encode()) == set);
+}
+
 // Messages are at every third offset. Some are split, once or twice, and a delivery may not know its predecessor.
 void compare_with_model(unsigned seed) {
     std::mt19937 random(seed);
@@ -50,8 +77,9 @@ TEST_CASE("the hash equals OpenSSL's SIPHASH with a key of zeros") {
 }
 
 TEST_CASE("a position stamp has the layout of stamp.h") {
-    const std::string bytes = u32(1) + little_endian(3, 2) + little_endian(1, 2) + u128(4) + u128(5) + u128(2) + "log1";
-    CHECK(std::string(sdk::stamp_writer().encode(stamp_at(4, 2))) == bytes);
+    const std::string bytes = u32(1) + little_endian(3, 2) + little_endian(1, 2) + u128(4) + u128(5) + u128(2) + little_endian(8, 8) +
+                              little_endian(9, 8) + "log1";
+    CHECK(std::string(sdk::stamp_writer().encode(dated(4, 2, 8, 9))) == bytes);
     CHECK(sdk::decode_stamp(bytes));
     CHECK_FALSE(sdk::decode_stamp(bytes + "x"));
     for (std::size_t size = 0; size < bytes.size(); ++size) CHECK_FALSE(sdk::decode_stamp(bytes.substr(0, size)));
@@ -86,6 +114,8 @@ TEST_CASE("version 1 of the committed set keeps its encoding") {
     set.add(stamp_at(4, 2));
     set.add(stamp_at(8, 2, u32(7) + u32(0)));
     std::string bytes = "\1" + u128(2) + u32(1) + u128(4) + u128(5) + u32(1) + u128(9) + u32(4) + u32(7) + u32(1) + u128(0) + u128(1);
+    set.note_refusal(dated(9, 2, 5, 6));
+    bytes += std::string(41, '\0') + "\1" + u128(10) + little_endian(1, 8) + little_endian(5, 8) + little_endian(6, 8);
     CHECK(set.encode() == bytes);
     for (std::size_t size = 0; size < bytes.size(); ++size) CHECK_FALSE(sdk::committed_set::decode(bytes.substr(0, size)));
     bytes[0] = 2;
@@ -108,5 +138,36 @@ TEST_CASE("in any order, intervals merge and the floor is the first unsettled of
             REQUIRE(tracker.floor().low == *unsettled.begin());
         }
         CHECK(set.size() == 1);
+    }
+}
+
+TEST_CASE("the fingerprint keeps its value") { CHECK(sdk::extend_fingerprint(0, "order-123456") == 0xca44f8da15f0496U); }
+
+TEST_CASE("no redelivery contradicts the committed set") {
+    for (unsigned seed = 0; seed < 100; ++seed) redeliver_honestly(seed);
+}
+
+TEST_CASE("a newer message below the floor is noticed after a replica has gone ahead, and the verdict lasts") {
+    sdk::committed_set set;
+    for (std::uint64_t offset = 0; offset < 1001; ++offset) set.add(dated(offset, offset, 1, 1));
+    for (std::uint64_t offset = 1001; offset < 9000; ++offset) set.add(dated(offset, 500, 2, 1));
+    for (std::uint64_t offset = 500; offset < 1000; ++offset) REQUIRE(set.contradicts(dated(offset, 500, 2, 1)));
+    set.mark_reused();
+    CHECK(sdk::committed_set::decode(set.encode()).value_or(sdk::committed_set()).contradicts(dated(9000, 500, 2, 1)));
+}
+
+TEST_CASE("without times, a sample stops a restored log and the earlier skips are known") {
+    constexpr std::uint64_t count = 100'003;
+    sdk::committed_set original;
+    for (std::uint64_t offset = 0; offset < count; ++offset) original.add(dated(offset, offset, 0, 1));
+    CHECK(original.encode().size() < 1800);
+    for (std::uint64_t depth = 1; depth < count; depth *= 3) {
+        sdk::committed_set set = original;
+        const std::uint64_t start = count - depth;
+        std::uint64_t offset = start;
+        for (; !set.contradicts(dated(offset, offset, 0, 2)); ++offset) REQUIRE_FALSE(set.add(dated(offset, offset, 0, 2)));
+        CHECK(offset - start <= depth * 3 / 4);
+        CHECK(set.unproven_skips().count == offset - start);
+        if (offset > start) CHECK(set.unproven_skips().first.low == start + 1);
     }
 }

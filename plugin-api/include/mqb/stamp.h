@@ -5,7 +5,7 @@
    came from its peer. An output never writes it as part of the message. All integers are little-endian.
 
      stamp    := (position | id) part:u32*
-     position := 1:u32 log-size:u16 incarnation-size:u16 begin:u128 end:u128 floor:u128 log incarnation
+     position := 1:u32 log-size:u16 incarnation-size:u16 begin:u128 end:u128 floor:u128 time:u64 fingerprint:u64 log incarnation
      id       := 2:u32 zero:u32 id:16-bytes digest:16-bytes retention-ms:u64
 
    log          Names one sequence of positions and its reader, such as a partition and a consumer group. Not empty.
@@ -13,9 +13,13 @@
    begin, end   begin < end. `end` identifies the message and is the same at each delivery. No other message, earlier or later, has
                 its end in (begin, end]. `begin` is the end of the preceding message where that is known, so that intervals merge.
    floor        Every message of this log with end <= floor has been finally settled, by whichever replica. 0: none is known to be.
+   time         When the source stored the message, in any unit. The same at each delivery. 0: unknown.
+   fingerprint  The same at each delivery, and likely to differ for another message at this position. 0: none. With it and the time,
+                an output notices a restored log that has kept its incarnation, and fails instead of skipping.
    id, digest   Hashes of the message's id, and of its payload as it was received.
    retention-ms How long the output remembers the id, at least. Not 0.
-   part         A middleware that makes several messages of one appends the index of each, the same at each delivery. */
+   part         A middleware that makes several messages of one appends the index of each, the same at each delivery. If options
+                decide the numbering, it first appends a hash of those. */
 #ifndef MQB_STAMP_H
 #define MQB_STAMP_H
 #include "metadata.h"

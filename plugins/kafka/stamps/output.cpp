@@ -19,7 +19,8 @@ std::uint64_t wall_clock_ms() {
 
 output::output(const sdk::context& context, const config& settings, std::string_view topic)
     : host_(context.host()), config_(settings),
-      state_topic_(state_topic_name(settings.exactly_once_scope.value_or(std::string(context.route())), topic)) {}
+      state_topic_(state_topic_name(settings.exactly_once_scope.value_or(std::string(context.route())), topic)),
+      state_(std::string(context.directory())) {}
 
 void output::open(producer::limits limits, const broker::doorbell& bell) {
     limits_ = std::move(limits);
@@ -41,6 +42,8 @@ void output::stand_by() noexcept {
     producer_.reset();
     state_.roll_back();
     held_.clear();
+    floor_skips_.roll_back();
+    reuse_error_.clear();
     has_waiting_message_ = false;
     stage_ = stage::standby;
 }
@@ -51,13 +54,18 @@ void output::enter(stage next) {
 }
 
 output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) {
-    if (stage_ != stage::collecting) {
+    if (stage_ != stage::collecting || !reuse_error_.empty()) {
         has_waiting_message_ = true;
         return admission::later;
     }
     if (held_.empty()) state_.expire(wall_clock_ms());
     switch (state_.judge(stamp)) {
-        case verdict::duplicate: hold({number, outcome::kind::skipped}); return admission::decided;
+        case verdict::reused_position:
+            reuse_error_ = sdk::reuse_error(state_.mark_reused(stamp), stamp);
+            hold({number, outcome::kind::aborted});
+            return admission::decided;
+        case verdict::below_floor: floor_skips_.note(stamp); [[fallthrough]];
+        case verdict::duplicate: skip(number, stamp); return admission::decided;
         case verdict::other_payload:
             refuse(number, stamp, "exactly_once: this id was already written with a different payload");
             return admission::decided;
@@ -73,6 +81,12 @@ output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) 
     }
     if (stamp.is_id() && !has_room_for_id()) return admission::later;
     return admission::granted;
+}
+
+// The state counts skipped positions, in case their log turns out to be restored.
+void output::skip(broker::ticket number, const sdk::stamp& stamp) {
+    if (stamp.time != 0 || stamp.fingerprint != 0) state_.add(stamp);
+    hold({number, outcome::kind::skipped});
 }
 
 void output::refuse(broker::ticket number, const sdk::stamp& stamp, std::string reason) {
@@ -198,7 +212,9 @@ bool output::commit() {
     }
     next_offset_ = producer_->last_state_offset() + 1;
     fruitless_takeovers_ = 0;
+    if (!reuse_error_.empty()) throw sdk::bad_config(reuse_error_);
     count_commit();
+    floor_skips_.commit();
     suspects_.erase(suspects_.begin(), suspects_.upper_bound(held_.back().number));
     lone_refusals_.erase(lone_refusals_.begin(), lone_refusals_.upper_bound(held_.back().number));
     finished_ = std::exchange(held_, {});

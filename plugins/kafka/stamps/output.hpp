@@ -4,6 +4,8 @@
 #include "producer.hpp"
 #include "state_topic.hpp"
 
+#include <mqb/sdk/skip_reports.hpp>
+
 namespace mqb::kafka::stamps {
 
 struct outcome {
@@ -66,6 +68,7 @@ private:
     void back_off();
     void stand_by() noexcept;
     bool has_room_for_id();
+    void skip(broker::ticket number, const sdk::stamp& stamp);
     void hold(outcome pending);
     void count_commit();
 
@@ -86,6 +89,8 @@ private:
     std::vector<outcome> finished_;
     std::vector<state_record> changes_;
     std::size_t changes_written_ = 0;
+    sdk::floor_skip_report floor_skips_{host_};
+    std::string reuse_error_;  // stops the route once the open transaction has committed that verdict
 
     bool has_waiting_message_ = false;
     broker::clock::time_point next_takeover_;

@@ -40,12 +40,21 @@ bool state::apply(std::string_view key, std::optional<std::string_view> value) {
 bool state::apply_log(std::string_view key, std::optional<std::string_view> value) {
     if (!value) {
         logs_.erase(std::string(key));
+        archive_.erase(key);
         return true;
     }
     auto committed = sdk::committed_set::decode(*value);
     if (!committed) return false;
+    make_room();
     logs_[std::string(key)] = std::move(*committed);
     return true;
+}
+
+// The logs that are in use come back at their next message.
+void state::make_room() {
+    if (logs_.size() < max_resident_logs) return;
+    for (const auto& [key, log] : logs_) archive_.put(key, log.encode());
+    logs_.clear();
 }
 
 bool state::apply_ids(std::string_view key, std::optional<std::string_view> value) {
@@ -93,12 +102,17 @@ const sdk::committed_set* state::find_log(char tag, const sdk::stamp& stamp) {
     for (const log_map* logs : {&pending_logs_, &logs_}) {
         if (const auto found = logs->find(key); found != logs->end()) return &found->second;
     }
-    return nullptr;
+    const std::string archived = archive_.get(key);
+    if (archived.empty()) return nullptr;
+    if (!apply_log(key, archived)) throw std::logic_error("an archived log cannot be read back");
+    return &logs_.at(key);
 }
 
 verdict state::judge(const sdk::stamp& stamp) {
     if (!stamp.is_id()) {
         const sdk::committed_set* const written = find_log(log_tag, stamp);
+        if (written && written->contradicts(stamp)) return verdict::reused_position;
+        if (written && stamp.end <= written->floor()) return verdict::below_floor;
         if (written && written->contains(stamp)) return verdict::duplicate;
         const sdk::committed_set* const refused = find_log(refusals_tag, stamp);
         return refused && refused->contains(stamp) ? verdict::refused : verdict::fresh;
@@ -116,7 +130,7 @@ bool state::is_new_incarnation(const sdk::stamp& stamp) {
     std::string_view prefix = key_of_log(log_tag, stamp);
     prefix.remove_suffix(stamp.incarnation.size());
     const auto sibling = logs_.lower_bound(prefix);
-    return sibling != logs_.end() && sibling->first.starts_with(prefix);
+    return (sibling != logs_.end() && sibling->first.starts_with(prefix)) || archive_.has_incarnation_of(prefix);
 }
 
 void state::add(const sdk::stamp& stamp) {
@@ -132,15 +146,19 @@ void state::add(const sdk::stamp& stamp) {
 void state::add_refusal(const sdk::stamp& stamp) {
     if (stamp.is_id()) return;  // its replay has the same stamp
     pending_log(refusals_tag, stamp).add(stamp);
-    pending_log(log_tag, stamp).raise_floor(stamp.floor);
+    pending_log(log_tag, stamp).note_refusal(stamp);
+}
+
+const sdk::committed_set& state::mark_reused(const sdk::stamp& stamp) {
+    sdk::committed_set& log = pending_log(log_tag, stamp);
+    log.mark_reused();
+    return log;
 }
 
 sdk::committed_set& state::pending_log(char tag, const sdk::stamp& stamp) {
-    const auto [pending, is_first] = pending_logs_.try_emplace(key_of_log(tag, stamp));
-    if (is_first) {
-        if (const auto committed = logs_.find(pending->first); committed != logs_.end()) pending->second = committed->second;
-    }
-    return pending->second;
+    if (const auto pending = pending_logs_.find(key_of_log(tag, stamp)); pending != pending_logs_.end()) return pending->second;
+    const sdk::committed_set* const committed = find_log(tag, stamp);
+    return pending_logs_[key_of_log(tag, stamp)] = committed ? *committed : sdk::committed_set();
 }
 
 std::vector<state_record> state::changes(std::uint64_t now_ms) const {

@@ -1,6 +1,8 @@
 // The stamps that an output has committed, and their form as records of a compacted topic.
 #pragma once
 
+#include "log_archive.hpp"
+
 #include <mqb/sdk/committed_set.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
@@ -25,12 +27,18 @@ struct state_record {
 
 inline constexpr std::string_view takeover_key = "T";
 
-enum class verdict { fresh, duplicate, other_payload, refused };
+enum class verdict { fresh, duplicate, below_floor, other_payload, refused, reused_position };
 
 // Only apply() adds to what is committed. The stamps of add() are pending until roll_back(), which also follows a commit.
 // Times are in milliseconds since 1970. Threads: one.
 class state {
 public:
+    static constexpr std::size_t max_resident_logs = 4096;
+
+    // Further logs go to a file in `directory`.
+    explicit state(std::string directory = {}) : archive_(std::move(directory)) {}
+    [[nodiscard]] std::size_t resident_logs() const noexcept { return logs_.size(); }
+
     // False: the record is damaged, or of a later version.
     [[nodiscard]] bool apply(std::string_view key, std::optional<std::string_view> value);
     void expire(std::uint64_t now_ms);
@@ -44,6 +52,7 @@ public:
     void add(const sdk::stamp& stamp);
     // If the redelivery of a refused message were written, a replay of its dead letter would repeat it.
     void add_refusal(const sdk::stamp& stamp);
+    const sdk::committed_set& mark_reused(const sdk::stamp& stamp);
     // The records that commit the pending stamps and delete expired ids.
     [[nodiscard]] std::vector<state_record> changes(std::uint64_t now_ms) const;
     void roll_back() noexcept;
@@ -64,13 +73,16 @@ private:
     static id_entry entry_of(const sdk::stamp& stamp);
     static std::string encode_key(group_key key);
     const std::string& key_of_log(char tag, const sdk::stamp& stamp);
+    void make_room();
+    // Valid until the next call.
     const sdk::committed_set* find_log(char tag, const sdk::stamp& stamp);
     sdk::committed_set& pending_log(char tag, const sdk::stamp& stamp);
     bool apply_log(std::string_view key, std::optional<std::string_view> value);
     bool apply_ids(std::string_view key, std::optional<std::string_view> value);
     void forget(group_key key);
 
-    log_map logs_;
+    log_map logs_;  // takes precedence over archive_
+    log_archive archive_;
     std::map<group_key, std::vector<id_entry>> id_groups_;  // one for each record
     id_index ids_;                                          // points into id_groups_
     std::set<group_key> expired_;                           // forgotten, but still without a tombstone

@@ -83,3 +83,27 @@ TEST_CASE("unknown and damaged records are refused") {
     CHECK_FALSE(stamps.apply("Ishort", std::nullopt));
     CHECK_FALSE(stamps.apply("I0123456701234567", "short"));
 }
+
+TEST_CASE("idle logs leave memory and keep their positions") {
+    state stamps;
+    constexpr std::size_t count = 3 * state::max_resident_logs;
+    for (const std::uint64_t offset : {0U, 1U, 4U}) {
+        for (std::size_t log = 0; log < count; ++log) {
+            stamps.add(position_stamp(std::to_string(log), "1", log + offset, log + offset + 1, 0));
+            commit(stamps, 0);
+        }
+    }
+    for (std::size_t log = 0; log < count; ++log) {
+        const std::string name = std::to_string(log);
+        REQUIRE(stamps.is_new_incarnation(position_stamp(name, "2", 0, 1, 0)));
+        for (const std::uint64_t offset : {0U, 1U, 2U, 4U})
+            REQUIRE(stamps.judge(position_stamp(name, "1", log + offset, log + offset + 1, 0)) ==
+                    (offset == 2 ? verdict::fresh : verdict::duplicate));
+    }
+    CHECK(stamps.resident_logs() <= state::max_resident_logs);
+
+    const auto first = position_stamp("0", "1", 0, 1, 0);
+    stamps.add(first);
+    REQUIRE(stamps.apply(commit(stamps, 0).at(0).key, std::nullopt));
+    CHECK(stamps.judge(first) == verdict::fresh);
+}

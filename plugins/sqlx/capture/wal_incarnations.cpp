@@ -29,6 +29,7 @@ void wal_incarnations::begin_transaction(const replication_event& event, transac
     const auto later = std::ranges::lower_bound(history_.restores, event.time_us);
     const std::int64_t restore = later == history_.restores.begin() ? 0 : *std::prev(later);
     stamps.begin(log_, sdk::join(system_, '/', timeline, '/', restore, '/', options_), event.commit, true);
+    stamps.set_time(static_cast<std::uint64_t>(std::max<std::int64_t>(event.time_us, 0)));
 }
 
 void wal_incarnations::follow(std::uint32_t timeline, const replication_event& event) {

@@ -33,7 +33,7 @@ log_table::log_table(sdk::host_ref host, connection& database, std::string scope
 table_description log_table::create() {
     const std::string_view binary = database_.language == dialect::postgres ? "BYTEA" : "LONGBLOB";
     const std::string definition = sdk::join("id VARCHAR(32) PRIMARY KEY, log_id VARCHAR(32), scope TEXT, log TEXT, incarnation TEXT, ",
-                                             "positions ", binary, ", refused ", binary);
+                                             "positions ", binary, ", refused ", binary, ", written_ms BIGINT");
     return database_.create_table(log_table_name, definition, "log_id");
 }
 
@@ -61,6 +61,10 @@ void log_table::lock() {
         insert(id, state);
     }
     lock_existing();
+    revert();
+}
+
+void log_table::revert() {
     for (auto& [id, state] : logs_) {
         if (!state.stored) throw sdk::disconnected("a row of ", log_table_name, " was deleted or is hidden by a policy");
         state.current = state.stored.value();
@@ -105,9 +109,10 @@ void log_table::warn_if_recreated(const std::string& id, const log_state& state)
 
 void log_table::save() {
     const std::array<std::string, 1> key{"id"};
-    const std::array<std::string, 2> changed{"positions", "refused"};
+    const std::array<std::string, 3> changed{"positions", "refused", "written_ms"};
+    const std::string now_ms = std::to_string(std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1));
     const auto upsert = std::make_shared<const row_shape>(
-        row_shape{row_shape::form::multi, sdk::join("INSERT INTO ", log_table_name, " (id, positions, refused) VALUES "),
+        row_shape{row_shape::form::multi, sdk::join("INSERT INTO ", log_table_name, " (id, positions, refused, written_ms) VALUES "),
                   database_.upsert_clause(key, changed)});
     bulk rows(database_.language);
     for (auto& [id, state] : logs_) {
@@ -115,7 +120,9 @@ void log_table::save() {
         state.current.refused.raise_floor(state.current.committed.floor());
         const std::string committed = state.current.committed.encode();
         const std::string refused = state.current.refused.encode();
-        rows.add(0, upsert, std::array{value{type::text, id}, value{type::binary, committed}, value{type::binary, refused}});
+        rows.add(
+            0, upsert,
+            std::array{value{type::text, id}, value{type::binary, committed}, value{type::binary, refused}, value{type::integer, now_ms}});
     }
     write_state_rows(database_, rows);
 }

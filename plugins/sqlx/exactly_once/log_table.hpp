@@ -27,6 +27,8 @@ public:
     positions& want(const sdk::stamp& stamp);
     // Waits for the transactions of other connections, including a commit whose response was lost.
     void lock();
+    // Undoes the changes since lock().
+    void revert();
     void save();
 
 private:

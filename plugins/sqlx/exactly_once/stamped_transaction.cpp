@@ -27,7 +27,8 @@ std::optional<table_description> configured_table(const config& options, connect
 
 stamped_transaction::stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope,
                                          stamp_finder finder)
-    : transaction_(host, options, database), logs_(host, database, scope), ids_(database, scope), find_stamp_(std::move(finder)) {
+    : transaction_(host, options, database), logs_(host, database, scope), ids_(database, scope), find_stamp_(std::move(finder)),
+      floor_skips_(host) {
     if (const auto table = configured_table(options, database)) transaction_.require_transactional(table.value());
     transaction_.require_transactional(logs_.create());
     transaction_.require_transactional(ids_.create());
@@ -38,6 +39,7 @@ void stamped_transaction::clear() noexcept {
     duplicates_.clear();
     logs_.clear();
     ids_.clear();
+    floor_skips_.roll_back();
 }
 
 void stamped_transaction::want(std::uint64_t ticket) {
@@ -75,11 +77,29 @@ void stamped_transaction::begin(std::span<const bulk::row> rows) {
 // False: a duplicate.
 bool stamped_transaction::add(const candidate& message) {
     if (message.id != nullptr) return ids_.add(*message.id, message.stamp);
-    if (!message.positions->committed.add(message.stamp)) return false;
+    require_same_history(message);
+    if (!add_position(message)) return false;
     if (!message.positions->refused.contains(message.stamp)) return true;
     throw sql_error(sdk::status::rejected,
                     sdk::join("the message was refused at an earlier delivery; replay its dead letter, or if the route keeps none, ",
                               "set the column `refused` of its scope in ", log_table_name, " to NULL"));
+}
+
+bool stamped_transaction::add_position(const candidate& message) {
+    sdk::committed_set& committed = message.positions->committed;
+    if (message.stamp.end <= committed.floor()) floor_skips_.note(message.stamp);
+    return committed.add(message.stamp);
+}
+
+// No row has been submitted yet, so only the verdict is committed.
+void stamped_transaction::require_same_history(const candidate& message) {
+    sdk::committed_set& committed = message.positions->committed;
+    if (!committed.contradicts(message.stamp)) return;
+    logs_.revert();
+    committed.mark_reused();
+    access_stamps([this] { logs_.save(); });
+    transaction_.commit();
+    throw sdk::bad_config(sdk::reuse_error(committed, message.stamp));
 }
 
 // The stamps come last, so that a statement that commits by itself cannot commit those of unwritten rows.
@@ -89,6 +109,7 @@ void stamped_transaction::commit() {
         ids_.save();
     });
     transaction_.commit();
+    floor_skips_.commit();
 }
 
 // A refused id needs no record, because its replay has the same stamp.
@@ -98,10 +119,12 @@ bool stamped_transaction::admit_refusal(std::uint64_t ticket, bool is_final) {
     lock_and_load();
     const candidate& message = candidates_.front();
     const bool has_id = message.id != nullptr;
+    if (!has_id) require_same_history(message);
     const bool is_committed = has_id ? message.id->digest == message.stamp.digest : message.positions->committed.contains(message.stamp);
+    if (!has_id && is_committed) add_position(message);
     if (is_final && !has_id && !is_committed) {
         message.positions->refused.add(message.stamp);
-        message.positions->committed.raise_floor(message.stamp.floor);
+        message.positions->committed.note_refusal(message.stamp);
     }
     commit();
     return !is_committed;

@@ -5,6 +5,8 @@
 #include "id_table.hpp"
 #include "log_table.hpp"
 
+#include <mqb/sdk/skip_reports.hpp>
+
 namespace mqb::sqlx {
 
 // Each transaction is begin(), submit(), connection::finish() and commit(), or ends with abandon() after an sql_error.
@@ -18,7 +20,7 @@ public:
     // Creates the tables of stamps. The references must outlive it.
     stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope, stamp_finder finder);
 
-    // Throws a rejected sql_error if a message reuses an id, or was refused before.
+    // Throws a rejected sql_error if a message reuses an id, or was refused before, and bad_config if its log has reused positions.
     void begin(std::span<const bulk::row> rows);
     void submit(std::span<statement> writes) { transaction_.submit(writes); }
     void commit();
@@ -44,11 +46,14 @@ private:
     void want(std::uint64_t ticket);
     void lock_and_load();
     bool add(const candidate& message);
+    bool add_position(const candidate& message);
+    void require_same_history(const candidate& message);
 
     guarded_transaction transaction_;
     log_table logs_;
     id_table ids_;
     stamp_finder find_stamp_;
+    sdk::floor_skip_report floor_skips_;
     std::vector<candidate> candidates_;
     std::vector<std::uint64_t> duplicates_;  // ascending
 };

@@ -22,11 +22,14 @@ public:
         end_ = {number, 0};
         if (!continues) previous_end_ = end_;
         floor_ = {};
+        time_ = 0;
         is_open_ = true;
     }
     void end() noexcept { is_open_ = false; }
     // Applies to the rest of the transaction.
     void set_floor(sdk::log_position floor) noexcept { floor_ = floor; }
+    // Likewise. The time is also the fingerprint, because a payload depends on options.
+    void set_time(std::uint64_t time) noexcept { time_ = time; }
     [[nodiscard]] std::uint64_t transaction() const noexcept { return end_.high; }
 
     // The encoded stamp of the next message, valid until the next call. Empty outside a transaction.
@@ -34,12 +37,13 @@ public:
         if (!is_open_) return {};
         end_ = end_.next();
         const sdk::log_position start = std::exchange(previous_end_, end_);
-        return writer_.encode(sdk::position_stamp(log_, incarnation_, start, end_, std::min(floor_, start)));
+        return writer_.encode(sdk::position_stamp(log_, incarnation_, start, end_, std::min(floor_, start), time_, time_));
     }
 
 private:
     std::string log_, incarnation_;
     sdk::log_position previous_end_, end_, floor_;
+    std::uint64_t time_ = 0;
     sdk::stamp_writer writer_;
     bool is_open_ = false;
 };

@@ -134,6 +134,7 @@ void change_stream::use_table_map(std::string_view body) {
 }
 
 void change_stream::begin_rows(const binlog::event& source) {
+    backlog_.stamps().set_time(source.seconds);  // a MariaDB replica keeps this time, but not that of the commit
     table_ = mapped_[binlog::table_id(source.body)].get();
     binlog::require_valid(table_ != nullptr, "table id");
     if (table_->encoder) rows_.emplace(source, table_->layout.map());

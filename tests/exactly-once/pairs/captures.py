@@ -88,6 +88,20 @@ class Histories:
         self.assertNotEqual(self.host.end(), 0, self.report())
         self.assertRegex(self.host.text, pattern)
 
+    def test_a_server_that_is_restored_with_the_checkpoint_stops_the_route(self):
+        self.deliver(10)
+        checkpoints = self.source.checkpoints.read_bytes()
+        self.back_up()
+        for _ in range(3):
+            self.deliver(100)
+        self.restore()
+        self.source.checkpoints.write_bytes(checkpoints)
+        self.drain()  # a restored slot can repeat old changes, which are skipped
+        self.send(10)
+        self.assert_fails("new messages at old positions.*No message was skipped")
+        self.options = {"output": {"sqlx": self.sink.output()["sqlx"] | {"exactly_once_scope": "restored"}}}
+        self.deliver(10)
+
     def test_snapshots_are_refused(self):
         self.run_route()
         self.assertIn(b"requires exactly_once", self.command("snapshot", "r").stderr)

@@ -46,3 +46,8 @@ class JetStreamToSqlite(pair.Pair):
 
 class JetStreamHistory(History, pair.Harness):
     source_kind = JetStreamLog
+
+
+class JetStreamHistoryInKafka(JetStreamHistory):
+    output_kind = ends.KafkaOutput
+    test_the_stored_positions_of_filtering_replicas_shrink = None  # it reads an SQL table

@@ -38,6 +38,19 @@ class RedisHistory(History, pair.Harness):
         self.send(10)
         self.assert_stops_until_scope_changes()
 
+    def test_the_error_counts_the_entries_that_were_skipped_between_samples(self):
+        self.restore_older_log()
+        self.host_name = "second"
+        self.deliver(3)
+        self.send(77)
+        self.launch("--drain")
+        self.assertNotEqual(self.host.end(), 0, self.report())
+        self.assertIn("Up to 3 new messages were skipped before, from position 1-20;", self.host.text)
+        self.source.client.xgroup_setid(self.source.name, "g", "1-19")
+        self.scope = "restored"
+        self.drain()
+        self.assertEqual(self.finish(), [])
+
     def test_generated_ids_continue_after_a_restore(self):
         self.restore_older_log()
         self.source.write = super(NumberedRedisLog, self.source).write

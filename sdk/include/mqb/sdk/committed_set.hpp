@@ -1,7 +1,7 @@
 // What an output has committed of one incarnation of one log.
 #pragma once
 
-#include <mqb/sdk/stamp.hpp>
+#include <mqb/sdk/log_evidence.hpp>
 
 #include <utility>
 
@@ -54,7 +54,7 @@ private:
 
 // Takes position stamps. Change a copy during a transaction, and discard the copy unless the commit succeeds.
 //
-//   encoding  := version:u8 floor:u128 intervals count:u32 (end:u128 path-size:u32 path intervals)*      little-endian, ascending
+//   encoding  := version:u8 floor:u128 intervals count:u32 (end:u128 path-size:u32 path intervals)* log_evidence     little-endian, ascending
 //   intervals := count:u32 (begin:u128 end:u128)*
 class committed_set {
 public:
@@ -69,13 +69,31 @@ public:
         return siblings != parts_.end() && siblings->second.covers(index_of(value).next());
     }
 
+    // The log has reused positions. Ask before add(). Then settle nothing: commit mark_reused() and stop the route.
+    [[nodiscard]] bool contradicts(const stamp& value) const {
+        if (evidence_.is_reused() || evidence_.has_other_fingerprint(value)) return true;
+        return evidence_.is_too_new(value, floor_) && contains(value);
+    }
+    // From now on every stamp is contradicted, because the next host may get only messages that show nothing.
+    void mark_reused() noexcept { evidence_.mark_reused(); }
+    [[nodiscard]] const position_tally& unproven_skips() const noexcept { return evidence_.unproven_skips(); }
+
     // Records the message, then its floor. False: it is a duplicate, and must not be written.
     bool add(const stamp& value) {
         const bool is_new = !contains(value);
         if (is_new && value.parts.empty()) messages_.add(value.begin, value.end);
         if (is_new && !value.parts.empty()) parts_[parent_of(value)].add(index_of(value), index_of(value).next());
+        if (is_new) evidence_.note(value, floor_);
+        if (is_new && value.floor > floor_) evidence_.forget_skips();
+        if (!is_new) evidence_.note_skip(value);
         raise_floor(value.floor);
         return is_new;
+    }
+
+    // The message is not written, but the floor will pass it, and its redelivery must not look new then.
+    void note_refusal(const stamp& value) {
+        evidence_.note(value, floor_);
+        raise_floor(value.floor);
     }
 
     void raise_floor(log_position floor) {
@@ -97,6 +115,7 @@ public:
             bytes += key.second;
             indexes.encode(bytes);
         }
+        evidence_.encode(bytes);
         return bytes;
     }
 
@@ -106,7 +125,8 @@ public:
         if (fields.number(1) != version) return std::nullopt;
         committed_set result;
         result.floor_ = fields.position();
-        if (!result.messages_.decode(fields) || !result.decode_parts(fields) || !fields.rest().empty()) return std::nullopt;
+        if (!result.messages_.decode(fields) || !result.decode_parts(fields)) return std::nullopt;
+        if (!result.evidence_.decode(fields) || !fields.rest().empty()) return std::nullopt;
         return result;
     }
 
@@ -136,6 +156,7 @@ private:
     log_position floor_;
     detail::interval_set messages_;
     std::map<parent, detail::interval_set> parts_;
+    log_evidence evidence_;
 };
 
 }  // namespace mqb::sdk

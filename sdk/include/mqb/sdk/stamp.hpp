@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 #include <compare>
+#include <cstring>
 #include <map>
 #include <optional>
 #include <stdexcept>
@@ -40,6 +41,8 @@ struct stamp {
     log_position begin;
     log_position end;
     log_position floor;
+    std::uint64_t time = 0;
+    std::uint64_t fingerprint = 0;
     // Of an id stamp.
     stamp_hash id{};
     stamp_hash digest{};
@@ -50,15 +53,32 @@ inline constexpr std::size_t stamp_part_size = 4;
 // Adding this to the current time overflows no clock.
 inline constexpr std::chrono::milliseconds max_stamp_retention = std::chrono::years(100);
 
-inline stamp position_stamp(std::string_view log, std::string_view incarnation, log_position begin, log_position end,
-                            log_position floor) noexcept {
+inline stamp position_stamp(std::string_view log, std::string_view incarnation, log_position begin, log_position end, log_position floor,
+                            std::uint64_t time = 0, std::uint64_t fingerprint = 0) noexcept {
     stamp result;
     result.log = log;
     result.incarnation = incarnation;
     result.begin = begin;
     result.end = end;
     result.floor = floor;
+    result.time = time;
+    result.fingerprint = fingerprint;
     return result;
+}
+
+// Extends a fingerprint by one field of a message. It is fast, and does not resist chosen inputs. Outputs store it, so it never changes.
+inline std::uint64_t extend_fingerprint(std::uint64_t fingerprint, std::string_view field) noexcept {
+    const auto absorb = [&](std::uint64_t word) { fingerprint = std::rotl((fingerprint ^ word) * 0x9e3779b97f4a7c15U, 29); };
+    const auto* at = reinterpret_cast<const std::uint8_t*>(field.data());
+    std::size_t left = field.size();
+    absorb(left + 1);
+    for (; left >= 8; left -= 8, at += 8) {
+        std::uint64_t word = 0;
+        std::memcpy(&word, at, 8);
+        absorb(std::endian::native == std::endian::little ? word : mqb_get_le(at, 8));
+    }
+    absorb(mqb_get_le(at, static_cast<int>(left)));
+    return fingerprint;
 }
 
 inline stamp id_stamp(std::string_view id, std::string_view payload, std::chrono::milliseconds retention) noexcept {
@@ -127,6 +147,8 @@ inline bool read_position_stamp(stamp_fields& fields, stamp& to) noexcept {
     to.begin = fields.position();
     to.end = fields.position();
     to.floor = fields.position();
+    to.time = fields.number(8);
+    to.fingerprint = fields.number(8);
     to.log = fields.bytes(log_size);
     to.incarnation = fields.bytes(incarnation_size);
     return !to.log.empty() && to.begin < to.end;
@@ -188,10 +210,11 @@ public:
     void write(Target&& to, const stamp& value) {
         to.put_entry(MQB_STAMP_TYPE, MQB_STAMP_KEY, encode(value));
     }
-    // Stamps one of the messages that are made of `whole`.
+    // Stamps one of the messages that are made of `whole`. `numbering` is a hash of the options that decide which has this index.
     template <class Target>
-    void write_part(Target&& to, const stamp& whole, std::uint32_t index) {
+    void write_part(Target&& to, const stamp& whole, std::uint32_t index, std::optional<std::uint32_t> numbering = {}) {
         encode(whole);
+        if (numbering) detail::append_le(bytes_, *numbering, stamp_part_size);
         detail::append_le(bytes_, index, stamp_part_size);
         to.put_entry(MQB_STAMP_TYPE, MQB_STAMP_KEY, bytes_);
     }
@@ -208,6 +231,8 @@ private:
         detail::append_le(bytes_, value.log.size(), 2);
         detail::append_le(bytes_, value.incarnation.size(), 2);
         for (const log_position position : {value.begin, value.end, value.floor}) detail::append_position(bytes_, position);
+        detail::append_le(bytes_, value.time, 8);
+        detail::append_le(bytes_, value.fingerprint, 8);
         bytes_.append(value.log).append(value.incarnation);
     }
 
