@@ -29,7 +29,7 @@ mqb_buffer copy_into(payload::part& part, std::string_view bytes) {
     return sdk::borrowed(copy.text());
 }
 
-void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint64_t number, payload::part& to) {
+void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint64_t number, std::uint32_t numbering, payload::part& to) {
     mqb_message made = whole;
     made.payload = element;
     const sdk::message_view source(&whole);
@@ -37,7 +37,7 @@ void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint6
     if (has_source_position(source.metadata())) {
         sdk::metadata_block metadata;
         metadata.append(source.metadata()).number(index_key, static_cast<std::int64_t>(number));
-        payload::stamp_part(source.metadata(), number, metadata);
+        payload::stamp_part(source.metadata(), number, metadata, numbering);
         made.metadata = copy_into(to, sdk::view(metadata.buffer()));
     }
     to.messages.push_back(made);
@@ -59,7 +59,8 @@ private:
 };
 
 consumer::consumer(const sdk::context& context, const config& settings)
-    : expanding_consumer(context, "split", settings.policy), is_array_(settings.is_array()), reader_(settings.path) {
+    : expanding_consumer(context, "split", settings.policy), is_array_(settings.is_array()), numbering_(settings.numbering()),
+      reader_(settings.path) {
     if (settings.decodes()) decoder_.emplace(context, settings);
     for (const std::string& warning : settings.format_warnings()) context.host().warning("split: ", warning);
 }
@@ -98,7 +99,7 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
                 return;
             bytes += size;
             const mqb_buffer buffer = decoder_ ? copy_into(to, element) : part_of(whole, element);
-            add_element(whole, buffer, from.given, to);
+            add_element(whole, buffer, from.given, numbering_, to);
             to.index.push_back(from.next);
         }
         from.elements.clear();

@@ -54,6 +54,12 @@ class Middleware(bridge.Case):
         self.assert_written_once(self.route({"split": {}}), 5)
         self.assertEqual([json.loads(row)["n"] for row in self.rows()], list(range(5)))
 
+    def test_parts_are_new_only_if_an_option_renumbers_them(self):
+        self.feed({"old": [1, 2], "new": [3, 4, 5]})
+        self.assert_written_once(self.route({"split": {"path": "old"}}), 2)
+        self.assert_written_once(self.route({"split": {"on_error": "drop", "format": "json", "path": "old"}}), 2)
+        self.assert_written_once(self.route({"split": {"path": "new"}}), 5)
+
     def test_unpack(self):
         self.write("plain", "1\n" * 5)
         source = {"file": {"path": "plain", "format": "raw"}}
