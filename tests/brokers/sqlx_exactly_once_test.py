@@ -3,6 +3,7 @@
 import contextlib
 import json
 import signal
+import time
 from unittest import mock
 
 import bridge
@@ -73,6 +74,13 @@ class Stamps:
             for running in [self.host("--drain", r=definition) for _ in range(3)]:
                 self.assertEqual(running.end(), 0, running.text)
             self.assertEqual(self.values(), [balance])
+
+    def test_a_state_row_has_the_time_of_its_last_write(self):
+        self.load(records(1))
+        self.sql("UPDATE mqb_exactly_once SET written_ms = 0")
+        before = int(time.time() * 1000)
+        self.load(records(2))
+        self.assertTrue(before <= self.sql("SELECT written_ms FROM mqb_exactly_once")[0][0] <= time.time() * 1000)
 
     def test_another_scope_writes_again(self):
         self.load(records(1))
@@ -187,6 +195,15 @@ class PostgreSql(ServerStamps, DeferredKeys, Case):
     kind = databases.Postgres
     waiting_updates = "SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
     weakening = "ALTER TABLE {t} SET UNLOGGED"
+
+    def test_an_indirect_write_to_an_unlogged_table_stops_the_route(self):
+        self.sql("CREATE UNLOGGED TABLE {t}a (n INT)")
+        self.load(records(1), query="INSERT INTO {t} SELECT count(*), ${payload:n} FROM {t}a")
+        self.sql("CREATE RULE copy AS ON INSERT TO {t} DO ALSO INSERT INTO {t}a VALUES (1)")
+        self.assertIn(f"unlogged or foreign table {self.name}a", self.load(records(2), code=1).text)
+        self.sql("ALTER TABLE {t}a SET LOGGED")
+        self.load([])
+        self.assertEqual((self.values(), len(self.sql("SELECT n FROM {t}a"))), ([1, 2], 1))
 
     def test_bulk_copy(self):
         self.load(records(1, -1, 2), bulk_copy=True)

@@ -56,6 +56,7 @@ void guarded_transaction::begin() {
     if (database_.language == dialect::mariadb) database_.execute(sdk::join("SET wait_timeout = ", stall_seconds(config_)));
     database_.execute(database_.language == dialect::sqlite ? "BEGIN IMMEDIATE" : "BEGIN");
     is_open_ = true;
+    has_writes_ = false;
     if (database_.language != dialect::postgres) return;
     const int timeout = config_.stall_timeout_ms;
     database_.execute(sdk::join("SET LOCAL idle_in_transaction_session_timeout = ", timeout, "; SET LOCAL lock_timeout = ", timeout,
@@ -64,6 +65,7 @@ void guarded_transaction::begin() {
 
 void guarded_transaction::submit(std::span<statement> writes) {
     if (writes.empty()) return;
+    has_writes_ = true;
     if (database_.language == dialect::postgres) return database_.submit(writes);
     const bool is_verified = database_.language == dialect::mariadb && (has_unproven_table_ || !config_.insert_query.text.empty());
     if (is_verified) database_.execute("SAVEPOINT mqb_before");
@@ -79,7 +81,27 @@ void guarded_transaction::submit(std::span<statement> writes) {
     has_unproven_table_ = false;
 }
 
-void guarded_transaction::commit() { end("COMMIT"); }
+void guarded_transaction::commit() {
+    if (database_.language == dialect::postgres && has_writes_) require_logged_writes();
+    end("COMMIT");
+}
+
+// Reading pg_locks briefly holds up the server's lock manager, so not every transaction does it.
+void guarded_transaction::require_logged_writes() {
+    const auto now = std::chrono::steady_clock::now();
+    if (!has_unproven_table_ && now < next_lock_check_) return;
+    const text_rows tables = database_.rows(
+        database_.sql("SELECT c.oid::regclass::text FROM pg_locks l JOIN pg_class c ON c.oid = l.relation WHERE l.pid = pg_backend_pid() "
+                      "AND l.mode = 'RowExclusiveLock' AND (c.relkind = 'f' OR (c.relkind = 'r' AND c.relpersistence = 'u'))"));
+    if (!tables.empty()) {
+        end("ROLLBACK");
+        throw sdk::bad_config(
+            "exactly_once needs durable transactions, but a query, view or trigger writes to the unlogged or foreign table ",
+            tables.front().at(0), "; run ALTER TABLE ... SET LOGGED, or write to its server directly");
+    }
+    has_unproven_table_ = false;
+    next_lock_check_ = now + std::chrono::seconds(1);
+}
 
 void guarded_transaction::abandon(const sql_error& cause) {
     if (!is_open_ || cause.answer == sdk::status::disconnected) return;

@@ -5,6 +5,7 @@
 
 #include <mqb/sdk/host.hpp>
 
+#include <chrono>
 #include <set>
 
 namespace mqb::sqlx {
@@ -30,11 +31,14 @@ private:
     void end_stalled_sessions();
     void require_same_transaction();
     void require_complete_rollback();
+    void require_logged_writes();
 
     sdk::host_ref host_;
     const config& config_;
     connection& database_;
     std::set<std::string> checked_tables_;
+    std::chrono::steady_clock::time_point next_lock_check_;
+    bool has_writes_ = false;
     bool is_open_ = false;
     bool has_unproven_table_ = false;  // its triggers, or the tables behind a view, have not been tried yet
 };
