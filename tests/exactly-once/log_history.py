@@ -67,7 +67,11 @@ class History:
         self.prepare()
         self.deliver(100)
         self.source.crash_server()
-        self.deliver(100)
+        self.run_route()
+        for _ in range(2):  # the second half carries a floor
+            self.transfer(50)
+            self.wait("the acknowledgements", lambda: self.status().get("in_flight") == 0)
+        self.stop()
         self.source.rewind()
         self.deliver(20)
         self.assertEqual(self.host.ledgers()["r"]["counts"]["duplicates_skipped"], 200)

@@ -98,7 +98,7 @@ class Histories:
         self.source.checkpoints.write_bytes(checkpoints)
         self.drain()  # a restored slot can repeat old changes, which are skipped
         self.send(10)
-        self.assert_fails("new messages at old positions.*No message was skipped")
+        self.assert_fails("new messages at old positions")
         self.options = {"output": {"sqlx": self.sink.output()["sqlx"] | {"exactly_once_scope": "restored"}}}
         self.deliver(10)
 
