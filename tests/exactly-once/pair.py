@@ -215,12 +215,15 @@ class Harness(bridge.Case):
     def freeze(self, count):
         """A host is frozen in the middle of a write. It continues after a second host has delivered its messages, and then both run."""
         frozen = self.host.process
-        self.interrupt(count, "write", lambda: frozen.send_signal(signal.SIGSTOP))
+        self.interrupt(count, "write", self.suspend)
         self.host_name = "second"
         self.hand_over()
         self.launch()
         self.settle()
         frozen.send_signal(signal.SIGCONT)
+
+    def suspend(self):
+        self.host.process.send_signal(signal.SIGSTOP)
 
     def hand_over(self):
         """Makes the source give up the frozen host, as it would after missed heartbeats."""

@@ -1,5 +1,7 @@
 """Change capture through faults, and from servers whose positions go back."""
 
+import fcntl
+import os
 import shutil
 import subprocess
 import unittest
@@ -41,12 +43,21 @@ class MySqlChanges(Changes, mysql_cdc.Capture):
     pass
 
 
-class PostgresCdcToMariaDb(pair.Pair):
+class SharedCheckpoints:
+    def suspend(self):
+        """A host that is frozen while it has locked the checkpoint file would hold up the other one."""
+        with open(f"{self.source.checkpoints}.lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            super().suspend()
+            os.waitid(os.P_PID, self.host.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
+
+class PostgresCdcToMariaDb(SharedCheckpoints, pair.Pair):
     source_kind = PostgresChanges
     output_kind = ends.MariaDbOutput
 
 
-class MySqlCdcToPostgres(pair.Pair):
+class MySqlCdcToPostgres(SharedCheckpoints, pair.Pair):
     source_kind = MySqlChanges
     output_kind = ends.PostgresOutput
 
