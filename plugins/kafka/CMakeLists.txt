@@ -32,23 +32,26 @@ find_package(CURL 7.87 QUIET)
 mqb_plugin_needs(kafka CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
 find_package(pugixml QUIET)
 mqb_plugin_needs(kafka pugixml_FOUND "pugixml (Debian: libpugixml-dev)")
+find_package(SQLite3 3.35 REQUIRED)
 mqb_add_room(sdk/lib/aws)
 
 if(COMMAND mqb_add_test)
     mqb_add_test(kafka_commit_window_test SINGLE_THREADED LABEL unit SOURCES commit_window_test.cpp)
     mqb_add_test(kafka_offset_map_test SINGLE_THREADED LABEL unit SOURCES mirror/offset_map.cpp mirror/offset_map_test.cpp)
-    mqb_add_test(kafka_stamps_state_test SINGLE_THREADED LABEL unit LIBS mqb::sdk
-        SOURCES stamps/log_archive.cpp stamps/state.cpp stamps/state_test.cpp)
+    mqb_add_test(kafka_stamps_state_test SINGLE_THREADED LABEL unit LIBS mqb::sdk SQLite::SQLite3
+        SOURCES stamps/log_archive.cpp stamps/state.cpp stamps/state_test.cpp
+                stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp stamps/state_cursor_test.cpp)
 endif()
 
-mqb_add_plugin(kafka LIBS kafka_client mqb::aws
+mqb_add_plugin(kafka LIBS kafka_client mqb::aws SQLite::SQLite3
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp ordered_pipeline.cpp
             partition_gate.cpp plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
             mirror/first_start.cpp mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp
             mirror/topic_filter.cpp mirror/topic_sync.cpp
             login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp record_stamper.cpp
-            stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp)
+            stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp
+            stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp topic_id.cpp)
 
 if(TARGET mqb::yaml)
     add_subdirectory(connect-import)

@@ -23,7 +23,6 @@ struct config : broker::settings {
     sdk::name_field topic, partition;
     std::optional<sdk::name_field> partition_key;
     std::optional<std::string> group_id, reply_topic, start, transactional_id, token_file, exactly_once_scope;
-    std::optional<std::uint32_t> exactly_once_max_ids;
     std::optional<kafka::mirror::settings> mirror;
     std::optional<oauth2_settings> oauth2;
     std::optional<msk_iam_settings> msk_iam;
@@ -87,11 +86,6 @@ struct config : broker::settings {
                        .publisher_only()
                        .doc("With `exactly_once`: the name under which the output records what it has written. The default is the route's "
                             "name. It must be set if the input is in another Kafka cluster."),
-                   option("exactly_once_max_ids", &config::exactly_once_max_ids)
-                       .at_least(1)
-                       .publisher_only()
-                       .doc("With `exactly_once`: how many ids the output keeps in memory. At this limit, new messages wait until ids "
-                            "expire. The default is 1000000."),
                    option("partition_key", &config::partition_key)
                        .publisher_only()
                        .warns(partition_key_warnings)

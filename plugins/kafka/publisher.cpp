@@ -33,8 +33,8 @@ publisher::publisher(const sdk::context& made, config with)
     if (acks_of(config_) == "0") host().warning("producer_options: acks=0 makes the route at most once");
     if (sdk::must_commit_stamps(made))
         stamps_.emplace(made, config_, topic_name_);
-    else if (config_.exactly_once_scope || config_.exactly_once_max_ids)
-        host().warning("exactly_once_scope and exactly_once_max_ids have no effect, because this output stores no positions or ids");
+    else if (config_.exactly_once_scope)
+        host().warning("exactly_once_scope has no effect, because this output stores no positions or ids");
     if (transaction_) return;
     order_on_request(made, promise(config_));
     if (is_order_required() && !stamps_) pipeline_ = ordered_pipeline();
@@ -116,7 +116,7 @@ void publisher::open() {
 void publisher::open_stamps() {
     const std::string& name = stamps_->state_topic();
     if (stamps::require_state_topic(*producer_, name, config_)) {
-        if (stamps_->was_opened()) host().warning("exactly_once: the topic \"", name, "\" was deleted, so messages may be written again");
+        stamps_->note_created_topic();
         host().info("created the topic \"", name, "\", which records what this output has written");
         report_created(sdk::join("the topic '", name, "'"));
     }

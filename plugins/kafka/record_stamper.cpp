@@ -1,5 +1,7 @@
 #include "record_stamper.hpp"
 
+#include "topic_id.hpp"
+
 namespace mqb::kafka {
 
 namespace {
@@ -9,33 +11,9 @@ constexpr std::chrono::milliseconds topic_id_trust_period{250};
 
 #if RD_KAFKA_VERSION >= 0x02030000
 
-// Brokers before Kafka 2.8 report zeros.
-std::string fetch_topic_id(const client& consumer, const std::string& topic, int timeout_ms) {
-    const char* name = topic.c_str();
-    const broker::owned<rd_kafka_TopicCollection_t, rd_kafka_TopicCollection_destroy> names(
-        rd_kafka_TopicCollection_of_topic_names(&name, 1));
-    const queue responses = consumer.new_queue();
-    rd_kafka_DescribeTopics(consumer.get(), names.get(), nullptr, responses.get());
-    const event response(rd_kafka_queue_poll(responses.get(), timeout_ms));
-    const std::string problem = sdk::join("cannot fetch the id of the topic \"", topic, "\": ");
-    if (!response) throw sdk::disconnected(problem, "the brokers did not answer");
-    if (rd_kafka_event_error(response.get()) != RD_KAFKA_RESP_ERR_NO_ERROR)
-        throw sdk::disconnected(problem, rd_kafka_event_error_string(response.get()));
-    std::size_t count = 0;
-    const auto* const* topics = rd_kafka_DescribeTopics_result_topics(rd_kafka_event_DescribeTopics_result(response.get()), &count);
-    if (count == 0) throw sdk::disconnected(problem, "the response is empty");
-    if (const rd_kafka_error_t* error = rd_kafka_TopicDescription_error(topics[0]))
-        throw sdk::disconnected(problem, rd_kafka_error_string(error));
-    return rd_kafka_Uuid_base64str(rd_kafka_TopicDescription_topic_id(topics[0]));
-}
-
 std::int32_t leader_epoch_of(const rd_kafka_message_t& record) { return rd_kafka_message_leader_epoch(&record); }
 
 #else
-
-std::string fetch_topic_id(const client& /*consumer*/, const std::string& /*topic*/, int /*timeout_ms*/) {
-    throw sdk::bad_config("exactly_once to another system needs librdkafka 2.3 or later");
-}
 
 std::int32_t leader_epoch_of(const rd_kafka_message_t& /*record*/) { return -1; }
 

@@ -251,6 +251,7 @@ class Transactions(Case):
         with other:
             running = self.drain(self.source(), other.output(self.name), code=1, **ONCE)
         self.assertIn("all kafka endpoints of the route in one cluster", running.text)
+        self.assertIn("set exactly_once_scope on the output", running.text)
 
     def test_check_names_what_prevents_it(self):
         source, target = self.source(), self.target("t")

@@ -2,12 +2,15 @@
 
 import json
 import re
+import resource
 
 import bridge
 import kafka_exactly_once_test
-from confluent_kafka import TopicPartition, admin
+from confluent_kafka import OFFSET_BEGINNING, Consumer, TopicPartition, admin
 from kafka_exactly_once_test import ONCE
 from routes import file, numbers, route
+
+LOSS = "was deleted or has lost records"
 
 
 def payment(number, amount=1):
@@ -24,6 +27,28 @@ class Stamps(kafka_exactly_once_test.Case):
 
     def state_topic(self, running):
         return re.search(r"mqbridge-state-[\w-]+", running.text)[0]
+
+    def drain_again(self, earlier):
+        """With the same route and state directory."""
+        running = self.start("run", f"{earlier.state}.json", "--state-dir", earlier.state, "--drain")
+        self.assertEqual(running.end(), 0, running.text)
+        return running
+
+    def delete_topic(self, name):
+        client = admin.AdminClient(self.client)
+        client.delete_topics([name])[name].result(bridge.PATIENCE)
+        self.until(lambda: name not in client.list_topics(timeout=10).topics)
+
+    def live_host(self, out, retention="1h"):
+        """Has written the first payment, and waits for more from the test's topic."""
+        self.topic()
+        source = self.source() | {"middlewares": [{"unique_id": {"id": "${payload:id}", "retention": retention}}]}
+        target = self.target(out, producer_options=[["transaction.timeout.ms", "5000"]])
+        running = self.host(r=route(source, target, **ONCE))
+        self.produce([payment(0)])
+        self.assertTrue(running.wait_for("records what this output has written"))
+        self.assert_committed(1, {out: [payment(0)]})
+        return running
 
     def test_a_repeated_id_is_skipped_and_another_payload_is_a_dead_letter(self):
         out = self.topic()
@@ -44,15 +69,66 @@ class Stamps(kafka_exactly_once_test.Case):
         self.assertEqual(self.state_topic(running), "mqbridge-state-read-again-9338b99c1dfb")
         self.assert_values(out, [payment(1)] * 2)
 
-    def test_at_the_limit_messages_wait_until_ids_expire(self):
+    def test_an_idle_route_deletes_expired_ids(self):
+        out = self.topic(".out")
+        running = self.live_host(out, retention="1s")
+        reader = Consumer(self.client | {"group.id": "state", "enable.auto.commit": False})
+        self.addCleanup(reader.close)
+        reader.assign([TopicPartition(self.state_topic(running), 0, OFFSET_BEGINNING)])
+        self.until(lambda: any(record.key().startswith(b"I") and record.value() is None for record in reader.consume(10, 0.1)))
+        self.produce([payment(0)])
+        self.assert_committed(2, {out: [payment(0)] * 2})
+
+    def test_an_index_that_is_stale_damaged_or_missing_is_restored(self):
         out = self.topic()
-        sent = [payment(number) for number in (1, 2, 3, 1)]
-        running = self.drain(self.with_ids(sent, retention="1s"), self.target(out, exactly_once_max_ids=2), **ONCE)
-        self.assertIn("raise exactly_once_max_ids", running.text)
-        self.assert_values(out, sent)
+        first = self.drain(self.with_ids([payment(1)]), self.target(out), **ONCE)
+        self.drain(self.with_ids([payment(2)]), self.target(out), **ONCE)
+        (index,) = (self.folder / first.state).rglob("ids.sqlite")
+        for change in (index.touch, lambda: index.write_text("damaged" * 1000), index.unlink):
+            change()
+            running = self.drain_again(first)
+            self.assertEqual(self.counts(running)["duplicates_skipped"], 2)
+            self.assertNotIn(LOSS, running.text)
+        self.assert_values(out, [payment(1), payment(2)])
+
+    def test_an_index_that_cannot_grow_is_reported_and_loses_no_id(self):
+        out = self.topic(".out")
+        running = self.live_host(out)
+        limits = resource.prlimit(running.process.pid, resource.RLIMIT_FSIZE, (100_000, resource.RLIM_INFINITY))
+        sent = [payment(number) for number in range(5000)]
+        self.produce(sent)
+        self.assertTrue(running.wait_for("cannot use the index of ids"), running.text)
+        self.produce(sent)
+        resource.prlimit(running.process.pid, resource.RLIMIT_FSIZE, limits)
+        self.until(lambda: self.committed() == 1 + 2 * len(sent))
+        self.assert_once(self.stable_values(out, len(sent)), sent)
+
+    def test_a_state_topic_that_is_deleted_while_running_is_reported(self):
+        out = self.topic(".out")
+        running = self.live_host(out)
+        self.delete_topic(self.state_topic(running))
+        self.produce([payment(1)])
+        self.assertTrue(running.wait_for(LOSS), running.text)
+        self.produce([payment(1), payment(0)])
+        self.assert_committed(4, {out: [payment(0), payment(1), payment(0)]})
+
+    def test_a_state_topic_that_is_deleted_between_runs_is_reported(self):
+        for kind, source in (("ids", self.with_ids([payment(1)])), ("positions", file("in"))):
+            with self.subTest(kind):
+                out = self.topic("." + kind)
+                first = self.drain(source, self.target(out), **ONCE)
+                self.delete_topic(self.state_topic(first))
+                self.assertEqual(self.drain_again(first).text.count(LOSS), 1)
+
+                # Another host creates the topic, and fills it beyond the old offsets.
+                self.delete_topic(self.state_topic(first))
+                self.drain(self.with_ids([payment(2)], name=kind), self.target(out), **ONCE)
+                self.assertEqual(self.drain_again(first).text.count(LOSS), 1)
+                self.assertNotIn(LOSS, self.drain_again(first).text)
+                self.assert_values(out, [payment(number) for number in (1, 1, 2, 1)])
 
     def test_refused_records_are_dead_letters_and_the_rest_keep_their_order(self):
-        self.topic()
+        self.topic(message_timestamp_after_max_ms=str(2**62))  # the default of Kafka 4 is an hour
         out = self.topic(".out", cleanup_policy="compact", max_message_bytes="10000", message_timestamp_after_max_ms="3600000")
         self.produce(numbers(20))
         self.produce(["without a key"] * 3, key=None)
@@ -124,9 +200,9 @@ class Stamps(kafka_exactly_once_test.Case):
         self.assertIn("a later version or another program", self.drain(source, self.target(out), code=1, **ONCE).text)
 
         client = admin.AdminClient(self.client)
-        resource = admin.ConfigResource("topic", state, {"cleanup.policy": "delete"})
-        client.alter_configs([resource])[resource].result(bridge.PATIENCE)
-        self.until(lambda: client.describe_configs([resource])[resource].result()["cleanup.policy"].value == "delete")
+        topic = admin.ConfigResource("topic", state, {"cleanup.policy": "delete"})
+        client.alter_configs([topic])[topic].result(bridge.PATIENCE)
+        self.until(lambda: client.describe_configs([topic])[topic].result()["cleanup.policy"].value == "delete")
         self.assertIn("set it to compact", self.drain(source, self.target(out), code=1, **ONCE).text)
         self.assert_values(out, [payment(1)])
 

@@ -7,17 +7,20 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     mqb::kafka::stamps::state state;
     std::istringstream lines(std::string(reinterpret_cast<const char*>(data), size));
-    bool has_endless_id = false;
+    std::vector<std::string> ids;
     for (std::string line; std::getline(lines, line);) {
         const std::size_t separator = line.find('=');
         std::optional<std::string_view> value;
         if (separator != std::string::npos) value = std::string_view(line).substr(separator + 1);
-        if (state.apply(line.substr(0, separator), value) && line.substr(1, 8) == std::string(8, '\xff')) has_endless_id = true;
+        if (state.apply(line.substr(0, separator), value) && value) ids.emplace_back(value->substr(0, mqb::kafka::stamps::id_size));
     }
-    state.expire(UINT64_MAX);
-    if (state.id_count() != 0 && !has_endless_id) std::abort();
-    for (const auto& record : state.changes(0)) {
-        if (record.value || !state.apply(record.key, std::nullopt)) std::abort();
+    for (auto records = state.changes(INT64_MAX); !records.empty(); records = state.changes(INT64_MAX)) {
+        for (const auto& record : records) {
+            if (record.value || !state.apply(record.key, std::nullopt)) std::abort();
+        }
+    }
+    for (const std::string& id : ids) {
+        if (state.ids().digest_of(id, 0)) std::abort();
     }
     return 0;
 }

@@ -8,7 +8,6 @@ namespace {
 
 // Short enough that the input has not used up its window, and reads on during the commit.
 constexpr std::chrono::milliseconds max_collecting_time{15};
-constexpr std::uint32_t default_max_ids = 1'000'000;
 
 std::uint64_t wall_clock_ms() {
     const auto elapsed = std::chrono::system_clock::now().time_since_epoch();
@@ -20,21 +19,33 @@ std::uint64_t wall_clock_ms() {
 output::output(const sdk::context& context, const config& settings, std::string_view topic)
     : host_(context.host()), config_(settings),
       state_topic_(state_topic_name(settings.exactly_once_scope.value_or(std::string(context.route())), topic)),
-      state_(std::string(context.directory())) {}
+      state_(std::string(context.directory()), state_topic_), topic_memory_(context, state_topic_) {}
 
 void output::open(producer::limits limits, const broker::doorbell& bell) {
     limits_ = std::move(limits);
     bell_ = &bell;
 }
 
-// The topic may be another one after an outage, so it is then read from its start.
+void output::note_created_topic() {
+    if (!topic_memory_.is_empty()) report_loss();
+}
+
+void output::report_loss() {
+    host_.warning("exactly_once: the topic \"", state_topic_, "\" was deleted or has lost records, so messages may be written again");
+    topic_memory_.forget();
+    state_.ids().open();
+    cursor_.start_over();
+}
+
 void output::close() noexcept {
     stand_by();
-    next_offset_ = RD_KAFKA_OFFSET_BEGINNING;
+    cursor_.rewind();
     finished_.clear();
     suspects_.clear();
     lone_refusals_.clear();
-    is_full_ = false;
+    try {
+        state_.ids().save();
+    } catch (const std::exception& error) { host_.warning(error.what()); }
 }
 
 void output::stand_by() noexcept {
@@ -79,7 +90,6 @@ output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) 
         refuse(number, stamp, refusal->second);
         return admission::decided;
     }
-    if (stamp.is_id() && !has_room_for_id()) return admission::later;
     return admission::granted;
 }
 
@@ -114,18 +124,19 @@ void output::hold(outcome pending) {
     held_.push_back(std::move(pending));
 }
 
-bool output::has_room_for_id() {
-    const bool was_full = is_full_;
-    is_full_ = state_.id_count() >= config_.exactly_once_max_ids.value_or(default_max_ids);
-    if (is_full_ && !was_full)
-        host_.reconnecting(sdk::join("exactly_once: ", state_.id_count(),
-                                     " ids are stored, so new messages wait until some expire; raise exactly_once_max_ids"));
-    if (was_full && !is_full_) host_.connected();
-    return !is_full_;
-}
-
 void output::serve() {
     if (producer_) producer_->serve();
+    if (stage_ == stage::standby || (stage_ == stage::collecting && held_.empty())) save_index();
+}
+
+// An idle route would learn of the failure only at its next message.
+void output::save_index() {
+    try {
+        state_.ids().save_if_due();
+    } catch (const sdk::failure& error) {
+        host_.warning(error.what());
+        throw;
+    }
 }
 
 bool output::advance() {
@@ -136,6 +147,7 @@ bool output::advance() {
         case stage::initialising: return initialise();
         case stage::marking: return mark();
         case stage::reading: return read_state();
+        case stage::indexing: return index_ids();
         case stage::collecting: return seal();
         case stage::committing: return commit();
     }
@@ -143,7 +155,7 @@ bool output::advance() {
 }
 
 void output::check_timeout() const {
-    if (stage_ == stage::standby || stage_ == stage::collecting) return;
+    if (stage_ == stage::standby || stage_ == stage::indexing || stage_ == stage::collecting) return;
     if (broker::clock::now() - stage_began_ < producer_->timeout()) return;
     if (stage_ == stage::initialising)
         throw sdk::disconnected(
@@ -169,31 +181,66 @@ bool output::initialise() {
 
 bool output::mark() {
     if (!producer_->commit()) return false;
-    if (producer_->last_state_offset() < next_offset_)
-        throw sdk::disconnected("exactly_once: the topic \"", state_topic_, "\" has lost records, so messages may be written again");
-    reader_.emplace(host_, config_, state_topic_, next_offset_, *bell_);
+    const std::int64_t offset = producer_->last_state_offset();
+    if (!topic_memory_.note_id(producer_->state_topic_id()) || topic_memory_.is_reused(offset)) report_loss();
+    if (!cursor_.begin_reading(offset)) discard_index();
+    topic_memory_.note_commit(offset);
+    progress_report_.restart();
     enter(stage::reading);
     return true;
 }
 
+// The topic lacks the anchor, which is no loss if that has expired.
+void output::discard_index() {
+    reader_.reset();
+    if (state_.ids().anchor().value_or(id_anchor()).group.expiry_ms >= wall_clock_ms()) return report_loss();
+    cursor_.start_over();
+}
+
 bool output::read_state() {
-    constexpr int max_records_per_turn = 1000;
-    for (int count = 0; next_offset_ <= producer_->last_state_offset(); ++count) {
-        if (count == max_records_per_turn) return true;
-        const std::optional<std::int64_t> offset = reader_->read_into(state_);
-        if (!offset) return false;
-        next_offset_ = *offset + 1;
+    constexpr std::chrono::milliseconds max_turn_time{50};
+    report_progress();
+    for (broker::pace turn; cursor_.next_offset() <= producer_->last_state_offset();) {
+        if (turn.is_due(max_turn_time)) return true;
+        if (!reader_) reader_.emplace(host_, config_, state_topic_, cursor_.next_offset(), *bell_);
+        const std::optional<state_cursor::result> result = reader_->read_into(cursor_);
+        if (!result) {
+            if (reader_->has_advanced()) stage_began_ = broker::clock::now();
+            return false;
+        }
+        if (result == state_cursor::result::other_history) discard_index();
+        state_.ids().save_if_due();
         stage_began_ = broker::clock::now();
     }
     reader_.reset();
+    enter(stage::indexing);
+    return true;
+}
+
+void output::report_progress() {
+    if (!progress_report_.is_due(std::chrono::seconds(30))) return;
+    if (stage_ == stage::indexing) return host_.info("exactly_once: indexing the ids of the topic \"", state_topic_, '"');
+    host_.info("exactly_once: reading the topic \"", state_topic_, "\", at offset ", std::max<std::int64_t>(cursor_.next_offset(), 0),
+               " of ", producer_->last_state_offset());
+}
+
+bool output::index_ids() {
+    report_progress();
+    state_.ids().save_if_due();
+    if (!state_.ids().finish_loading()) return true;
     enter(stage::collecting);
     if (producer_->is_spent()) stand_by();
     return true;
 }
 
+// An idle route deletes its ids too.
+bool output::has_expired_ids() {
+    return expiry_check_.is_due(std::chrono::seconds(1)) && !state_.ids().expired_groups(wall_clock_ms(), 1).empty();
+}
+
 // A transaction collects messages for as long as it has to wait for the brokers in any case.
 bool output::seal() {
-    if (held_.empty()) return false;
+    if (held_.empty() && !has_expired_ids()) return false;
     if (!producer_->is_confirmed() && broker::clock::now() - stage_began_ < max_collecting_time) return false;
     changes_ = state_.changes(wall_clock_ms());
     changes_written_ = 0;
@@ -207,20 +254,30 @@ bool output::commit() {
     }
     if (!producer_->commit()) return false;
     state_.roll_back();
-    for (const state_record& record : changes_) {
-        if (!state_.apply(record.key, record.value)) throw std::logic_error("a state record cannot be read back");
-    }
-    next_offset_ = producer_->last_state_offset() + 1;
+    apply_changes();
     fruitless_takeovers_ = 0;
     if (!reuse_error_.empty()) throw sdk::bad_config(reuse_error_);
     count_commit();
     floor_skips_.commit();
-    suspects_.erase(suspects_.begin(), suspects_.upper_bound(held_.back().number));
-    lone_refusals_.erase(lone_refusals_.begin(), lone_refusals_.upper_bound(held_.back().number));
+    if (!held_.empty()) {
+        suspects_.erase(suspects_.begin(), suspects_.upper_bound(held_.back().number));
+        lone_refusals_.erase(lone_refusals_.begin(), lone_refusals_.upper_bound(held_.back().number));
+    }
     finished_ = std::exchange(held_, {});
     enter(stage::collecting);
     if (producer_->is_spent()) stand_by();
     return true;
+}
+
+void output::apply_changes() {
+    if (changes_.empty()) return;
+    const std::int64_t offset = producer_->last_state_offset();
+    if (topic_memory_.is_reused(offset - std::ssize(changes_) + 1)) {
+        report_loss();
+        throw sdk::disconnected("exactly_once: the topic \"", state_topic_, "\" must be read again");
+    }
+    topic_memory_.note_commit(offset);
+    cursor_.commit(changes_, offset);
 }
 
 void output::count_commit() {

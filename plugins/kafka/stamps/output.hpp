@@ -3,6 +3,7 @@
 
 #include "producer.hpp"
 #include "state_topic.hpp"
+#include "topic_memory.hpp"
 
 #include <mqb/sdk/skip_reports.hpp>
 
@@ -23,6 +24,7 @@ struct outcome {
 //   initialising  The producer fences its predecessors.
 //   marking       It commits a takeover record. Unlike an end offset, which a deposed leader may report, that follows all earlier commits.
 //   reading       The state topic is read up to that record.
+//   indexing      The ids that were read are sorted into the index.
 //   collecting    Messages join the transaction.
 //   committing    The state is written, and the transaction is committed. Then the stage is `collecting` again.
 // A failure leads to `standby`.
@@ -35,7 +37,7 @@ public:
     output(const sdk::context& context, const config& settings, std::string_view topic);
 
     [[nodiscard]] const std::string& state_topic() const noexcept { return state_topic_; }
-    [[nodiscard]] bool was_opened() const noexcept { return bell_ != nullptr; }
+    void note_created_topic();
     void open(producer::limits limits, const broker::doorbell& bell);
     void close() noexcept;
 
@@ -54,22 +56,28 @@ public:
     [[nodiscard]] bool has_refused_keyless_record() const noexcept { return has_refused_keyless_record_; }
 
 private:
-    enum class stage { standby, initialising, marking, reading, collecting, committing };
+    enum class stage { standby, initialising, marking, reading, indexing, collecting, committing };
 
     void enter(stage next);
     bool take_over();
     bool initialise();
     bool mark();
     bool read_state();
+    bool index_ids();
+    void save_index();
+    void discard_index();
+    void report_loss();
     bool seal();
     bool commit();
     bool recover();
+    void report_progress();
     void check_timeout() const;
     void back_off();
     void stand_by() noexcept;
-    bool has_room_for_id();
+    bool has_expired_ids();
     void skip(broker::ticket number, const sdk::stamp& stamp);
     void hold(outcome pending);
+    void apply_changes();
     void count_commit();
 
     const sdk::host_ref host_;
@@ -83,7 +91,10 @@ private:
     std::optional<producer> producer_;
     std::optional<state_reader> reader_;
     state state_;
-    std::int64_t next_offset_ = RD_KAFKA_OFFSET_BEGINNING;  // state_ has the records before it
+    state_cursor cursor_{state_};
+    topic_memory topic_memory_;
+    broker::pace progress_report_;
+    broker::pace expiry_check_;
 
     std::vector<outcome> held_;  // of the open transaction
     std::vector<outcome> finished_;
@@ -102,7 +113,6 @@ private:
     bool has_suspect_in_flight_ = false;
     bool has_refused_keyless_record_ = false;
 
-    bool is_full_ = false;
     bool has_logged_duplicate_ = false;
     bool has_logged_fencing_ = false;
 };

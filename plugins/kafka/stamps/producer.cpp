@@ -1,6 +1,7 @@
 #include "producer.hpp"
 
 #include "../admin.hpp"
+#include "../topic_id.hpp"
 #include "state_topic.hpp"
 
 namespace mqb::kafka::stamps {
@@ -60,6 +61,10 @@ producer::~producer() {
 // The first copy of a repeated commit request could arrive late, and commit a part of the next transaction of this epoch.
 // And librdkafka keeps every topic until its producer is destroyed.
 bool producer::is_spent() const noexcept { return may_have_repeated_commit_ || topics_.size() > 2 * std::size_t{config_.max_destinations}; }
+
+std::string producer::state_topic_id() const {
+    return can_fetch_topic_id ? fetch_topic_id(client_, state_topic_, config_.connect_timeout_ms) : "";
+}
 
 bool producer::initialise() { return is_complete(rd_kafka_init_transactions(client_.get(), call_timeout_ms)); }
 

@@ -42,6 +42,8 @@ public:
     [[nodiscard]] bool is_confirmed() const noexcept { return unconfirmed_ == 0; }
     [[nodiscard]] std::int64_t last_state_offset() const noexcept { return last_state_offset_; }
     [[nodiscard]] std::chrono::milliseconds timeout() const noexcept { return timeout_; }
+    // Asks the brokers. Empty: librdkafka is too old.
+    [[nodiscard]] std::string state_topic_id() const;
     // It must begin no further transaction.
     [[nodiscard]] bool is_spent() const noexcept;
 

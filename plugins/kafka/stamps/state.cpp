@@ -7,20 +7,29 @@ namespace {
 constexpr char log_tag = 'L';
 constexpr char refusals_tag = 'R';
 constexpr char ids_tag = 'I';
-constexpr std::size_t id_entry_size = 24;
 constexpr std::size_t max_ids_per_record = 4096;
-constexpr std::size_t max_tombstones_per_transaction = 10'000;
+constexpr std::uint64_t max_expiry_ms = INT64_MAX - 1;  // the integers of SQLite are signed
+// A transaction may delete this many ids more than it adds.
+constexpr std::size_t max_extra_deletions = 4096;
 
 std::uint64_t shortened(const sdk::stamp_hash& hash) noexcept { return mqb_get_le(hash.data(), 8); }
 
 }  // namespace
 
+std::optional<id_group> id_group_of(std::string_view key) {
+    if (!key.starts_with(ids_tag)) return std::nullopt;
+    sdk::detail::stamp_fields fields(key.substr(1));
+    const id_group group{fields.number(8), fields.number(8)};
+    if (fields.is_truncated() || !fields.rest().empty() || group.expiry_ms > max_expiry_ms) return std::nullopt;
+    return group;
+}
+
 state::id_entry state::entry_of(const sdk::stamp& stamp) { return {sdk::id_key_of(stamp), shortened(stamp.digest)}; }
 
-std::string state::encode_key(group_key key) {
+std::string state::encode_key(id_group key) {
     std::string bytes(1, ids_tag);
-    sdk::detail::append_le(bytes, key.first, 8);
-    sdk::detail::append_le(bytes, key.second, 8);
+    sdk::detail::append_le(bytes, key.expiry_ms, 8);
+    sdk::detail::append_le(bytes, key.hash, 8);
     return bytes;
 }
 
@@ -58,43 +67,19 @@ void state::make_room() {
 }
 
 bool state::apply_ids(std::string_view key, std::optional<std::string_view> value) {
-    sdk::detail::stamp_fields key_fields(key.substr(1));
-    const group_key group{key_fields.number(8), key_fields.number(8)};
-    if (key_fields.is_truncated() || !key_fields.rest().empty()) return false;
-    if (value && value->size() % id_entry_size != 0) return false;
-    forget(group);
-    expired_.erase(group);
-    if (!value) return true;
-
-    std::vector<id_entry>& entries = id_groups_[group];
-    entries.resize(value->size() / id_entry_size);
-    sdk::detail::stamp_fields fields(*value);
-    for (id_entry& entry : entries) {
-        entry.id = fields.hash();
-        entry.digest = fields.number(8);
-        ids_.erase(&entry);  // an id may be used again before its expired record is deleted
-        ids_.insert(&entry);
-    }
+    const std::optional<id_group> group = id_group_of(key);
+    if (!group || (value && value->size() % id_entry_size != 0)) return false;
+    if (value)
+        ids_.insert(*group, *value);
+    else
+        ids_.erase(*group);
     return true;
 }
 
-void state::forget(group_key key) {
-    const auto group = id_groups_.find(key);
-    if (group == id_groups_.end()) return;
-    for (const id_entry& entry : group->second) {
-        const auto indexed = ids_.find(&entry);
-        if (indexed != ids_.end() && *indexed == &entry) ids_.erase(indexed);
-    }
-    id_groups_.erase(group);
-}
-
-void state::expire(std::uint64_t now_ms) {
-    while (!id_groups_.empty()) {
-        const group_key oldest = id_groups_.begin()->first;
-        if (oldest.first >= now_ms) return;
-        expired_.insert(oldest);
-        forget(oldest);
-    }
+void state::clear() {
+    logs_.clear();
+    archive_ = log_archive(directory_);
+    ids_.clear();
 }
 
 const sdk::committed_set* state::find_log(char tag, const sdk::stamp& stamp) {
@@ -118,11 +103,11 @@ verdict state::judge(const sdk::stamp& stamp) {
         return refused && refused->contains(stamp) ? verdict::refused : verdict::fresh;
     }
     const id_entry entry = entry_of(stamp);
-    for (const id_index* index : {&pending_ids_, &ids_}) {
-        const auto found = index->find(&entry);
-        if (found != index->end()) return (*found)->digest == entry.digest ? verdict::duplicate : verdict::other_payload;
-    }
-    return verdict::fresh;
+    if (const auto pending = pending_ids_.find(&entry); pending != pending_ids_.end())
+        return (*pending)->digest == entry.digest ? verdict::duplicate : verdict::other_payload;
+    const std::optional<std::string> digest = ids_.digest_of(sdk::view_of_hash(entry.id), now_ms_);
+    if (!digest) return verdict::fresh;
+    return sdk::view_of_hash(stamp.digest).starts_with(*digest) ? verdict::duplicate : verdict::other_payload;
 }
 
 bool state::is_new_incarnation(const sdk::stamp& stamp) {
@@ -161,15 +146,13 @@ sdk::committed_set& state::pending_log(char tag, const sdk::stamp& stamp) {
     return pending_logs_[key_of_log(tag, stamp)] = committed ? *committed : sdk::committed_set();
 }
 
-std::vector<state_record> state::changes(std::uint64_t now_ms) const {
+std::vector<state_record> state::changes(std::uint64_t now_ms) {
     std::vector<state_record> records;
-    for (const group_key& group : expired_) {
-        if (records.size() == max_tombstones_per_transaction) break;
+    for (const id_group& group : ids_.expired_groups(now_ms, pending_entries_.size() + max_extra_deletions))
         records.push_back({encode_key(group), std::nullopt});
-    }
     for (const auto& [key, log] : pending_logs_) records.push_back({key, log.encode()});
 
-    const std::uint64_t expiry = now_ms + static_cast<std::uint64_t>(pending_retention_.count());
+    const std::uint64_t expiry = std::min(now_ms + static_cast<std::uint64_t>(pending_retention_.count()), max_expiry_ms);
     std::string value;
     for (const id_entry& entry : pending_entries_) {
         value += sdk::view_of_hash(entry.id);

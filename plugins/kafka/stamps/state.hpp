@@ -1,6 +1,7 @@
 // The stamps that an output has committed, and their form as records of a compacted topic.
 #pragma once
 
+#include "id_index.hpp"
 #include "log_archive.hpp"
 
 #include <mqb/sdk/committed_set.hpp>
@@ -27,6 +28,9 @@ struct state_record {
 
 inline constexpr std::string_view takeover_key = "T";
 
+// Nothing: it is not the key of a record of ids.
+std::optional<id_group> id_group_of(std::string_view key);
+
 enum class verdict { fresh, duplicate, below_floor, other_payload, refused, reused_position };
 
 // Only apply() adds to what is committed. The stamps of add() are pending until roll_back(), which also follows a commit.
@@ -35,26 +39,28 @@ class state {
 public:
     static constexpr std::size_t max_resident_logs = 4096;
 
-    // Further logs go to a file in `directory`.
-    explicit state(std::string directory = {}) : archive_(std::move(directory)) {}
+    // Further logs, and the ids of `topic`, go to files in `directory`.
+    explicit state(const std::string& directory = {}, std::string topic = {})
+        : directory_(directory), archive_(directory), ids_(directory, std::move(topic)) {}
+    [[nodiscard]] id_index& ids() noexcept { return ids_; }
     [[nodiscard]] std::size_t resident_logs() const noexcept { return logs_.size(); }
 
     // False: the record is damaged, or of a later version.
     [[nodiscard]] bool apply(std::string_view key, std::optional<std::string_view> value);
-    void expire(std::uint64_t now_ms);
+    void expire(std::uint64_t now_ms) noexcept { now_ms_ = now_ms; }
+    void clear();
 
     // Considers both committed and pending stamps.
     [[nodiscard]] verdict judge(const sdk::stamp& stamp);
     // The log is known, but only in other incarnations.
     [[nodiscard]] bool is_new_incarnation(const sdk::stamp& stamp);
-    [[nodiscard]] std::size_t id_count() const noexcept { return ids_.size() + pending_ids_.size(); }
 
     void add(const sdk::stamp& stamp);
     // If the redelivery of a refused message were written, a replay of its dead letter would repeat it.
     void add_refusal(const sdk::stamp& stamp);
     const sdk::committed_set& mark_reused(const sdk::stamp& stamp);
     // The records that commit the pending stamps and delete expired ids.
-    [[nodiscard]] std::vector<state_record> changes(std::uint64_t now_ms) const;
+    [[nodiscard]] std::vector<state_record> changes(std::uint64_t now_ms);
     void roll_back() noexcept;
 
 private:
@@ -66,12 +72,10 @@ private:
         std::size_t operator()(const id_entry* entry) const noexcept { return mqb_get_le(entry->id.data(), 8); }
         bool operator()(const id_entry* left, const id_entry* right) const noexcept { return left->id == right->id; }
     };
-    using id_index = boost::unordered_flat_set<const id_entry*, by_id, by_id>;
-    using group_key = std::pair<std::uint64_t, std::uint64_t>;  // the expiry, and a hash of the record's value
     using log_map = std::map<std::string, sdk::committed_set, std::less<>>;
 
     static id_entry entry_of(const sdk::stamp& stamp);
-    static std::string encode_key(group_key key);
+    static std::string encode_key(id_group key);
     const std::string& key_of_log(char tag, const sdk::stamp& stamp);
     void make_room();
     // Valid until the next call.
@@ -79,17 +83,16 @@ private:
     sdk::committed_set& pending_log(char tag, const sdk::stamp& stamp);
     bool apply_log(std::string_view key, std::optional<std::string_view> value);
     bool apply_ids(std::string_view key, std::optional<std::string_view> value);
-    void forget(group_key key);
 
+    std::string directory_;
     log_map logs_;  // takes precedence over archive_
     log_archive archive_;
-    std::map<group_key, std::vector<id_entry>> id_groups_;  // one for each record
-    id_index ids_;                                          // points into id_groups_
-    std::set<group_key> expired_;                           // forgotten, but still without a tombstone
+    id_index ids_;
+    std::uint64_t now_ms_ = 0;
 
     log_map pending_logs_;
     std::deque<id_entry> pending_entries_;
-    id_index pending_ids_;
+    boost::unordered_flat_set<const id_entry*, by_id, by_id> pending_ids_;
     std::chrono::milliseconds pending_retention_{};
     std::string key_buffer_;
 };

@@ -54,12 +54,13 @@ TEST_CASE("ids are kept for their retention, and their records are then deleted 
     for (int number = 0; number < 5000; ++number) stamps.add(id_stamp(std::to_string(number), "x", 1s));
     CHECK(commit(stamps, 100).size() == 2);
     stamps.expire(1100);
-    CHECK(stamps.id_count() == 5000);
+    CHECK(stamps.changes(1100).empty());
     CHECK(stamps.judge(id_stamp("4999", "y", 1s)) == verdict::other_payload);
     stamps.expire(1101);
-    CHECK(stamps.id_count() == 0);
+    CHECK(stamps.judge(id_stamp("4999", "y", 1s)) == verdict::fresh);
     stamps.roll_back();
-    const auto tombstones = commit(stamps, 1101);
+    auto tombstones = commit(stamps, 1101);
+    std::ranges::copy(commit(stamps, 1101), std::back_inserter(tombstones));
     REQUIRE(tombstones.size() == 2);
     CHECK_FALSE(tombstones[0].value);
     CHECK(stamps.changes(1101).empty());
@@ -73,6 +74,7 @@ TEST_CASE("an id that is used again outlives its first record") {
         replay(reader, writer.changes(now_ms));
     }
     reader.expire(5000);
+    CHECK(commit(reader, 5000).size() == 1);
     CHECK(reader.judge(id_stamp("a", "5000", 1s)) == verdict::duplicate);
 }
 

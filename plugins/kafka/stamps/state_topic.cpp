@@ -8,9 +8,12 @@ namespace mqb::kafka::stamps {
 
 namespace {
 
+static_assert(state_cursor::beginning == RD_KAFKA_OFFSET_BEGINNING);
+
 config with_reader_options(config settings) {
-    const properties fixed{{"isolation.level", "read_committed"}, {"auto.offset.reset", "error"},   {"enable.partition.eof", "false"},
-                           {"fetch.wait.max.ms", "20"},           {"queued.min.messages", "10000"}, {"queued.max.messages.kbytes", "4096"}};
+    const properties fixed{{"isolation.level", "read_committed"}, {"auto.offset.reset", "earliest"},
+                           {"enable.partition.eof", "false"},     {"fetch.wait.max.ms", "20"},
+                           {"queued.min.messages", "10000"},      {"queued.max.messages.kbytes", "4096"}};
     std::ranges::copy(fixed, std::back_inserter(settings.consumer_options));
     return settings;
 }
@@ -62,7 +65,14 @@ state_reader::state_reader(sdk::host_ref host, const config& settings, const std
 
 state_reader::~state_reader() { rd_kafka_consume_stop(topic_.get(), 0); }
 
-std::optional<std::int64_t> state_reader::read_into(state& target) {
+bool state_reader::has_advanced() {
+    const partition_list partitions(rd_kafka_topic_partition_list_new(1));
+    const auto* const partition = rd_kafka_topic_partition_list_add(partitions.get(), rd_kafka_topic_name(topic_.get()), 0);
+    rd_kafka_position(client_.get(), partitions.get());
+    return std::exchange(position_, partition->offset) != partition->offset;
+}
+
+std::optional<state_cursor::result> state_reader::read_into(state_cursor& target) {
     const broker::owned<rd_kafka_message_t, rd_kafka_message_destroy> record(rd_kafka_consume_queue(records_.get(), 0));
     if (!record) {
         while (client_.next_event()) {}
@@ -74,11 +84,12 @@ std::optional<std::int64_t> state_reader::read_into(state& target) {
     if (record->err) throw sdk::disconnected("cannot read the topic \"", name, "\": ", rd_kafka_message_errstr(record.get()));
     std::optional<std::string_view> value;
     if (record->payload) value.emplace(static_cast<const char*>(record->payload), record->len);
-    if (!target.apply({static_cast<const char*>(record->key), record->key_len}, value))
+    const auto result = target.read(record->offset, {static_cast<const char*>(record->key), record->key_len}, value);
+    if (result == state_cursor::result::unreadable)
         throw sdk::bad_config("exactly_once: the record at offset ", record->offset, " of the topic \"", name,
                               "\" was written by a later version or another program; upgrade, or set another exactly_once_scope to "
                               "start without this state");
-    return record->offset;
+    return result;
 }
 
 }  // namespace mqb::kafka::stamps

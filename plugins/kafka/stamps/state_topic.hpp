@@ -2,7 +2,7 @@
 #pragma once
 
 #include "../client.hpp"
-#include "state.hpp"
+#include "state_cursor.hpp"
 
 namespace mqb::kafka::stamps {
 
@@ -20,14 +20,17 @@ public:
     state_reader(const state_reader&) = delete;
     ~state_reader();
 
-    // Applies the next record and returns its offset. Nothing: none has arrived.
-    std::optional<std::int64_t> read_into(state& target);
+    // Nothing: no record has arrived. Throws bad_config for an unreadable one.
+    std::optional<state_cursor::result> read_into(state_cursor& target);
+    // Since the last call. Transaction markers count too, because compaction can leave millions of them in a row.
+    bool has_advanced();
 
 private:
     config config_;
     client client_;
     queue records_;
     topic_handle topic_;
+    std::int64_t position_ = RD_KAFKA_OFFSET_INVALID;
 };
 
 }  // namespace mqb::kafka::stamps
