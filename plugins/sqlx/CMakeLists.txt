@@ -27,7 +27,7 @@ mqb_add_plugin(sqlx LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::l
     input/connect_record.cpp input/table_rows.cpp input/table_scan.cpp input/writer_barrier.cpp
     output/batch_writer.cpp output/catalog_queries.cpp output/change_plans.cpp output/mirror_positions.cpp output/row_builder.cpp
     output/table_names.cpp output/table_statements.cpp output/target_rules.cpp
-    output/commit_witness.cpp output/field_selection.cpp
+    output/commit_witness.cpp output/durability.cpp output/field_selection.cpp
     output/bulk.cpp output/json_fields.cpp output/publisher.cpp output/query_template.cpp output/table_mapper.cpp
     schema/capacity.cpp schema/cascades.cpp schema/field_converter.cpp schema/literals.cpp schema/source_table.cpp schema/sql_type.cpp
     schema/postgres_text.cpp schema/table_builder.cpp schema/table_editor.cpp schema/type_mapping.cpp)

@@ -2,6 +2,8 @@
 
 import contextlib
 import json
+import os
+import re
 import signal
 import time
 from unittest import mock
@@ -59,6 +61,25 @@ class Stamps:
 
     def skipped(self, running):
         return sum(count for name, count in self.counts(running).items() if name.endswith("duplicates_skipped"))
+
+    def send_at_least_once(self, values, query, **options):
+        output = self.server.table(self.name, insert_query=query.replace("{t}", self.name), **options)
+        return self.send(map(json.dumps, records(*values)), output)
+
+    def check_connection(self, **options):
+        self.write("check.json", json.dumps({"r": self.definition([], **options)}))
+        result = self.bridge("check", "check.json", "--connect", "--strict")
+        return result.returncode, result.stdout + result.stderr
+
+    def test_messages_that_match_no_row_are_counted_and_logged_once(self):
+        """The message 1 matches a row without changing it, and 2 is refused, which repeats the others."""
+        self.sql("INSERT INTO {t} VALUES (1, 0), (2, 0)")
+        query = "UPDATE {t} SET n = 1 - id WHERE id = ${payload:n}"
+        for running in (self.load(records(7, 1, 2, 8), query=query), self.send_at_least_once([7, 1, 2, 8], query)):
+            self.assertEqual((self.counts(running).get("unmatched_messages"), running.text.count("matched no row")), (2, 1))
+        query = "INSERT INTO {t} SELECT id, 5 FROM {t} WHERE id = ${payload:n}"
+        self.assertEqual(self.counts(self.send_at_least_once([1, 7], query))["unmatched_messages"], 1)
+        self.assertNotIn("matched no row", self.send_at_least_once([7], "DELETE FROM {t} WHERE id = ${payload:n}").text)
 
     def test_redelivered_rows_are_skipped_counted_and_logged_once(self):
         self.load(records(*range(250)))
@@ -178,10 +199,31 @@ class ServerStamps(Stamps):
             frozen = self.host("--drain", r=definition)
             self.until(lambda: self.sql(self.waiting_updates))
             frozen.process.send_signal(signal.SIGSTOP)
+            os.waitid(os.P_PID, frozen.process.pid, os.WSTOPPED)
         self.load([], query=ADD, stall_timeout_ms=1000)
         frozen.process.send_signal(signal.SIGCONT)
         self.assertEqual(frozen.end(), 0, frozen.text)
         self.assertEqual((self.values(), self.skipped(frozen)), ([5], 1))
+
+    def test_check_connect_needs_each_privilege_on_the_state(self):
+        self.load([])
+        self.sql(self.user_creation, "GRANT ALL ON {t} TO bob")
+        login = {"username": "bob", "password": "secret"}
+        for privileges in ("SELECT", "INSERT", "UPDATE", "DELETE"):
+            code, text = self.check_connection(**login)
+            self.assertNotEqual(code, 0)
+            self.assertIn("SELECT, INSERT, UPDATE and DELETE", text)
+            self.sql(f"GRANT {privileges} ON mqb_exactly_once TO bob", f"GRANT {privileges} ON mqb_exactly_once_ids TO bob")
+        code, text = self.check_connection(**login)
+        self.assertEqual(code, 0, text)
+
+    def test_a_server_that_does_not_flush_commits_is_reported(self):
+        self.addCleanup(self.set_flushing, 1)
+        self.set_flushing(0)
+        code, text = self.check_connection()
+        self.assertIn("can lose acknowledged messages", text)
+        self.assertNotEqual(code, 0)
+        self.assertIn("can lose acknowledged messages", self.send_at_least_once([1], ADD).text)
 
     def test_a_table_without_durable_transactions_is_refused(self):
         self.sql(self.weakening)
@@ -195,6 +237,31 @@ class PostgreSql(ServerStamps, DeferredKeys, Case):
     kind = databases.Postgres
     waiting_updates = "SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
     weakening = "ALTER TABLE {t} SET UNLOGGED"
+    user_creation = "CREATE USER bob PASSWORD 'secret'"
+    commit_level = "INSERT INTO {t} VALUES (${payload:n}, array_position('{off,local,on}', current_setting('synchronous_commit')))"
+
+    def set_flushing(self, setting):
+        self.sql(f"ALTER SYSTEM SET fsync = {setting}", "SELECT pg_reload_conf()")
+        self.until(lambda: self.sql("SELECT current_setting('fsync')::bool") == [(bool(setting),)])
+
+    def test_commits_are_synchronous_whatever_the_default(self):
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET synchronous_commit", "SELECT pg_reload_conf()")
+        self.sql("ALTER SYSTEM SET synchronous_commit = off", "SELECT pg_reload_conf()")
+        self.until(lambda: self.sql("SHOW synchronous_commit") == [("off",)])
+        self.load(records(1), query=self.commit_level)
+        self.send_at_least_once([2], self.commit_level)
+        self.assertEqual(self.sql("SELECT n FROM {t} ORDER BY id"), [(3,), (2,)])
+
+    def test_only_at_least_once_obeys_a_url_with_asynchronous_commits(self):
+        url = self.server.url() + "?options=-csynchronous_commit%3Doff"
+        self.load(records(1), query=self.commit_level, url=url)
+        self.assertIn("can lose acknowledged", self.send_at_least_once([2], self.commit_level, url=url).text)
+        self.assertEqual(self.sql("SELECT n FROM {t} ORDER BY id"), [(3,), (1,)])
+
+    def test_a_procedure_that_commits_writes_nothing(self):
+        self.sql("CREATE PROCEDURE {t}(amount INT) LANGUAGE plpgsql AS 'BEGIN INSERT INTO {t} VALUES (1, amount); COMMIT; END'")
+        self.assertIn("remove COMMIT", self.load(records(1), query="CALL {t}(${payload:n})", code=1).text)
+        self.assertEqual(self.values(), [])
 
     def test_an_indirect_write_to_an_unlogged_table_stops_the_route(self):
         self.sql("CREATE UNLOGGED TABLE {t}a (n INT)")
@@ -219,6 +286,10 @@ class PostgreSql(ServerStamps, DeferredKeys, Case):
 
 
 class PgBouncer(PostgreSql):
+    # This pooler has one user, and refuses `options`.
+    test_check_connect_needs_each_privilege_on_the_state = None
+    test_only_at_least_once_obeys_a_url_with_asynchronous_commits = None
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -229,16 +300,69 @@ class MariaDb(ServerStamps, Case):
     kind = databases.MariaDb
     waiting_updates = "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'UPDATE%' AND command = 'Execute'"
     weakening = "ALTER TABLE {t} ENGINE = MyISAM"
+    user_creation = "CREATE USER bob IDENTIFIED BY 'secret'"
 
-    def test_a_trigger_that_writes_without_a_transaction_stops_the_route(self):
+    def set_flushing(self, setting):
+        self.sql(f"SET GLOBAL innodb_flush_log_at_trx_commit = {setting}")
+
+    def procedure(self, body):
+        self.sql("DROP PROCEDURE IF EXISTS {t}", f"CREATE PROCEDURE {{t}}(amount INT) BEGIN {body}; END")
+        return "CALL {t}(${payload:n})"
+
+    def add_myisam_trigger(self):
         self.sql("CREATE TABLE {t}a (n INT) ENGINE = MyISAM")
-        self.sql("CREATE TRIGGER {t} AFTER INSERT ON {t} FOR EACH ROW INSERT INTO {t}a VALUES (1)")
-        self.assertRegex(self.load(records(1), code=1).text, "has changed a table without them")
-        self.assertEqual(self.values(), [])
+        self.sql("CREATE TRIGGER {t} AFTER INSERT ON {t} FOR EACH ROW INSERT INTO {t}a VALUES (NEW.n)")
 
-    def test_a_procedure_that_commits_stops_the_route(self):
-        self.sql("CREATE PROCEDURE {t}(amount INT) BEGIN INSERT INTO {t} VALUES (1, amount); COMMIT; END")
-        self.assertIn("has ended the transaction", self.load(records(1), query="CALL {t}(${payload:n})", code=1).text)
+    def test_a_trigger_that_writes_without_a_transaction_blocks_the_route(self):
+        self.add_myisam_trigger()
+        for value in (1, 2):
+            text = self.load(records(value), code=1).text
+            self.assertIn("has changed a table without them", text)
+            self.assertEqual(self.sql("SELECT n FROM {t}a"), [(1,)])
+        self.sql("ALTER TABLE {t}a ENGINE = InnoDB", re.search(r"DELETE FROM \w+ WHERE id = '\w+'", text)[0])
+        self.load([])
+        self.assertEqual((self.values(), self.sql("SELECT n FROM {t}a ORDER BY n")), ([1, 2], [(1,), (2,)]))
+
+    def test_an_incomplete_rollback_blocks_the_route(self):
+        self.add_myisam_trigger()
+        self.append(['{"n": 1}'])
+        call = self.procedure("INSERT INTO {t} VALUES (1, amount), (2, -1)")
+        for scope, query in (("call", call), ("plain", "INSERT INTO {t} VALUES (1, ${payload:n}), (2, -1)")):
+            self.sql("DELETE FROM {t}a")
+            for _ in range(2):
+                text = self.load([], query=query, exactly_once_scope=scope, code=1).text
+            self.assertEqual((self.values(), self.sql("SELECT n FROM {t}a")), ([], [(1,)]))
+            self.assertIn("undo the failed batch", text)
+
+    def test_a_procedure_that_commits_writes_nothing(self):
+        self.append(map(json.dumps, records(1, -1, 2)))
+        insert = "INSERT INTO {t} VALUES (1, amount)"
+        hidden = f"DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END; START TRANSACTION; {insert}; COMMIT"
+        for body in (f"{insert}; COMMIT", f"{insert}; ROLLBACK", f"{insert}; CREATE TABLE {{t}}a (n INT)", hidden):
+            running = self.load([], query=self.procedure(body), code=1)
+            self.assertEqual(self.values(), [])
+            self.assertIn("remove COMMIT", running.text)
+        query = self.procedure(f"CREATE TEMPORARY TABLE IF NOT EXISTS scratch (n INT); {insert}")
+        self.load([], query=query)
+        running = self.load([], query=query)
+        self.assertEqual((self.values(), len(self.errors(running))), ([1, 2], 1))
+
+    def test_a_procedure_is_retried_after_a_deadlock(self):
+        """The server rolls back the transaction that has written less."""
+        self.sql("CREATE TABLE {t}a (id INT PRIMARY KEY, n INT)", "INSERT INTO {t}a VALUES (1, 0), (2, 0)")
+        self.append(['{"n": 5}'])
+        updates = "UPDATE {t}a SET n = n + amount WHERE id = 1; UPDATE {t}a SET n = n + amount WHERE id = 2"
+        for balance, handler in ((5, ""), (10, "DECLARE CONTINUE HANDLER FOR SQLEXCEPTION BEGIN END; ")):
+            definition = self.definition([], query=self.procedure(handler + updates), exactly_once_scope=f"s{balance}")
+            with contextlib.closing(self.server.session()) as blocker:
+                blocker.cursor().execute("BEGIN")
+                blocker.cursor().execute(f"INSERT INTO {self.name} VALUES " + ",".join(["(0, 0)"] * 100))
+                blocker.cursor().execute(f"UPDATE {self.name}a SET n = 99 WHERE id = 2")
+                running = self.host("--drain", r=definition)
+                self.until(lambda: self.sql("SELECT 1 FROM information_schema.processlist WHERE info LIKE 'UPDATE%id = 2'"))
+                blocker.cursor().execute(f"UPDATE {self.name}a SET n = 99 WHERE id = 1")
+            self.assertEqual(running.end(), 0, running.text)
+            self.assertEqual(self.sql("SELECT n FROM {t}a"), [(balance,), (balance,)])
 
 
 class MySql(MariaDb):
@@ -247,6 +371,19 @@ class MySql(MariaDb):
 
 class Sqlite(Stamps, DeferredKeys, Case):
     kind = databases.Sqlite
+
+    def test_commits_also_flush_the_directory(self):
+        self.load(records(1), query="INSERT INTO {t} SELECT ${payload:n}, synchronous FROM pragma_synchronous")
+        self.assertEqual(self.values(), [3])
+
+    def test_a_mirror_does_not_warn_of_redeliveries(self):
+        self.addCleanup(self.sql, "DROP TABLE mqb_mirror_positions")
+        self.sql("DROP TABLE {t}", "CREATE TABLE {t} (id INT PRIMARY KEY, n INT)")
+        definition = self.definition([{"message_id": 1} | change("insert", "t", {"id": 1, "n": 1})], form="text", mirror=True)
+        definition["input"]["file"] |= {"mode": "group_subscribe", "group_id": "g"}
+        running = self.host("--drain", r=definition)
+        self.assertEqual((running.end(), self.values()), (0, [1]))
+        self.assertNotIn("applies them again", running.text)
 
     def test_a_route_without_the_requirement_stores_no_stamps(self):
         running = self.send(['{"n": 1}'], self.server.table(self.name, columns="auto", exactly_once_scope="s"))

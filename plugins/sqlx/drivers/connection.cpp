@@ -168,7 +168,9 @@ table_description connection::create_table(std::string_view name, std::string_vi
         created_tables.push_back(folded);
     } catch (const sql_error& failed) {
         if (failed.answer == sdk::status::disconnected || failed.answer == sdk::status::retry) throw;
-        if (!describe(name)) throw sdk::bad_config("cannot create the table ", broker::quoted(name), ": ", failed.what());
+        const bool may_be_hidden = language == dialect::mariadb && std::string_view(failed.what()).ends_with("(error 1142)");
+        const std::string_view advice = may_be_hidden ? "; if it exists, grant SELECT, INSERT, UPDATE and DELETE on it" : "";
+        if (!describe(name)) throw sdk::bad_config("cannot create the table ", broker::quoted(name), ": ", failed.what(), advice);
     }
     return require_table(name);
 }

@@ -135,6 +135,7 @@ public:
 
     const dialect language;
     std::vector<std::string> created_tables;  // by create_table
+    std::uint32_t unmatched_writes = 0;       // counts the submitted writes that found no row; the caller resets it
 };
 
 std::string quote(dialect language, std::string_view identifier);

@@ -77,6 +77,14 @@ MYSQL_BIND bind_parameter(value one, std::uint64_t& integer) {
     return bound;
 }
 
+// The count of affected rows omits those that keep their values. The first number of the summary includes them, in any language.
+bool has_matched_no_row(MYSQL* handle) {
+    const char* const info = mysql_info(handle);
+    const std::string_view summary = info != nullptr ? info : "";
+    const std::size_t number = summary.find_first_of("0123456789");
+    return number != std::string_view::npos && summary[number] == '0';
+}
+
 struct handshake_error : sql_error {
     using sql_error::sql_error;
 };
@@ -300,6 +308,7 @@ private:
         for (std::size_t i = 0; i < integers.size(); ++i) bound.push_back(bind_parameter(what.parameters[i], integers[i]));
         if ((!bound.empty() && mysql_stmt_bind_param(handle, bound.data()) != 0) || mysql_stmt_execute(handle) != 0)
             throw error_of(handle, has_message_values);
+        if (has_matched_no_row(raw())) ++unmatched_writes;
         do {  // CALL returns several results
             if (mysql_stmt_field_count(handle) > 0) fetch(handle, each);
         } while (mysql_stmt_more_results(handle) != 0 &&

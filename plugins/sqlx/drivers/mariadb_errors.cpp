@@ -91,6 +91,8 @@ sdk::status class_of_error(unsigned code, std::string_view state, std::string_vi
 sql_error mariadb_error(unsigned code, std::string_view state, std::string_view message, bool has_message_values) {
     if (code == ER_DATA_OUT_OF_RANGE && message.find(other_key_marker) != std::string_view::npos)
         return {sdk::status::rejected, "a row with another key has the same value in a unique index", true};
+    if (code == ER_XAER_RMFAIL && has_message_values && message.find("ACTIVE") != std::string_view::npos)
+        return transaction_control_error();
     if (code == mysql_insecure_transport)
         return {sdk::status::bad_config, sdk::join(message, " (error ", code, "); set ssl-mode=required in the URL")};
     sql_error error(class_of_error(code, state, message, has_message_values), sdk::join(message, " (error ", code, ')'),
@@ -99,6 +101,12 @@ sql_error mariadb_error(unsigned code, std::string_view state, std::string_view 
     error.violates_foreign_key =
         is_one_of(code, {ER_NO_REFERENCED_ROW, ER_NO_REFERENCED_ROW_2, ER_ROW_IS_REFERENCED, ER_ROW_IS_REFERENCED_2});
     return error;
+}
+
+sql_error transaction_control_error() {
+    return {sdk::status::bad_config,
+            "insert_query: the statement tried to end the transaction that exactly_once needs, and was rolled back; "
+            "remove COMMIT, ROLLBACK, START TRANSACTION and DDL from it and its procedures"};
 }
 
 // An expression cannot SIGNAL. Adding to the largest integer fails for any column and sql_mode, and the error quotes the marker.

@@ -22,7 +22,7 @@ sdk::status class_of_sqlstate(std::string_view code, std::string_view message) {
     if (has_prefix({"20", "21", "22", "23", "27", "2F", "38", "39", "44", "54", "P0"})) return sdk::status::rejected;
     if (code == "42501" && message.starts_with("new row violates")) return sdk::status::rejected;  // row-level security
     if (code == "0A000" && message.starts_with("cached plan")) return sdk::status::disconnected;   // the table was altered
-    if (has_prefix({"0A", "28", "3D", "3F", "42", "55000"})) return sdk::status::bad_config;
+    if (has_prefix({"0A", "28", "2D", "3D", "3F", "42", "55000"})) return sdk::status::bad_config;
     // A trigger can raise a code of its own. The classes that PostgreSQL uses for its state begin with 0, 2, 5, F or X.
     return code.empty() || has_prefix({"0", "2", "3", "5", "7", "F", "H", "X"}) ? sdk::status::disconnected : sdk::status::rejected;
 }
@@ -88,6 +88,7 @@ private:
     std::exception_ptr failure_;
 };
 
+bool is_unmatched_write(std::string_view tag) { return tag == "UPDATE 0" || tag == "MERGE 0" || tag == "INSERT 0 0"; }
 bool is_copy_statement(const statement& what) { return what.copy_data.has_value(); }
 bool is_check_statement(const statement& what) { return what.expected_version.has_value(); }
 
@@ -211,6 +212,7 @@ sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const
                                                                 : class_of_sqlstate(code, message);
     std::string text = sdk::join(message, " (SQLSTATE ", code, ')');
     if (code == "42P05" || code == "26000") text += "; if a pooler shares the session, switch it to session mode";
+    if (code == "2D000") text += "; the query runs within a transaction, so remove COMMIT and ROLLBACK from its procedures";
     std::size_t parameter = 0;
     locate_bad_value(field(PG_DIAG_CONTEXT), text, parameter);
     sql_error error(answer, sdk::join(text, detail.empty() ? "" : ": ", detail), code == "23505");
@@ -511,6 +513,7 @@ bool postgres::collect_results(bool waits) {
             first_error_ = is_check ? outdated_table_error() : error;
         }
         require(PQstatus(raw()) == CONNECTION_OK ? 1 : 0);
+        if (one && is_unmatched_write(PQcmdStatus(one.get()))) ++unmatched_writes;
         if (one && awaited_results_ > 0) count_pipeline_result();
         if (one && PQresultStatus(one.get()) == PGRES_PIPELINE_SYNC) require(PQexitPipelineMode(raw()));
         is_submitted_ = PQpipelineStatus(raw()) != PQ_PIPELINE_OFF || (one && PQresultStatus(one.get()) != PGRES_PIPELINE_SYNC);

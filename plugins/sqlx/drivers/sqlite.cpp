@@ -88,6 +88,7 @@ public:
         std::vector<column> names;
         std::vector<value> row;
         std::vector<std::string> scratch;
+        const int earlier_changes = sqlite3_total_changes(handle_.get());
         for (int code = 0; (code = sqlite3_step(handle)) != SQLITE_DONE;) {
             check(code, true);
             for (int i = static_cast<int>(names.size()); i < sqlite3_column_count(handle); ++i)
@@ -98,6 +99,7 @@ public:
             if (what.expected_version && row.front().data != what.expected_version) throw outdated_table_error();
             if (each) each(names, row);
         }
+        if (sqlite3_stmt_readonly(handle) == 0 && sqlite3_total_changes(handle_.get()) == earlier_changes) ++unmatched_writes;
     }
 
     std::optional<table_description> describe(std::string_view name) override {

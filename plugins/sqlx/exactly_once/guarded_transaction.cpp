@@ -1,5 +1,8 @@
 #include "guarded_transaction.hpp"
 
+#include "drivers/mariadb_errors.hpp"
+#include "output/query_kind.hpp"
+
 #include <mysql.h>
 
 namespace mqb::sqlx {
@@ -32,13 +35,46 @@ statement table_defect_query(const connection& database, const table_description
     return query;
 }
 
+// The second column of a SHOW command, which MySQL cannot always prepare.
+std::vector<std::string> shown_values(connection& database, const std::string& command) {
+    database.execute(command);
+    MYSQL* const handle = database.mariadb_handle();
+    const broker::owned<MYSQL_RES, mysql_free_result> result(mysql_store_result(handle));
+    if (!result) throw sql_error(sdk::status::disconnected, mysql_error(handle));
+    std::vector<std::string> cells;
+    while (const char* const* const row = mysql_fetch_row(result.get())) cells.emplace_back(row[1]);
+    return cells;
+}
+
+bool was_rollback_incomplete(connection& database) {
+    constexpr std::string_view incomplete_rollback = "1196";
+    if (mysql_warning_count(database.mariadb_handle()) == 0) return false;
+    return std::ranges::count(shown_values(database, "SHOW WARNINGS"), incomplete_rollback) > 0;
+}
+
+// For these, MariaDB calls a rollback to a savepoint incomplete, but not a whole one. MySQL has other warnings and lacks the counters.
+bool has_used_temporary_tables(connection& database) {
+    const std::vector<std::string> counts = shown_values(database, "SHOW SESSION STATUS LIKE 'Com%temporary_table'");
+    return std::ranges::any_of(counts, [](const std::string& count) { return count != "0"; });
+}
+
+// They include refused attempts, whose errors a procedure's handler can hide.
+std::vector<std::string> transaction_control_counts(connection& database) {
+    return shown_values(database, "SHOW SESSION STATUS WHERE Variable_name IN ('Com_begin', 'Com_commit', 'Com_rollback')");
+}
+
 }  // namespace
 
-guarded_transaction::guarded_transaction(sdk::host_ref host, const config& options, connection& database)
-    : host_(host), config_(options), database_(database) {
+guarded_transaction::guarded_transaction(sdk::host_ref host, const config& options, connection& database, std::string_view scope)
+    : host_(host), config_(options), database_(database), block_(database, scope) {
     end_stalled_sessions();
     if (database_.language != dialect::mariadb) return;
     database_.execute(sdk::join("SET net_read_timeout = ", stall_seconds(config_), ", net_write_timeout = ", stall_seconds(config_)));
+    const bool may_commit = !config_.insert_query.text.empty() && !is_plain_write(config_.insert_query.text);
+    if (!may_commit) return;
+    if (mariadb_connection(database_.mariadb_handle()) == 0)
+        database_.execute("SET autocommit = 1 /*!80029 , xa_detach_on_prepare = OFF */");  // ON forbids temporary tables
+    xid_ = sdk::join("'mqb-", database_.rows(database_.sql("SELECT UUID()")).at(0).at(0), '\'');
 }
 
 void guarded_transaction::require_transactional(const table_description& table) {
@@ -52,14 +88,23 @@ void guarded_transaction::require_transactional(const table_description& table) 
 }
 
 // MySQL has no timeout for idle transactions alone, so that of the session is lowered while one is open.
+// Within an XA transaction, the server refuses a procedure's commit. It is never prepared, so it cannot outlive the session.
+void guarded_transaction::begin_mariadb() {
+    database_.execute(sdk::join("SET wait_timeout = ", stall_seconds(config_)));
+    database_.execute(xid_.empty() ? "BEGIN" : "XA START " + xid_);
+}
+
 void guarded_transaction::begin() {
-    if (database_.language == dialect::mariadb) database_.execute(sdk::join("SET wait_timeout = ", stall_seconds(config_)));
-    database_.execute(database_.language == dialect::sqlite ? "BEGIN IMMEDIATE" : "BEGIN");
+    if (database_.language == dialect::mariadb)
+        begin_mariadb();
+    else
+        database_.execute(database_.language == dialect::sqlite ? "BEGIN IMMEDIATE" : "BEGIN");
     is_open_ = true;
     has_writes_ = false;
     if (database_.language != dialect::postgres) return;
     const int timeout = config_.stall_timeout_ms;
     database_.execute(sdk::join("SET LOCAL idle_in_transaction_session_timeout = ", timeout, "; SET LOCAL lock_timeout = ", timeout,
+                                "; SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'",
                                 "; SELECT pg_advisory_xact_lock_shared(", stall_marker, ", ", timeout, ')'));
 }
 
@@ -67,17 +112,28 @@ void guarded_transaction::submit(std::span<statement> writes) {
     if (writes.empty()) return;
     has_writes_ = true;
     if (database_.language == dialect::postgres) return database_.submit(writes);
-    const bool is_verified = database_.language == dialect::mariadb && (has_unproven_table_ || !config_.insert_query.text.empty());
-    if (is_verified) database_.execute("SAVEPOINT mqb_before");
-    for (statement& write : writes) {
-        write.has_message_values = true;
-        database_.query(write);
+    for (statement& write : writes) write.has_message_values = true;
+    if (xid_.empty()) {
+        for (const statement& write : writes) database_.query(write);
+    } else {
+        submit_xa(writes);
     }
-    if (!is_verified) return;
+    if (database_.language == dialect::mariadb && (has_unproven_table_ || !config_.insert_query.text.empty())) probe_rollback();
+}
+
+void guarded_transaction::submit_xa(std::span<const statement> writes) {
+    const std::vector<std::string> earlier_counts = transaction_control_counts(database_);
+    database_.execute("SAVEPOINT mqb_before");
+    for (const statement& write : writes) database_.query(write);
     require_same_transaction();
+    if (transaction_control_counts(database_) != earlier_counts) throw transaction_control_error();
+}
+
+// Undoes nothing, but warns as a whole rollback would. After a warning, the batch is still committed, so that it is not repeated.
+void guarded_transaction::probe_rollback() {
     database_.execute("SAVEPOINT mqb_after");
-    database_.execute("ROLLBACK TO SAVEPOINT mqb_after");  // undoes nothing, but warns as a whole rollback would
-    require_complete_rollback();
+    database_.execute("ROLLBACK TO SAVEPOINT mqb_after");
+    if (was_rollback_incomplete(database_) && !has_used_temporary_tables(database_)) has_irreversible_writes_ = true;
     has_unproven_table_ = false;
 }
 
@@ -110,11 +166,27 @@ void guarded_transaction::abandon(const sql_error& cause) {
 }
 
 void guarded_transaction::end(const std::string& command) {
-    database_.execute(command);
+    const bool commits = command == "COMMIT";
+    if (xid_.empty())
+        database_.execute(command);
+    else
+        end_xa(commits);
     is_open_ = false;
     if (database_.language != dialect::mariadb) return;
-    if (command == "ROLLBACK") require_complete_rollback();
+    if (!commits && was_rollback_incomplete(database_)) has_irreversible_writes_ = true;
     database_.execute("SET wait_timeout = DEFAULT");
+    if (!has_irreversible_writes_) return;
+    block_.impose(sdk::join("exactly_once needs transactions, but a query, view or trigger has changed a table without them; ",
+                            commits ? "" : "undo the failed batch's writes to it, ", "run ALTER TABLE ... ENGINE = InnoDB"));
+}
+
+void guarded_transaction::end_xa(bool commits) {
+    try {
+        database_.execute("XA END " + xid_);
+    } catch (const sql_error&) {
+        if (commits) throw;  // after a deadlock, the server accepts only the rollback
+    }
+    database_.execute(commits ? sdk::join("XA COMMIT ", xid_, " ONE PHASE") : "XA ROLLBACK " + xid_);
 }
 
 // PostgreSQL does not count a session as idle while it waits for the rest of a pipeline or COPY.
@@ -135,25 +207,7 @@ void guarded_transaction::require_same_transaction() {
         database_.execute("RELEASE SAVEPOINT mqb_before");
     } catch (const sql_error& error) {
         if (error.answer != sdk::status::bad_config) throw;
-        throw sdk::bad_config(
-            "insert_query: the statement has ended the transaction that exactly_once needs, so a restart repeats its last writes; "
-            "remove COMMIT, ROLLBACK, START TRANSACTION and DDL from it");
-    }
-}
-
-// A temporary table causes other warnings.
-void guarded_transaction::require_complete_rollback() {
-    constexpr std::string_view incomplete_rollback = "1196";
-    MYSQL* const handle = database_.mariadb_handle();
-    if (mysql_warning_count(handle) == 0) return;
-    database_.execute("SHOW WARNINGS");  // MySQL cannot prepare it
-    const broker::owned<MYSQL_RES, mysql_free_result> warnings(mysql_store_result(handle));
-    if (!warnings) throw sql_error(sdk::status::disconnected, mysql_error(handle));
-    while (const char* const* const warning = mysql_fetch_row(warnings.get())) {
-        if (warning[1] != incomplete_rollback) continue;
-        throw sdk::bad_config(
-            "exactly_once needs transactions, but a query, view or trigger has changed a table without them, so a restart repeats its "
-            "last writes; run ALTER TABLE ... ENGINE = InnoDB");
+        throw sql_error(sdk::status::retry, "insert_query: a procedure has hidden an error that ended the transaction, such as a deadlock");
     }
 }
 

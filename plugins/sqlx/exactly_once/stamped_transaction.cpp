@@ -27,11 +27,12 @@ std::optional<table_description> configured_table(const config& options, connect
 
 stamped_transaction::stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope,
                                          stamp_finder finder)
-    : transaction_(host, options, database), logs_(host, database, scope), ids_(database, scope), find_stamp_(std::move(finder)),
+    : transaction_(host, options, database, scope), logs_(host, database, scope), ids_(database, scope), find_stamp_(std::move(finder)),
       floor_skips_(host) {
     if (const auto table = configured_table(options, database)) transaction_.require_transactional(table.value());
     transaction_.require_transactional(logs_.create());
     transaction_.require_transactional(ids_.create());
+    transaction_.require_unblocked();
 }
 
 void stamped_transaction::clear() noexcept {

@@ -16,6 +16,20 @@ inline void for_each_key_list(values keys, const std::function<void(values)>& ea
     for (std::size_t first = 0; first < keys.size(); first += max_keys) each(keys.subspan(first, std::min(max_keys, keys.size() - first)));
 }
 
+// Throws bad_config if a privilege is missing. It changes no row.
+inline void try_state_permissions(connection& database) {
+    for (const std::string_view table : {log_table_name, id_table_name}) {
+        try {
+            database.execute(sdk::join("INSERT INTO ", table, " SELECT * FROM ", table, " WHERE 1 = 0"));
+            database.execute(sdk::join("UPDATE ", table, " SET id = id WHERE 1 = 0"));
+            database.execute(sdk::join("DELETE FROM ", table, " WHERE 1 = 0"));
+        } catch (const sql_error& error) {
+            if (error.answer != sdk::status::bad_config) throw;
+            throw sdk::bad_config("exactly_once needs SELECT, INSERT, UPDATE and DELETE on ", table, ": ", error.what());
+        }
+    }
+}
+
 // Writes the rows within the open transaction.
 inline void write_state_rows(connection& database, bulk& rows) {
     if (rows.rows().empty()) return;

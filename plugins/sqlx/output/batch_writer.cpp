@@ -3,6 +3,7 @@
 #include "drivers/early_commit.hpp"
 #include "exactly_once/stamped_transaction.hpp"
 #include "input/source.hpp"
+#include "query_kind.hpp"
 
 #include <set>
 
@@ -29,7 +30,8 @@ std::string refusal_reason(const row_shape& shape, const sql_error& error) {
 batch_writer::batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report,
                            stamped_transaction* stamps)
     : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)), stamps_(stamps),
-      pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant_postgres(database)) {}
+      pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant_postgres(database)),
+      expects_matches_(expects_matching_row(options.insert_query.text)) {}
 
 // A slow statement can still commit after a crash. For a plain INSERT, that adds only duplicates.
 bool batch_writer::may_commit_early(row_span rows) const {
@@ -103,6 +105,7 @@ void batch_writer::submit(const bulk& batch, std::vector<statement> statements, 
         stamps_->begin(rows);
         if (stamps_->has_duplicates()) statements = statements_without_duplicates(batch, rows);
     }
+    database_.unmatched_writes = 0;
     if (statements.empty()) return;
     if (database_.language == dialect::postgres && ignores_foreign_keys)
         statements.insert(statements.begin(), database_.sql("SELECT set_config('session_replication_role', 'replica', true)"));
@@ -125,8 +128,19 @@ std::vector<statement> batch_writer::statements_without_duplicates(const bulk& b
 // False: the server is still working.
 bool batch_writer::commit(bool waits) {
     if (!database_.finish(waits)) return false;
+    const std::uint32_t unmatched = database_.unmatched_writes;
     if (stamps_ != nullptr) stamps_->commit();
+    report_unmatched(unmatched);
     return true;
+}
+
+void batch_writer::report_unmatched(std::uint32_t messages) {
+    if (messages == 0 || !expects_matches_) return;
+    host_.count("unmatched_messages", messages);
+    if (std::exchange(has_warned_of_unmatched_, true)) return;
+    host_.warn(
+        "insert_query matched no row for a message, which is acknowledged without any effect; use an upsert to keep such messages. "
+        "Further ones are only counted, as unmatched_messages");
 }
 
 // Without stamps, the driver has rolled back.

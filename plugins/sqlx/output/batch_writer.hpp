@@ -47,6 +47,7 @@ private:
     void submit(const bulk& batch, std::vector<statement> statements, row_span rows, bool ignores_foreign_keys);
     std::vector<statement> statements_without_duplicates(const bulk& batch, row_span rows) const;
     bool commit(bool waits);
+    void report_unmatched(std::uint32_t messages);
     void abandon(const sql_error& error);
     void switch_foreign_keys(bool ignores);
     void recover(const sql_error& error);
@@ -64,6 +65,8 @@ private:
     std::unique_ptr<bulk> pending_, running_;
     std::vector<statement> submitted_;
     const bool is_distant_;
+    const bool expects_matches_;
+    bool has_warned_of_unmatched_ = false;
     bool commits_early_ = false;  // the running batch
     broker::clock::time_point started_at_, gather_until_;
     std::size_t expected_rows_ = 0;

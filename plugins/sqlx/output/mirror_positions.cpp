@@ -2,6 +2,8 @@
 
 #include "catalog_queries.hpp"
 
+#include <mqb/sdk/stamp.hpp>
+
 namespace mqb::sqlx {
 
 namespace {
@@ -61,8 +63,8 @@ void refuse_own_change(const outgoing& item, const table_id& table, connection& 
 mirror_positions::mirror_positions(const sdk::context& context, bool trusts_topic_order)
     : host_(context.host()), route_(context.route()), path_(context.path()), witness_(context.directory()),
       is_ordered_(context.requires_ordered_retry() && context.concurrency() <= 1),
-      input_keeps_position_(context.input_promises(MQB_KEEPS_POSITION)), is_replay_(path_.starts_with(replay_path_prefix)),
-      trusts_topic_order_(trusts_topic_order) {
+      applies_redeliveries_(context.input_promises(MQB_KEEPS_POSITION) && !sdk::must_commit_stamps(context)),
+      is_replay_(path_.starts_with(replay_path_prefix)), trusts_topic_order_(trusts_topic_order) {
     if (is_replay_) path_.erase(0, replay_path_prefix.size());
 }
 
@@ -165,7 +167,7 @@ bool mirror_positions::is_applied(const stream& state) const {
 
 bool mirror_positions::admit(const outgoing& item, const table_description& table, batch_writer& writer) {
     stream_ = stream_of(item, table.location);
-    const bool may_repeat = input_keeps_position_ && (stream_ == nullptr || !is_ordered_);
+    const bool may_repeat = applies_redeliveries_ && (stream_ == nullptr || !is_ordered_);
     if (may_repeat && !std::exchange(has_warned_, true))
         host_.warn(
             "the mirror cannot recognize redelivered changes, so it applies them again; it needs `require: [ordered]`, a concurrency "

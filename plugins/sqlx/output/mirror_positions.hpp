@@ -71,7 +71,7 @@ private:
     std::optional<std::int64_t> time_;
     bool is_late_ = false;  // a new Kafka record with an old `cdc.position`
 
-    bool is_ordered_, input_keeps_position_, is_replay_, trusts_topic_order_;
+    bool is_ordered_, applies_redeliveries_, is_replay_, trusts_topic_order_;
     bool has_warned_ = false, has_reported_skip_ = false, has_reported_late_ = false;
 };
 

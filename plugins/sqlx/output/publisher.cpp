@@ -2,6 +2,7 @@
 
 #include "catalog_queries.hpp"
 #include "drivers/server_formats.hpp"
+#include "durability.hpp"
 #include "target_rules.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
@@ -48,6 +49,7 @@ void publisher::open() {
     broker::reread_secrets(config_);
     const bool looks_up = !config_.lookup_query.text.empty();
     database_ = connect_to(config_, looks_up ? access::read : config_.auto_create_table ? access::create : access::write, cancellation_);
+    if (!looks_up) make_durable();
     batch_writer::outcomes report;
     report.written = [this](const bulk::row& row) {
         if (positions_) positions_->confirm(row.ticket);
@@ -74,6 +76,11 @@ void publisher::open() {
     if (!config_.table.has_tokens()) fixed_mapper_ = make_mapper(config_.table);
 }
 
+void publisher::make_durable() {
+    for (const std::string& warning : request_durable_commits(*database_, scope_.has_value()))
+        if (durability_warnings_.insert(warning).second) host().warn(warning);
+}
+
 void publisher::close() noexcept {
     if (positions_) positions_->close();
     fixed_mapper_.reset();
@@ -95,6 +102,7 @@ table_mapper& publisher::mapper_for(const outgoing& item) {
 
 void publisher::try_permissions() {
     for (const std::string& name : database_->created_tables) report_created(sdk::join("the table '", name, '\''));
+    if (stamps_) try_state_permissions(*database_);
     if (query_) {
         database_->check_statement(query_->sql());
     } else if (fixed_mapper_) {

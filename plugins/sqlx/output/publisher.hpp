@@ -32,6 +32,7 @@ private:
     void refuse(broker::ticket number, const std::string& reason);
     sdk::stamp stamp_of(broker::ticket number);
     void skip_duplicate(broker::ticket number);
+    void make_durable();
     void warn_of_zero(values bound);
     values bind(sdk::message_view message);
     void look_up(broker::ticket number, sdk::message_view message);
@@ -53,8 +54,9 @@ private:
     std::uint64_t turns_ = 1;
     row_encoder encoder_{config_.timestamps == "rfc3339"};
     broker::pace turn_;
-    std::string numbered_column_;      // in which insert_query would replace a 0; empty after the warning
-    bool expects_tombstones_ = false;  // after a delete event or a warning
+    std::set<std::string> durability_warnings_;  // that were logged
+    std::string numbered_column_;                // in which insert_query would replace a 0; empty after the warning
+    bool expects_tombstones_ = false;            // after a delete event or a warning
     bool has_reported_duplicate_ = false;
 };
 
