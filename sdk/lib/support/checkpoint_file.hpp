@@ -9,10 +9,12 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <thread>
 
 namespace mqb::support {
 
@@ -24,7 +26,7 @@ inline std::optional<std::string> checkpoint_path(const std::string& option) {
 
 // A damaged file is renamed to PATH.damaged when one of its inputs is reset. The positions of the others are lost with it, so while
 // that file exists, a missing entry counts as damaged, and a removed entry is stored as an empty string.
-// Errors: damaged_checkpoint; bad_config for a file that may not be read or written; disconnected for other write errors.
+// Errors: damaged_checkpoint; bad_config for a file that may not be read or written; disconnected for a held lock or a failed write.
 class checkpoint_file final : public checkpoint_storage {
 public:
     checkpoint_file(std::string path, std::string key) : path_(std::move(path)), key_(std::move(key)) {}
@@ -60,6 +62,7 @@ public:
 
 private:
     static constexpr std::size_t max_bytes = std::size_t{256} << 20;
+    static constexpr std::chrono::seconds lock_timeout{5};
 
     std::string damaged_path() const { return path_ + ".damaged"; }
     bool was_damaged() const { return ::access(damaged_path().c_str(), F_OK) == 0; }
@@ -68,7 +71,15 @@ private:
         std::error_code ignored;
         std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
         sdk::unique_fd lock(::open((path_ + ".lock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0666));
-        require(lock && ::flock(lock.get(), LOCK_EX) == 0);
+        require(static_cast<bool>(lock));
+        const auto deadline = std::chrono::steady_clock::now() + lock_timeout;
+        while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
+            require(errno == EWOULDBLOCK || errno == EINTR);
+            if (std::chrono::steady_clock::now() >= deadline)
+                throw sdk::disconnected("cannot write the checkpoint file '", path_, "': another process has held '", path_, ".lock' for ",
+                                        lock_timeout.count(), " s; if a host that shares the file is frozen, continue or end it");
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
+        }
         return lock;
     }
 
