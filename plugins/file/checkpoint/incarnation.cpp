@@ -73,6 +73,14 @@ void incarnation::save(const std::filesystem::path& directory) {
     is_saved = true;
 }
 
+void incarnation::refresh(const std::filesystem::path& directory) {
+    if (!std::filesystem::exists(directory / name)) return;
+    incarnation saved = load(directory / name);
+    saved.floor = floor;
+    saved.is_read_here = is_read_here;
+    *this = std::move(saved);
+}
+
 void incarnation::extend(int descriptor, std::uint64_t new_end) {
     const std::uint64_t sample = std::min(new_end, sample_bytes);
     content_checksum = range_checksum(descriptor, end, new_end, content_checksum);

@@ -13,6 +13,9 @@ struct incarnation {
     // Only the first call synchronises. An entry that is out of date after a power failure still identifies the file.
     void save(const std::filesystem::path& directory);
 
+    // Takes over what other readers have saved.
+    void refresh(const std::filesystem::path& directory);
+
     // Takes the file's bytes before `new_end` into the checksums.
     void extend(int descriptor, std::uint64_t new_end);
     [[nodiscard]] bool has_same_head(int descriptor) const;
@@ -31,6 +34,7 @@ struct incarnation {
     // Not saved:
     std::uint64_t floor = 0;
     bool is_saved = false;
+    bool is_read_here = false;
 };
 
 }  // namespace mqb::file

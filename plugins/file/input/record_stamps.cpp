@@ -1,19 +1,18 @@
 #include "record_stamps.hpp"
 
 #include "file_order.hpp"
+#include "path_pattern.hpp"
 
 namespace mqb::file {
 namespace {
 
-// Hosts that share a group's position share this too. It is hidden from patterns and from the search for rotated files.
-std::filesystem::path incarnation_directory(const sdk::context& context, const config& settings) {
-    if (settings.is_group()) {
-        std::filesystem::path position = settings.position_file(reads_pattern(settings));
-        const std::string name = position.filename();
-        return position.replace_filename(sdk::join(name.starts_with('.') ? "" : ".", name, ".stamps"));
-    }
-    if (context.directory().empty()) return {};
-    return std::filesystem::path(context.directory()) / "stamps";
+// It depends on neither the route, the host nor the group. It is hidden from patterns and from the search for rotated files.
+std::filesystem::path incarnation_directory(const config& settings) {
+    constexpr std::string_view name = ".mqbridge-stamps";
+    const std::string& path = settings.path;
+    if (!settings.checkpoint_directory.empty()) return std::filesystem::path(settings.checkpoint_directory) / name;
+    if (reads_pattern(settings)) return std::filesystem::absolute(std::filesystem::path(pattern_folder(path)) / name);
+    return std::filesystem::absolute(path).replace_filename(name);
 }
 
 }  // namespace
@@ -24,14 +23,10 @@ bool record_stamps::are_possible(const config& settings) {
 }
 
 record_stamps::record_stamps(const sdk::context& context, const config& settings)
-    : host_(context.host()), settings_(settings), is_plain_(settings.packed().is_plain()),
-      directory_(incarnation_directory(context, settings)) {}
+    : host_(context.host()), settings_(settings), is_plain_(settings.packed().is_plain()), directory_(incarnation_directory(settings)) {}
 
 incarnation_table& record_stamps::table() {
     if (table_) return *table_;
-    if (directory_.empty())
-        host_.warning("file source '", settings_.path, "': without a state directory or a group, the next run writes the whole file ",
-                      "again if it has changed or grown");
     const std::string& path = settings_.path;
     return table_.emplace(directory_, reads_pattern(settings_) ? std::string() : path);
 }
@@ -43,7 +38,12 @@ void record_stamps::begin_file(std::uint64_t position) noexcept {
 
 // Appending to an array replaces its closing bracket, which looks like a truncation. Its checksums decide instead.
 void record_stamps::note_truncation(const input_file& input) {
-    if (!settings_.is_array()) table().note_truncation(input);
+    if (settings_.is_array()) return;
+    try {
+        const sdk::unique_fd lock = table().lock(input);
+        table().note_truncation(input);
+    } catch (const std::exception& error) { failure_ = error.what(); }
+    require_intact();
 }
 
 void record_stamps::require_intact() const {
@@ -52,10 +52,8 @@ void record_stamps::require_intact() const {
 
 std::shared_ptr<incarnation> record_stamps::stamp(sdk::batch& batch, std::span<const std::uint64_t> ends, input_file& input) {
     try {
-        if (!current_) {
-            current_ = table().identify(input, previous_end_);
-            log_ = sdk::join("file/", settings_.is_group() ? settings_.group_id.value_or("") : "", current_->path);
-        }
+        const sdk::unique_fd lock = table().lock(input);
+        if (!current_) identify(input);
         for (std::uint32_t i = 0; i < batch.size(); ++i) stamp_record({batch, i}, ends[i], input);
         remember(input);
     } catch (const std::exception& error) { failure_ = error.what(); }
@@ -63,10 +61,23 @@ std::shared_ptr<incarnation> record_stamps::stamp(sdk::batch& batch, std::span<c
     return current_;
 }
 
+void record_stamps::identify(const input_file& input) {
+    current_ = table().identify(input, previous_end_);
+    current_->is_read_here = true;
+    log_ = "file/" + current_->path;
+    if (current_->is_saved) return;
+    if (const auto namesake = table().find_namesake(input))
+        host_.warning("file source '", input.path(), "' looks like a copy of '", namesake->path, "', which has not been truncated, so ",
+                      "its records are written again; use a `path` that does not match copies");
+}
+
 // A drain takes a last record without its delimiter. That record keeps its end when the delimiter has been appended.
 void record_stamps::stamp_record(sdk::added_message message, std::uint64_t end, const input_file& input) {
     const auto is_inside = [&](std::uint64_t position) { return previous_end_ < position && position < end; };
-    if (is_plain_ && is_inside(current_->end)) current_->undelimited_end = current_->end;
+    if (is_plain_ && is_inside(current_->end) && current_->undelimited_end != current_->end) {
+        current_->undelimited_end = current_->end;
+        table().save(*current_);
+    }
     const std::uint64_t earlier_end = current_->undelimited_end;
     if (is_inside(earlier_end) && is_delimiter(input, earlier_end, end)) end = earlier_end;
     writer_.write(message, sdk::position_stamp(log_, current_->name, previous_end_, end, current_->floor));

@@ -27,6 +27,7 @@ public:
 
 private:
     incarnation_table& table();
+    void identify(const input_file& input);
     void stamp_record(sdk::added_message message, std::uint64_t end, const input_file& input);
     [[nodiscard]] bool is_delimiter(const input_file& input, std::uint64_t begin, std::uint64_t end) const;
     void remember(input_file& input);

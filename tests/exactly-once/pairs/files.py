@@ -3,6 +3,7 @@
 import gzip
 import json
 import shutil
+import signal
 import sqlite3
 
 import bridge
@@ -30,10 +31,10 @@ class ChangingFiles(bridge.Case):
         self.file = self.folder / "in.log"
         self.configure()
 
-    def configure(self, **options):
+    def configure(self, name="r", **options):
         source = {"file": {"path": "in.log", "format": "jsonl"} | options}
-        output = {"sqlx": {"url": f"sqlite://{self.folder}/out.db", "table": "t", "columns": "auto"}}
-        self.write("routes.json", json.dumps({"r": {"require": ["exactly_once"], "batch_size": 100, "input": source, "output": output}}))
+        output = {"sqlx": {"url": f"sqlite://{self.folder}/out.db", "table": "t", "columns": "auto", "exactly_once_scope": "r"}}
+        self.write("routes.json", json.dumps({name: {"require": ["exactly_once"], "batch_size": 100, "input": source, "output": output}}))
 
     def launch(self, *arguments):
         host = bridge.Running(self.folder, ["run", "routes.json", *arguments])
@@ -59,6 +60,51 @@ class ChangingFiles(bridge.Case):
         self.assert_drain_adds()
         self.append("\n" + lines(1, 2))
         self.assert_drain_adds(1, 2)
+
+    def test_another_route_name_mode_or_pattern_repeats_nothing(self):
+        for number, options in enumerate(({}, {"name": "renamed"}, {"mode": "group_subscribe", "group_id": "g"}, {"path": "*.log"})):
+            self.configure(**options)
+            self.append(lines(number))
+            self.assert_drain_adds(number)
+
+    def test_two_hosts_agree_on_a_file_that_grows_and_is_truncated(self):
+        self.append(lines(1))
+        first = self.launch("--state-dir", "first")
+        self.until(lambda: self.rows() == [1])
+        self.append(lines(2))
+        self.until(lambda: self.rows() == [1, 2])
+        second = self.launch("--state-dir", "second")
+        second.wait_for("already committed")
+        second.process.send_signal(signal.SIGSTOP)
+        self.file.write_text(lines(3))
+        self.until(lambda: 3 in self.rows())
+        first.process.kill()
+        self.append(lines(4))
+        second.process.send_signal(signal.SIGCONT)
+        self.until(lambda: 4 in self.rows())
+        self.assertEqual(self.rows(), [1, 2, 3, 4])
+        self.assert_drain_adds()
+
+    def test_a_pattern_that_matches_the_copy_of_a_truncated_file_repeats_nothing(self):
+        for name, options in (("a.log", {}), ("b.log", {"mode": "group_subscribe", "group_id": "g"})):
+            self.file = self.folder / name
+            self.configure(path=name + "*", **options)
+            self.append(lines(1, 2))
+            self.assert_drain_adds(1, 2)
+            self.append(lines(3))
+            shutil.copy(self.file, f"{self.file}.1")
+            self.file.write_text(lines(3))
+            self.assert_drain_adds(3, 3)
+            self.assert_drain_adds()
+
+    def test_a_matching_copy_of_an_intact_file_is_written_with_a_warning(self):
+        self.configure(path="in.log*")
+        self.append(lines(1))
+        self.assert_drain_adds(1)
+        shutil.copy(self.file, f"{self.file}.1")
+        host = self.launch("--drain")
+        self.assertEqual((host.end(), self.rows()), (0, [1, 1]))
+        self.assertIn("looks like a copy", host.text)
 
     def test_a_record_that_gets_its_delimiter_later_is_the_same(self):
         self.configure(format="csv")
@@ -113,16 +159,16 @@ class ChangingFiles(bridge.Case):
     def test_without_the_saved_checksums_nothing_is_skipped_or_repeated(self):
         self.append(lines(1, 2))
         self.assert_drain_adds(1, 2)
-        shutil.rmtree(next(self.folder.rglob("stamps")))
+        shutil.rmtree(next(self.folder.rglob(".mqbridge-stamps")))
         self.assert_drain_adds()
-        shutil.rmtree(next(self.folder.rglob("stamps")))
+        shutil.rmtree(next(self.folder.rglob(".mqbridge-stamps")))
         self.file.write_text(lines(1, 3))
         self.assert_drain_adds(1, 3)
 
     def test_damaged_checksums_stop_the_route(self):
         self.append(lines(1))
         self.assert_drain_adds(1)
-        entry = next(self.folder.rglob("stamps/*"))
+        entry = next(self.folder.rglob(".mqbridge-stamps/[0-9]*"))
         entry.write_text("1 2")
         host = self.launch("--drain")
         self.assertEqual((host.end(), self.rows()), (1, [1]), host.text)
