@@ -7,7 +7,10 @@ endif()
 find_package(PkgConfig QUIET)
 pkg_check_modules(nats_client QUIET IMPORTED_TARGET libnats openssl)
 mqb_plugin_needs(nats nats_client_FOUND "nats.c and OpenSSL (Debian: libnats-dev, libssl-dev)")
+if(NOT TARGET mqb::support)
+    mqb_add_room(sdk/lib/support)
+endif()
 
-mqb_add_plugin(nats LIBS PkgConfig::nats_client
+mqb_add_plugin(nats LIBS mqb::support PkgConfig::nats_client
     SOURCES config.cpp connection.cpp connector.cpp consumer.cpp delivery_stamper.cpp gap_monitor.cpp jetstream.cpp message.cpp pending_recovery.cpp
     plugin.cpp publisher.cpp receiver_check.cpp socket_driver.cpp stream_lookup.cpp trust_store.cpp)

@@ -69,7 +69,7 @@ void consumer::open_jetstream() {
     if (consumer_.max_deliver > 0 && connection_->is_driven()) reopen_without_driver();  // it can waste a delivery
     report_limits(stream);
     gaps_->attach(*jetstream_, stream, consumer_);
-    if (stamper_) stamper_->attach(stream, consumer_);
+    if (stamper_) stamper_->attach(stream, consumer_, jetstream_->pin_identity(consumer_.name, stream.identity));
     is_redelivering_ = consumer_.ack_pending != 0;
     if (requires_order_) recovery_.emplace(host(), consumer_.name);
     inbox_ = "_INBOX." + broker::unique_name() + '.';

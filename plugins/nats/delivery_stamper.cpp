@@ -8,13 +8,13 @@ namespace mqb::nats {
 delivery_stamper::delivery_stamper(const config& options)
     : log_(sdk::join("nats:", options.stream.value_or(""), '/', durable_of(options))) {}
 
-void delivery_stamper::attach(const stream_info& stream, const consumer_info& reader) {
+void delivery_stamper::attach(const stream_info& stream, const consumer_info& reader, std::string_view pinned_identity) {
     std::vector<std::string> filters = reader.filters;
     std::ranges::sort(filters);
     std::string selection = "filters";
     for (const std::string& filter : filters) selection += ' ' + filter;
     stream_identity_ = stream.identity;
-    incarnation_ = sdk::join(stream.identity, '/', broker::hex_of(sdk::id_from_text(selection).data()).substr(24));
+    incarnation_ = sdk::join(pinned_identity, '/', broker::hex_of(sdk::id_from_text(selection).data()).substr(24));
     begins_.clear();
     floor_ = sdk::floor_tracker();
     previous_ = {};

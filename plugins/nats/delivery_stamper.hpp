@@ -7,7 +7,7 @@
 
 namespace mqb::nats {
 
-// A position is a stream sequence. The incarnation is the stream's creation time with the consumer's filters, because a floor also
+// A position is a stream sequence. The incarnation is the stream's pinned identity with the consumer's filters, because a floor also
 // covers the messages that those leave out.
 //
 // The floor follows this input's acknowledgements, and the server's where other clients leave gaps. The server's floor also passes
@@ -17,7 +17,7 @@ class delivery_stamper {
 public:
     explicit delivery_stamper(const config& options);
 
-    void attach(const stream_info& stream, const consumer_info& reader);
+    void attach(const stream_info& stream, const consumer_info& reader, std::string_view pinned_identity);
     void note_arrival(const delivery& delivered);
     // `is_final`: it will not be redelivered.
     void note_release(const delivery& delivered, bool is_final);

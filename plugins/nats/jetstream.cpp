@@ -1,10 +1,14 @@
 #include "jetstream.hpp"
 
+#include "support/json_of.hpp"
+
 namespace mqb::nats {
 
 namespace {
 
 using sdk::json_value;
+
+constexpr std::string_view identity_label = "mqbridge-incarnation=";
 
 // The value at a path of member names; null if it is missing.
 const json_value& at(const json_value& in, std::string_view path) {
@@ -286,6 +290,29 @@ consumer_info jetstream::require_consumer(bool from_start) {
         throw sdk::bad_config("durable: \"", name, "\" reads the subject ", listed(found.filters), ", not ",
                               listed(config_.subject.names()));
     return found;
+}
+
+// A server can report another creation time after a stream update and a restart. A consumer never outlives its stream.
+std::string jetstream::pin_identity(const std::string& consumer_name, const std::string& current) {
+    const std::string path = *config_.stream + '.' + consumer_name;
+    const json_value info = request("CONSUMER.INFO." + path);
+    require(info, "consumer of the stream");
+    const std::string& description = at(info, "config.description").text;
+    for (const std::string& word : broker::split(description, ' '))
+        if (word.starts_with(identity_label)) return word.substr(identity_label.size());
+    json_value settings = at(info, "config");
+    std::erase_if(settings.members, [](const sdk::json_member& member) { return member.name == "description"; });
+    const std::string label = sdk::join(identity_label, current);
+    settings.members.push_back(
+        {"description", {sdk::json_kind::text, false, description.empty() ? label : description + ' ' + label, {}, {}}});
+    const std::string body = sdk::join(R"({"stream_name":)", json_of(*config_.stream), R"(,"config":)", support::json_of(settings), '}');
+    try {
+        require(request("CONSUMER.DURABLE.CREATE." + path, body), "consumer of the stream");
+    } catch (const sdk::failure& error) {
+        throw sdk::failure(error.answer, sdk::join("exactly_once needs \"", label, "\" in the description of the consumer \"",
+                                                   consumer_name, "\"; add it, or let this user update the consumer: ", error.what()));
+    }
+    return current;
 }
 
 consumer_info jetstream::consumer(const std::string& name) {

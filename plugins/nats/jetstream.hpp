@@ -48,6 +48,8 @@ public:
     bool may_store(const std::string& subject);
     // An existing consumer is checked and never changed. `from_start` overrides where a new one starts.
     consumer_info require_consumer(bool from_start);
+    // The identity that the consumer's description records for its stream. If it has none, `current` is added to it.
+    std::string pin_identity(const std::string& consumer_name, const std::string& current);
     // Sends `word` for each sequence from `first` to the last delivered one, and waits until the server has processed them.
     void acknowledge_from(const consumer_info& reader, std::int64_t first, const std::string& word);
     consumer_info consumer(const std::string& name);

@@ -48,6 +48,26 @@ class JetStreamHistory(History, pair.Harness):
     source_kind = JetStreamLog
 
 
+class JetStreamUpdate(pair.Harness):
+    source_kind = JetStreamLog
+    output_kind = ends.PostgresOutput
+
+    def test_an_updated_stream_keeps_its_identity_through_a_restart(self):
+        """NATS 2.9 then reports the time of its previous start as the creation time."""
+        self.prepare()
+        source = self.source
+        self.wait("another second", lambda: int(time.time()) > source.created)
+        source.crash_server()
+        source.run(source.streams().update_stream(**source.settings | {"max_msgs": 100_000}))
+        self.run_route()
+        self.interrupt(1, "commit", self.host.process.kill)
+        self.host.end()
+        source.crash_server()
+        self.run_route()
+        self.send(10)
+        self.assertEqual(self.finish(), [])
+
+
 class JetStreamHistoryInKafka(JetStreamHistory):
     output_kind = ends.KafkaOutput
     test_the_stored_positions_of_filtering_replicas_shrink = None  # it reads an SQL table
