@@ -63,7 +63,8 @@ sdk::promises consumer::promise(const capture_config& with) {
 sdk::promises consumer::promise(const mysql::capture_settings& settings) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
-    if (reads_only_changes(settings)) all.set(MQB_GIVES_STAMPS);
+    // By default, the position belongs to one host and one route name. Another host or name would start at the end of the log.
+    if (reads_only_changes(settings) && settings.cursor_id && settings.checkpoint_store) all.set(MQB_GIVES_STAMPS);
     return settings.consume == capture_mode::snapshot ? all.finite() : all.keeps_position();
 }
 

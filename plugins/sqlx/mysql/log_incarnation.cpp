@@ -13,6 +13,9 @@ position furthest_in(const std::string& record) {
     return position::parse(record.substr(0, size));
 }
 
+// Hosts that begin at the same transaction agree without a record. A later one must differ, since its floor covers what it never read.
+std::string first_name(const position& start) { return std::to_string(mqb_get_le(sdk::stamp_hash_of(start.gtids.text()).data(), 8)); }
+
 }  // namespace
 
 log_incarnation::log_incarnation(const support::checkpoint_context& context, const capture_settings& settings)
@@ -22,8 +25,9 @@ log_incarnation::log_incarnation(const support::checkpoint_context& context, con
 void log_incarnation::open(const session& link, const position& start, bool is_new_stream, support::interrupter& cancellation) {
     is_saved_ = true;
     const std::string record = record_.load();
-    name_ = record.empty() ? start.context->id : record.substr(record.find('\n') + 1);
-    furthest_ = record.empty() ? start : furthest_in(record);
+    name_ = record.empty() ? first_name(start) : record.substr(record.find('\n') + 1);
+    furthest_ = record.empty() || name_.empty() ? start : furthest_in(record);
+    if (name_.empty()) name_ = start.context->id;
     const bool starts_at_end = is_new_stream && !start.has_rows;
     bool is_renewed = starts_at_end;
     try {
@@ -32,7 +36,7 @@ void log_incarnation::open(const session& link, const position& start, bool is_n
         if (!is_new_stream) throw;
         is_renewed = true;
     }
-    if (is_renewed) name_ = start.context->id;
+    if (is_renewed && !record.empty()) name_ = start.context->id;
     if (is_renewed || start.gtids.contains(furthest_.gtids)) furthest_ = start;
     incarnation_ = sdk::join(name_, '/', numbering_signature(start.context->options));
     is_saved_ = false;
@@ -59,9 +63,9 @@ void log_incarnation::save() {
     is_saved_ = true;
 }
 
-// Without the record, the stream that continues behind that transaction is a new incarnation.
+// Without a name in the record, the stream that continues behind that transaction is a new incarnation.
 void log_incarnation::stop() {
-    if (has_gone_back_) record_.save({});
+    if (has_gone_back_) record_.save(sdk::join(furthest_.text(), '\n'));
 }
 
 }  // namespace mqb::sqlx::mysql

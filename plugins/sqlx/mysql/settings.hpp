@@ -61,7 +61,10 @@ struct capture_settings : server_settings, events::format_settings {
                    option("checkpoint_store", &self::checkpoint_store)
                        .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                        .not_empty()
-                       .warns(needs_log)
+                       .warns(R"([{"with":{"consume":"snapshot"},"text":"has no effect with consume: snapshot"},)"
+                              R"({"unset":true,"warn":true,"local_state":true,"text":"the position is saved in the state directory"},)"
+                              R"({"matches":"[/.]*","local_state":true,"text":"the position is saved in a file"},)"
+                              R"({"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
                        .doc("The file or store that holds the position and the progress of snapshots. The default is in the state "
                             "directory.")) +
                mysql_format_options() + server_options() + source_options();

@@ -40,7 +40,8 @@ class PostgresChanges(Changes, postgres_cdc.Capture):
 
 
 class MySqlChanges(Changes, mysql_cdc.Capture):
-    pass
+    def input(self):
+        return {"mysql_cdc": super().input()["mysql_cdc"] | {"cursor_id": "changes"}}
 
 
 class SharedCheckpoints:
@@ -158,6 +159,20 @@ class PostgresHistories(Histories, pair.Harness):
 
 class MySqlHistories(Histories, pair.Harness):
     source_kind = MySqlChanges
+
+    def test_a_held_checkpoint_lock_is_reported_and_retried(self):
+        self.run_route()
+        with open(f"{self.source.checkpoints}.lock", "w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.send(10)
+            self.host.wait_for("another process has held")
+        self.assertEqual(self.finish(), [])
+
+    def test_hosts_that_begin_at_one_transaction_agree_without_a_checkpoint(self):
+        self.source.options = {"start_gtids": self.server.gtids()}
+        for _ in range(2):
+            self.source.checkpoints.unlink()
+            self.deliver(10)
 
     def test_a_log_that_was_reset_is_new(self):
         self.deliver(100)
