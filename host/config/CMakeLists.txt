@@ -35,6 +35,7 @@ add_library(mqb_config STATIC
     schema_validator.cpp
     secret_file.cpp
     settings.cpp
+    stamp_advice.cpp
     steps.cpp
     store_shape.cpp
     syntax_hints.cpp

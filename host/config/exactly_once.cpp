@@ -3,6 +3,7 @@
 #include "core/expressions/program.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "host/config/stamp_advice.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -99,6 +100,11 @@ bool has_changing_condition(const core::endpoint_definition& choice) {
     });
 }
 
+std::string requirements_of(const core::endpoint_definition& endpoint, core::side which) {
+    const std::string_view needed = stamp_requirements(endpoint.type, which);
+    return needed.empty() ? std::string{} : " (it needs " + std::string{needed} + ')';
+}
+
 class stamp_check {
 public:
     stamp_check(const core::route_definition& route, const known_types& types) : route_(route), types_(types) {}
@@ -115,18 +121,19 @@ private:
     [[nodiscard]] std::string of_input(const core::endpoint_definition& input) const {
         if (core::stamping_middleware(input, types_.middlewares) == nullptr &&
             !core::leaf_promises(input, core::consumer_side, core::gives_stamps, types_.endpoints))
-            return name_of(input) +
-                   " gives messages no lasting position or id with these options; see docs/exactly-once.md, or declare an id with the "
-                   "middleware unique_id";
+            return name_of(input) + " gives messages no lasting position or id with these options" +
+                   requirements_of(input, core::consumer_side) +
+                   "; see docs/exactly-once.md, or declare an id with the middleware unique_id";
+        if (reads_uncommitted(input))
+            return name_of(input) + " would deliver the records of aborted transactions; remove isolation.level=read_uncommitted";
         return of_middlewares(input, core::consumer_side, core::gives_stamps);
     }
 
     [[nodiscard]] std::string of_output(const core::endpoint_definition& output) const {
         if (output.type != "switch" && output.type != "null" &&
             !core::leaf_promises(output, core::publisher_side, core::commits_stamps, types_.endpoints))
-            return name_of(output) +
-                   " cannot write a message and its position or id in one transaction with these options; docs/exactly-once.md lists the "
-                   "outputs that can";
+            return name_of(output) + " cannot write a message and its position or id in one transaction with these options" +
+                   requirements_of(output, core::publisher_side) + "; docs/exactly-once.md lists the outputs that can";
         if (output.type == "switch" && has_changing_condition(output))
             return name_of(output) +
                    " could send a redelivered message to another branch; remove the time or random value from its conditions";
@@ -142,6 +149,8 @@ private:
             if (middleware.type == "retry")
                 return name_of(middleware) +
                        " could give up on a message that the output has committed; remove it, since the route retries by itself";
+            if (const std::string_view defect = id_defect(middleware); !defect.empty())
+                return name_of(middleware) + " does not identify a message: " + std::string{defect} + "; use a value that the sender sets";
             if (!keeps(middleware, which, role, types_))
                 return name_of(middleware) + " may keep state, have effects of its own or lose a message's position or id";
         }
@@ -187,6 +196,33 @@ void add_stamp_limits(const core::endpoint_definition& input, const known_types&
         add_limits_of(*origin, types.middlewares.find(origin->type)->schema(), limits);
     else
         add_limits_of(input, types.endpoints.find(input.type)->schema(), limits);
+    if (const std::string_view limit = position_limit(input); !limit.empty()) limits.push_back(name_of(input) + ": " + std::string{limit});
+}
+
+std::string exactly_once_warning(const core::route_definition& route, const known_types& types) {
+    if (!route.requires_exactly_once) {
+        for (const scope_use& use : scopes_of(route))
+            if (use.is_explicit) return use.path + ".exactly_once_scope has no effect without require: [exactly_once]";
+        return {};
+    }
+    const core::middleware_definition* const origin = core::stamping_middleware(route.input, types.middlewares);
+    const auto promises = [&](std::uint32_t flag) { return core::leaf_promises(route.input, core::consumer_side, flag, types.endpoints); };
+    const bool starts_again = route.input.type == "file" || route.input.type == "sqlx" || promises(core::promises::finite);
+    if (origin == nullptr || !starts_again || promises(core::promises::keeps_position)) return {};
+    return name_of(route.input) + " saves no position, so each start writes again the messages that are older than the retention of " +
+           name_of(*origin) + ", or were written before it was added; make the input save its position" +
+           (route.input.type == "file" ? " with mode: group_subscribe" : "");
+}
+
+std::string scope_owners::claim(const core::route_definition& route, const known_types& types) {
+    if (!core::uses_stamps(route, types.endpoints)) return {};
+    for (const scope_use& use : scopes_of(route)) {
+        const std::string& owner = routes_.try_emplace({use.url, use.scope}, route.name).first->second;
+        if (owner != route.name)
+            return use.path + " shares the scope '" + use.scope + "' with the route " + owner +
+                   ", so each would skip what the other has written; give each route its own exactly_once_scope";
+    }
+    return {};
 }
 
 }  // namespace mqb::config

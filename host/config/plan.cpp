@@ -67,6 +67,8 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         const std::string text = shortfall(wanted.what, *route.has);
         if (!text.empty()) to.error(wanted.at, wanted.path, text);
     }
+    if (const std::string text = exactly_once_warning(route.definition, types); obstacle.empty() && !text.empty())
+        to.warning(from.at, from.path, text);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
@@ -199,8 +201,13 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     std::vector<planned_route> out;
     endpoint_planner each{types, set.names, to, secrets};
     std::vector<const endpoint_shape*> omitted_outputs;
+    scope_owners scopes;
     for (const route_file& file : set.files)
-        for (const route_shape& route : file.routes) out.push_back(plan(route, each, types, to, omitted_outputs));
+        for (const route_shape& route : file.routes) {
+            const planned_route& planned = out.emplace_back(plan(route, each, types, to, omitted_outputs));
+            if (!planned.is_enabled || !planned.has) continue;
+            if (const std::string text = scopes.claim(planned.definition, types); !text.empty()) to.error(route.at, route.path, text);
+        }
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);
     refuse_split_resources(each.process_resources(), out, to);

@@ -24,7 +24,9 @@ void check_properties(std::string_view field, const properties& all) {
             throw sdk::bad_config(field, ": ", pair[0], " must be ", found->second);
         if (pair[0] == "group.id") throw sdk::bad_config(field, ": set group_id instead of group.id");
         if (pair[0] == "transactional.id")
-            throw sdk::bad_config(field, ": transactional.id: set require: [exactly_once] on the route, and transactional_id on its input");
+            throw sdk::bad_config(field,
+                                  ": transactional.id: remove it; a route with require: [exactly_once] chooses its own, or takes the "
+                                  "transactional_id of a Kafka input");
         if (const std::string why = set_property(trial, pair[0], pair[1]); !why.empty()) throw sdk::bad_config(field, ": ", why);
     }
 }

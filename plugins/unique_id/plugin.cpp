@@ -2,6 +2,7 @@
 #include "config.hpp"
 
 #include "payload/consumer.hpp"
+#include "support/retention_record.hpp"
 
 #include <mqb/support.h>
 #include <mqb/sdk.hpp>
@@ -16,7 +17,10 @@ public:
     consumer(const sdk::context& context, const config& settings)
         : payload::consumer(context, {.name = "unique_id", .passes_all = !sdk::must_give_stamps(context)}), template_{settings.id.number},
           retention_(settings.retention_time()) {
-        if (!sdk::must_give_stamps(context)) context.host().warning("unique_id has no effect without `require: [exactly_once]`");
+        if (sdk::must_give_stamps(context))
+            support::warn_if_retention_raised(context, retention_);
+        else
+            context.host().warning("unique_id has no effect without `require: [exactly_once]`");
     }
 
     static void promise(const config& /*settings*/, sdk::promises& inner) noexcept {

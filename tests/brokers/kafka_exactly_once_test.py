@@ -244,12 +244,24 @@ class Transactions(Case):
         got = self.stable_values(out, 1)
         self.assertEqual(got, sent[-len(got) :])
 
+    def check_connections(self, target, **options):
+        self.write("check.json", json.dumps({"r": route(self.source(), target, **ONCE, **options)}))
+        return self.bridge("check", "check.json", "--connect")
+
+    def test_check_needs_no_state_topic_within_one_cluster(self):
+        self.topic()
+        target = self.server.output(self.topic("-out"), create_topic=False)
+        checked = self.check_connections(target, dead_letters={"endpoint": target})
+        self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)
+
     def test_another_cluster_is_refused_when_connecting(self):
         self.topic()
         other = servers.Kafka()
         other.environ["MQB_KAFKA_CLUSTER"] = "MQBridgeTestCluster_BBA"
         with other:
             running = self.drain(self.source(), other.output(self.name), code=1, **ONCE)
+            checked = self.check_connections(other.output(self.name))
+        self.assertIn("set exactly_once_scope on the output", checked.stdout + checked.stderr)
         self.assertIn("all kafka endpoints of the route in one cluster", running.text)
         self.assertIn("set exactly_once_scope on the output", running.text)
 

@@ -1,4 +1,5 @@
 mqb_add_python_test(e2e.exactly_once exactly-once/host_test.py PLUGINS file pack split sqlx unique_id)
+mqb_add_python_test(e2e.exactly_once_check exactly-once/check_test.py PLUGINS amqp etcd file http kafka sqlx unique_id)
 
 # Exactly once between systems: one test for each class in pairs/.
 function(mqb_add_pair file class)
@@ -23,6 +24,7 @@ mqb_add_pair(from_redis RedisToPostgres PLUGINS redis_streams sqlx CONFIGURATION
 mqb_add_pair(from_kafka KafkaHistory PLUGINS kafka sqlx CONFIGURATIONS long)
 mqb_add_pair(from_jetstream JetStreamHistory PLUGINS nats sqlx)
 mqb_add_pair(from_jetstream JetStreamHistoryInKafka PLUGINS nats kafka CONFIGURATIONS long)
+mqb_add_pair(from_jetstream JetStreamUpdate PLUGINS nats sqlx CONFIGURATIONS long)
 mqb_add_pair(from_redis RedisHistory PLUGINS redis_streams sqlx)
 mqb_add_pair(tables JetStreamToPostgresCopy PLUGINS nats sqlx CONFIGURATIONS long)
 mqb_add_pair(tables JetStreamToMariaDb PLUGINS nats sqlx CONFIGURATIONS long)

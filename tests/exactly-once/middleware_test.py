@@ -107,11 +107,11 @@ class Middleware(bridge.Case):
         self.assertIn("the message has no id", running.text)
         self.assertEqual(self.rows(), [])
 
-    def test_generated_id_fails_the_route(self):
+    def test_generated_id_is_refused(self):
         self.feed(1)
-        running = self.run_route(self.route({"unique_id": {"id": "${gen:uuid}"}}))
-        self.assertIn("two values for one message", running.text)
-        self.assertEqual(self.rows(), [])
+        result = self.bridge("run", self.route({"unique_id": {"id": "${gen:uuid}"}}), "--drain")
+        self.assertIn("does not identify a message", result.stderr)
+        self.assertEqual((result.returncode, self.rows()), (2, []))
 
     def test_id_without_the_requirement_warns(self):
         self.feed({"id": 1}, {"id": 1}, {})

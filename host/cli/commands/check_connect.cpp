@@ -1,11 +1,13 @@
 #include "host/cli/commands/check_connect.hpp"
 
+#include "core/route/stamp_roles.hpp"
 #include "host/cli/admin/client.hpp"
 #include "host/cli/commands/check_coordinator.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/state_option.hpp"
 #include "host/cli/routes/local_files.hpp"
 #include "host/cli/routes/supervisor.hpp"
+#include "host/config/stamp_advice.hpp"
 
 #include <boost/json/parse.hpp>
 
@@ -112,6 +114,7 @@ public:
         d.dead_letters.endpoint.reset();
         d.input = which == core::consumer_side ? std::move(what) : placeholder(core::consumer_side);
         d.output = which == core::publisher_side ? std::move(what) : placeholder(core::publisher_side);
+        if (of.requires_exactly_once) keep_role(of, d, which);
         // One connection tells what there is to tell.
         d.concurrency = 1;
         plan_.push_back(std::move(made));
@@ -143,6 +146,17 @@ public:
     }
 
 private:
+    // The placeholder must not change how an endpoint takes part in exactly once. Whether servers with different URLs can share a
+    // transaction shows only when both ends are open.
+    void keep_role(const core::route_definition& route, core::route_definition& trial, core::side which) const {
+        const bool is_for_dead_letters = which == core::publisher_side && trial.output.path != route.output.path;
+        const bool uses_stamps = core::uses_stamps(route, types_.endpoints);
+        if (is_for_dead_letters || uses_stamps != core::uses_stamps(trial, types_.endpoints))
+            trial.requires_exactly_once = false;
+        else if (!uses_stamps && config::names_other_servers(route))
+            trial.output = route.output;
+    }
+
     // Empty if the running host does not stand in the way of this endpoint.
     [[nodiscard]] std::string use_by_host(const config::planned_route& route, const core::endpoint_definition& endpoint) const {
         const auto listener = route.listeners.find(endpoint.path);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "support/id_retention.hpp"
+#include "support/retention_record.hpp"
 
 #include <mqb/sdk/stamp.hpp>
 
@@ -11,6 +12,7 @@ class id_stamper {
 public:
     id_stamper(const sdk::context& context, std::string_view retention)
         : is_required_(sdk::must_give_stamps(context)), retention_(parse_id_retention(retention)) {
+        if (is_required_) warn_if_retention_raised(context, retention_);
         if (!is_required_ && retention != default_id_retention)
             context.host().warn("id_retention has no effect unless the route requires exactly_once and uses the broker's ids");
     }
