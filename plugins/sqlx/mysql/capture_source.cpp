@@ -195,6 +195,7 @@ private:
         session_->announce(position_.context->id);
         if (is_fresh_) saved_progress_.save({});
         if (is_fresh_ || is_receiving_) save(position_);
+        if (is_fresh_) host_.info("a new capture begins after the GTIDs '", position_.gtids.text(), "'; earlier changes are not read");
         using enum snapshots::history;
         const snapshots::history past = std::exchange(is_fresh_, false) ? fresh : unfinished;
         start_snapshots(position_.has_rows ? finished : past);

@@ -160,6 +160,11 @@ class PostgresHistories(Histories, pair.Harness):
 class MySqlHistories(Histories, pair.Harness):
     source_kind = MySqlChanges
 
+    def test_only_a_new_capture_logs_where_it_begins(self):
+        self.assertIn("a new capture begins after", self.host.text)
+        self.deliver(1)
+        self.assertNotIn("a new capture begins after", self.host.text)
+
     def test_a_held_checkpoint_lock_is_reported_and_retried(self):
         self.run_route()
         with open(f"{self.source.checkpoints}.lock", "w") as lock:
