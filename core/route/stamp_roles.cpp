@@ -57,6 +57,7 @@ const middleware_definition* stamping_middleware(const endpoint_definition& inpu
 bool handles_stamps(const route_definition& route, const std::vector<nested_definition>& component,
                     const CustomMiddlewareFactory& middlewares) {
     if (is_in_output(route.output, component)) return true;
+    if (!route.replayed_route.empty() && &route.input.nested == &component) return true;  // unique_id passes the replay's flags on
     const middleware_definition* const origin = stamping_middleware(route.input, middlewares);
     for (const middleware_definition& middleware : route.input.middlewares) {
         if (&middleware.nested == &component) return true;

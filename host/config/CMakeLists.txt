@@ -2,6 +2,7 @@
 add_library(mqb_config STATIC
     content_warnings.cpp
     cycles.cpp
+    declared_ids.cpp
     document.cpp
     dotenv.cpp
     endpoint_planner.cpp

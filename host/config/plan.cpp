@@ -1,6 +1,7 @@
 #include "host/config/plan.hpp"
 
 #include "core/route/stamp_roles.hpp"
+#include "host/config/declared_ids.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 
@@ -56,9 +57,11 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     std::string obstacle;
     if (route.definition.requires_exactly_once) {
         obstacle = route.has->how == delivery::at_most_once ? route.has->weakness : exactly_once_obstacle(route.definition, types);
+        if (obstacle.empty()) obstacle = shared_id_obstacle(route.definition.input);
         if (obstacle.empty()) {
             route.has->how = delivery::exactly_once;
             route.has->weakness.clear();
+            add_declared_id_limits(route.definition, route.limits);
             if (uses_stamps) add_stamp_limits(route.definition.input, types, route.limits);
         }
     }

@@ -151,7 +151,7 @@ core::result<bool> dead_letter_source::fill(batch& to, const core::receive_call&
             if (!content) return content.error();
             at_ = head.id;
             if (!*content) continue;
-            if (gives_stamps_) stamp_for_replay(head, **content);
+            if (gives_stamps_) stamp_for_replay(head, **content, !admits_, now_ns());
             bytes += head.size + (*content)->metadata.size();
             ++given_;
             to.add(head, std::move(**content));

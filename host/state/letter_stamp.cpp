@@ -3,6 +3,7 @@
 #include "core/expressions/library/digests.hpp"
 #include "host/state/metadata_entry.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace mqb::state {
@@ -12,6 +13,10 @@ namespace {
 constexpr std::uint8_t stamp_type = 255;
 constexpr std::uint32_t position_kind = 1;
 constexpr std::uint32_t id_kind = 2;
+constexpr std::uint16_t replay_flag = 1;
+constexpr std::uint16_t edited_flag = 2;
+constexpr std::uint16_t forced_flag = 4;
+constexpr std::size_t flags_offset = 2;
 constexpr std::size_t head_size = 8;
 constexpr std::size_t field_size = 16;  // of a position or a hash
 constexpr std::size_t position_size = head_size + 3 * field_size;
@@ -47,15 +52,21 @@ void append_number(std::string& to, std::uint64_t value, std::size_t size) {
     for (std::size_t i = 0; i < size; ++i) to += static_cast<char>(value >> (8 * i));
 }
 
-void append_id_stamp(std::string& metadata, std::string_view identity) {
-    append_number(metadata, stamp_type, 2);
-    append_number(metadata, stamp_key.size(), 2);
-    append_number(metadata, id_size, 4);
-    metadata += stamp_key;
-    append_number(metadata, id_kind, head_size);
-    metadata += hash_of(identity);
-    metadata.append(field_size, '\0');  // no digest: an edited letter is still the same message
-    append_number(metadata, replay_retention.count(), 8);
+std::string id_stamp_of(const letter& record, const letter_content& content) {
+    std::string identity = "letter:" + std::to_string(record.id) + ':' + std::to_string(record.first_at) + ':';
+    identity.append(content.message_id.begin(), content.message_id.end());
+    std::string stamp;
+    append_number(stamp, id_kind, head_size);
+    stamp += hash_of(identity);
+    stamp.append(field_size, '\0');  // no digest: an edited letter is still the same message
+    append_number(stamp, replay_retention.count(), 8);
+    return stamp;
+}
+
+std::size_t size_without_parts(std::string_view stamp) {
+    if (read_number(stamp, 2) == id_kind) return id_size;
+    const std::size_t names_size = read_number(stamp.substr(4), 2) + read_number(stamp.substr(6), 2);
+    return std::min(stamp.size(), position_size + field_size + names_size);
 }
 
 }  // namespace
@@ -80,14 +91,18 @@ bool has_position_stamp(const letter& record) {
     return record.source.find(member) != std::string::npos;
 }
 
-void stamp_for_replay(const letter& record, letter_content& content) {
-    std::string identity = stamp_identity(content.metadata);
-    if (identity.starts_with(id_prefix)) return;
-    if (identity.empty()) {
-        identity = "letter:" + std::to_string(record.id) + ':' + std::to_string(record.first_at) + ':';
-        identity.append(content.message_id.begin(), content.message_id.end());
-    }
-    append_id_stamp(content.metadata, identity);
+void stamp_for_replay(const letter& record, letter_content& content, bool is_forced, std::uint64_t now_ns) {
+    std::string& metadata = content.metadata;
+    std::string stamp = stamp_identity(metadata).empty() ? id_stamp_of(record, content) : std::string{last_stamp(metadata)};
+    const bool is_edited = record.source.find(R"("edited_at":)") != std::string::npos;
+    stamp[flags_offset] = static_cast<char>(replay_flag + (is_edited ? edited_flag : 0) + (is_forced ? forced_flag : 0));
+    std::string age_ms;
+    append_number(age_ms, (now_ns - std::min(now_ns, record.first_at)) / 1'000'000, 8);
+    stamp.insert(size_without_parts(stamp), age_ms);
+    append_number(metadata, stamp_type, 2);
+    append_number(metadata, stamp_key.size(), 2);
+    append_number(metadata, stamp.size(), 4);
+    metadata.append(stamp_key).append(stamp);
 }
 
 }  // namespace mqb::state

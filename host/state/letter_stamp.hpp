@@ -15,7 +15,7 @@ inline constexpr std::string_view stamp_key = "mqb.src.stamp";
 
 [[nodiscard]] bool has_position_stamp(const letter& record);
 
-// Gives the letter an id stamp unless it has one. The output would skip its position, which was settled when the letter was stored.
-void stamp_for_replay(const letter& record, letter_content& content);
+// Marks the letter's stamp as a replay. A letter without a stamp gets an id.
+void stamp_for_replay(const letter& record, letter_content& content, bool is_forced, std::uint64_t now_ns);
 
 }  // namespace mqb::state

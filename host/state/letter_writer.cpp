@@ -170,7 +170,11 @@ std::string letter_writer::fault_in_room(burial& one, std::uint64_t taken, room&
                    "): set dead_letters.endpoint for this route";
         needed += bytes;
     }
-    if (one.max_bytes != 0 && needed > one.max_bytes - std::min(taken, one.max_bytes))
+    // An exactly-once output repeats its refusals until they are stored, so no repair would make such a batch smaller.
+    const bool may_exceed = taken == 0 && std::ranges::all_of(one.call->letters, [](const core::dead_letter& letter) {
+                                return !stamp_identity(letter.what->metadata.text()).empty();
+                            });
+    if (one.max_bytes != 0 && !may_exceed && needed > one.max_bytes - std::min(taken, one.max_bytes))
         return "the dead letters of route \"" + *one.route + "\" have reached dead_letters.max_bytes (" + size_text(taken) + " of " +
                size_text(one.max_bytes) + " are used, " + size_text(needed) + " more are needed): replay or purge some, or raise the limit";
     // Once in the journal, which is given back, and once in the database, where free pages are taken first.

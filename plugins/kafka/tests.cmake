@@ -14,4 +14,4 @@ mqb_add_python_test(e2e.broker_kafka_logins brokers/kafka_logins_test.py PLUGINS
 mqb_add_python_test(e2e.kafka_mirror brokers/kafka_mirror_test.py -k Mirror PLUGINS kafka COST 40)
 mqb_add_python_test(e2e.kafka_mirrormaker brokers/kafka_mirror_test.py -k Takeover PLUGINS kafka CONFIGURATIONS long)
 mqb_add_python_test(e2e.kafka_distance brokers/kafka_distance_test.py PLUGINS kafka COST 25)
-mqb_add_python_test(e2e.kafka_stamps brokers/kafka_stamps_test.py PLUGINS kafka split unique_id COST 40)
+mqb_add_python_test(e2e.kafka_stamps brokers/kafka_stamps_test.py PLUGINS kafka split unique_id COST 70)

@@ -21,6 +21,7 @@ bool consumer::open_next(packed_batch& from, const mqb_message& whole, std::vect
     if (!why.empty()) return out.push_back(refused(from.next, why)), false;
     const std::uint64_t count = from.at.members.left();
     if (count == 0) return out.push_back({from.next, MQB_ACK, "filtered", {}}), false;
+    from.at.contents = payload::contents_of(sdk::metadata_view(whole.metadata), std::array{sdk::view(whole.payload)});
     payload::tally& begun = from.tallies[from.next];
     begun.count = begun.left = count;
     return true;
@@ -35,7 +36,7 @@ void consumer::add(packed_batch& from, const mqb_message& whole, payload::part& 
     m.metadata = {};
     metadata_.clear();
     one.add_metadata(metadata_);
-    payload::stamp_part(sdk::metadata_view(whole.metadata), from.at.given, metadata_);
+    payload::stamp_part(sdk::metadata_view(whole.metadata), from.at.given, metadata_, from.at.contents);
     if (!metadata_.empty()) {
         payload::byte_block& kept = to.bytes.emplace_back();
         kept.append(sdk::view(metadata_.buffer()));

@@ -22,6 +22,7 @@ struct packed_batch final : payload::expanding_batch {
     struct place {
         reader members;
         std::uint64_t given = 0;
+        std::uint64_t contents = 0;
     };
     place at;
 

@@ -53,8 +53,6 @@ struct config : formats::format_options {
     bool decodes() const { return !is_array() && format.name() != "lines"; }
     std::uint64_t decoded_limit() const { return max_decoded_bytes.value_or(128 << 20); }
     formats::format_options for_layer() const;
-    // A hash of the options that decide which element has which index. Exactly-once outputs store it, so it never changes.
-    std::uint32_t numbering() const;
 };
 
 }  // namespace mqb::splitting

@@ -29,7 +29,7 @@ mqb_buffer copy_into(payload::part& part, std::string_view bytes) {
     return sdk::borrowed(copy.text());
 }
 
-void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint64_t number, std::uint32_t numbering, payload::part& to) {
+void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint64_t number, std::uint64_t contents, payload::part& to) {
     mqb_message made = whole;
     made.payload = element;
     const sdk::message_view source(&whole);
@@ -37,7 +37,7 @@ void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint6
     if (has_source_position(source.metadata())) {
         sdk::metadata_block metadata;
         metadata.append(source.metadata()).number(index_key, static_cast<std::int64_t>(number));
-        payload::stamp_part(source.metadata(), number, metadata, numbering);
+        payload::stamp_part(source.metadata(), number, metadata, contents);
         made.metadata = copy_into(to, sdk::view(metadata.buffer()));
     }
     to.messages.push_back(made);
@@ -52,6 +52,7 @@ struct consumer::split_batch final : payload::expanding_batch {
 
     std::vector<std::string_view> elements;  // of the message `next`; empty: not found yet
     std::size_t given = 0;                   // of those
+    std::uint64_t contents = 0;              // their fingerprint
     payload::byte_block decoded;             // holds the elements, unless they are parts of the payload
 
 private:
@@ -59,8 +60,7 @@ private:
 };
 
 consumer::consumer(const sdk::context& context, const config& settings)
-    : expanding_consumer(context, "split", settings.policy), is_array_(settings.is_array()), numbering_(settings.numbering()),
-      reader_(settings.path) {
+    : expanding_consumer(context, "split", settings.policy), is_array_(settings.is_array()), reader_(settings.path) {
     if (settings.decodes()) decoder_.emplace(context, settings);
     for (const std::string& warning : settings.format_warnings()) context.host().warning("split: ", warning);
 }
@@ -82,6 +82,7 @@ bool consumer::find_elements(split_batch& from, const mqb_message& whole, std::v
         out.push_back(error.empty() ? payload::left_out{from.next, MQB_ACK, "filtered", {}} : refused(from.next, error));
         return false;
     }
+    from.contents = payload::contents_of(sdk::metadata_view(whole.metadata), from.elements);
     if (from.given == 0) from.tallies[from.next].count = from.tallies[from.next].left = from.elements.size();
     return true;
 }
@@ -99,7 +100,7 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
                 return;
             bytes += size;
             const mqb_buffer buffer = decoder_ ? copy_into(to, element) : part_of(whole, element);
-            add_element(whole, buffer, from.given, numbering_, to);
+            add_element(whole, buffer, from.given, from.contents, to);
             to.index.push_back(from.next);
         }
         from.elements.clear();

@@ -21,7 +21,6 @@ private:
     bool find_elements(split_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out);
 
     const bool is_array_;
-    const std::uint32_t numbering_;
     array_reader reader_;
     std::optional<record_decoder> decoder_;
 };

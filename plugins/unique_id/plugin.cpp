@@ -6,7 +6,7 @@
 
 #include <mqb/support.h>
 #include <mqb/sdk.hpp>
-#include <mqb/sdk/stamp.hpp>
+#include <mqb/sdk/stamp_verdict.hpp>
 
 namespace mqb::unique_id {
 
@@ -41,9 +41,18 @@ private:
             return std::nullopt;
         }
         if (!is_template_checked_) check_template(message);
+        const sdk::stamp earlier = sdk::stamp_of(sdk::metadata_view(message.metadata)).value_or(sdk::stamp());
+        // The output cannot tell that such an id has siblings, which can be older than the dead letter.
+        if (!earlier.parts.empty() && !earlier.is_forced() && earlier.age > retention_ / 2) {
+            why = std::string_view(sdk::refusal_text(sdk::stamp_verdict::parts_expired));  // GCC 12 warns wrongly about a move
+            return std::nullopt;
+        }
+        sdk::stamp declared = sdk::id_stamp(id_, sdk::view(message.payload), retention_);
+        declared.flags = earlier.flags;
+        declared.age = earlier.age;
         metadata_.clear();
         metadata_.append_without(sdk::metadata_view(message.metadata), [](std::string_view key) { return key == MQB_STAMP_KEY; });
-        stamps_.write(metadata_, sdk::id_stamp(id_, sdk::view(message.payload), retention_));
+        stamps_.write(metadata_, declared);
         payload::byte_block unchanged;
         unchanged.append(sdk::view(message.payload));
         return unchanged;

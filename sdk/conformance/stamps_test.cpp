@@ -32,7 +32,11 @@ struct delivery {
 
 bool commit(const sdk::stamp& stamp) {
     if (stamp.is_id()) return state.digests.emplace(sdk::id_key_of(stamp), stamp.digest).second;
-    return state.positions[sdk::join(stamp.log, "/", stamp.incarnation)].add(stamp);
+    sdk::committed_set& log = state.positions[sdk::join(stamp.log, "/", stamp.incarnation)];
+    if (!stamp.is_replay()) return log.add(stamp);
+    if (log.has_written(stamp.end)) return false;
+    log.add_replay(stamp);
+    return true;
 }
 
 std::int32_t append(const mqb_message& message) {

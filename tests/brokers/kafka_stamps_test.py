@@ -6,6 +6,7 @@ import resource
 
 import bridge
 import kafka_exactly_once_test
+import replay_cases
 from confluent_kafka import OFFSET_BEGINNING, Consumer, TopicPartition, admin
 from kafka_exactly_once_test import ONCE
 from routes import file, numbers, route
@@ -216,6 +217,18 @@ class Stamps(kafka_exactly_once_test.Case):
         self.server.start()
         self.assertEqual(running.end(), 0, running.text)
         self.assert_once(self.stable_values(out, len(sent)), sent)
+
+
+class Replays(replay_cases.ReplayCases, kafka_exactly_once_test.Case):
+    def setUp(self):
+        super().setUp()
+        self.out = self.topic()
+
+    def ledger(self, strict, scope):
+        return self.target(self.out, exactly_once_scope=scope, **({"partition": "${payload:bad}"} if strict else {}))
+
+    def written(self, count):
+        return [json.loads(value)["n"] for value in self.stable_values(self.out, count)]
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-mqb_add_python_test(e2e.exactly_once exactly-once/host_test.py PLUGINS file pack split sqlx unique_id)
+mqb_add_python_test(e2e.exactly_once exactly-once/host_test.py PLUGINS file http pack split sqlx unique_id)
 mqb_add_python_test(e2e.exactly_once_check exactly-once/check_test.py PLUGINS amqp etcd file http kafka sqlx unique_id)
 
 # Exactly once between systems: one test for each class in pairs/.

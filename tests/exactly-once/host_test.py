@@ -5,10 +5,12 @@ import json
 import sqlite3
 
 import bridge
+import replay_cases
 import routes
 from routes import file, route
 
 BY_ID = {"unique_id": {"id": "${payload:id}", "retention": "36h"}}
+BY_HEADER = {"unique_id": {"id": "${metadata:idempotency-key}"}}
 SPLIT = {"split": {"path": "items"}}
 
 
@@ -65,6 +67,8 @@ class Host(routes.Case):
             (source(), by_chance, {}, "output.switch could send a redelivered message to another branch"),
             (source(), table() | {"steps": [{"pack": {}}]}, {}, "pack may keep state"),
             (source(), table() | {"steps": [{"retry": {}}]}, {}, "retry could give up"),
+            (source(SPLIT, BY_HEADER), table(), {}, "same id to all parts"),
+            ({"http": {"url": "127.0.0.1:8080", "format": "jsonl"}, "steps": [BY_HEADER]}, table(), {}, "same id to all records"),
             (source(), table(), {"max_deliveries": 3}, "max_deliveries could dead-letter"),
         ):
             with self.subTest(reason):
@@ -75,6 +79,15 @@ class Host(routes.Case):
         self.define(source(BY_ID), table())
         self.assertRegex(self.command("check", "r.json"), r"exactly once.*\n.*limit: .*unique_id: .*36h")
         self.assertIn("the output skips those that it has committed", " ".join(self.command("explain", "r.json").split()))
+
+    def test_check_prints_that_branches_may_not_share_ids(self):
+        self.define(source(BY_ID), {"switch": {"when": [{"if": "n > 4", "to": table()}], "default": table("others")}})
+        self.assertRegex(self.command("check", "r.json"), "limit: .*switch: a known id with another payload")
+
+    def test_an_empty_store_takes_a_batch_of_refusals_beyond_its_limit(self):
+        self.define(source(), table(), {"n": -1, "text": "x" * 5000}, dead_letters={"max_bytes": 4096})
+        self.load()
+        self.assertEqual(len(self.letters()), 1)
 
     def test_the_route_can_be_tested_with_mocks(self):
         self.define(source(BY_ID), table())
@@ -159,6 +172,28 @@ class Host(routes.Case):
         self.load()
         (letter,) = map(json.loads, self.lines())
         self.assertNotIn("mqb.src.stamp", letter["metadata"])
+
+
+class Replays(replay_cases.ReplayCases, routes.Case):
+    def setUp(self):
+        super().setUp()
+        self.database = self.enterContext(contextlib.closing(sqlite3.connect(self.folder / "ledger.db", isolation_level=None)))
+        self.database.execute("CREATE TABLE entries (n INTEGER, bad INTEGER CHECK (bad = 0))")
+
+    def ledger(self, strict, scope):
+        query = "INSERT INTO entries VALUES (${payload:n}, " + ("${payload:bad})" if strict else "0)")
+        return {"sqlx": table()["sqlx"] | {"insert_query": query, "exactly_once_scope": scope}}
+
+    def written(self, _count):
+        return [n for (n,) in self.database.execute("SELECT n FROM entries")]
+
+    def test_a_replay_beyond_the_history_warns(self):
+        self.given(*replay_cases.records(*(n if n % 2 else -n for n in range(1, 200))))
+        self.configure(replay_cases.STRICT, batch_size=2, send_window=1)
+        self.deliver()
+        self.configure()
+        self.assertIn("older than the output's history", self.replay())
+        self.expect(list(range(1, 200)))
 
 
 if __name__ == "__main__":

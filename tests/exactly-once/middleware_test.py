@@ -54,11 +54,12 @@ class Middleware(bridge.Case):
         self.assert_written_once(self.route({"split": {}}), 5)
         self.assertEqual([json.loads(row)["n"] for row in self.rows()], list(range(5)))
 
-    def test_parts_are_new_only_if_an_option_renumbers_them(self):
+    def test_parts_are_refused_only_if_an_option_changes_them(self):
         self.feed({"old": [1, 2], "new": [3, 4, 5]})
         self.assert_written_once(self.route({"split": {"path": "old"}}), 2)
         self.assert_written_once(self.route({"split": {"on_error": "drop", "format": "json", "path": "old"}}), 2)
-        self.assert_written_once(self.route({"split": {"path": "new"}}), 5)
+        self.assertIn("by different steps", self.run_route(self.route({"split": {"path": "new"}})).text)
+        self.assertEqual(self.rows(), ["1", "2"])
 
     def test_unpack(self):
         self.write("plain", "1\n" * 5)

@@ -7,6 +7,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     namespace sdk = mqb::sdk;
     const std::string_view bytes(reinterpret_cast<const char*>(data), size);
     const auto check_add = [](sdk::committed_set set, const sdk::stamp& stamp) {
+        if (stamp.is_replay() && !set.has_other_parts(stamp)) set.add_replay(stamp);
         set.add(stamp);
         check(!set.add(stamp));
         check(sdk::committed_set::decode(set.encode()) == set);

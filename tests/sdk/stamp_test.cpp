@@ -1,6 +1,6 @@
 // Stamps, the committed set and the floor tracker.
-#include <mqb/sdk/committed_set.hpp>
 #include <mqb/sdk/metadata_writer.hpp>
+#include <mqb/sdk/stamp_verdict.hpp>
 
 #include <doctest/doctest.h>
 #include <numeric>
@@ -96,7 +96,7 @@ TEST_CASE("each part of an id has its own key") {
     std::set keys{sdk::id_key_of(whole)};
     sdk::metadata_block metadata;
     for (const std::uint32_t index : {0U, 1U, 1U}) {
-        sdk::stamp_writer().write_part(metadata, whole, index);
+        sdk::stamp_writer().write_part(metadata, whole, index, 7);
         const sdk::stamp part = sdk::stamp_of(metadata.view()).value_or(sdk::stamp{});
         CHECK(part.digest == whole.digest);
         CHECK(part.retention == whole.retention);
@@ -109,6 +109,31 @@ TEST_CASE("the committed set agrees with a list of everything that was written")
     for (unsigned seed = 0; seed < 200; ++seed) compare_with_model(seed);
 }
 
+TEST_CASE("a part conflicts with other contents at any level, and with another depth") {
+    sdk::committed_set set;
+    set.add(stamp_at(4, 0, "AAAA0000BBBB0000"));
+    for (const char* path : {"AAAA0000BBBB0000", "AAAA0000BBBB1000", "AAAA1000CCCC0000", "AAAA1000"})
+        CHECK_FALSE(set.has_other_parts(stamp_at(4, 0, path)));
+    for (const char* path : {"", "AAAA0000", "CCCC0000BBBB0000", "AAAA0000CCCC0000", "AAAA0000BBBB0000CCCC0000"}) {
+        CHECK(set.has_other_parts(stamp_at(4, 0, path)));
+        CHECK_FALSE(set.has_other_parts(stamp_at(3, 0, path)));
+    }
+}
+
+TEST_CASE("below the floor, a replay is skipped only if its position cannot have had another message") {
+    sdk::committed_set set;
+    set.add(stamp_at(4));
+    set.raise_floor(9);
+    const auto replay = [&set](sdk::stamp stamp) {
+        stamp.flags = MQB_STAMP_REPLAY;
+        return sdk::judge_stamp(stamp, &set, [](const sdk::id_claim&) { return sdk::claim_state::absent; });
+    };
+    CHECK(replay(stamp_at(3)) == sdk::stamp_verdict::fresh);
+    CHECK(replay(stamp_at(4)) == sdk::stamp_verdict::duplicate);
+    CHECK(replay(dated(4, 0, 1, 1)) == sdk::stamp_verdict::position_written);
+    CHECK(replay(stamp_at(4, 0, "AAAA0000")) == sdk::stamp_verdict::parts_written);
+}
+
 TEST_CASE("version 1 of the committed set keeps its encoding") {
     sdk::committed_set set;
     set.add(stamp_at(4, 2));
@@ -116,6 +141,7 @@ TEST_CASE("version 1 of the committed set keeps its encoding") {
     std::string bytes = "\1" + u128(2) + u32(1) + u128(4) + u128(5) + u32(1) + u128(9) + u32(4) + u32(7) + u32(1) + u128(0) + u128(1);
     set.note_refusal(dated(9, 2, 5, 6));
     bytes += std::string(41, '\0') + "\1" + u128(10) + little_endian(1, 8) + little_endian(5, 8) + little_endian(6, 8);
+    bytes += u128(0) + u32(2) + u128(4) + u128(5) + u128(8) + u128(9);
     CHECK(set.encode() == bytes);
     for (std::size_t size = 0; size < bytes.size(); ++size) CHECK_FALSE(sdk::committed_set::decode(bytes.substr(0, size)));
     bytes[0] = 2;

@@ -4,9 +4,9 @@
    A stamp is the last metadata entry with the key MQB_STAMP_KEY, and has the type MQB_STAMP_TYPE. An input adds it after whatever
    came from its peer. An output never writes it as part of the message. All integers are little-endian.
 
-     stamp    := (position | id) part:u32*
-     position := 1:u32 log-size:u16 incarnation-size:u16 begin:u128 end:u128 floor:u128 time:u64 fingerprint:u64 log incarnation
-     id       := 2:u32 zero:u32 id:16-bytes digest:16-bytes retention-ms:u64
+     stamp    := (position | id) age-ms:u64? (contents:u32 index:u32)*
+     position := 1:u16 flags:u16 log-size:u16 incarnation-size:u16 begin:u128 end:u128 floor:u128 time:u64 fingerprint:u64 log incarnation
+     id       := 2:u16 flags:u16 zero:u32 id:16-bytes digest:16-bytes retention-ms:u64
 
    log          Names one sequence of positions and its reader, such as a partition and a consumer group. Not empty.
    incarnation  Changes whenever a position of this log can come to mean another message.
@@ -18,8 +18,10 @@
                 an output notices a restored log that has kept its incarnation, and fails instead of skipping.
    id, digest   Hashes of the message's id, and of its payload as it was received.
    retention-ms How long the output remembers the id, at least. Not 0.
-   part         A middleware that makes several messages of one appends the index of each, the same at each delivery. If options
-                decide the numbering, it first appends a hash of those. */
+   flags        0, unless the host replays a dead letter. The floor says nothing about a replay, because its message was settled.
+   age-ms       Only with MQB_STAMP_REPLAY: the time since the message first failed.
+   contents,    A middleware that makes several messages of one appends a hash of all of them, and the index of each. An output
+   index        refuses a part if it has written parts of the same message with other contents. */
 #ifndef MQB_STAMP_H
 #define MQB_STAMP_H
 #include "metadata.h"
@@ -31,6 +33,12 @@ enum {
 };
 
 enum { MQB_STAMP_POSITION = 1, MQB_STAMP_ID = 2 };
+
+/* Flags of a stamp. The other two need REPLAY. */
+enum { MQB_STAMP_REPLAY = 1, MQB_STAMP_EDITED = 2, MQB_STAMP_FORCED = 4 };
+
+/* In mqb_create.input_flags: a refused message gets no dead letter and is delivered again, so the output must try it again. */
+enum { MQB_REDELIVERS_REFUSED = 524288 };
 
 #define MQB_STAMP_KEY "mqb.src.stamp"
 enum { MQB_STAMP_TYPE = 255 };

@@ -19,7 +19,9 @@ std::uint64_t wall_clock_ms() {
 output::output(const sdk::context& context, const config& settings, std::string_view topic)
     : host_(context.host()), config_(settings),
       state_topic_(state_topic_name(settings.exactly_once_scope.value_or(std::string(context.route())), topic)),
-      state_(std::string(context.directory()), state_topic_), topic_memory_(context, state_topic_) {}
+      state_(std::string(context.directory()), state_topic_), topic_memory_(context, state_topic_) {
+    if (context.input_promises(MQB_REDELIVERS_REFUSED)) state_.retry_refused();
+}
 
 void output::open(producer::limits limits, const broker::doorbell& bell) {
     limits_ = std::move(limits);
@@ -70,21 +72,18 @@ output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) 
         return admission::later;
     }
     if (held_.empty()) state_.expire(wall_clock_ms());
-    switch (state_.judge(stamp)) {
+    switch (const verdict result = state_.judge(stamp)) {
         case verdict::reused_position:
             reuse_error_ = sdk::reuse_error(state_.mark_reused(stamp), stamp);
             hold({number, outcome::kind::aborted});
             return admission::decided;
         case verdict::below_floor: floor_skips_.note(stamp); [[fallthrough]];
         case verdict::duplicate: skip(number, stamp); return admission::decided;
-        case verdict::other_payload:
-            refuse(number, stamp, "exactly_once: this id was already written with a different payload");
-            return admission::decided;
-        case verdict::refused:
-            refuse(number, stamp,
-                   "exactly_once: the message was refused at an earlier delivery; only a replay of its dead letter writes it");
-            return admission::decided;
+        case verdict::fresh_unproven:
+            if (!std::exchange(has_logged_unproven_, true)) host_.warning(sdk::unproven_replay_warning);
+            break;
         case verdict::fresh: break;
+        default: refuse(number, stamp, "exactly_once: " + sdk::refusal_text(result)); return admission::decided;
     }
     if (const auto refusal = lone_refusals_.find(number); refusal != lone_refusals_.end()) {
         refuse(number, stamp, refusal->second);
@@ -95,7 +94,7 @@ output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) 
 
 // The state counts skipped positions, in case their log turns out to be restored.
 void output::skip(broker::ticket number, const sdk::stamp& stamp) {
-    if (stamp.time != 0 || stamp.fingerprint != 0) state_.add(stamp);
+    if (!stamp.is_replay() && (stamp.time != 0 || stamp.fingerprint != 0)) state_.add(stamp);
     hold({number, outcome::kind::skipped});
 }
 

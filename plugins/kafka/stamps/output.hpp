@@ -114,6 +114,7 @@ private:
     bool has_refused_keyless_record_ = false;
 
     bool has_logged_duplicate_ = false;
+    bool has_logged_unproven_ = false;
     bool has_logged_fencing_ = false;
 };
 

@@ -24,8 +24,6 @@ std::optional<id_group> id_group_of(std::string_view key) {
     return group;
 }
 
-state::id_entry state::entry_of(const sdk::stamp& stamp) { return {sdk::id_key_of(stamp), shortened(stamp.digest)}; }
-
 std::string state::encode_key(id_group key) {
     std::string bytes(1, ids_tag);
     sdk::detail::append_le(bytes, key.expiry_ms, 8);
@@ -93,21 +91,22 @@ const sdk::committed_set* state::find_log(char tag, const sdk::stamp& stamp) {
     return &logs_.at(key);
 }
 
-verdict state::judge(const sdk::stamp& stamp) {
-    if (!stamp.is_id()) {
-        const sdk::committed_set* const written = find_log(log_tag, stamp);
-        if (written && written->contradicts(stamp)) return verdict::reused_position;
-        if (written && stamp.end <= written->floor()) return verdict::below_floor;
-        if (written && written->contains(stamp)) return verdict::duplicate;
-        const sdk::committed_set* const refused = find_log(refusals_tag, stamp);
-        return refused && refused->contains(stamp) ? verdict::refused : verdict::fresh;
-    }
-    const id_entry entry = entry_of(stamp);
+sdk::claim_state state::state_of(const sdk::id_claim& claim) {
+    using enum sdk::claim_state;
+    const id_entry entry{claim.key, shortened(claim.digest)};
     if (const auto pending = pending_ids_.find(&entry); pending != pending_ids_.end())
-        return (*pending)->digest == entry.digest ? verdict::duplicate : verdict::other_payload;
+        return (*pending)->digest == entry.digest ? same_digest : other_digest;
     const std::optional<std::string> digest = ids_.digest_of(sdk::view_of_hash(entry.id), now_ms_);
-    if (!digest) return verdict::fresh;
-    return sdk::view_of_hash(stamp.digest).starts_with(*digest) ? verdict::duplicate : verdict::other_payload;
+    if (!digest) return absent;
+    return sdk::view_of_hash(claim.digest).starts_with(*digest) ? same_digest : other_digest;
+}
+
+verdict state::judge(const sdk::stamp& stamp) {
+    const sdk::committed_set* const written = stamp.is_id() ? nullptr : find_log(log_tag, stamp);
+    const verdict result = sdk::judge_stamp(stamp, written, [this](const sdk::id_claim& claim) { return state_of(claim); });
+    if (result != verdict::fresh || stamp.is_id() || stamp.is_replay() || retries_refused_) return result;
+    const sdk::committed_set* const refused = find_log(refusals_tag, stamp);
+    return refused && refused->contains(stamp) ? verdict::refused : verdict::fresh;
 }
 
 bool state::is_new_incarnation(const sdk::stamp& stamp) {
@@ -119,18 +118,22 @@ bool state::is_new_incarnation(const sdk::stamp& stamp) {
 }
 
 void state::add(const sdk::stamp& stamp) {
-    if (stamp.is_id()) {
-        pending_entries_.push_back(entry_of(stamp));
+    sdk::for_each_claim(stamp, [&](const sdk::id_claim& claim) {
+        if (claim.is_shared && state_of(claim) != sdk::claim_state::absent) return;
+        pending_entries_.push_back({claim.key, shortened(claim.digest)});
         pending_ids_.insert(&pending_entries_.back());
-        pending_retention_ = std::max(pending_retention_, stamp.retention);
-        return;
-    }
-    pending_log(log_tag, stamp).add(stamp);
+        pending_retention_ = std::max(pending_retention_, sdk::claim_retention(stamp));
+    });
+    if (stamp.is_id()) return;
+    if (stamp.is_replay())
+        pending_log(log_tag, stamp).add_replay(stamp);
+    else
+        pending_log(log_tag, stamp).add(stamp);
 }
 
 void state::add_refusal(const sdk::stamp& stamp) {
-    if (stamp.is_id()) return;  // its replay has the same stamp
-    pending_log(refusals_tag, stamp).add(stamp);
+    if (stamp.is_id() || stamp.is_replay()) return;  // its replay has the same stamp
+    if (!retries_refused_) pending_log(refusals_tag, stamp).add(stamp);
     pending_log(log_tag, stamp).note_refusal(stamp);
 }
 

@@ -4,7 +4,7 @@
 #include "id_index.hpp"
 #include "log_archive.hpp"
 
-#include <mqb/sdk/committed_set.hpp>
+#include <mqb/sdk/stamp_verdict.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -31,7 +31,7 @@ inline constexpr std::string_view takeover_key = "T";
 // Nothing: it is not the key of a record of ids.
 std::optional<id_group> id_group_of(std::string_view key);
 
-enum class verdict { fresh, duplicate, below_floor, other_payload, refused, reused_position };
+using verdict = sdk::stamp_verdict;
 
 // Only apply() adds to what is committed. The stamps of add() are pending until roll_back(), which also follows a commit.
 // Times are in milliseconds since 1970. Threads: one.
@@ -50,6 +50,8 @@ public:
     void expire(std::uint64_t now_ms) noexcept { now_ms_ = now_ms; }
     void clear();
 
+    // For a route that keeps no dead letters of refused messages.
+    void retry_refused() noexcept { retries_refused_ = true; }
     // Considers both committed and pending stamps.
     [[nodiscard]] verdict judge(const sdk::stamp& stamp);
     // The log is known, but only in other incarnations.
@@ -74,7 +76,7 @@ private:
     };
     using log_map = std::map<std::string, sdk::committed_set, std::less<>>;
 
-    static id_entry entry_of(const sdk::stamp& stamp);
+    sdk::claim_state state_of(const sdk::id_claim& claim);
     static std::string encode_key(id_group key);
     const std::string& key_of_log(char tag, const sdk::stamp& stamp);
     void make_room();
@@ -89,6 +91,7 @@ private:
     log_archive archive_;
     id_index ids_;
     std::uint64_t now_ms_ = 0;
+    bool retries_refused_ = false;
 
     log_map pending_logs_;
     std::deque<id_entry> pending_entries_;

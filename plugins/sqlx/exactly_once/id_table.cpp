@@ -44,8 +44,12 @@ table_description id_table::create() {
     return database_.create_table(id_table_name, definition, "expires_ms");
 }
 
-id_table::entry& id_table::want(const sdk::stamp& stamp) {
-    key_text_.assign(sdk::view_of_hash(sdk::id_key_of(stamp))).append(scope_);
+void id_table::want(const sdk::stamp& stamp) {
+    sdk::for_each_claim(stamp, [this](const sdk::id_claim& claim) { entry_of(claim); });
+}
+
+id_table::entry& id_table::entry_of(const sdk::id_claim& claim) {
+    key_text_.assign(sdk::view_of_hash(claim.key)).append(scope_);
     return entries_[sdk::stamp_hash_of(key_text_)];
 }
 
@@ -81,12 +85,19 @@ void id_table::load_rows(const statement& query) {
     });
 }
 
-bool id_table::add(entry& known, const sdk::stamp& stamp) const {
-    if (known.digest == stamp.digest) return false;
-    if (known.digest) throw sql_error(sdk::status::rejected, "a message with the same id and a different payload was already written");
-    known.digest = stamp.digest;
-    known.new_expiry_ms = now_ms_ + stamp.retention.count();
-    return true;
+sdk::claim_state id_table::state_of(const sdk::id_claim& claim) {
+    const entry& known = entry_of(claim);
+    if (!known.digest) return sdk::claim_state::absent;
+    return known.digest == claim.digest ? sdk::claim_state::same_digest : sdk::claim_state::other_digest;
+}
+
+void id_table::add(const sdk::stamp& stamp) {
+    sdk::for_each_claim(stamp, [&](const sdk::id_claim& claim) {
+        entry& known = entry_of(claim);
+        if (known.digest) return;
+        known.digest = claim.digest;
+        known.new_expiry_ms = now_ms_ + sdk::claim_retention(stamp).count();
+    });
 }
 
 void id_table::save() {

@@ -4,10 +4,11 @@
 #include "state_table.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
+#include <mqb/sdk/stamp_verdict.hpp>
 
 namespace mqb::sqlx {
 
-// A transaction calls clear(), want() for each stamp, load() under the lock of the scope, add() for each stamp, and save().
+// A transaction calls clear(), want() for each stamp, load() under the lock of the scope, add() for each written one, and save().
 // Times are those of the database, so the clocks of hosts need not agree. Threads: one.
 class id_table {
 public:
@@ -22,16 +23,16 @@ public:
     table_description create();
 
     void clear() noexcept { entries_.clear(); }
-    // The entry is filled by load(), and is valid until clear().
-    entry& want(const sdk::stamp& stamp);
+    void want(const sdk::stamp& stamp);
     void load();
-    // False: a duplicate. Throws a rejected sql_error if the id is known with another payload.
-    bool add(entry& known, const sdk::stamp& stamp) const;
+    sdk::claim_state state_of(const sdk::id_claim& claim);
+    void add(const sdk::stamp& stamp);
     void save();
     // Deletes expired ids of all scopes faster than save() adds new ones. Call it between transactions.
     void purge_if_due();
 
 private:
+    entry& entry_of(const sdk::id_claim& claim);
     std::int64_t read_clock();
     void load_rows(const statement& query);
 

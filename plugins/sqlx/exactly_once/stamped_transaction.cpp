@@ -26,9 +26,9 @@ std::optional<table_description> configured_table(const config& options, connect
 }  // namespace
 
 stamped_transaction::stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope,
-                                         stamp_finder finder)
-    : transaction_(host, options, database, scope), logs_(host, database, scope), ids_(database, scope), find_stamp_(std::move(finder)),
-      floor_skips_(host) {
+                                         stamp_finder finder, bool retries_refused)
+    : host_(host), retries_refused_(retries_refused), transaction_(host, options, database, scope), logs_(host, database, scope),
+      ids_(database, scope), find_stamp_(std::move(finder)), floor_skips_(host) {
     if (const auto table = configured_table(options, database)) transaction_.require_transactional(table.value());
     transaction_.require_transactional(logs_.create());
     transaction_.require_transactional(ids_.create());
@@ -45,11 +45,8 @@ void stamped_transaction::clear() noexcept {
 
 void stamped_transaction::want(std::uint64_t ticket) {
     const sdk::stamp stamp = find_stamp_(ticket);
-    log_table::positions& positions = logs_.want(stamp);
-    if (stamp.is_id())
-        candidates_.push_back({ticket, stamp, nullptr, &ids_.want(stamp)});
-    else
-        candidates_.push_back({ticket, stamp, &positions, nullptr});
+    ids_.want(stamp);
+    candidates_.push_back({ticket, stamp, &logs_.want(stamp)});
 }
 
 void stamped_transaction::lock_and_load() {
@@ -75,27 +72,41 @@ void stamped_transaction::begin(std::span<const bulk::row> rows) {
         if (!add(message)) duplicates_.push_back(message.ticket);
 }
 
-// False: a duplicate.
-bool stamped_transaction::add(const candidate& message) {
-    if (message.id != nullptr) return ids_.add(*message.id, message.stamp);
-    require_same_history(message);
-    if (!add_position(message)) return false;
-    if (!message.positions->refused.contains(message.stamp)) return true;
-    throw sql_error(sdk::status::rejected,
-                    sdk::join("the message was refused at an earlier delivery; replay its dead letter, or if the route keeps none, ",
-                              "set the column `refused` of its scope in ", log_table_name, " to NULL"));
+sdk::stamp_verdict stamped_transaction::judge(const candidate& message) {
+    const sdk::stamp& stamp = message.stamp;
+    const auto state_of = [this](const sdk::id_claim& claim) { return ids_.state_of(claim); };
+    const sdk::stamp_verdict verdict = sdk::judge_stamp(stamp, &message.positions->committed, state_of);
+    if (verdict == sdk::stamp_verdict::reused_position) stop_at_reuse(message);
+    if (verdict != sdk::stamp_verdict::fresh || stamp.is_id() || stamp.is_replay() || retries_refused_) return verdict;
+    return message.positions->refused.contains(stamp) ? sdk::stamp_verdict::refused : verdict;
 }
 
-bool stamped_transaction::add_position(const candidate& message) {
-    sdk::committed_set& committed = message.positions->committed;
-    if (message.stamp.end <= committed.floor()) floor_skips_.note(message.stamp);
-    return committed.add(message.stamp);
+// False: a duplicate.
+bool stamped_transaction::add(const candidate& message) {
+    const sdk::stamp_verdict verdict = judge(message);
+    if (skip_if_written(message, verdict)) return false;
+    if (const std::string refusal = sdk::refusal_text(verdict); !refusal.empty()) throw sql_error(sdk::status::rejected, refusal);
+    if (verdict == sdk::stamp_verdict::fresh_unproven && !std::exchange(has_reported_unproven_, true))
+        host_.warning(sdk::unproven_replay_warning);
+    ids_.add(message.stamp);
+    if (message.stamp.is_id()) return true;
+    if (message.stamp.is_replay())
+        message.positions->committed.add_replay(message.stamp);
+    else
+        message.positions->committed.add(message.stamp);
+    return true;
+}
+
+bool stamped_transaction::skip_if_written(const candidate& message, sdk::stamp_verdict verdict) {
+    if (verdict != sdk::stamp_verdict::duplicate && verdict != sdk::stamp_verdict::below_floor) return false;
+    if (verdict == sdk::stamp_verdict::below_floor) floor_skips_.note(message.stamp);
+    if (!message.stamp.is_id() && !message.stamp.is_replay()) message.positions->committed.add(message.stamp);
+    return true;
 }
 
 // No row has been submitted yet, so only the verdict is committed.
-void stamped_transaction::require_same_history(const candidate& message) {
+void stamped_transaction::stop_at_reuse(const candidate& message) {
     sdk::committed_set& committed = message.positions->committed;
-    if (!committed.contradicts(message.stamp)) return;
     logs_.revert();
     committed.mark_reused();
     access_stamps([this] { logs_.save(); });
@@ -119,12 +130,9 @@ bool stamped_transaction::admit_refusal(std::uint64_t ticket, bool is_final) {
     want(ticket);
     lock_and_load();
     const candidate& message = candidates_.front();
-    const bool has_id = message.id != nullptr;
-    if (!has_id) require_same_history(message);
-    const bool is_committed = has_id ? message.id->digest == message.stamp.digest : message.positions->committed.contains(message.stamp);
-    if (!has_id && is_committed) add_position(message);
-    if (is_final && !has_id && !is_committed) {
-        message.positions->refused.add(message.stamp);
+    const bool is_committed = skip_if_written(message, judge(message));
+    if (is_final && !is_committed && !message.stamp.is_id() && !message.stamp.is_replay()) {
+        if (!retries_refused_) message.positions->refused.add(message.stamp);
         message.positions->committed.note_refusal(message.stamp);
     }
     commit();

@@ -18,9 +18,10 @@ public:
     using stamp_finder = std::function<sdk::stamp(std::uint64_t ticket)>;
 
     // Creates the tables of stamps. The references must outlive it.
-    stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope, stamp_finder finder);
+    stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope, stamp_finder finder,
+                        bool retries_refused);
 
-    // Throws a rejected sql_error if a message reuses an id, or was refused before, and bad_config if its log has reused positions.
+    // Throws a rejected sql_error if a message is refused for its stamp, and bad_config if its log has reused positions.
     void begin(std::span<const bulk::row> rows);
     void submit(std::span<statement> writes) { transaction_.submit(writes); }
     void commit();
@@ -34,21 +35,23 @@ public:
     bool admit_refusal(std::uint64_t ticket, bool is_final);
 
 private:
-    // One of the pointers is set.
     struct candidate {
         std::uint64_t ticket;
         sdk::stamp stamp;
         log_table::positions* positions;
-        id_table::entry* id;
     };
 
     void clear() noexcept;
     void want(std::uint64_t ticket);
     void lock_and_load();
     bool add(const candidate& message);
-    bool add_position(const candidate& message);
-    void require_same_history(const candidate& message);
+    sdk::stamp_verdict judge(const candidate& message);
+    bool skip_if_written(const candidate& message, sdk::stamp_verdict verdict);
+    [[noreturn]] void stop_at_reuse(const candidate& message);
 
+    sdk::host_ref host_;
+    bool retries_refused_;
+    bool has_reported_unproven_ = false;
     guarded_transaction transaction_;
     log_table logs_;
     id_table ids_;

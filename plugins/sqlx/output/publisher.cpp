@@ -24,7 +24,8 @@ std::string kafka_place_of(sdk::message_view message) {
 
 publisher::publisher(const sdk::context& made, const config& with)
     : ordered_publisher(made, with), config_(with), reader_(with.format == "debezium" ? changes::format::debezium : changes::format::row,
-                                                            [this](const std::string& text) { host().warn(text); }) {
+                                                            [this](const std::string& text) { host().warn(text); }),
+      retries_refused_(made.input_promises(MQB_REDELIVERS_REFUSED)) {
     if (config_.mirror) positions_ = std::make_unique<mirror_positions>(made, config_.trust_topic_order);
     if (sdk::must_commit_stamps(made))
         scope_ = config_.exactly_once_scope.value_or(std::string(made.route()));
@@ -59,7 +60,7 @@ void publisher::open() {
     report.duplicate = [this](broker::ticket number) { skip_duplicate(number); };
     if (scope_) {
         const auto finder = [this](broker::ticket number) { return stamp_of(number); };
-        stamps_ = std::make_unique<stamped_transaction>(host(), config_, *database_, scope_.value(), finder);
+        stamps_ = std::make_unique<stamped_transaction>(host(), config_, *database_, scope_.value(), finder, retries_refused_);
     }
     writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report), stamps_.get());
     if (!config_.mirror) use_server_interval_style(*database_);

@@ -48,6 +48,7 @@ private:
     std::unique_ptr<batch_writer> writer_;
     std::unique_ptr<mirror_positions> positions_;
     changes::reader reader_;
+    bool retries_refused_;
     table_names names_{host(), config_};
     broker::destination_cache<std::unique_ptr<table_mapper>> mappers_{config_.max_destinations};
     std::unique_ptr<table_mapper> fixed_mapper_;

@@ -130,12 +130,15 @@ void stamps_positions(stage& s) {
     const auto at = [&log](std::uint64_t offset, std::uint64_t floor = 0) {
         return sdk::position_stamp(log, "first", offset, offset + 1, floor);
     };
-    output.deliver({output.fresh(at(5, 2)), output.repeated(at(5)), output.fresh(part_of(at(6), "aaaa"))});
+    output.deliver({output.fresh(at(5, 2)), output.repeated(at(5)), output.fresh(part_of(at(6), "sameaaaa"))});
     output.restart();
     output.deliver({output.repeated(at(1)), output.fresh(at(2)), output.repeated(at(5))});
-    output.deliver({output.repeated(part_of(at(6), "aaaa")), output.fresh(part_of(at(6), "baaa"))});
+    output.deliver({output.repeated(part_of(at(6), "sameaaaa")), output.fresh(part_of(at(6), "samebaaa"))});
     output.deliver({output.fresh(sdk::position_stamp(log + "-other", "first", 5, 6, 0))});
     output.deliver({output.fresh(sdk::position_stamp(log, "second", 5, 6, 0))});
+    sdk::stamp replay = at(0);
+    replay.flags = MQB_STAMP_REPLAY;
+    output.deliver({output.fresh(replay), output.repeated(replay)});
     output.require_refusal(s.next_letter(), "a message without a stamp");
     output.require_fresh_only();
 }
@@ -146,9 +149,9 @@ void stamps_ids(stage& s) {
     const auto id = [&prefix](const char* name, const char* payload = "same") {
         return sdk::id_stamp(prefix + name, payload, std::chrono::hours(1));
     };
-    output.deliver({output.fresh(id("a")), output.repeated(id("a")), output.fresh(part_of(id("b"), "aaaa"))});
+    output.deliver({output.fresh(id("a")), output.repeated(id("a")), output.fresh(part_of(id("b"), "sameaaaa"))});
     output.restart();
-    output.deliver({output.repeated(id("a")), output.repeated(part_of(id("b"), "aaaa")), output.fresh(part_of(id("b"), "baaa"))});
+    output.deliver({output.repeated(id("a")), output.repeated(part_of(id("b"), "sameaaaa")), output.fresh(part_of(id("b"), "samebaaa"))});
     output.require_refusal(output.repeated(id("a", "changed")), "a known id with another digest");
     output.require_fresh_only();
 }

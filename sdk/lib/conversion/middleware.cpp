@@ -33,7 +33,7 @@ std::uint64_t count_lines(std::string_view text) noexcept {
 }
 
 // Outputs that identify a record by its id or source position must not take the records of one message for repeats.
-void distinguish_record(mqb_message& message, std::uint64_t number, std::vector<payload::byte_block>& storage) {
+void distinguish_record(mqb_message& message, std::uint64_t number, std::uint64_t contents, std::vector<payload::byte_block>& storage) {
     const sdk::message_view source(&message);
     if (source.has_id()) std::ranges::copy(payload::member_id(message.id, number), message.id);
     const sdk::metadata_view entries = source.metadata();
@@ -41,7 +41,7 @@ void distinguish_record(mqb_message& message, std::uint64_t number, std::vector<
     if (std::ranges::none_of(entries, is_position)) return;
     sdk::metadata_block metadata(entries);
     metadata.number("mqb.src.split_index", static_cast<std::int64_t>(number));
-    payload::stamp_part(entries, number, metadata);
+    payload::stamp_part(entries, number, metadata, contents);
     message.metadata = stored_copy(sdk::view(metadata.buffer()), storage);
 }
 
@@ -97,6 +97,7 @@ struct consumer::converted_batch final : payload::expanding_batch {
 
     record_position position;
     record_position marked_position;
+    std::uint64_t contents = 0;
     bool is_converted = false;
 };
 
@@ -117,6 +118,7 @@ std::optional<payload::left_out> consumer::convert_next(converted_batch& batch, 
         batch.tallies[batch.next].count = records;
         batch.tallies[batch.next].left = records;
     }
+    if (records > 1) batch.contents = payload::contents_of(sdk::metadata_view(message.metadata), std::array{converter_.result()});
     batch.is_converted = true;
     return std::nullopt;
 }
@@ -126,7 +128,7 @@ void consumer::take_record(converted_batch& batch, mqb_message& message, payload
     if (batch.tallies[batch.next].count > 1) {
         record = record.substr(0, record.find('\n'));
         batch.position.offset += record.size() + 1;
-        distinguish_record(message, batch.position.number, part.bytes);
+        distinguish_record(message, batch.position.number, batch.contents, part.bytes);
     }
     message.payload = stored_copy(record, part.bytes);
     converter_.update_content_type(message, part.bytes);

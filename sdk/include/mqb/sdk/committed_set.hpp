@@ -26,6 +26,7 @@ public:
         }
         begins_.emplace_hint(at, end, begin);
     }
+    [[nodiscard]] log_position lowest_end() const { return begins_.begin()->first; }
     void drop_up_to(log_position floor) { begins_.erase(begins_.begin(), begins_.upper_bound(floor)); }
 
     void encode(std::string& to) const {
@@ -54,20 +55,44 @@ private:
 
 // Takes position stamps. Change a copy during a transaction, and discard the copy unless the commit succeeds.
 //
-//   encoding  := version:u8 floor:u128 intervals count:u32 (end:u128 path-size:u32 path intervals)* log_evidence     little-endian, ascending
-//   intervals := count:u32 (begin:u128 end:u128)*
+//   encoding  := version:u8 floor:u128 intervals count:u32 (end:u128 path-size:u32 path intervals)* log_evidence history
+//   history   := forgotten:u128 intervals
+//   intervals := count:u32 (begin:u128 end:u128)*     little-endian, ascending
 class committed_set {
 public:
     [[nodiscard]] log_position floor() const noexcept { return floor_; }
     // The number of intervals and split messages above the floor.
     [[nodiscard]] std::size_t size() const noexcept { return messages_.size() + parts_.size(); }
 
-    [[nodiscard]] bool contains(const stamp& value) const {
-        if (value.end <= floor_ || messages_.covers(value.end)) return true;
+    [[nodiscard]] bool contains(const stamp& value) const { return value.end <= floor_ || messages_.covers(value.end) || has_part(value); }
+
+    // Parts are known only above the floor.
+    [[nodiscard]] bool has_part(const stamp& value) const {
         if (value.parts.empty()) return false;
         const auto siblings = parts_.find(parent_of(value));
         return siblings != parts_.end() && siblings->second.covers(index_of(value).next());
     }
+    [[nodiscard]] bool lacks_part(const stamp& value) const { return !value.parts.empty() && !contains(value); }
+    // The message was split into other contents before, so the indexes cannot be compared.
+    [[nodiscard]] bool has_other_parts(const stamp& value) const {
+        if (parts_.empty()) return false;
+        for (std::size_t level = 0; level <= value.parts.size(); level += stamp_level_size) {
+            const parent whole(value.end, value.parts.substr(0, level));
+            stamp ancestor = value;
+            ancestor.parts = whole.second;
+            if (level < value.parts.size() && has_part(ancestor)) return true;
+            const auto known = parts_.upper_bound(whole);
+            if (known == parts_.end()) return false;
+            const auto& [end, path] = known->first;
+            if (end != value.end || !path.starts_with(whole.second)) return false;
+            if (path.compare(level, stamp_part_size, value.parts.substr(level, stamp_part_size)) != 0) return true;
+        }
+        return false;
+    }
+
+    // For replays: the message was written, at least in part. Below the floor, only the newest intervals are known.
+    [[nodiscard]] bool has_written(log_position end) const { return history_.covers(end) || messages_.covers(end); }
+    [[nodiscard]] bool has_forgotten(log_position end) const noexcept { return end <= std::min(forgotten_, floor_); }
 
     // The log has reused positions. Ask before add(). Then settle nothing: commit mark_reused() and stop the route.
     [[nodiscard]] bool contradicts(const stamp& value) const {
@@ -81,13 +106,20 @@ public:
     // Records the message, then its floor. False: it is a duplicate, and must not be written.
     bool add(const stamp& value) {
         const bool is_new = !contains(value);
-        if (is_new && value.parts.empty()) messages_.add(value.begin, value.end);
-        if (is_new && !value.parts.empty()) parts_[parent_of(value)].add(index_of(value), index_of(value).next());
-        if (is_new) evidence_.note(value, floor_);
+        if (is_new) insert(value);
+        if (is_new) add_to_history(value);
         if (is_new && value.floor > floor_) evidence_.forget_skips();
         if (!is_new) evidence_.note_skip(value);
         raise_floor(value.floor);
         return is_new;
+    }
+
+    // Records a replay that is written, so that a redelivery is skipped. A revised dead letter stands for the whole message.
+    void add_replay(stamp value) {
+        if (contradicts(value)) return;
+        if (value.is_revised()) value.parts = {};
+        if (!contains(value)) insert(value);
+        if (value.parts.empty()) add_to_history(value);
     }
 
     // The message is not written, but the floor will pass it, and its redelivery must not look new then.
@@ -116,6 +148,8 @@ public:
             indexes.encode(bytes);
         }
         evidence_.encode(bytes);
+        detail::append_position(bytes, forgotten_);
+        history_.encode(bytes);
         return bytes;
     }
 
@@ -126,7 +160,9 @@ public:
         committed_set result;
         result.floor_ = fields.position();
         if (!result.messages_.decode(fields) || !result.decode_parts(fields)) return std::nullopt;
-        if (!result.evidence_.decode(fields) || !fields.rest().empty()) return std::nullopt;
+        if (!result.evidence_.decode(fields)) return std::nullopt;
+        result.forgotten_ = fields.position();
+        if (!result.history_.decode(fields) || !fields.rest().empty()) return std::nullopt;
         return result;
     }
 
@@ -134,6 +170,7 @@ public:
 
 private:
     static constexpr std::uint8_t version = 1;
+    static constexpr std::size_t max_history_intervals = 64;
     using parent = std::pair<log_position, std::string>;  // the end of a message, and a part path without its last index
 
     static parent parent_of(const stamp& part) {
@@ -141,6 +178,21 @@ private:
     }
     static log_position index_of(const stamp& part) {
         return detail::stamp_fields(part.parts.substr(part.parts.size() - stamp_part_size)).number(stamp_part_size);
+    }
+
+    void insert(const stamp& value) {
+        if (value.parts.empty())
+            messages_.add(value.begin, value.end);
+        else
+            parts_[parent_of(value)].add(index_of(value), index_of(value).next());
+        evidence_.note(value, floor_);
+    }
+
+    void add_to_history(const stamp& value) {
+        history_.add(value.begin, value.end);
+        if (history_.size() <= max_history_intervals) return;
+        forgotten_ = std::max(forgotten_, history_.lowest_end());
+        history_.drop_up_to(history_.lowest_end());
     }
 
     [[nodiscard]] bool decode_parts(detail::stamp_fields& fields) {
@@ -157,6 +209,8 @@ private:
     detail::interval_set messages_;
     std::map<parent, detail::interval_set> parts_;
     log_evidence evidence_;
+    detail::interval_set history_;
+    log_position forgotten_;  // the highest end that history_ has dropped
 };
 
 }  // namespace mqb::sdk

@@ -32,9 +32,15 @@ struct log_position {
 // Borrows its texts.
 struct stamp {
     [[nodiscard]] bool is_id() const noexcept { return kind == MQB_STAMP_ID; }
+    [[nodiscard]] bool is_replay() const noexcept { return (flags & MQB_STAMP_REPLAY) != 0; }
+    [[nodiscard]] bool is_forced() const noexcept { return (flags & MQB_STAMP_FORCED) != 0; }
+    // The operator has edited the dead letter, and vouches that it holds only what is missing.
+    [[nodiscard]] bool is_revised() const noexcept { return is_forced() && (flags & MQB_STAMP_EDITED) != 0; }
 
     std::uint32_t kind = MQB_STAMP_POSITION;
-    std::string_view parts;  // four bytes for each level; empty for a whole message
+    std::uint16_t flags = 0;
+    std::chrono::duration<std::uint64_t, std::milli> age{};  // of a replay
+    std::string_view parts;                                  // eight bytes for each level; empty for a whole message
     // Of a position stamp.
     std::string_view log;
     std::string_view incarnation;
@@ -50,6 +56,7 @@ struct stamp {
 };
 
 inline constexpr std::size_t stamp_part_size = 4;
+inline constexpr std::size_t stamp_level_size = 2 * stamp_part_size;
 // Adding this to the current time overflows no clock.
 inline constexpr std::chrono::milliseconds max_stamp_retention = std::chrono::years(100);
 
@@ -177,9 +184,11 @@ inline bool must_commit_stamps(const context& creation) noexcept { return detail
 inline std::optional<stamp> decode_stamp(std::string_view bytes) noexcept {
     detail::stamp_fields fields(bytes);
     stamp result;
-    result.kind = static_cast<std::uint32_t>(fields.number(4));
+    result.kind = static_cast<std::uint32_t>(fields.number(2));
+    result.flags = static_cast<std::uint16_t>(fields.number(2));
     if (result.kind != MQB_STAMP_POSITION && result.kind != MQB_STAMP_ID) return std::nullopt;
     const bool is_valid = result.is_id() ? detail::read_id_stamp(fields, result) : detail::read_position_stamp(fields, result);
+    if (result.is_replay()) result.age = decltype(result.age)(fields.number(8));
     result.parts = fields.rest();
     if (!is_valid || fields.is_truncated() || result.parts.size() % stamp_part_size != 0) return std::nullopt;
     return result;
@@ -198,11 +207,13 @@ public:
     // Valid until the next call.
     std::string_view encode(const stamp& value) {
         bytes_.clear();
-        detail::append_le(bytes_, value.kind, 4);
+        detail::append_le(bytes_, value.kind, 2);
+        detail::append_le(bytes_, value.flags, 2);
         if (value.is_id())
             append_id(value);
         else
             append_position(value);
+        if (value.is_replay()) detail::append_le(bytes_, value.age.count(), 8);
         return bytes_.append(value.parts);
     }
     // Call it after adding the metadata that came from the peer.
@@ -210,11 +221,11 @@ public:
     void write(Target&& to, const stamp& value) {
         to.put_entry(MQB_STAMP_TYPE, MQB_STAMP_KEY, encode(value));
     }
-    // Stamps one of the messages that are made of `whole`. `numbering` is a hash of the options that decide which has this index.
+    // Stamps one of the messages that are made of `whole`. `contents` is a fingerprint of all of them.
     template <class Target>
-    void write_part(Target&& to, const stamp& whole, std::uint32_t index, std::optional<std::uint32_t> numbering = {}) {
+    void write_part(Target&& to, const stamp& whole, std::uint32_t index, std::uint64_t contents) {
         encode(whole);
-        if (numbering) detail::append_le(bytes_, *numbering, stamp_part_size);
+        detail::append_le(bytes_, contents ^ (contents >> 32U), stamp_part_size);
         detail::append_le(bytes_, index, stamp_part_size);
         to.put_entry(MQB_STAMP_TYPE, MQB_STAMP_KEY, bytes_);
     }

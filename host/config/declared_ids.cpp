@@ -1,0 +1,53 @@
+#include "host/config/declared_ids.hpp"
+
+#include <boost/json/parse.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace mqb::config {
+
+namespace {
+
+boost::json::value configured_value(std::string_view config, std::string_view pointer) {
+    boost::json::error_code absent;
+    const boost::json::value options = boost::json::parse(config, absent);
+    const boost::json::value* const found = options.find_pointer(pointer, absent);
+    return found != nullptr ? *found : nullptr;
+}
+
+auto id_declaration(const core::endpoint_definition& input) {
+    return std::ranges::find(input.middlewares, "unique_id", &core::middleware_definition::type);
+}
+
+bool can_differ_between_records(std::string_view id_template) {
+    constexpr auto tokens = std::to_array<std::string_view>({"${payload", "${message:", "split_index", "http_stream_index"});
+    return std::ranges::any_of(tokens, [&](std::string_view token) { return id_template.find(token) != std::string_view::npos; });
+}
+
+}  // namespace
+
+std::string shared_id_obstacle(const core::endpoint_definition& input) {
+    constexpr auto metadata_writers = std::to_array<std::string_view>({"connect", "id", "metadata", "unpack"});
+    const auto declaration = id_declaration(input);
+    if (declaration == input.middlewares.end()) return {};
+    const boost::json::value id = configured_value(declaration->config, "/id");
+    if (!id.is_string() || can_differ_between_records(id.get_string())) return {};
+    const std::string fault = declaration->path + ".unique_id would give the same id to all ";
+    for (auto earlier = std::next(declaration); earlier != input.middlewares.end(); ++earlier) {
+        if (std::ranges::count(metadata_writers, earlier->type) != 0) return {};
+        if (earlier->type == "split") return fault + "parts of a message; run it before `split`";
+    }
+    const bool has_records =
+        !configured_value(input.config, "/format").is_null() || configured_value(input.config, "/receive_streamable") == true;
+    if (input.type != "http" || !has_records) return {};
+    return fault + "records of a request; append /${metadata:http_stream_index} to the id";
+}
+
+void add_declared_id_limits(const core::route_definition& route, std::vector<std::string>& limits) {
+    if (route.output.type != "switch" || id_declaration(route.input) == route.input.middlewares.end()) return;
+    limits.push_back(route.output.path +
+                     ".switch: a known id with another payload is written if it goes to another Kafka topic, database or scope");
+}
+
+}  // namespace mqb::config

@@ -1,0 +1,16 @@
+// Checks the ids that `unique_id` declares against the rest of the route.
+#pragma once
+
+#include "core/route.hpp"
+
+#include <string>
+#include <vector>
+
+namespace mqb::config {
+
+// Not empty if the records of one request or message would all get the same id.
+[[nodiscard]] std::string shared_id_obstacle(const core::endpoint_definition& input);
+
+void add_declared_id_limits(const core::route_definition& route, std::vector<std::string>& limits);
+
+}  // namespace mqb::config
