@@ -94,7 +94,10 @@ class History:
     def test_the_stored_positions_of_filtering_replicas_shrink(self):
         def is_small():
             self.source.write([json.dumps({"n": -1, "k": key, "text": ""}) for key in (0, 1)])
-            return self.sink.server.sql("SELECT max(length(positions)) FROM mqb_exactly_once")[0][0] < 1000 + MAX_EVIDENCE_BYTES + MAX_HISTORY_BYTES
+            return (
+                self.sink.server.sql("SELECT max(length(positions)) FROM mqb_exactly_once")[0][0]
+                < 1000 + MAX_EVIDENCE_BYTES + MAX_HISTORY_BYTES
+            )
 
         self.prepare()
         self.middlewares = [{"filter": "k < 2"}]
