@@ -1574,7 +1574,6 @@ export interface _OutputKafka {
   "url"?: string;
   "topic"?: string | ReadonlyArray<string>;
   "exactly_once_scope"?: string;
-  "exactly_once_max_ids"?: number | bigint | Variable;
   "partition_key"?: string;
   "partition"?: string;
   "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable;

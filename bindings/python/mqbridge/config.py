@@ -1579,7 +1579,6 @@ _OutputKafka = TypedDict("_OutputKafka", {
     "url": "_String",
     "topic": "_String | Sequence[_String]",
     "exactly_once_scope": "_String",
-    "exactly_once_max_ids": "int",
     "partition_key": "_String",
     "partition": "_String",
     "partitioner": "Literal['crc32'] | Literal['murmur2'] | Literal['fnv1a']",
