@@ -36,7 +36,8 @@ add_library(mqb_config STATIC
     schema_validator.cpp
     secret_file.cpp
     settings.cpp
-    stamp_advice.cpp
+    stamp_rules.cpp
+    stamp_scopes.cpp
     steps.cpp
     store_shape.cpp
     syntax_hints.cpp

@@ -1,5 +1,7 @@
 #include "host/config/declared_ids.hpp"
 
+#include "host/config/stamp_rules.hpp"
+
 #include <boost/json/parse.hpp>
 
 #include <algorithm>
@@ -21,13 +23,13 @@ auto id_declaration(const core::endpoint_definition& input) {
 }
 
 bool can_differ_between_records(std::string_view id_template) {
-    constexpr auto tokens = std::to_array<std::string_view>({"${payload", "${message:", "split_index", "http_stream_index"});
+    constexpr auto tokens = std::to_array<std::string_view>({"${payload", "${message:", "split_index"});
     return std::ranges::any_of(tokens, [&](std::string_view token) { return id_template.find(token) != std::string_view::npos; });
 }
 
 }  // namespace
 
-std::string shared_id_obstacle(const core::endpoint_definition& input) {
+std::string shared_id_obstacle(const core::endpoint_definition& input, const known_types& types) {
     constexpr auto metadata_writers = std::to_array<std::string_view>({"connect", "id", "metadata", "unpack"});
     const auto declaration = id_declaration(input);
     if (declaration == input.middlewares.end()) return {};
@@ -38,16 +40,15 @@ std::string shared_id_obstacle(const core::endpoint_definition& input) {
         if (std::ranges::count(metadata_writers, earlier->type) != 0) return {};
         if (earlier->type == "split") return fault + "parts of a message; run it before `split`";
     }
-    const bool has_records =
-        !configured_value(input.config, "/format").is_null() || configured_value(input.config, "/receive_streamable") == true;
-    if (input.type != "http" || !has_records) return {};
-    return fault + "records of a request; append /${metadata:http_stream_index} to the id";
+    const std::string index_key = stamp_rule(input, types.endpoints, "records");
+    if (index_key.empty() || id.get_string().find(index_key) != boost::json::string::npos) return {};
+    return fault + "records of a request; append /${metadata:" + index_key + "} to the id";
 }
 
 void add_declared_id_limits(const core::route_definition& route, std::vector<std::string>& limits) {
     if (route.output.type != "switch" || id_declaration(route.input) == route.input.middlewares.end()) return;
     limits.push_back(route.output.path +
-                     ".switch: a known id with another payload is written if it goes to another Kafka topic, database or scope");
+                     ".switch: a known id with another payload is written if it goes to another topic, database or scope");
 }
 
 }  // namespace mqb::config

@@ -1,7 +1,7 @@
 // Checks the ids that `unique_id` declares against the rest of the route.
 #pragma once
 
-#include "core/route.hpp"
+#include "host/config/exactly_once.hpp"
 
 #include <string>
 #include <vector>
@@ -9,7 +9,7 @@
 namespace mqb::config {
 
 // Not empty if the records of one request or message would all get the same id.
-[[nodiscard]] std::string shared_id_obstacle(const core::endpoint_definition& input);
+[[nodiscard]] std::string shared_id_obstacle(const core::endpoint_definition& input, const known_types& types);
 
 void add_declared_id_limits(const core::route_definition& route, std::vector<std::string>& limits);
 

@@ -3,10 +3,10 @@
 #include "core/expressions/program.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/route/stamp_roles.hpp"
-#include "host/config/stamp_advice.hpp"
+#include "host/config/stamp_rules.hpp"
+#include "host/config/stamp_scopes.hpp"
 
 #include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 
 #include <algorithm>
 #include <array>
@@ -100,11 +100,6 @@ bool has_changing_condition(const core::endpoint_definition& choice) {
     });
 }
 
-std::string requirements_of(const core::endpoint_definition& endpoint, core::side which) {
-    const std::string_view needed = stamp_requirements(endpoint.type, which);
-    return needed.empty() ? std::string{} : " (it needs " + std::string{needed} + ')';
-}
-
 class stamp_check {
 public:
     stamp_check(const core::route_definition& route, const known_types& types) : route_(route), types_(types) {}
@@ -118,14 +113,19 @@ public:
     }
 
 private:
+    [[nodiscard]] std::string requirements_of(const core::endpoint_definition& endpoint, core::side which) const {
+        const std::string needed = stamp_rule(endpoint, types_.endpoints, "needs", which);
+        return needed.empty() ? std::string{} : " (it needs " + needed + ')';
+    }
+
     [[nodiscard]] std::string of_input(const core::endpoint_definition& input) const {
         if (core::stamping_middleware(input, types_.middlewares) == nullptr &&
             !core::leaf_promises(input, core::consumer_side, core::gives_stamps, types_.endpoints))
             return name_of(input) + " gives messages no lasting position or id with these options" +
                    requirements_of(input, core::consumer_side) +
                    "; see docs/exactly-once.md, or declare an id with the middleware unique_id";
-        if (reads_uncommitted(input))
-            return name_of(input) + " would deliver the records of aborted transactions; remove isolation.level=read_uncommitted";
+        if (const std::string defect = stamp_rule(input, types_.endpoints, "refuses"); !defect.empty())
+            return name_of(input) + ' ' + defect;
         return of_middlewares(input, core::consumer_side, core::gives_stamps);
     }
 
@@ -149,8 +149,8 @@ private:
             if (middleware.type == "retry")
                 return name_of(middleware) +
                        " could give up on a message that the output has committed; remove it, since the route retries by itself";
-            if (const std::string_view defect = id_defect(middleware); !defect.empty())
-                return name_of(middleware) + " does not identify a message: " + std::string{defect} + "; use a value that the sender sets";
+            if (const std::string defect = stamp_rule(middleware, types_.middlewares, "refuses", which); !defect.empty())
+                return name_of(middleware) + ' ' + defect;
             if (!keeps(middleware, which, role, types_))
                 return name_of(middleware) + " may keep state, have effects of its own or lose a message's position or id";
         }
@@ -162,26 +162,8 @@ private:
 };
 
 void add_limits_of(const auto& component, std::string_view schema, std::vector<std::string>& limits) {
-    boost::json::error_code absent;
-    const boost::json::value description = boost::json::parse(schema, absent);
-    const boost::json::value options = boost::json::parse(component.config, absent);
-    const boost::json::value* const properties = description.find_pointer("/properties", absent);
-    if (properties == nullptr || !properties->is_object() || !options.is_object()) return;
-    for (const auto& option : properties->get_object()) {
-        const boost::json::value* const rules = option.value().find_pointer("/x-mqb-warnings", absent);
-        const boost::json::value* value = options.get_object().if_contains(option.key());
-        if (value == nullptr || value->is_null()) value = option.value().find_pointer("/x-mqb-implied-default", absent);
-        if (rules == nullptr || !rules->is_array() || value == nullptr) continue;
-        for (const boost::json::value& rule : rules->get_array()) {
-            const boost::json::value* const mark = rule.find_pointer("/stamps", absent);
-            const boost::json::value* const text = rule.find_pointer("/text", absent);
-            if (mark == nullptr || *mark != true || text == nullptr || !text->is_string()) continue;
-            std::string note{text->get_string()};
-            if (const std::size_t at = note.find("{}"); at != std::string::npos)
-                note.replace(at, 2, value->is_string() ? std::string{value->get_string()} : boost::json::serialize(*value));
-            limits.push_back(name_of(component) + ": " + note);
-        }
-    }
+    for (const std::string& note : stamp_rules(schema, component.config, "limit", core::consumer_side))
+        limits.push_back(name_of(component) + ": " + note);
 }
 
 }  // namespace
@@ -196,7 +178,8 @@ void add_stamp_limits(const core::endpoint_definition& input, const known_types&
         add_limits_of(*origin, types.middlewares.find(origin->type)->schema(), limits);
     else
         add_limits_of(input, types.endpoints.find(input.type)->schema(), limits);
-    if (const std::string_view limit = position_limit(input); !limit.empty()) limits.push_back(name_of(input) + ": " + std::string{limit});
+    if (const std::string limit = stamp_rule(input, types.endpoints, "depends"); !limit.empty())
+        limits.push_back(name_of(input) + ": " + limit);
 }
 
 std::string exactly_once_warning(const core::route_definition& route, const known_types& types) {
@@ -207,11 +190,12 @@ std::string exactly_once_warning(const core::route_definition& route, const know
     }
     const core::middleware_definition* const origin = core::stamping_middleware(route.input, types.middlewares);
     const auto promises = [&](std::uint32_t flag) { return core::leaf_promises(route.input, core::consumer_side, flag, types.endpoints); };
-    const bool starts_again = route.input.type == "file" || route.input.type == "sqlx" || promises(core::promises::finite);
+    const std::string remedy = stamp_rule(route.input, types.endpoints, "rereads");
+    const bool starts_again = !remedy.empty() || promises(core::promises::finite);
     if (origin == nullptr || !starts_again || promises(core::promises::keeps_position)) return {};
     return name_of(route.input) + " saves no position, so each start writes again the messages that are older than the retention of " +
            name_of(*origin) + ", or were written before it was added; make the input save its position" +
-           (route.input.type == "file" ? " with mode: group_subscribe" : "");
+           (remedy.empty() ? "" : " with " + remedy);
 }
 
 std::string scope_owners::claim(const core::route_definition& route, const known_types& types) {

@@ -57,7 +57,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     std::string obstacle;
     if (route.definition.requires_exactly_once) {
         obstacle = route.has->how == delivery::at_most_once ? route.has->weakness : exactly_once_obstacle(route.definition, types);
-        if (obstacle.empty()) obstacle = shared_id_obstacle(route.definition.input);
+        if (obstacle.empty()) obstacle = shared_id_obstacle(route.definition.input, types);
         if (obstacle.empty()) {
             route.has->how = delivery::exactly_once;
             route.has->weakness.clear();

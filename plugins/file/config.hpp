@@ -76,7 +76,10 @@ struct config : format_options {
                 .value("consume", read_mode::consume)
                 .value("subscribe", read_mode::subscribe)
                 .value("group_subscribe", read_mode::group_subscribe)
-                .warns(R"([{"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
+                .warns(R"([{"stamps":true,"needs":true,"sides":["consumer"],)"
+                       R"("text":"the mode consume or group_subscribe, and no standard input, delete or plugin format"},)"
+                       R"({"stamps":true,"rereads":true,"text":"mode: group_subscribe"},)"
+                       R"({"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
                 .consumer_only()
                 .uri_query()
                 .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and `group_subscribe` "
@@ -159,6 +162,8 @@ struct config : format_options {
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
+                .warns(R"([{"stamps":true,"depends":true,"matches":"true",)"
+                       R"("text":"with position_in_state_dir, another host or route name writes the file again"}])")
                 .doc("Saves the position of a group in the state directory instead of beside the file, which may then be in a read-only "
                      "directory."),
             sdk::option("read_from_tail", &config::read_from_tail)

@@ -26,6 +26,7 @@ struct body_format {
         return sdk::options(
             shared_option("format", &body_format::format)
                 .not_empty()
+                .warns(R"([{"stamps":true,"records":true,"matches":"?*","text":"http_stream_index"}])")
                 .doc("Makes each record of a received body a message, or sends a batch as one body. It is `csv`, `tsv`, `jsonl`, "
                      "`json_array`, `raw` for lines, or the format of a plugin, such as `parquet`."),
             sdk::option("format_options", &body_format::format_options)

@@ -179,6 +179,7 @@ struct config : http_sink::settings, body_format {
             option("receive_streamable", &config::receive_streamable)
                 .by_default(false)
                 .consumer_only()
+                .warns(R"([{"stamps":true,"records":true,"matches":"true","text":"http_stream_index"}])")
                 .doc("Makes each line of an NDJSON body and each event of an SSE body a message."),
             option("fire_and_forget", &config::fire_and_forget)
                 .by_default(false)

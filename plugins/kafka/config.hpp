@@ -84,6 +84,8 @@ struct config : broker::settings {
                    option("exactly_once_scope", &config::exactly_once_scope)
                        .not_empty()
                        .publisher_only()
+                       .warns(R"([{"stamps":true,"needs":true,"sides":["publisher"],)"
+                              R"("text":"acks=all, and no mirror or request_reply"}])")
                        .doc("With `exactly_once`: the name under which the output records what it has written. The default is the route's "
                             "name. It must be set if the input is in another Kafka cluster."),
                    option("partition_key", &config::partition_key)
@@ -132,6 +134,11 @@ struct config : broker::settings {
                        .doc("The headers of requests and replies. `standard` uses `reply_to` and `correlation_id`. `spring` uses Spring "
                             "Kafka's `kafka_replyTopic`, `kafka_correlationId` and `kafka_replyPartition`."),
                    option("consumer_options", &config::consumer_options)
+                       .warns(R"([{"stamps":true,"needs":true,"sides":["consumer"],)"
+                              R"("text":"a group_id, and no isolation.level=read_uncommitted"},)"
+                              R"({"stamps":true,"refuses":true,"matches":"*read_uncommitted*",)"
+                              R"("text":"would deliver the records of aborted transactions; remove )"
+                              R"(isolation.level=read_uncommitted"}])")
                        .doc("librdkafka consumer properties as `[name, value]` pairs. They override the plugin's defaults. An "
                             "output uses them to read responses."),
                    option("producer_options", &config::producer_options)

@@ -99,7 +99,8 @@ struct config : server_settings {
             option("cursor_id", &config::cursor_id)
                 .not_empty()
                 .consumer_only()
-                .warns(R"([{"without":["cursor_column","publication"],"text":"has no effect without cursor_column"}])")
+                .warns(R"([{"stamps":true,"rereads":true,"text":"cursor_column and cursor_id"},)"
+                       R"({"without":["cursor_column","publication"],"text":"has no effect without cursor_column"}])")
                 .doc("The name under which the cursor is saved. Without it, each run reads the whole table."),
             option("checkpoint_store", &config::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","postgres","postgresql","mysql","mariadb"])")
@@ -309,6 +310,8 @@ struct config : server_settings {
             option("exactly_once_scope", &config::exactly_once_scope)
                 .not_empty()
                 .publisher_only()
+                .warns(R"([{"stamps":true,"needs":true,"sides":["publisher"],)"
+                       R"("text":"a table or insert_query, and no lookup_query"}])")
                 .doc("With `require: [exactly_once]`, the name under which committed messages are recorded. The default is the route's "
                      "name."),
             option("stall_timeout_ms", &config::stall_timeout_ms)

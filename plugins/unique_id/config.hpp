@@ -18,7 +18,16 @@ struct config {
             sdk::option("id", &config::id)
                 .required()
                 .warns(
-                    R"([{"matches":"*${gen:*","text":"a generated value changes at each delivery, so duplicates are not recognized"},)"
+                    R"([{"stamps":true,"refuses":true,"matches":"*${gen:*",)"
+                    R"("text":"does not identify a message: a generated value changes at each delivery; use a value that )"
+                    R"(the sender sets"},)"
+                    R"({"stamps":true,"refuses":true,"matches":"*mqb.src.amqp_delivery_tag*",)"
+                    R"("text":"does not identify a message: delivery tags start again at each connection; use a value that )"
+                    R"(the sender sets"},)"
+                    R"({"stamps":true,"refuses":true,"matches":"*mqb.src.amqp_redelivered*",)"
+                    R"("text":"does not identify a message: that flag changes at a redelivery; use a value that the sender )"
+                    R"(sets"},)"
+                    R"({"matches":"*${gen:*","text":"a generated value changes at each delivery, so duplicates are not recognized"},)"
                     R"({"matches":"*${message:id*","text":"the host generates an id for a message that has none, and duplicates of that )"
                     R"(message are not recognized; use a field or a header that the sender sets"}])")
                 .doc("A template for the id, such as `${payload:order_id}`. It must differ between messages and be the same at each "

@@ -7,7 +7,7 @@
 #include "host/cli/commands/state_option.hpp"
 #include "host/cli/routes/local_files.hpp"
 #include "host/cli/routes/supervisor.hpp"
-#include "host/config/stamp_advice.hpp"
+#include "host/config/stamp_scopes.hpp"
 
 #include <boost/json/parse.hpp>
 

@@ -28,6 +28,7 @@ struct capture_config : server_settings, events::format_settings {
                        .value("capture_new", capture_mode::capture_new)
                        .value("capture_all", capture_mode::capture_all)
                        .value("snapshot", capture_mode::snapshot)
+                       .warns(R"([{"stamps":true,"needs":true,"text":"consume: capture_new, a permanent slot and no snapshots"}])")
                        .doc("`capture_new` reads the changes since the slot was created. `capture_all` first reads the existing rows. "
                             "`snapshot` reads only those, without a slot, and ends."),
                    option("initial_snapshot", &self::initial_snapshot)

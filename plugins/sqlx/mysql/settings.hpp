@@ -28,6 +28,12 @@ struct capture_settings : server_settings, events::format_settings {
                        .value("capture_new", capture_mode::capture_new)
                        .value("capture_all", capture_mode::capture_all)
                        .value("snapshot", capture_mode::snapshot)
+                       .warns(R"([{"stamps":true,"needs":true,)"
+                              R"("text":"a cursor_id, a checkpoint_store that all hosts share, consume: capture_new and no )"
+                              R"(snapshots"},)"
+                              R"({"stamps":true,"depends":true,)"
+                              R"("text":"a host with another checkpoint_store or cursor_id starts at the end of the log, and misses )"
+                              R"(or repeats changes"}])")
                        .doc("`capture_new` reads the changes since the route's first start. `capture_all` also reads the existing rows. "
                             "`snapshot` reads only those, without the binary log, and ends."),
                    option("initial_snapshot", &self::initial_snapshot)
