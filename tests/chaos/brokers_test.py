@@ -100,9 +100,16 @@ class Chaos(routes.Case):
         self.counted += len(more) // 100 * 100
         return len(self.written)
 
+    def until_recovered(self, condition):
+        try:
+            self.until(lambda: self.running.wait_a_moment() and condition())
+        except AssertionError:
+            print(f"\nMQB_SEED={SEED}: stalled at {self.progress()} of {self.total} after {self.past_faults}\n{self.running.text}", flush=True)
+            raise
+
     def until_moved(self, count):
         wanted = min(self.progress() + count, self.total)
-        self.until(lambda: self.running.wait_a_moment() and self.progress() >= wanted)
+        self.until_recovered(lambda: self.progress() >= wanted)
 
     def add_messages(self, count):
         lines = [json.dumps({"message_id": n + 1, "payload": f"{n:099}", "metadata": {"key": str(n % KEYS)}}) for n in range(self.total, self.total + count)]
@@ -128,6 +135,7 @@ class Chaos(routes.Case):
         self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": MESSAGES // 50}}]}, target, batch_size=100)
         self.running, longest = self.host(r=self.route), 0
         self.written, self.counted, self.faults, self.forgotten = set(), 0, len(faults), 0
+        self.past_faults = []
         for fault in faults:
             self.until_moved(self.random.randrange(1, MESSAGES // len(faults) // 2))
             if self.total - self.progress() < MESSAGES // 100:
@@ -135,10 +143,11 @@ class Chaos(routes.Case):
             self.assertLess(self.progress(), self.total, f"{fault} would hit an idle bridge")
             repeats = self.counted // 100 - len(self.written)
             connections = self.proxy.accepted
+            self.past_faults.append(fault)
             getattr(self, fault)()
             began = time.monotonic()
             if fault == "half_open":  # buffered messages still arrive, so progress alone does not show a recovery
-                self.until(lambda: self.running.wait_a_moment() and self.proxy.accepted > connections)
+                self.until_recovered(lambda: self.proxy.accepted > connections)
             self.until_moved(MESSAGES // 400)
             if fault in ("kill_broker", "fill_disk"):  # a broker may lose the acknowledgements that it has not written yet
                 self.forgotten += self.counted // 100 - len(self.written) - repeats
