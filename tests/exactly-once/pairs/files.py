@@ -1,7 +1,9 @@
 """The file input: a group through faults, and files that change between or during runs."""
 
+import fcntl
 import gzip
 import json
+import os
 import shutil
 import signal
 import sqlite3
@@ -54,6 +56,14 @@ class ChangingFiles(bridge.Case):
         with self.file.open("a") as stream:
             stream.write(text)
 
+    def freeze(self, host):
+        """A host that is frozen while it has locked the checksums or the database would hold up the other one."""
+        with open(self.folder / ".mqbridge-stamps/lock", "w") as lock, self.database:
+            fcntl.lockf(lock, fcntl.LOCK_EX)
+            self.database.execute("BEGIN EXCLUSIVE")
+            host.process.send_signal(signal.SIGSTOP)
+            os.waitid(os.P_PID, host.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
     def test_a_second_run_adds_only_what_was_appended(self):
         self.append(lines(1, 1))
         self.assert_drain_adds(1, 1)
@@ -75,9 +85,9 @@ class ChangingFiles(bridge.Case):
         self.until(lambda: self.rows() == [1, 2])
         second = self.launch("--state-dir", "second")
         second.wait_for("already committed")
-        second.process.send_signal(signal.SIGSTOP)
+        self.freeze(second)
         self.file.write_text(lines(3))
-        self.until(lambda: 3 in self.rows())
+        self.until(lambda: first.wait_a_moment() and 3 in self.rows())
         first.process.kill()
         self.append(lines(4))
         second.process.send_signal(signal.SIGCONT)
