@@ -271,7 +271,10 @@ void client::note(rd_kafka_event_t* error) {
         case RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL:
             throw sdk::bad_config(text, ": set partition.assignment.strategy in consumer_options to that of the other group members");
         case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART: return set_trouble(text);
-        default: return host_.warning(text);
+        default:
+            // librdkafka keeps these partitions assigned, but never starts them. Only the text identifies the request.
+            if (text.starts_with("Failed to fetch committed offset")) throw sdk::disconnected(text);
+            return host_.warning(text);
     }
 }
 

@@ -1,8 +1,10 @@
 """Order, gaps, refusals and replaced secrets on Apache Kafka."""
 
 import contextlib
+import itertools
 import json
 import signal
+import struct
 import threading
 import time
 from unittest import mock
@@ -19,6 +21,10 @@ from routes import LONG, file, numbers, route
 
 ORDERED = {"require": ["ordered"]}
 SMALL_BATCHES = [["batch.num.messages", "20"], ["compression.type", "none"]]
+
+
+def is_one_frame(data):
+    return int.from_bytes(data[:4], "big") == len(data) - 4
 
 
 class Faults(exactly_once.Case):
@@ -110,6 +116,46 @@ class Faults(exactly_once.Case):
             self.proxy.cut()
         self.assertEqual((running.end(), faults), (0, {}), running.text)
         self.assert_in_order(self.name, lines)
+
+    def test_reading_continues_after_metadata_without_brokers(self):
+        """A fenced broker omits itself. Unpatched, librdkafka survives that only by a race, so the fault is repeated."""
+        broker_list = b"\x02" + struct.pack(">ib9sih", 1, 10, b"127.0.0.1", self.proxy.port, 0)
+        turns, omissions = itertools.cycle([False, False, True]), []
+
+        def omit_broker(data):
+            if not is_one_frame(data) or broker_list not in data or len(omissions) >= 20 or not next(turns):
+                return data
+            omissions.append(data)
+            body = data[4:].replace(broker_list, b"\x01")
+            return struct.pack(">i", len(body)) + body
+
+        self.topic()
+        self.produce(numbers(10))
+        options = [["topic.metadata.refresh.interval.ms", "50"], ["metadata.max.age.ms", "60000"]]
+        running = self.host(r=route(self.server.input(self.name, consumer_options=options, **self.proxied()), file("out")))
+        self.until(lambda: running.wait_a_moment() and self.committed() == 10)
+        self.rewrite(omit_broker)
+        self.until(lambda: running.wait_a_moment() and len(omissions) >= 20)
+        self.produce(numbers(10, 10))
+        self.until(lambda: running.wait_a_moment() and self.committed() == 20)
+        self.assertEqual(set(self.lines()), set(numbers(20)))
+
+    def test_reading_continues_after_the_coordinator_refuses_an_offset_fetch(self):
+        name = bytes([len(self.name) + 1]) + self.topic().encode()
+        group_and_topic = name + b"\x02" + name
+        not_coordinator = struct.pack(">h", kafka.KafkaError.NOT_COORDINATOR)
+        errors = [not_coordinator] * 2  # for the plugin's request, and then librdkafka's
+
+        def refuse(data):
+            if errors and is_one_frame(data) and group_and_topic in data:
+                return data[:-4] + errors.pop() + data[-2:]
+            return data
+
+        self.produce(numbers(10))
+        self.rewrite(refuse)
+        running = self.drain(self.source(**self.proxied()), file("out"))
+        self.assertIn("Failed to fetch committed offsets", running.text)
+        self.assertEqual(self.lines(), numbers(10))
 
     def test_order_survives_refused_records(self):
         self.topic()
