@@ -157,6 +157,36 @@ class Faults(exactly_once.Case):
         self.assertIn("Failed to fetch committed offsets", running.text)
         self.assertEqual(self.lines(), numbers(10))
 
+    def test_an_offset_lookup_answered_after_a_rebalance_does_not_move_the_partition(self):
+        held, released = threading.Event(), threading.Event()
+        self.addCleanup(released.set)
+        list_offsets = struct.pack(">h", 2)
+
+        def hold_lookup(data):
+            if data[4:6] == list_offsets and b"mqbridge" in data:
+                held.set()
+                released.wait()
+            return data
+
+        self.topic()
+        self.produce(numbers(10))
+        other_topic = self.topic(".other")
+        self.rewrite(hold_lookup)
+        options = [["partition.assignment.strategy", "range"], ["debug", "topic"]]
+        source = self.server.input(self.name, consumer_options=options, **self.proxied())
+        running = self.host("--log-level", "debug", r=route(source, file("out")))
+        self.until(lambda: running.wait_a_moment() and held.is_set())
+        self.reader.subscribe([other_topic])
+        self.until(lambda: running.wait_a_moment() and not self.reader.poll(0.05) and self.reader.assignment())
+        self.reader.commit(offsets=[kafka.TopicPartition(self.name, 0, 5)], asynchronous=False)
+        self.reader.unsubscribe()
+        self.until(lambda: running.wait_a_moment() and not self.reader.poll(0.05) and "start fetching at offset 5" in running.text)
+        released.set()
+        self.until(lambda: running.wait_a_moment() and self.committed() == 10)
+        self.produce(numbers(10, 10))
+        self.until(lambda: running.wait_a_moment() and self.committed() == 20)
+        self.assertEqual(self.lines(), numbers(15, 5))
+
     def test_order_survives_refused_records(self):
         self.topic()
         out = self.topic(".out", 3, cleanup_policy="compact", min_compaction_lag_ms="3600000")
