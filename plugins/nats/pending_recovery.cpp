@@ -10,6 +10,14 @@ void requeue_from(jetstream& server, const consumer_info& reader, std::int64_t f
     server.acknowledge_from(reader, first, "-NAK");
 }
 
+// NATS 2.9 lowers the delivered sequence by one whenever a redelivery finds only pulls that are dead or too small, so pending
+// messages can lie above it. It rises again when the server reads on in the stream.
+consumer_info with_rewind_margin(consumer_info reader, const stream_info& stream) {
+    constexpr std::int64_t max_rewind = 1000;
+    reader.delivered_sequence += std::clamp<std::int64_t>(stream.last_sequence - reader.delivered_sequence, 0, max_rewind);
+    return reader;
+}
+
 }  // namespace
 
 bool pending_recovery::may_pull(jetstream& server) {
@@ -46,7 +54,8 @@ bool pending_recovery::may_pull(jetstream& server) {
 void pending_recovery::request_redelivery(jetstream& server, const consumer_info& reader) {
     constexpr std::int64_t max_sequences = 200'000;
     expected_ = reader.ack_pending;
-    const std::int64_t first = std::max(reader.acknowledged_sequence + 1, server.stream().first_sequence);
+    const stream_info stream = server.stream();
+    const std::int64_t first = std::max(reader.acknowledged_sequence + 1, stream.first_sequence);
     if (reader.delivered_sequence - first >= max_sequences) {
         host_.info("waiting for ack_wait to pass, so that ", expected_, " unacknowledged messages are redelivered first",
                    broker::pending_first_advice);
@@ -56,8 +65,9 @@ void pending_recovery::request_redelivery(jetstream& server, const consumer_info
     }
     host_.info("to keep the order, ", expected_, " unacknowledged messages of the consumer \"", consumer_name_,
                "\" are redelivered first, which duplicates any that another client still holds", broker::pending_first_advice);
-    requeue_from(server, reader, first);
-    requested_ = reader;
+    const consumer_info widened = with_rewind_margin(reader, stream);
+    requeue_from(server, widened, first);
+    requested_ = widened;
 }
 
 bool pending_recovery::admits(const delivery& delivered) {

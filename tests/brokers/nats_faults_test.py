@@ -176,6 +176,29 @@ class JetStream(broker_faults.Case):
         self.assertEqual(self.lines(), numbers(305))
         self.assertIn("not ordered", self.check(self.source(), file("out")).stdout)
 
+    def test_N02_the_order_survives_a_redelivery_to_a_dead_pull(self):
+        """NATS 2.9 then reports a delivered sequence below the last pending message."""
+        self.create()
+        self.publish(numbers(4))
+        self.check(self.source(), None, "--connect")
+
+        async def abandon_pull():
+            async with await nats.connect(self.server.url(), connect_timeout=bridge.PATIENCE) as client:
+                api = client.jetstream(timeout=bridge.PATIENCE)
+                inbox = await client.subscribe(client.new_inbox())
+                await client.publish(f"$JS.API.CONSUMER.MSG.NEXT.{self.name}.d", b'{"batch":5}', reply=inbox.subject)
+                held = [await inbox.next_msg(bridge.PATIENCE) for _ in range(4)]
+                self.assertEqual((await api.consumer_info(self.name, "d")).num_waiting, 1)
+                await inbox.unsubscribe()
+                for message in held:  # queues them as the end of ack_wait would
+                    await client.request(message.reply, b"-NAK", timeout=bridge.PATIENCE)
+
+        asyncio.run(abandon_pull())
+        self.publish(numbers(2, 4))
+        running = self.resume(self.source(), require=["ordered"])
+        self.until_delivered(running, "5")
+        self.assertEqual(self.lines(), numbers(6))
+
     def test_N02_messages_that_expire_while_the_host_is_suspended_do_not_follow_later_ones(self):
         target = self.enterContext(servers.Nats())
         source = self.server.input(self.name, durable="d", ack_wait_ms=500, connect_timeout_ms=60_000)
