@@ -61,6 +61,15 @@ class Check(routes.Case):
             with self.subTest(text):
                 self.assertIn(text, self.check(2, r=definition))
 
+    def test_the_records_of_a_request_need_their_index_in_the_id(self):
+        header = "${metadata:idempotency-key}"
+        webhook = {"url": "127.0.0.1:8080"}
+        self.check(0, r=once(by_id({"http": webhook}, header)))
+        for options in ({"format": "jsonl"}, {"receive_streamable": True}):
+            source = {"http": webhook | options}
+            self.assertIn("append /${metadata:http_stream_index}", self.check(2, r=once(by_id(source, header))))
+            self.check(0, r=once(by_id(source, header + "/${metadata:http_stream_index}")))
+
     def test_a_scope_without_the_requirement_warns(self):
         self.assertIn("exactly_once_scope has no effect", self.check(0, r=route(file("in"), table(exactly_once_scope="s"))))
 
