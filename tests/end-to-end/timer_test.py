@@ -47,7 +47,7 @@ class Simulated(bridge.Case):
         """Each case is the options of a timer and a test."""
         routes = {f"r{index}": route(timer) for index, (timer, _) in enumerate(cases)}
         tests = [{"name": json.dumps(timer), "route": f"r{index}"} | test for index, (timer, test) in enumerate(cases)]
-        return self.bridge("test", self.write("r.yaml", json.dumps({"routes": routes, "tests": tests})))
+        return self.bridge("test", self.write("r.json", json.dumps({"routes": routes, "tests": tests})))
 
     def assert_pass(self, *cases):
         result = self.run_tests(*cases)
@@ -141,7 +141,7 @@ class Simulated(bridge.Case):
             (timer | {"checkpoint_store": f"file://{self.folder}/position.json"}, expecting([{"payload": {}}])),
             (timer | {"checkpoint_store": "redis://127.0.0.1:9"}, expecting([{"payload": "x"}], input=[{"payload": "x"}])),
         )
-        self.assertEqual([path.name for path in self.folder.iterdir()], ["r.yaml"])
+        self.assertEqual([path.name for path in self.folder.iterdir()], ["r.json"])
 
     def test_impossible_tests_are_invalid(self):
         result = self.run_tests(
