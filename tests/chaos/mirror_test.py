@@ -80,8 +80,11 @@ def form_on_mysql(declared):
         return mirror_columns.INSTANT._replace(
             postgres="CASE WHEN {0} BETWEEN '0001-01-01' AND '9999-12-31' THEN to_char({0}, 'YYYYMMDDHH24MISSUS') END"
         )
+    real = "nullif({}, 'Infinity')::float8"
+    if not servers.CURRENT:
+        real += " + 0"  # MariaDB has no negative zero; MySQL keeps it
     forms = {
-        ("real",): mirror_columns.FLOAT._replace(postgres="nullif({}, 'Infinity')::float8 + 0"),
+        ("real",): mirror_columns.FLOAT._replace(postgres=real),
         ("double precision",): mirror_columns.DOUBLE._replace(postgres="nullif({}, 'NaN')"),
         ("boolean", "bit(1)", "bit(10)"): mirror_columns.BIT,
         ("bytea", "picture"): mirror_columns.BYTES,
