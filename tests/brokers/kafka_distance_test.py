@@ -78,7 +78,8 @@ class Distance(routes.Case):
         self.stop(running)
         self.assertEqual(running.ledgers()["r"]["delivered"], 23000)
         if not os.environ.get("MQB_SANITIZED"):
-            self.assertLess(int(re.search(r"VmHWM:\s*(\d+)", status)[1]), 100 * 1024)
+            larger_code = 8 if os.environ.get("MQB_TEST_BUILD_TYPE") == "Debug" else 0  # MiB, without optimisation
+            self.assertLess(int(re.search(r"VmHWM:\s*(\d+)", status)[1]), (100 + larger_code) * 1024)
 
     def test_overlapping_commits_keep_the_bound_on_duplicates(self):
         self.produce(records(90000, 8))
