@@ -17,12 +17,12 @@ std::uint64_t steady_now() { return static_cast<std::uint64_t>(std::chrono::stea
 const mqb_host_table fake_host::table_ = {sizeof(mqb_host_table), 0,         on_log_level, on_log,     on_event, on_now,
                                           on_wait_until,          on_cancel, on_render,    on_table_of};
 
-fake_host::fake_host(std::recursive_mutex* serial) : face_{{&table_}, this}, serial_(serial) {}
-fake_host& fake_host::make(std::recursive_mutex* serial) {
+fake_host::fake_host() : face_{{&table_}, this} {}
+fake_host& fake_host::make() {
     static std::mutex guard;
     static auto& all = *new std::vector<fake_host*>;  // kept for ever, and not as leaks
     std::lock_guard lock(guard);
-    return *all.emplace_back(new fake_host(serial));
+    return *all.emplace_back(new fake_host());
 }
 fake_host& fake_host::of(mqb_host* h) { return *reinterpret_cast<face*>(h)->self; }
 
@@ -131,8 +131,7 @@ const void* fake_host::on_table_of(mqb_host* h, mqb_text, mqb_text) {
 }
 
 void fake_host::complete(mqb_call* call, mqb_status status) {
-    std::unique_lock<std::recursive_mutex> turn;
-    if (serial_) turn = std::unique_lock(*serial_);
+    const std::lock_guard turn(serial_);
     call->done(call, status);
 }
 void fake_host::run_timers() {

@@ -28,8 +28,11 @@ class fake_host {
 public:
     enum class state { creating, running, freeing, freed };
 
-    // Kept for ever: never deleted. serial: the lock under which completions of timers are delivered, or null.
-    static fake_host& make(std::recursive_mutex* serial);
+    // Kept for ever: never deleted.
+    static fake_host& make();
+
+    // The lock under which timers complete. It belongs to the host, because a skipped or failed case leaves its timers running.
+    std::recursive_mutex& serial() { return serial_; }
 
     mqb_host* handle() { return &face_.base; }
     void enter_state(state);
@@ -51,7 +54,7 @@ private:
         std::uint64_t at;
         mqb_call* call;
     };
-    explicit fake_host(std::recursive_mutex* serial);
+    fake_host();
     static fake_host& of(mqb_host*);
     void called(const char* slot, bool in_create, bool in_free);
     void run_timers();
@@ -68,7 +71,7 @@ private:
     static const mqb_host_table table_;
 
     face face_;
-    std::recursive_mutex* serial_;
+    std::recursive_mutex serial_;
     std::atomic<state> state_{state::creating};
     std::atomic<std::thread::id> caller_;  // the thread that set the state
     std::atomic<int> calls_{0};

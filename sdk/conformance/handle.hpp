@@ -51,10 +51,10 @@ public:
     bool promises_to(std::uint32_t flag) const { return ((promises_.flags | recipe_.required_flags) & flag) != 0; }
     fake_host& host() const { return host_; }
     const quirks& q() const { return *recipe_.q; }
-    std::recursive_mutex* serial() { return &serial_; }
+    std::recursive_mutex* serial() { return &host_.serial(); }
 
     // Held during a [serial] call, so that no timer completes beside it.
-    std::unique_lock<std::recursive_mutex> its_turn() { return std::unique_lock(serial_); }
+    std::unique_lock<std::recursive_mutex> its_turn() { return std::unique_lock(host_.serial()); }
     // Held during cancel and free of a middleware.
     std::unique_lock<std::recursive_mutex> middleware_turn() {
         return is_middleware() ? its_turn() : std::unique_lock<std::recursive_mutex>();
@@ -93,8 +93,7 @@ public:
         land();
         host_.end_timers();
         {
-            // A middleware is freed in its turn, too: an inner side that has just answered may still be on its way out of it, and out of
-            // the turn, which ends with this handle.
+            // A middleware is freed in its turn, too: an inner side that has just answered may still be on its way out of it.
             const auto turn = middleware_turn();
             host_.enter_state(fake_host::state::freeing);
             enter(name("free"), [&] { return slots_.free(self_), 0; });
@@ -106,7 +105,7 @@ public:
 
 protected:
     // kind: the noun in reports, a literal.
-    handle(recipe r, const char* kind) : host_(fake_host::make(&serial_)), recipe_(std::move(r)), kind_(kind) {
+    handle(recipe r, const char* kind) : host_(fake_host::make()), recipe_(std::move(r)), kind_(kind) {
         promises_ = promises_of(recipe_);
         creation c = create(recipe_, host_);
         if (c.call->status() != MQB_OK) {
@@ -144,7 +143,6 @@ protected:
         fail(r, std::string(kind_) + " has no " + slot + (slots_.struct_size < sizeof(Table) ? " (its table is short)" : ""));
     }
 
-    std::recursive_mutex serial_;
     fake_host& host_;
     recipe recipe_;
     const char* kind_;

@@ -125,7 +125,7 @@ void create(stage& s) {
     for (std::uint32_t side : sides_of(s.about)) {
         const recipe r = whole(s, side);
         const auto threads = threads_now();
-        fake_host& host = fake_host::make(nullptr);
+        fake_host& host = fake_host::make();
         host.enter_state(fake_host::state::creating);
         const creation c = conformance::create(r, host);
         const mqb_status status = c.call->status();
@@ -154,7 +154,7 @@ void create_garbage(stage& s) {
             r.config = s.where.fill(text);
             mqb_status promised;
             promises_of(r, &promised);
-            fake_host& host = fake_host::make(nullptr);
+            fake_host& host = fake_host::make();
             host.enter_state(fake_host::state::creating);
             const creation c = conformance::create(r, host);
             if (c.call->status() == MQB_OK) {
@@ -172,7 +172,7 @@ void create_free_leaks(stage& s) {
     const auto sides = sides_of(s.about);
     const auto one = [&](std::uint32_t side) {
         const recipe r = whole(s, side);
-        fake_host& host = fake_host::make(nullptr);
+        fake_host& host = fake_host::make();
         host.enter_state(fake_host::state::creating);
         const creation c = conformance::create(r, host);
         if (c.call->status() != MQB_OK) skip("create returned " + c.call->why());
