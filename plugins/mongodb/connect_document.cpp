@@ -17,7 +17,7 @@ using changes::json_node;
 using changes::json_nodes;
 
 [[noreturn]] void reject_field(const json_node& field, std::string_view expectation) {
-    throw sdk::rejected("the field ", broker::quoted(field.name), " is not ", expectation);
+    throw sdk::rejected("the field ", sdk::broker::quoted(field.name), " is not ", expectation);
 }
 
 // Infinity and NaN are strings.
@@ -121,7 +121,7 @@ private:
     // Valid until the next call.
     std::string_view decoded(const json_node& field) {
         bytes_.clear();
-        if (!field.is_string() || !broker::decode_base64(field.text, bytes_)) reject_field(field, "base64");
+        if (!field.is_string() || !sdk::broker::decode_base64(field.text, bytes_)) reject_field(field, "base64");
         return bytes_;
     }
 

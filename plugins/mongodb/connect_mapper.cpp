@@ -4,6 +4,8 @@
 #include "connect_document.hpp"
 #include "row_document.hpp"
 
+#include <mqb/sdk/broker/headers.hpp>
+
 namespace mqb::mongodb {
 
 namespace {
