@@ -5,6 +5,7 @@
 #include "connect/java_hash.hpp"
 #include "row_document.hpp"
 
+#include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <map>

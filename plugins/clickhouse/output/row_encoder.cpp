@@ -4,6 +4,8 @@
 
 #include <mqb/sdk/broker/destination.hpp>
 
+#include <algorithm>
+
 namespace mqb::clickhouse {
 
 namespace {
