@@ -3,6 +3,7 @@
 #include "service.hpp"
 
 #include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/uuid.hpp>
 
 #include <deque>

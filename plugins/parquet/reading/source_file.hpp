@@ -4,6 +4,7 @@
 #include <mqb/sdk/format.hpp>
 
 #include <arrow/io/interfaces.h>
+#include <arrow/result.h>
 
 #include <exception>
 

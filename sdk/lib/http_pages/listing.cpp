@@ -7,6 +7,8 @@
 
 #include <mqb/sdk/broker/values.hpp>
 
+#include <algorithm>
+
 namespace mqb::http_pages {
 
 namespace {

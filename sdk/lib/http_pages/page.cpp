@@ -7,6 +7,7 @@
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 
+#include <algorithm>
 #include <span>
 
 namespace mqb::http_pages {

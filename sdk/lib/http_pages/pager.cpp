@@ -3,6 +3,8 @@
 #include "http_pages/json_text.hpp"
 #include "net/headers.hpp"
 
+#include <algorithm>
+
 namespace mqb::http_pages {
 
 namespace {
