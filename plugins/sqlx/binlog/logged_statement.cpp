@@ -1,6 +1,7 @@
 #include "logged_statement.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace mqb::sqlx::binlog {
 

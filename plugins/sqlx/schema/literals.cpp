@@ -30,7 +30,7 @@ bool survives_as(const decimal_number& number) {
 
 std::optional<int> take_fixed_digits(scanner& text, std::size_t count) {
     if (scanner{text.rest}.digits().size() < count) return {};
-    return broker::number_in<int>(text.take(count));
+    return sdk::broker::number_in<int>(text.take(count));
 }
 
 // HH, HH:MM or HH:MM:SS, also without the colons.
@@ -68,7 +68,7 @@ std::optional<decimal_number> decimal_number::parse(std::string_view text) {
     if (input.skip_one_of("eE")) {
         const std::int64_t sign = input.rest.starts_with('-') ? -1 : 1;
         input.skip_one_of("+-");
-        const auto power = broker::number_in<std::int32_t>(input.digits());
+        const auto power = sdk::broker::number_in<std::int32_t>(input.digits());
         if (!power) return {};
         number.exponent += sign * *power;
     }
@@ -157,7 +157,7 @@ std::optional<std::string> reordered_date(std::string_view text, std::string_vie
         parts[i] = input.digits();
         if (parts[i].empty() || parts[i].size() > (order[i] == 'y' ? 4U : 2U)) return {};
     }
-    const auto number_of = [&](char part) { return broker::number_in<int>(parts.at(order.find(part))).value_or(0); };
+    const auto number_of = [&](char part) { return sdk::broker::number_in<int>(parts.at(order.find(part))).value_or(0); };
     int year = number_of('y');
     if (parts.at(order.find('y')).size() <= 2) year += year < 70 ? 2000 : 1900;  // as both servers do
     const std::chrono::year_month_day date = std::chrono::year(year) / number_of('m') / number_of('d');
@@ -169,7 +169,7 @@ bool is_bit_string(std::string_view text) noexcept { return text.find_first_not_
 
 std::optional<std::uint64_t> bits_in_base64(std::string_view text) {
     std::string bytes;
-    if (!broker::decode_base64(text, bytes) || bytes.size() > sizeof(std::uint64_t)) return {};
+    if (!sdk::broker::decode_base64(text, bytes) || bytes.size() > sizeof(std::uint64_t)) return {};
     std::uint64_t number = 0;
     for (const char byte : bytes) number = number << 8 | static_cast<unsigned char>(byte);
     return number;
