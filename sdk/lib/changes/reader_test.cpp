@@ -151,6 +151,8 @@ TEST_CASE_FIXTURE(change_fixture, "a value that cannot be decoded is rejected wi
              {"datetime", "1704164645120000", "1704164645120000 milliseconds are after"},
              {"jsonb", R"("1,\"id\":2")", "expected a string that contains JSON"},
              {"jsonb", R"("1],[2")", "expected a string that contains JSON"},
+             {"jsonb", R"("{[1}")", "expected a string that contains JSON"},
+             {"jsonb", R"("[,1]]")", "expected a string that contains JSON"},
          }) {
         read(update_of(example[1]));
         CHECK(decoded(example[0]).starts_with(sdk::join("the field \"v\": ", example[2])));

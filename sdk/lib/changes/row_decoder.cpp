@@ -292,7 +292,9 @@ void row_decoder::check_assumed_unit(std::int64_t ticks, const field_type& type)
 std::string row_decoder::decode_json(const json_node& value) {
     if (!value.is_string()) return std::string(value.raw);
     const json_node content = json_.parse(value.text);
-    if (!content.exists()) throw sdk::rejected("expected a string that contains JSON, found ", excerpt(value.raw));
+    // simdjson miscounts brackets if a container's first token is invalid, as in `{[1}`. It counts a later element correctly.
+    const bool is_balanced = json_.parse(sdk::join("[0,", content.raw, ']')).exists();
+    if (!content.exists() || !is_balanced) throw sdk::rejected("expected a string that contains JSON, found ", excerpt(value.raw));
     if (content.is_object() && column_type_.name == "hstore") return hstore_string(json_.children(content));
     return std::string(content.raw);
 }
