@@ -26,11 +26,22 @@ void check_payload(std::string_view text) {
     if (changed && (!index.read(*changed) || index.find("a.0.b") != "7")) std::abort();
 }
 
+// A sum is exact up to 38 digits. A longer one keeps 18 decimal places.
+void check_doubling(const decimal& number) {
+    constexpr int128 first_inexact = int128{5'000'000'000'000'000'000} * 10'000'000'000'000'000'000U;
+    const auto twice = number.plus(number);
+    if (-first_inexact < number.coefficient && number.coefficient < first_inexact) {
+        if (twice.value().divided_by(2).text() != number.text()) std::abort();
+    } else if (twice) {
+        const int128 error = twice->divided_by(2).at_scale(18).value() - number.at_scale(18).value();
+        if (error < -1 || error > 1) std::abort();
+    }
+}
+
 void check_scalars(std::string_view text) {
     if (const auto number = decimal::parse(text)) {
         if (decimal::parse(number->text()).value().coefficient != number->coefficient) std::abort();
-        const auto twice = number->plus(*number);
-        if (twice && twice->divided_by(2).text() != number->text()) std::abort();
+        check_doubling(*number);
     }
     if (const auto time = parse_event_time(text, time_unit::automatic))
         if (parse_event_time(format_time(time->ms), time_unit::automatic).value().ms != time->ms) std::abort();
