@@ -5,6 +5,7 @@
 
 #include <mqb/sdk/base64.hpp>
 
+#include <array>
 #include <bit>
 
 namespace mqb::sqlx::binlog {
@@ -94,9 +95,9 @@ private:
     }
 
     void print_literal(std::size_t code) {
-        constexpr std::string_view literals[] = {"null", "true", "false"};
-        require_valid(code < std::size(literals), "JSON literal");
-        text_ += literals[code];
+        constexpr std::array<std::string_view, 3> literals = {"null", "true", "false"};
+        require_valid(code < literals.size(), "JSON literal");
+        text_ += literals.at(code);
     }
 
     void print_real(double number) {
