@@ -21,6 +21,7 @@ add_library(mqb_config STATIC
     json_reader.cpp
     json_schema.cpp
     near_match.cpp
+    option_text.cpp
     option_warnings.cpp
     order_key.cpp
     overrides.cpp

@@ -1,8 +1,7 @@
 #include "host/config/declared_ids.hpp"
 
+#include "host/config/option_text.hpp"
 #include "host/config/stamp_rules.hpp"
-
-#include <boost/json/parse.hpp>
 
 #include <algorithm>
 #include <array>
@@ -10,13 +9,6 @@
 namespace mqb::config {
 
 namespace {
-
-boost::json::value configured_value(std::string_view config, std::string_view pointer) {
-    boost::json::error_code absent;
-    const boost::json::value options = boost::json::parse(config, absent);
-    const boost::json::value* const found = options.find_pointer(pointer, absent);
-    return found != nullptr ? *found : nullptr;
-}
 
 auto id_declaration(const core::endpoint_definition& input) {
     return std::ranges::find(input.middlewares, "unique_id", &core::middleware_definition::type);
@@ -33,15 +25,15 @@ std::string shared_id_obstacle(const core::endpoint_definition& input, const kno
     constexpr auto metadata_writers = std::to_array<std::string_view>({"connect", "id", "metadata", "unpack"});
     const auto declaration = id_declaration(input);
     if (declaration == input.middlewares.end()) return {};
-    const boost::json::value id = configured_value(declaration->config, "/id");
-    if (!id.is_string() || can_differ_between_records(id.get_string())) return {};
+    const std::string id = option_text(declaration->config, "id");
+    if (id.empty() || can_differ_between_records(id)) return {};
     const std::string fault = declaration->path + ".unique_id would give the same id to all ";
     for (auto earlier = std::next(declaration); earlier != input.middlewares.end(); ++earlier) {
         if (std::ranges::count(metadata_writers, earlier->type) != 0) return {};
         if (earlier->type == "split") return fault + "parts of a message; run it before `split`";
     }
     const std::string index_key = stamp_rule(input, types.endpoints, "records");
-    if (index_key.empty() || id.get_string().find(index_key) != boost::json::string::npos) return {};
+    if (index_key.empty() || id.find(index_key) != std::string::npos) return {};
     return fault + "records of a request; append /${metadata:" + index_key + "} to the id";
 }
 

@@ -1,7 +1,8 @@
 #include "host/config/stamp_rules.hpp"
 
+#include "host/config/option_text.hpp"
+
 #include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 
 #include <fnmatch.h>
 
@@ -9,19 +10,12 @@ namespace mqb::config {
 
 namespace {
 
-// A string without its quotes, any other value as JSON, and empty if it is not set.
-std::string rule_member(const boost::json::value& parent, std::string_view key) {
-    const boost::json::value* const value = parent.is_object() ? parent.get_object().if_contains(key) : nullptr;
-    if (value == nullptr || value->is_null()) return {};
-    return value->is_string() ? std::string{value->get_string()} : boost::json::serialize(*value);
-}
-
 bool stamp_rule_applies(const boost::json::value& rule, std::string_view kind, core::side which, const std::string& value) {
-    if (rule_member(rule, "stamps") != "true" || rule_member(rule, kind) != "true") return false;
-    const std::string sides = rule_member(rule, "sides");
+    if (member_text(rule, "stamps") != "true" || member_text(rule, kind) != "true") return false;
+    const std::string sides = member_text(rule, "sides");
     const std::string_view side = which == core::consumer_side ? "consumer" : "publisher";
     if (!sides.empty() && sides.find(side) == std::string::npos) return false;
-    const std::string pattern = rule_member(rule, "matches");
+    const std::string pattern = member_text(rule, "matches");
     return pattern.empty() || ::fnmatch(pattern.c_str(), value.c_str(), 0) == 0;
 }
 
@@ -37,11 +31,11 @@ std::vector<std::string> stamp_rules(std::string_view schema, std::string_view c
     for (const auto& option : properties->get_object()) {
         const boost::json::value* const rules = option.value().find_pointer("/x-mqb-warnings", absent);
         if (rules == nullptr || !rules->is_array()) continue;
-        std::string value = rule_member(options, option.key());
-        if (value.empty()) value = rule_member(option.value(), "x-mqb-implied-default");
+        std::string value = member_text(options, option.key());
+        if (value.empty()) value = member_text(option.value(), "x-mqb-implied-default");
         for (const boost::json::value& rule : rules->get_array()) {
             if (!stamp_rule_applies(rule, kind, which, value)) continue;
-            std::string& text = texts.emplace_back(rule_member(rule, "text"));
+            std::string& text = texts.emplace_back(member_text(rule, "text"));
             if (const std::size_t at = text.find("{}"); at != std::string::npos) text.replace(at, 2, value);
         }
     }

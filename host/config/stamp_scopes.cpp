@@ -1,7 +1,6 @@
 #include "host/config/stamp_scopes.hpp"
 
-#include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
+#include "host/config/option_text.hpp"
 
 #include <algorithm>
 
@@ -9,27 +8,18 @@ namespace mqb::config {
 
 namespace {
 
-// A string without its quotes, any other value as JSON, and empty if it is not set.
-std::string option_text(const std::string& options, std::string_view pointer) {
-    boost::json::error_code absent;
-    const boost::json::value parsed = boost::json::parse(options, absent);
-    const boost::json::value* const value = parsed.find_pointer(pointer, absent);
-    if (value == nullptr || value->is_null()) return {};
-    return value->is_string() ? std::string{value->get_string()} : boost::json::serialize(*value);
-}
-
 void add_scopes(const core::endpoint_definition& output, const std::string& route, std::vector<scope_use>& uses) {
     for (const core::nested_definition& branch : output.nested)
         if (!branch.store) add_scopes(branch.endpoint, route, uses);
-    const std::string url = option_text(output.config, "/url");
-    const std::string scope = option_text(output.config, "/exactly_once_scope");
+    const std::string url = option_text(output.config, "url");
+    const std::string scope = option_text(output.config, "exactly_once_scope");
     if (!url.empty()) uses.push_back({output.path + '.' + output.type, url, scope.empty() ? route : scope, !scope.empty()});
 }
 
 }  // namespace
 
 bool names_other_servers(const core::route_definition& route) {
-    const std::string input_url = option_text(route.input.config, "/url");
+    const std::string input_url = option_text(route.input.config, "url");
     return std::ranges::any_of(scopes_of(route), [&](const scope_use& use) { return use.url != input_url; });
 }
 
