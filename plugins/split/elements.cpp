@@ -12,9 +12,18 @@ constexpr std::size_t max_kept_capacity = 1 << 20;
 
 std::string_view without_byte_order_mark(std::string_view text) { return text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0); }
 
+// simdjson ends an object too early if its first token is not a key. A stray `]` after it would then end the array.
+bool is_malformed_object(std::string_view text) {
+    if (!text.starts_with('{')) return false;
+    if (!text.ends_with('}')) return true;
+    const char first_token = text[text.find_first_not_of(" \t\r\n", 1)];
+    return first_token != '"' && first_token != '}';
+}
+
 simdjson::error_code text_of(ondemand::value& element, std::string_view& text) {
     const simdjson::error_code error = simdjson::to_json_string(element).get(text);
     text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+    if (!error && is_malformed_object(text)) return simdjson::TAPE_ERROR;
     return error;
 }
 

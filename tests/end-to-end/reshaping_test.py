@@ -38,6 +38,11 @@ class Split(Case):
         self.assertEqual(([row["payload"] for row in got], self.ledger["filtered"], self.ledger["dead_lettered"]), (["8"], 1, 5))
         self.assertIn("split: the payload is not a JSON array", self.errors())
 
+    def test_a_malformed_object_does_not_end_the_array_early(self):
+        payloads = ['{"a":[{[1]],2,3]}', '{"a":[{{}],2,3]}', '{"a":[{1],2,3]}', '{"a":[{ },{ "b":1}]}']
+        got = self.run_through(payloads, {"split": {"path": "a"}})
+        self.assertEqual(([row["payload"] for row in got], self.ledger["dead_lettered"]), (["{ }", '{ "b":1}'], 3))
+
     def test_lines(self):
         got = self.run_through(["a\r\n\nb\nc", "\n"], {"split": {"format": "lines"}})
         self.assertEqual(([row["payload"] for row in got], self.ledger["filtered"]), (["a", "b", "c"], 1))
