@@ -43,6 +43,7 @@ include(dependencies)
 include(mqb_add_room)
 include(mqb_add_test)
 include(mqb_add_python_test)
+include(mqb_add_fuzz)
 enable_testing()
 add_custom_target(headers)
 

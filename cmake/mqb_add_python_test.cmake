@@ -37,7 +37,8 @@ endfunction()
 # mqb_add_python_test(LABEL.NAME script [ARGUMENT…] [PLUGINS name…] [SHARED kafka|amqp…] [ENVIRONMENT KEY=value…] [COST n] [TIMEOUT seconds]
 #                     [CONFIGURATIONS name])
 #
-# `script` is relative to tests/. The test exists only if its PLUGINS are built; `file`, `memory` and `sqlite` need naming only in their own tests.
+# A `script` with a directory is relative to the top-level tests/; a bare name is in the tests/ of the plugin that registers it.
+# The test exists only if its PLUGINS are built; `file`, `memory` and `sqlite` need naming only in their own tests.
 # SHARED: the servers that the script gets from Server.shared(). Tests with a higher COST start first. With CONFIGURATIONS, only
 # `ctest -C name` runs the test.
 function(mqb_add_python_test test script)
@@ -47,14 +48,25 @@ function(mqb_add_python_test test script)
         return()
     endif()
     set(tests "${PROJECT_SOURCE_DIR}/tests")
-    add_test(NAME ${test} COMMAND "${MQB_BROKER_PYTHON}" "${tests}/${script}" ${arg_UNPARSED_ARGUMENTS} CONFIGURATIONS ${arg_CONFIGURATIONS})
+    set(directory "${CMAKE_CURRENT_LIST_DIR}/tests")
+    if(script MATCHES "/")
+        set(directory "${tests}")
+    endif()
+    set(helpers end-to-end brokers web formats operations stateful)
+    list(TRANSFORM helpers PREPEND "${tests}/")
+    list(JOIN helpers ":" python_path)
+    add_test(NAME ${test} COMMAND "${MQB_BROKER_PYTHON}" "${directory}/${script}" ${arg_UNPARSED_ARGUMENTS} CONFIGURATIONS ${arg_CONFIGURATIONS})
     string(REGEX MATCH "^[^.]+" label ${test})
     set_tests_properties(${test} PROPERTIES LABELS ${label} TIMEOUT ${arg_TIMEOUT} SKIP_REGULAR_EXPRESSION "needs (mongod|minio)")
     mqb_label_with_plugins(${test} ${arg_PLUGINS})
     set_property(TEST ${test} PROPERTY ENVIRONMENT
         "MQB_BINARY=$<TARGET_FILE:mqbridge>" "MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR}" "MQB_TEST_BUILD=${PROJECT_BINARY_DIR}"
         "MQB_TEST_BUILD_TYPE=$<CONFIG>" "MQB_SHAPE_BROKER=${PROJECT_BINARY_DIR}/bin/mqb_shape_broker"
-        "PYTHONPATH=${tests}/end-to-end:${tests}/brokers:${tests}/web" PYTHONDONTWRITEBYTECODE=1 ${arg_ENVIRONMENT})
+        "MQB_TEST_GOLDEN=${tests}/golden" "MQB_TEST_DOCS=${PROJECT_SOURCE_DIR}/docs"
+        "PYTHONPATH=${python_path}" PYTHONDONTWRITEBYTECODE=1 ${arg_ENVIRONMENT})
+    if("${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_DEBUG}" MATCHES "-fsanitize")
+        set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT MQB_SANITIZED=1)
+    endif()
     if(arg_COST)
         set_property(TEST ${test} PROPERTY COST ${arg_COST})
     endif()

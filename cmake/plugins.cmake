@@ -33,6 +33,11 @@ function(mqb_add_plugins)
             list(APPEND added ${name})
         endif()
     endforeach()
+    # The importer of Kafka Connect's files prints routes for the kafka plugin, and is part of that plugin's package.
+    if(TARGET plugin_kafka)
+        set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME plugin_kafka)
+        mqb_add_room(plugins/connect/import)
+    endif()
     set(mqb_all_plugins ${added} PARENT_SCOPE)
 endfunction()
 

@@ -14,3 +14,8 @@ mqb_add_plugin(amqp1 LIBS mqb_amqp1_message mqb::http_client ${proton_LINK_LIBRA
     transport/connection.cpp transport/link.cpp transport/management_node.cpp transport/receiver.cpp transport/sender.cpp
     transport/socket.cpp ../../sdk/lib/net/tls.cpp)
 target_include_directories(plugin_amqp1 SYSTEM PRIVATE ${proton_INCLUDE_DIRS})
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(amqp1_message LIBS mqb_amqp1_message)
+    mqb_add_fuzz(connection_string)
+endif()

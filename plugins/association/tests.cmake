@@ -1,4 +1,4 @@
-mqb_add_python_test(e2e.association brokers/association_test.py PLUGINS association ibmmq messageq nats)
-mqb_add_python_test(e2e.qmb brokers/qmb_test.py PLUGINS association ibmmq messageq)
-mqb_add_python_test(chaos.associations chaos/associations_test.py PLUGINS association amqp ibmmq kafka messageq SHARED amqp kafka COST 50)
-mqb_add_python_test(e2e.association_index replies/index_test.py PLUGINS association)
+mqb_add_python_test(e2e.association association_test.py PLUGINS association ibmmq messageq nats)
+mqb_add_python_test(e2e.qmb qmb_test.py PLUGINS association ibmmq messageq)
+mqb_add_python_test(chaos.associations associations_test.py PLUGINS association amqp ibmmq kafka messageq SHARED amqp kafka COST 50)
+mqb_add_python_test(e2e.association_index index_test.py PLUGINS association)

@@ -18,3 +18,7 @@ set_target_properties(clickhouse_parts PROPERTIES POSITION_INDEPENDENT_CODE ON C
 mqb_add_plugin(clickhouse LIBS clickhouse_parts mqb::http_sink mqb::support OpenSSL::Crypto
     SOURCES config.cpp plugin.cpp query_client.cpp responses.cpp input/consumer.cpp input/table_queries.cpp input/table_reader.cpp
     output/insert_batch.cpp output/publisher.cpp output/row_encoder.cpp output/sink.cpp)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(clickhouse RUNS 20000 LIBS clickhouse_parts)
+endif()

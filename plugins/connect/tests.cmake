@@ -1,6 +1,6 @@
-mqb_add_python_test(e2e.connect_transforms connect-transforms/transforms_test.py Recorded PLUGINS connect kafka)
-mqb_add_python_test(e2e.connect_transforms_peer connect-transforms/transforms_test.py RealClasses RealWorker PLUGINS connect kafka sqlx
+mqb_add_python_test(e2e.connect_transforms transforms_test.py Recorded PLUGINS connect kafka)
+mqb_add_python_test(e2e.connect_transforms_peer transforms_test.py RealClasses RealWorker PLUGINS connect kafka sqlx
     CONFIGURATIONS long)
-mqb_add_python_test(e2e.connect_import brokers/connect_import_test.py PLUGINS connect kafka)
-mqb_add_python_test(e2e.connect_import_run brokers/connect_import_run_test.py Routes PLUGINS connect kafka ibmmq schema_registry SHARED kafka)
-mqb_add_python_test(e2e.connect_import_peers brokers/connect_import_run_test.py Peers PLUGINS connect kafka SHARED kafka CONFIGURATIONS long)
+mqb_add_python_test(e2e.connect_import connect_import_test.py PLUGINS connect kafka)
+mqb_add_python_test(e2e.connect_import_run connect_import_run_test.py Routes PLUGINS connect kafka ibmmq schema_registry SHARED kafka)
+mqb_add_python_test(e2e.connect_import_peers connect_import_run_test.py Peers PLUGINS connect kafka SHARED kafka CONFIGURATIONS long)

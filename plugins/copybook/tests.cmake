@@ -1,1 +1,1 @@
-mqb_add_python_test(e2e.copybook formats/copybook_test.py PLUGINS copybook)
+mqb_add_python_test(e2e.copybook copybook_test.py PLUGINS copybook)

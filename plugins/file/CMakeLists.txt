@@ -37,3 +37,12 @@ if(TARGET mqbridge AND MQB_BUILD_TESTS)
         set_tests_properties(conformance.file_${name} PROPERTIES LABELS conformance TIMEOUT 300)
     endforeach()
 endif()
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(file_journal RUNS 3000 LIBS file_parts)
+    mqb_add_fuzz(incarnations RUNS 3000 LIBS file_parts)
+    if(TEST fuzz.file_journal AND IS_DIRECTORY /dev/shm)
+        # Each mutation creates and removes files. On a disk, the long form exceeds its timeout.
+        set_property(TEST fuzz.file_journal fuzz.incarnations APPEND PROPERTY ENVIRONMENT TMPDIR=/dev/shm)
+    endif()
+endif()

@@ -17,3 +17,8 @@ mqb_add_plugin(grpc LIBS grpc_transport mqb::conversion mqb::protobuf_json
     bridge/server_input.cpp bridge/server_output.cpp bridge/subscriber_set.cpp bridge/topic.cpp bridge/wire.cpp
     dynamic/method.cpp dynamic/method_input.cpp dynamic/method_output.cpp dynamic/method_probe.cpp
     dynamic/reflection.cpp dynamic/remote_method.cpp)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(grpc_frames RUNS 20000 LIBS grpc_transport)
+    mqb_add_fuzz(grpc_bridge)
+endif()

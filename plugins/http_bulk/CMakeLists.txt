@@ -23,3 +23,8 @@ mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::h
     elasticsearch/sink.cpp elasticsearch/write_mapper.cpp
     presets/presets.cpp query/batch.cpp read/consumer.cpp
     write/batch.cpp write/encoder.cpp write/settings.cpp)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(bulk_results RUNS 10000 LIBS mqb_http_bulk_results)
+    mqb_add_fuzz(elasticsearch RUNS 10000 LIBS mqb_http_bulk_results)
+endif()

@@ -26,3 +26,8 @@ mqb_add_plugin(ibmmq LIBS mqb_mqi mqb::code_page mqb::xml pugixml::pugixml ${CMA
     SOURCES body_reader.cpp header_chain.cpp jms.cpp jms_reader.cpp jms_synonyms.cpp jms_writer.cpp map_message.cpp number_types.cpp
     config.cpp connection.cpp consumer.cpp library.cpp message_reader.cpp message_writer.cpp plugin.cpp properties.cpp publisher.cpp reason.cpp rfh2.cpp user_exit.cpp
     rpc/charset.cpp rpc/config.cpp rpc/parameters.cpp rpc/protocol.cpp rpc/record.cpp rpc/reply_address.cpp rpc/server.cpp rpc/session.cpp rpc/xml.cpp)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(ibmmq_headers RUNS 20000)
+    mqb_add_fuzz(ibmmq_payloads)
+endif()

@@ -53,6 +53,7 @@ mqb_add_plugin(kafka LIBS kafka_client mqb::aws SQLite::SQLite3
             stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp
             stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp topic_id.cpp)
 
-if(TARGET mqb::yaml)
-    add_subdirectory(connect-import)
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(offset_map)
+    mqb_add_fuzz(kafka_state)
 endif()

@@ -6,3 +6,7 @@ target_link_libraries(line_protocol_parts PUBLIC mqb::conversion)
 set_target_properties(line_protocol_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(line_protocol SOURCES plugin.cpp LIBS line_protocol_parts CONFORMANCE conformance.json)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(line_protocol RUNS 30000 LIBS line_protocol_parts)
+endif()

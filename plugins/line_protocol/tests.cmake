@@ -1,1 +1,1 @@
-mqb_add_python_test(e2e.line_protocol formats/line_protocol_test.py PLUGINS line_protocol http)
+mqb_add_python_test(e2e.line_protocol line_protocol_test.py PLUGINS line_protocol http)

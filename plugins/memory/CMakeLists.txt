@@ -20,3 +20,7 @@ mqb_add_plugin(memory SOURCES plugin.cpp LIBS memory_parts CONFORMANCE conforman
 if(COMMAND mqb_add_test)
     mqb_add_test(memory_unit LABEL unit LIBS memory_parts SOURCES config_test.cpp channel/broadcast_test.cpp channel/channel_test.cpp channel/request_test.cpp ipc/frame_reader_test.cpp ipc/outbox_test.cpp ipc/socket_place_test.cpp stream/stream_test.cpp)
 endif()
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(frames LIBS memory_parts)
+endif()

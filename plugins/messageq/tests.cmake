@@ -1,2 +1,2 @@
-mqb_add_python_test(conformance.messageq brokers/messageq_test.py Conformance PLUGINS messageq ibmmq)
-mqb_add_python_test(e2e.messageq brokers/messageq_test.py StandIn Messages Delivery Setup PLUGINS messageq ibmmq)
+mqb_add_python_test(conformance.messageq messageq_test.py Conformance PLUGINS messageq ibmmq)
+mqb_add_python_test(e2e.messageq messageq_test.py StandIn Messages Delivery Setup PLUGINS messageq ibmmq)

@@ -18,3 +18,8 @@ if(COMMAND mqb_add_test)
         azure/account.cpp azure/account_test.cpp key_pattern.cpp key_pattern_test.cpp)
     mqb_add_test(object_naming_test SINGLE_THREADED LABEL unit LIBS mqb::sdk SOURCES naming_test.cpp date_partition.cpp position_set.cpp)
 endif()
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(object_addresses RUNS 20000)
+    mqb_add_fuzz(object_naming RUNS 20000)
+endif()

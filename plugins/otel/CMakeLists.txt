@@ -8,3 +8,7 @@ mqb_add_room(sdk/lib/http_client)
 mqb_add_plugin(otel SOURCES config.cpp exporter.cpp partial_success.cpp plugin.cpp tracer.cpp LIBS mqb::payload mqb::http_client
     CONFORMANCE conformance.json)
 target_include_directories(plugin_otel SYSTEM PRIVATE "${protozero_include}")
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(otlp_response RUNS 20000)
+endif()

@@ -9,3 +9,7 @@ if(COMMAND mqb_add_test)
     mqb_add_test(pack_unit LABEL unit TIMEOUT 120 LIBS pack_parts DEFINITIONS MQB_PACK_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md"
         SOURCES config_test.cpp consumer_test.cpp publisher_test.cpp reader_test.cpp)
 endif()
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(unpack LIBS pack_parts)
+endif()

@@ -21,3 +21,8 @@ add_subdirectory(writing)
 
 mqb_add_plugin(parquet SOURCES plugin.cpp LIBS parquet_reading parquet_writing CONFORMANCE conformance.json)
 set_target_properties(plugin_parquet PROPERTIES INSTALL_RPATH "$ORIGIN/../arrow")
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(parquet_rows RUNS 20000 LIBS parquet_writing)
+    mqb_add_fuzz(parquet_file RUNS 20000 LIBS parquet_reading mqb::formats)
+endif()

@@ -1,2 +1,2 @@
-mqb_add_python_test(e2e.parquet_reading formats/parquet_reading_test.py PLUGINS parquet)
-mqb_add_python_test(e2e.parquet_writing formats/parquet_writing_test.py PLUGINS parquet object_store)
+mqb_add_python_test(e2e.parquet_reading parquet_reading_test.py PLUGINS parquet)
+mqb_add_python_test(e2e.parquet_writing parquet_writing_test.py PLUGINS parquet object_store)

@@ -26,3 +26,7 @@ mqb_add_plugin(schema_registry LIBS schema_codecs mqb::http_client mqb::payload
 if(COMMAND mqb_add_test)
     mqb_add_test(schema_registry_unit LABEL unit LIBS schema_codecs SOURCES codec_test.cpp)
 endif()
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(proto_schema RUNS 5000 LIBS schema_codecs)
+endif()

@@ -3,3 +3,7 @@ find_package(simdjson REQUIRED)
 mqb_add_room(sdk/lib/formats)
 mqb_add_plugin(split SOURCES config.cpp consumer.cpp elements.cpp plugin.cpp record_decoder.cpp
     LIBS mqb::formats mqb::payload simdjson::simdjson CONFORMANCE conformance.json)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(split)
+endif()

@@ -2,3 +2,7 @@
 find_package(date CONFIG REQUIRED)
 mqb_add_plugin(timer SOURCES consumer.cpp cron.cpp plugin.cpp saved_time.cpp schedule.cpp
     LIBS mqb::support date::date-tz CONFORMANCE conformance.json)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(cron RUNS 20000)
+endif()

@@ -1,5 +1,5 @@
 mqb_add_broker_example(zeromq)
 mqb_add_python_test(conformance.zeromq brokers/kit_test.py -k zeromq PLUGINS zeromq COST 50)
-mqb_add_python_test(e2e.zeromq brokers/zeromq_test.py PLUGINS zeromq COST 150)
-mqb_add_python_test(chaos.zeromq chaos/kill_zeromq_test.py PLUGINS zeromq COST 50)
-mqb_add_python_test(e2e.zeromq_faults brokers/zeromq_faults_test.py PLUGINS zeromq COST 20)
+mqb_add_python_test(e2e.zeromq zeromq_test.py PLUGINS zeromq COST 150)
+mqb_add_python_test(chaos.zeromq kill_zeromq_test.py PLUGINS zeromq COST 50)
+mqb_add_python_test(e2e.zeromq_faults zeromq_faults_test.py PLUGINS zeromq COST 20)

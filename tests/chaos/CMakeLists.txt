@@ -11,21 +11,10 @@ target_compile_definitions(mqbridge_forgetful PRIVATE MQB_TEST_FORGETS_A_MESSAGE
 target_link_libraries(mqbridge_forgetful PRIVATE mqb_host)
 
 string(FIND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${CMAKE_BUILD_TYPE}} ${CMAKE_CXX_FLAGS_DEBUG}" "-fsanitize" sanitized)
-# The plugins that a script tests, besides the engine.
-foreach(name IN ITEMS kill_delete kill_file kill_folder kill_packed_file kill_rotation)
-    set(${name}_plugins file)
-endforeach()
-set(kill_ipc_plugins memory)
-set(kill_spool_plugins dir_spool)
-foreach(name IN ITEMS injected_loss kill_delete kill_file kill_folder kill_ipc kill_packed_file kill_rotation kill_shapes kill_spool memory storm)
-    mqb_has_plugins(is_possible ${${name}_plugins})
-    if(NOT is_possible)
-        continue()
-    endif()
+foreach(name IN ITEMS injected_loss kill_shapes memory storm)
     add_test(NAME chaos.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py")
     set_tests_properties(chaos.${name} PROPERTIES LABELS chaos TIMEOUT 3600 ENVIRONMENT
         "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_FORGETFUL=$<TARGET_FILE:mqbridge_forgetful>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_BUILD=${PROJECT_BINARY_DIR};MQB_SHAPE_BROKER=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/mqb_shape_broker;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end;PYTHONDONTWRITEBYTECODE=1")
-    mqb_label_with_plugins(chaos.${name} ${${name}_plugins})
     if(NOT sanitized EQUAL -1)
         set_property(TEST chaos.${name} APPEND PROPERTY ENVIRONMENT MQB_SANITIZED=1)
     endif()

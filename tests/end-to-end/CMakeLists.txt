@@ -13,29 +13,16 @@ foreach(entry IN ITEMS
         command_line
         command_line_check
         command_line_manual:all
-        compression:compression,dir_spool
         cookie_jar
         config_docs:all
         config_files
         config_golden:all
         copy
-        csv_to_json:file
         dead_letters_broken
         dead_letters_replay
         dead_letters_store
-        dir_spool:dir_spool
-        encryption:encryption,dir_spool
         eval
         fanout
-        file_cases:file
-        file_compression:file
-        file_csv_output:file
-        file_disk_full:file,dir_spool
-        file_input:file
-        file_parts:file
-        file_places:file
-        file_rolling:file
-        file_templates:file
         filter_transform
         filter_absent_fields
         whole_message
@@ -49,19 +36,13 @@ foreach(entry IN ITEMS
         first_use_sdk
         first_use_plugins:all
         handler
-        ipc:memory
-        ipc_flow:memory
-        ipc_peer:memory
         nested_endpoint
         new_plugin
         order_by
-        otel:otel
         pace
-        pack:pack,compression,dir_spool
         random_panic
         reader
         request
-        reshaping:split
         route_tools:all
         route_variables
         route_warnings:all
@@ -76,7 +57,6 @@ foreach(entry IN ITEMS
         state_directory
         state_docs:all
         steps:all
-        stream_buffer:memory
         switch
         templates
         timeout

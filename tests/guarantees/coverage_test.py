@@ -16,11 +16,11 @@ ADAPTERS = {module.name: importlib.import_module(f"adapters.{module.name}") for 
 ENDPOINTS = [kind for adapter in ADAPTERS.values() for kind in suite.endpoints_of(adapter)]
 WITHOUT_ADAPTER = {
     "static": "it generates its messages, so there is no source that could fail",
-    "timer": "it generates its messages; tests/end-to-end/timer_test.py has its crash and restart",
+    "timer": "it generates its messages; plugins/timer/tests/timer_test.py has its crash and restart",
     "null": "it discards its messages, so there is no destination that could fail",
     "association_control": "it executes commands on the associations of its own host, and carries no messages",
-    "ibmmq_rpc": "it returns each outcome to its caller, who decides whether to retry; tests/brokers has its faults",
-    **dict.fromkeys(("meilisearch", "qdrant", "typesense"), "it is http_bulk with fixed requests, which tests/web checks"),
+    "ibmmq_rpc": "it returns each outcome to its caller, who decides whether to retry; plugins/ibmmq/tests has its faults",
+    **dict.fromkeys(("meilisearch", "qdrant", "typesense"), "it is http_bulk with fixed requests, which plugins/http_bulk/tests checks"),
 }
 
 

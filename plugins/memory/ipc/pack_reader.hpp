@@ -1,6 +1,6 @@
 // pack_reader: the values of MessagePack that frames have, one after the other, never past the end.
 // msgpack-c writes the frames, but its visitor parser reads them three times slower, which costs bench/ipc 10 to 17 % of its rate.
-// tests/fuzz/frames.cpp compares this reader with the library.
+// ../tests/fuzz/frames.cpp compares this reader with the library.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Positions, ranged reads and failures. tests/formats/parquet_reading_test.py compares values with DuckDB and pyarrow.
+// Positions, ranged reads and failures. plugins/parquet/tests/parquet_reading_test.py compares values with DuckDB and pyarrow.
 #include "memory_file_test.hpp"
 
 #include <arrow/io/memory.h>

@@ -98,7 +98,7 @@ RUNS = {
     30: (lambda s: (tables.cursor(s), tables.columns(s)), (tables.CURSOR, tables.COLUMNS)),
     31: (lambda s: s.drain({"sled": {"path": "sled31", "tree": "q", "read_from_start": True}}, file("out")).lines(), IN),
 }
-NEED_SERVERS = {32, 33, 34, 35, 36, 37, 38}  # 32 needs a client; tests/web runs it
+NEED_SERVERS = {32, 33, 34, 35, 36, 37, 38}  # 32 needs a client; plugins/http/tests runs it
 DIFFERS = {
     5: "`consumers` and `publishers` are refused, with the advice to write them as routes",
     24: "both routes end; in mq-bridge the second one never does",

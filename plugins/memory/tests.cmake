@@ -1,0 +1,5 @@
+mqb_add_python_test(e2e.ipc ipc_test.py PLUGINS memory TIMEOUT 600)
+mqb_add_python_test(e2e.ipc_flow ipc_flow_test.py PLUGINS memory TIMEOUT 600)
+mqb_add_python_test(e2e.ipc_peer ipc_peer_test.py PLUGINS memory TIMEOUT 600)
+mqb_add_python_test(e2e.stream_buffer stream_buffer_test.py PLUGINS memory TIMEOUT 600)
+mqb_add_python_test(chaos.kill_ipc kill_ipc_test.py PLUGINS memory)
