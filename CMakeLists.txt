@@ -1,6 +1,10 @@
 # Options, then the modules in dependency order. Each module has its own CMakeLists.txt.
 cmake_minimum_required(VERSION 3.25)
-project(mqbridge VERSION 0.3.0 DESCRIPTION "Moves messages between systems; every protocol is a plugin" LANGUAGES C CXX)
+set(mqb_version_header "${CMAKE_CURRENT_LIST_DIR}/sdk/include/mqb/sdk/version.hpp")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${mqb_version_header}")
+file(STRINGS "${mqb_version_header}" mqb_version REGEX "^#define MQB_SDK_VERSION ")
+string(REGEX MATCH "[0-9.]+" mqb_version "${mqb_version}")
+project(mqbridge VERSION ${mqb_version} DESCRIPTION "Moves messages between systems; every protocol is a plugin" LANGUAGES C CXX)
 
 option(MQB_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(MQB_BUILD_BENCH "Build the benchmarks" OFF)
@@ -11,6 +15,10 @@ option(MQB_UNITY "Compile several sources as one: a faster clean build, a slower
 set(MQB_PLUGINS "all" CACHE STRING "Plugins to build: all whose libraries are installed, or a list of required ones from plugins/")
 set(MQB_SKIP_ROOMS "" CACHE STRING "Directories to leave out, such as tests/chaos or sdk/conformance")
 set(MQB_PLUGIN_OUTPUT_DIR "${CMAKE_BINARY_DIR}/plugins" CACHE PATH "Where mqb_add_plugin puts libmqb_NAME.so")
+set(MQB_INSTALL_PKGLIBDIR "lib/mqbridge" CACHE STRING "The directory for plugins and private libraries, relative to the prefix")
+if(NOT MQB_INSTALL_PKGLIBDIR MATCHES "^[A-Za-z0-9_][A-Za-z0-9_.+-]*(/[A-Za-z0-9_][A-Za-z0-9_.+-]*)*$")
+    message(FATAL_ERROR "MQB_INSTALL_PKGLIBDIR is '${MQB_INSTALL_PKGLIBDIR}'. Use a plain path below the prefix, such as lib64/mqbridge.")
+endif()
 
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "Build type" FORCE)

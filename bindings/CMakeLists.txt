@@ -12,6 +12,7 @@ add_library(mqb_bindings STATIC EXCLUDE_FROM_ALL
     common/package.cpp
     common/session.cpp)
 target_link_libraries(mqb_bindings PUBLIC mqb_embedding Boost::json PRIVATE mqb_config mqb::sdk)
+target_include_directories(mqb_bindings PRIVATE "${PROJECT_BINARY_DIR}/host/loading/generated")
 
 # Installs a module and the two plugins that come with it, only when the component is asked for.
 function(mqb_install_binding target component destination)
@@ -22,7 +23,7 @@ function(mqb_install_binding target component destination)
     install(TARGETS ${target} LIBRARY DESTINATION ${destination} COMPONENT ${component} EXCLUDE_FROM_ALL)
     foreach(name IN ITEMS file memory)
         install(FILES $<TARGET_FILE:plugin_${name}> "${MQB_PLUGIN_OUTPUT_DIR}/libmqb_${name}.json"
-            DESTINATION ${destination}/lib/mqbridge/plugins COMPONENT ${component} EXCLUDE_FROM_ALL)
+            DESTINATION ${destination}/${MQB_INSTALL_PKGLIBDIR}/plugins COMPONENT ${component} EXCLUDE_FROM_ALL)
     endforeach()
 endfunction()
 

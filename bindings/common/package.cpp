@@ -1,6 +1,7 @@
 #include "bindings/common/package.hpp"
 
 #include "host/loading/discovery.hpp"
+#include "plugin_directory.hpp"
 
 #include <cstdlib>
 #include <sstream>
@@ -14,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* plugins_below_prefix = "lib/mqbridge/plugins";
+using loading::plugins_below_prefix;
 
 fs::path prefix_of(const fs::path& program) { return program.parent_path().parent_path(); }
 

@@ -61,4 +61,5 @@ mqb_add_test(loading_test LABEL unit
         watchdog_test.cpp
     LIBS mqb::loading sodium)
 
+configure_file(plugin_directory.hpp.in generated/plugin_directory.hpp @ONLY)
 include(plugin_packages.cmake)

@@ -1,5 +1,7 @@
 #include "host/loading/discovery.hpp"
 
+#include "plugin_directory.hpp"
+
 #include <algorithm>
 #include <cstdlib>
 #include <map>
@@ -70,9 +72,9 @@ std::vector<search_place> search_places(const search_options& options) {
         all.push_back({bin.parent_path() / "plugins", true});  // a build tree: bin and plugins are neighbours
     }
     // A packaged host also finds the plugins that `cmake --install` puts under its default prefix.
-    if (options.prefix == "/usr") all.push_back({"/usr/local/lib/mqbridge/plugins", false});
+    if (options.prefix == "/usr") all.push_back({fs::path{"/usr/local"} / plugins_below_prefix, false});
     const bool is_own_prefix = options.binary.parent_path() == options.prefix / "bin";
-    if (!options.prefix.empty()) all.push_back({options.prefix / "lib/mqbridge/plugins", is_own_prefix});
+    if (!options.prefix.empty()) all.push_back({options.prefix / plugins_below_prefix, is_own_prefix});
     if (!options.data_home.empty()) all.push_back({options.data_home / "mqbridge/plugins", false});
 
     std::vector<search_place> out;

@@ -5,6 +5,7 @@
 
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/service.hpp>
+#include <mqb/sdk/version.hpp>
 
 #include <mutex>
 
@@ -92,4 +93,4 @@ private:
 
 }  // namespace mqb::admin
 
-MQB_PLUGIN("admin", "0.3.0", "Apache-2.0", mqb::sdk::offer_admin<mqb::admin::config, mqb::admin::admin_service>);
+MQB_PLUGIN("admin", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_admin<mqb::admin::config, mqb::admin::admin_service>);

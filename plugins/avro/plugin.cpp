@@ -2,7 +2,9 @@
 #include "writer.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 namespace avro = mqb::avro_format;
 
-MQB_PLUGIN("avro", "0.3.0", "Apache-2.0", mqb::sdk::offer_format<"avro", mqb::sdk::no_config, avro::format, mqb::sdk::none, avro::writer>);
+MQB_PLUGIN("avro", MQB_SDK_VERSION, "Apache-2.0",
+           mqb::sdk::offer_format<"avro", mqb::sdk::no_config, avro::format, mqb::sdk::none, avro::writer>);

@@ -3,8 +3,9 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::aws;
 
-MQB_PLUGIN("aws", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"aws", config, consumer, publisher>,
+MQB_PLUGIN("aws", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"aws", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"aws_sqs", config, consumer, publisher>);

@@ -3,6 +3,7 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
-MQB_PLUGIN("cache", "0.3.0", "Apache-2.0",
+MQB_PLUGIN("cache", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::offer_middleware<"cache", mqb::cache::config, mqb::cache::consumer, mqb::cache::publisher>);

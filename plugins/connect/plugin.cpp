@@ -5,6 +5,7 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
 namespace mqb::connect {
 
@@ -56,5 +57,5 @@ private:
 
 }  // namespace mqb::connect
 
-MQB_PLUGIN("connect", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"connect", mqb::connect::config, mqb::connect::consumer>,
+MQB_PLUGIN("connect", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_middleware<"connect", mqb::connect::config, mqb::connect::consumer>,
            mqb::sdk::offer_table<"mqb.support.connect", mqb::payload::keeps_stamps>);

@@ -5,8 +5,9 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::encrypting;
 
-MQB_PLUGIN("encryption", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"encryption", config, consumer, publisher>,
+MQB_PLUGIN("encryption", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_middleware<"encryption", config, consumer, publisher>,
            mqb::sdk::offer_table<"mqb.support.encryption", mqb::payload::keeps_stamps>);

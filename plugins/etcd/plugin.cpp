@@ -6,6 +6,7 @@
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/service.hpp>
+#include <mqb/sdk/version.hpp>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -159,4 +160,4 @@ private:
 
 }  // namespace mqb::etcd
 
-MQB_PLUGIN("etcd", "0.3.0", "Apache-2.0", mqb::sdk::offer_coordinator<mqb::etcd::config, mqb::etcd::coordinator>);
+MQB_PLUGIN("etcd", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_coordinator<mqb::etcd::config, mqb::etcd::coordinator>);

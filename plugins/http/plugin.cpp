@@ -4,6 +4,7 @@
 #include "server/request_source.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 namespace mqb::http {
 
@@ -31,5 +32,5 @@ private:
 
 namespace http = mqb::http;
 
-MQB_PLUGIN("http", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"http", http::config, http::consumer, http::publisher>,
+MQB_PLUGIN("http", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"http", http::config, http::consumer, http::publisher>,
            mqb::sdk::offer_endpoint<"https", http::config, http::consumer, http::publisher>);

@@ -5,13 +5,14 @@
 #include "read/consumer.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 namespace bulk = mqb::http_bulk;
 namespace elastic = mqb::elasticsearch;
 using bulk_consumer = bulk::read_consumer<bulk::config>;
 using mqb::sdk::offer_endpoint;
 
-MQB_PLUGIN("http_bulk", "0.3.0", "Apache-2.0", offer_endpoint<"http_bulk", bulk::config, bulk_consumer, bulk::publisher>,
+MQB_PLUGIN("http_bulk", MQB_SDK_VERSION, "Apache-2.0", offer_endpoint<"http_bulk", bulk::config, bulk_consumer, bulk::publisher>,
            offer_endpoint<"elasticsearch", elastic::config, mqb::sdk::none, elastic::publisher>,
            offer_endpoint<"opensearch", elastic::config, mqb::sdk::none, elastic::publisher>,
            offer_endpoint<"meilisearch", bulk::meilisearch_config, bulk::preset<bulk_consumer>, bulk::preset<bulk::publisher>>,

@@ -5,7 +5,8 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
-MQB_PLUGIN("json_schema", "0.3.0", "Apache-2.0",
+MQB_PLUGIN("json_schema", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::offer_middleware<"json_schema", mqb::json_schema::config, mqb::json_schema::consumer, mqb::json_schema::publisher>,
            mqb::sdk::offer_table<"mqb.support.json_schema", mqb::payload::keeps_stamps>);

@@ -3,7 +3,8 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::kafka;
 
-MQB_PLUGIN("kafka", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>);
+MQB_PLUGIN("kafka", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>);

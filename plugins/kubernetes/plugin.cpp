@@ -4,6 +4,7 @@
 
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/service.hpp>
+#include <mqb/sdk/version.hpp>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -163,4 +164,4 @@ private:
 
 }  // namespace mqb::kubernetes
 
-MQB_PLUGIN("kubernetes", "0.3.0", "Apache-2.0", mqb::sdk::offer_coordinator<mqb::kubernetes::config, mqb::kubernetes::coordinator>);
+MQB_PLUGIN("kubernetes", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_coordinator<mqb::kubernetes::config, mqb::kubernetes::coordinator>);

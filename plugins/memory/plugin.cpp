@@ -7,9 +7,10 @@
 #include "stream/endpoints.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::memory;
 
-MQB_PLUGIN("memory", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>,
+MQB_PLUGIN("memory", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"stream_buffer", stream_config, stream_consumer, stream_publisher>,
            mqb::sdk::offer_store<"memory", store_config, store>);

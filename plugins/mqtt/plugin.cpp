@@ -3,8 +3,9 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::mqtt;
 
-MQB_PLUGIN("mqtt", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"mqtt", config, consumer, publisher>,
+MQB_PLUGIN("mqtt", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"mqtt", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"mqtts", config, consumer, publisher>);

@@ -3,7 +3,8 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::nats;
 
-MQB_PLUGIN("nats", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"nats", config, consumer, publisher>);
+MQB_PLUGIN("nats", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"nats", config, consumer, publisher>);

@@ -5,10 +5,11 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::packing;
 namespace sdk = mqb::sdk;
 
-MQB_PLUGIN("pack", "0.3.0", "Apache-2.0", sdk::offer_middleware<"pack", pack_config, sdk::none, publisher>,
+MQB_PLUGIN("pack", MQB_SDK_VERSION, "Apache-2.0", sdk::offer_middleware<"pack", pack_config, sdk::none, publisher>,
            sdk::offer_middleware<"unpack", unpack_config, consumer, sdk::none>,
            mqb::sdk::offer_table<"mqb.support.unpack", mqb::payload::keeps_stamps>);

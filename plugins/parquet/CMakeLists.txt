@@ -13,7 +13,7 @@ find_package(simdjson REQUIRED)
 target_link_options(arrow_parquet INTERFACE "LINKER:--push-state,--no-as-needed,$<TARGET_FILE:simdjson::simdjson>,--pop-state")
 target_link_libraries(arrow_parquet INTERFACE ${arrow_libraries})
 # Installed before the plugin, which is loaded to write its index.
-install(FILES ${arrow_libraries} DESTINATION lib/mqbridge/arrow)
+install(FILES ${arrow_libraries} DESTINATION "${MQB_INSTALL_PKGLIBDIR}/arrow")
 mqb_add_room(sdk/lib/formats)
 
 add_subdirectory(reading)

@@ -5,6 +5,7 @@
 
 #include <mqb/sdk/format.hpp>
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 namespace mqb::parquet_format {
 namespace {
@@ -29,4 +30,4 @@ using offer = sdk::offer_format<"parquet", config, format, format_reader, writer
 }  // namespace
 }  // namespace mqb::parquet_format
 
-MQB_PLUGIN("parquet", "0.3.0", "Apache-2.0", mqb::parquet_format::offer);
+MQB_PLUGIN("parquet", MQB_SDK_VERSION, "Apache-2.0", mqb::parquet_format::offer);

@@ -4,9 +4,10 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
 namespace registry = mqb::schema_registry;
 
-MQB_PLUGIN("schema_registry", "0.3.0", "Apache-2.0",
+MQB_PLUGIN("schema_registry", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::offer_middleware<"schema_registry", registry::config, registry::consumer, registry::publisher>,
            mqb::sdk::offer_table<"mqb.support.schema_registry", mqb::payload::keeps_stamps>);

@@ -4,7 +4,8 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
-MQB_PLUGIN("split", "0.3.0", "Apache-2.0",
+MQB_PLUGIN("split", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::offer_middleware<"split", mqb::splitting::config, mqb::splitting::consumer, mqb::sdk::none>,
            mqb::sdk::offer_table<"mqb.support.split", mqb::payload::keeps_stamps>);

@@ -4,6 +4,7 @@
 #include "store.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 using namespace mqb::sqlx;
 
@@ -15,7 +16,7 @@ template <mqb::sdk::fixed_text Name>
 using table_store = mqb::sdk::offer_store<Name, store_config, store>;
 using mysql_capture_endpoint = mqb::sdk::offer_endpoint<"mysql_cdc", mysql::capture_settings, consumer>;
 
-MQB_PLUGIN("sqlx", "0.3.0", "Apache-2.0", table_endpoint<"sqlx">, table_endpoint<"postgres">, table_endpoint<"postgresql">,
+MQB_PLUGIN("sqlx", MQB_SDK_VERSION, "Apache-2.0", table_endpoint<"sqlx">, table_endpoint<"postgres">, table_endpoint<"postgresql">,
            table_endpoint<"mysql">, table_endpoint<"mariadb">, table_endpoint<"sqlite">, capture_endpoint<"postgres_cdc">,
            capture_endpoint<"pgcdc">, mysql_capture_endpoint, table_store<"postgres">, table_store<"postgresql">, table_store<"mysql">,
            table_store<"mariadb">);

@@ -2,5 +2,7 @@
 #include "consumer.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
-MQB_PLUGIN("timer", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"timer", mqb::timer::config, mqb::timer::consumer, mqb::sdk::none>);
+MQB_PLUGIN("timer", MQB_SDK_VERSION, "Apache-2.0",
+           mqb::sdk::offer_endpoint<"timer", mqb::timer::config, mqb::timer::consumer, mqb::sdk::none>);

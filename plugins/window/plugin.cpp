@@ -2,6 +2,7 @@
 #include "consumer.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 // The ABI lets a middleware implement connect, but the SDK's table for middlewares leaves it out.
 template <>
@@ -13,4 +14,4 @@ struct mqb::sdk::detail::edge_of<mqb::windowing::consumer> : consumer_middleware
     }();
 };
 
-MQB_PLUGIN("window", "0.3.0", "Apache-2.0", mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>);
+MQB_PLUGIN("window", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>);

@@ -4,7 +4,8 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/version.hpp>
 
-MQB_PLUGIN("xml", "0.3.0", "Apache-2.0",
+MQB_PLUGIN("xml", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::offer_middleware<"xml", mqb::xml::config, mqb::conversion::consumer, mqb::conversion::publisher>,
            mqb::sdk::offer_table<"mqb.support.xml", mqb::payload::keeps_stamps>);

@@ -3,8 +3,9 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/version.hpp>
 
 namespace zeromq = mqb::zeromq;
 
-MQB_PLUGIN("zeromq", "0.3.0", "Apache-2.0", mqb::sdk::offer_endpoint<"zeromq", zeromq::config, zeromq::consumer, zeromq::publisher>,
+MQB_PLUGIN("zeromq", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"zeromq", zeromq::config, zeromq::consumer, zeromq::publisher>,
            mqb::sdk::offer_endpoint<"zmq", zeromq::config, zeromq::consumer, zeromq::publisher>);

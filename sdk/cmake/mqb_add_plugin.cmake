@@ -4,7 +4,7 @@
 #
 # makes the target plugin_NAME: libmqb_NAME.so in MQB_PLUGIN_OUTPUT_DIR (else the build folder), with mqb_plugin_v1 as its only
 # exported symbol, and beside it the index libmqb_NAME.json, which tells a host what the library offers without opening it. Both
-# are installed to lib/mqbridge/plugins. The sources may be C or C++. With CONFORMANCE, where tests are on and there is a mqbridge
+# are installed to MQB_INSTALL_PKGLIBDIR/plugins. The sources may be C or C++. With CONFORMANCE, where tests are on and there is a mqbridge
 # to run (the target, or MQBRIDGE_EXECUTABLE), the test conformance.NAME runs the kit. OFFERS is the index's list of names for a
 # library that cannot be opened on the machine that builds it. NO_INSTALL: for plugins of tests.
 include_guard(GLOBAL)
@@ -61,7 +61,7 @@ function(mqb_add_plugin name)
     endif()
 
     if(NOT arg_NO_INSTALL)
-        install(TARGETS ${target} LIBRARY DESTINATION lib/mqbridge/plugins)
+        install(TARGETS ${target} LIBRARY DESTINATION "${MQB_INSTALL_PKGLIBDIR}/plugins")
     endif()
     set(index "${folder}/libmqb_${name}.json")
     if(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR)
@@ -80,7 +80,7 @@ function(mqb_add_plugin name)
         if(NOT arg_NO_INSTALL)
             # Once more at the place of installation, where the library may have been stripped.
             install(CODE "
-                set(mqb_installed \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/lib/mqbridge/plugins/libmqb_${name}\")
+                set(mqb_installed \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${MQB_INSTALL_PKGLIBDIR}/plugins/libmqb_${name}\")
                 set(ENV{ASAN_OPTIONS} detect_leaks=0:verify_asan_link_order=0)
                 set(mqb_indexer \"${indexer}\")
                 execute_process(COMMAND \${mqb_indexer} \"\${mqb_installed}.so\" \"\${mqb_installed}.json\" ${arg_OFFERS}

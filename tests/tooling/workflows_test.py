@@ -16,7 +16,8 @@ class Workflows(bridge.Case):
     def setUp(self):
         super().setUp()
         shutil.copytree(TREE / ".ci", self.folder / ".ci")
-        self.write("CMakeLists.txt", "project(mqbridge VERSION 1.2.3 LANGUAGES C)\n")
+        (self.folder / "sdk/include/mqb/sdk").mkdir(parents=True)
+        self.write("sdk/include/mqb/sdk/version.hpp", '#define MQB_SDK_VERSION "1.2.3"\n')
         self.write("CHANGELOG.md", "# Changelog\n## 1.2.30\nlater\n## 1.2.3\n### Added\nnew\n## 1.2.2\nold\n")
         self.write("gh", '#!/bin/sh\necho "$*" >arguments\ncat >notes\n').chmod(0o755)
         (self.folder / "build/dist").mkdir(parents=True)
