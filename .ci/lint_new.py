@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 """Runs clang-tidy, Ruff, ShellCheck and mypy on the files added after the release a78fc15. Older files are exempt, also after a move.
 
-usage: lint_new.py BUILD_DIRECTORY      a configured build with compile_commands.json; MQB_LINTERS is the directory of ruff and mypy
+usage: lint_new.py BUILD_DIRECTORY [PREFIX…]
 
+The build is configured and has compile_commands.json. With prefixes, only the files whose paths begin with one are checked.
+MQB_LINTERS is the directory of ruff and mypy.
 MQB_ANALYZER_NODES is the static analyzer's budget for each function. At Clang's default, 225000, it takes three quarters of the time."""
 
 import functools
@@ -61,17 +63,26 @@ def included_by(path: Path) -> list[str]:
     return re.findall(r'^#include ["<](.+?)[">]', path.read_text(), re.M)
 
 
+def without_root(text: str) -> str:
+    """Clones in other directories share the record of passed runs."""
+    return text.replace(str(ROOT), "${ROOT}")
+
+
 def digest(*parts: object) -> str:
-    return hashlib.sha256(repr(parts).encode()).hexdigest()
+    return hashlib.sha256(without_root(repr(parts)).encode()).hexdigest()
 
 
 @functools.cache
 def content_digest(path: str) -> str:
-    return hashlib.sha256(Path(path).read_bytes()).hexdigest() if os.path.isfile(path) else ""
+    return digest(Path(path).read_text(encoding="latin-1")) if os.path.isfile(path) else ""
 
 
-def tidy_commands(files: list[str], build: Path) -> list[Command]:
+def tidy_commands(files: list[str], build: Path, prefixes: tuple[str, ...]) -> list[Command]:
     """Lints the new sources of each unity unit together, because parsing their headers takes most of the time."""
+
+    def is_selected(path: Path) -> bool:
+        return os.path.relpath(path, ROOT).startswith(prefixes)
+
     sources = {ROOT / name for name in files if name.endswith((".c", ".cpp"))}
     headers = [ROOT / name for name in files if name.endswith((".h", ".hpp"))]
     own = "|".join(re.escape(name) for name in files if name.endswith((".c", ".cpp", ".h", ".hpp")))
@@ -88,6 +99,8 @@ def tidy_commands(files: list[str], build: Path) -> list[Command]:
         if not members:
             continue
         unbuilt.difference_update(members)
+        if not any(map(is_selected, members)):
+            continue
         # The static analyzer examines included sources only if the main file has "UnifiedSource" in its name.
         main = build / f"UnifiedSource-{digest(*members)[:16]}{unit.suffix}"
         main.write_text("".join(f'#include "{member}"  // NOLINT(bugprone-suspicious-include)\n' for member in members))
@@ -99,7 +112,7 @@ def tidy_commands(files: list[str], build: Path) -> list[Command]:
         alone = [header for header in alone if header not in reached]
         covered = {name for header in reached for name in included_by(header)}
     # For these, clang-tidy takes the flags of the nearest file in the database.
-    return commands + [[*tidy, "-p", str(build), str(path)] for path in sorted(unbuilt) + alone]
+    return commands + [[*tidy, "-p", str(build), str(path)] for path in sorted(unbuilt) + alone if is_selected(path)]
 
 
 def is_about_exempt_files(output: str, files: list[str]) -> bool:
@@ -124,8 +137,10 @@ def passes_tidy(command: Command, files: list[str]) -> bool:
     def state_of(inputs: list[str]) -> list[str]:
         return [digest(content_digest(path), os.path.relpath(path, ROOT) in files) for path in inputs]
 
-    if record.exists() and state_of((saved := json.loads(record.read_text()))["inputs"]) == saved["state"]:
-        return True
+    if record.exists():
+        saved = json.loads(record.read_text().replace("${ROOT}", str(ROOT)))
+        if state_of(saved["inputs"]) == saved["state"]:
+            return True
     with tempfile.TemporaryDirectory(dir=CACHE) as scratch:
         dependencies = Path(scratch, "dependencies")
         if not passes([command[0], f"--extra-arg=-Wp,-MD,{dependencies}", *command[1:]], files):
@@ -133,21 +148,22 @@ def passes_tidy(command: Command, files: list[str]) -> bool:
         inputs = [*shlex.split(dependencies.read_text().replace("\\\n", " "))[1:], str(ROOT / ".clang-tidy"), f"/usr/bin/{command[0]}"]
         if "-p" in command:
             inputs.append(command[command.index("-p") + 1] + "/compile_commands.json")
-        dependencies.write_text(json.dumps({"inputs": inputs, "state": state_of(inputs)}))
+        dependencies.write_text(without_root(json.dumps({"inputs": inputs, "state": state_of(inputs)})))
         if all(os.path.getmtime(path) < STARTED for path in inputs if "UnifiedSource" not in path):  # otherwise it may have read older text
             dependencies.replace(record)
     return True
 
 
-def main(build: Path) -> int:
+def main(build: Path, prefixes: tuple[str, ...]) -> int:
     os.chdir(ROOT)
     CACHE.mkdir(parents=True, exist_ok=True)
     files = new_files()
     tools = Path(os.environ.get("MQB_LINTERS", ""))
-    python = [name for name in files if is_script(name, ".py", "python3")]
+    selected = [name for name in files if name.startswith(prefixes)]
+    python = [name for name in selected if is_script(name, ".py", "python3")]
     typed = [name for name in python if not is_test(name)]
-    shell = [name for name in files if is_script(name, ".sh", "(ba)?sh")]
-    tidy = tidy_commands(files, build)
+    shell = [name for name in selected if is_script(name, ".sh", "(ba)?sh")]
+    tidy = tidy_commands(files, build, prefixes)
     commands = list(tidy)
     if python:
         commands.append([str(tools / "ruff"), "check", "--no-cache", *python])
@@ -158,9 +174,9 @@ def main(build: Path) -> int:
     commands += [[*mypy, name] for name in typed]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         failures = list(pool.map(lambda command: (passes_tidy if command in tidy else passes)(command, files), commands)).count(False)
-    print(f"lint: {len(files)} new files, {len(commands)} linter runs, {failures} with findings")
+    print(f"lint: {len(selected)} new files, {len(commands)} linter runs, {failures} with findings")
     return int(failures > 0)
 
 
 if __name__ == "__main__":
-    sys.exit(main(Path(sys.argv[1]).resolve()) if len(sys.argv) == 2 else __doc__)
+    sys.exit(main(Path(sys.argv[1]).resolve(), tuple(sys.argv[2:]) or ("",)) if len(sys.argv) > 1 else __doc__)

@@ -19,15 +19,28 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: ./dev list-jobs >>"$GITHUB_OUTPUT"
+
   test:
-    name: ${{ matrix.architecture }}
+    name: ${{ matrix.job }} on ${{ matrix.architecture }}
+    needs: list
     strategy:
       fail-fast: false
       matrix:
+        job: ${{ fromJSON(needs.list.outputs.jobs) }}
+        architecture: [x86_64]
         include:
-          - { architecture: x86_64, runner: ubuntu-24.04 }
-          - { architecture: aarch64, runner: ubuntu-24.04-arm }
-    runs-on: ${{ matrix.runner }}
+          - { job: all, architecture: aarch64 }
+    runs-on: ${{ matrix.architecture == 'aarch64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 240
     container:
       image: buildpack-deps:bookworm-scm # Debian 12 with git
@@ -44,16 +57,13 @@ jobs:
           init-shell: none
       # The workspace belongs to the runner's user, and the host trusts no plugin below another user's directory.
       - run: ./dev copy-to /source
-      - run: ./dev test --all
-        working-directory: /source
-      - run: ./dev ci
-        if: matrix.architecture == 'x86_64'
+      - run: ./dev ci ${{ matrix.job }}
         working-directory: /source
       - run: ./dev ci release
-        if: inputs.release
+        if: inputs.release && matrix.job == 'all'
         working-directory: /source
       - uses: actions/upload-artifact@v4
-        if: inputs.release
+        if: inputs.release && matrix.job == 'all'
         with:
           name: dist-${{ matrix.architecture }}
           path: /source/build/dist

@@ -74,6 +74,27 @@ class Tooling(bridge.Case):
                 done = self.call("./dev", "test", *tier, PATH=f"{self.folder}:/usr/bin:/bin")
                 self.assertEqual(done.returncode, status, (tier, done.stderr))
 
+    def test_a_test_that_an_earlier_job_has_run_is_not_repeated(self):
+        self.copy_dev()
+        self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
+        (self.folder / "tests/expressions").mkdir(parents=True)
+        (self.folder / "build/release").mkdir(parents=True)
+        for name in ("cmake", "install_packages", "install_node_tools", "manifest_field", "tests/expressions/install-jq.sh"):
+            self.write(name, "#!/bin/sh\n").chmod(0o755)
+        preset = {"version": 3, "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
+                  "testPresets": [{"name": "release", "configurePreset": "release"}]}
+        self.write("CMakePresets.json", json.dumps(preset))
+        labels = {"a.b": "plugin.nats", "a_b": "e2e", "a.bc": "e2e"}
+        self.write("build/release/CTestTestfile.cmake", "".join(
+            f'add_test({name} /bin/sh -c "echo {name} >>ran")\nset_tests_properties({name} PROPERTIES LABELS {label})\n'
+            for name, label in labels.items()))
+        finished = self.write("finished", "")
+        ran = self.folder / "build/release/ran"
+        for job, expected in (("plugin.nats", ["a.b"]), ("plugin.nats", ["a.b"]), ("all", labels)):
+            done = self.call("./dev", "ci", job, PATH=f"{self.folder}:{os.environ['PATH']}", MQB_FINISHED_TESTS=str(finished))
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertCountEqual(ran.read_text().split(), expected)
+
     def test_a_prefix_that_cannot_be_written_is_refused_before_the_build(self):
         self.copy_dev()
         self.write("a file", "")
