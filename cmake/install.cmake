@@ -98,7 +98,7 @@ foreach(plugin IN LISTS mqb_all_plugins)
 endforeach()
 
 if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
-    mqb_export(mqbridge-sdk mqb_plugin_api mqb_sdk mqb_support)
+    mqb_export(mqbridge-sdk mqb_plugin_api mqb_base mqb_sdk mqb_support)
     install(DIRECTORY "${PROJECT_SOURCE_DIR}/sdk/lib/support"
         DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/mqb/lib" COMPONENT development FILES_MATCHING PATTERN "*.hpp")
     install(DIRECTORY "${PROJECT_SOURCE_DIR}/plugin-api/include/" "${PROJECT_SOURCE_DIR}/sdk/include/"
