@@ -4,6 +4,8 @@
 #include "checkpoint_storage.hpp"
 #include "json_of.hpp"
 
+#include <mqb/base/files.hpp>
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
@@ -21,7 +23,7 @@ namespace mqb::support {
 // The path in a `checkpoint_store` of the form file:///PATH or PATH; nothing for any other URL.
 inline std::optional<std::string> checkpoint_path(const std::string& option) {
     if (option.starts_with("file://")) return option.substr(7);
-    return option.find("://") == std::string::npos ? std::optional(option) : std::nullopt;
+    return base::has_scheme(option) ? std::nullopt : std::optional(option);
 }
 
 // A damaged file is renamed to PATH.damaged when one of its inputs is reset. The positions of the others are lost with it, so while
@@ -84,15 +86,8 @@ private:
     }
 
     void replace_with(const std::string& text) const {
-        const std::string staged = path_ + ".new";
-        const sdk::unique_fd file(::open(staged.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
-        require(static_cast<bool>(file));
-        for (std::string_view rest = text; !rest.empty();) {
-            const ssize_t written = ::write(file.get(), rest.data(), rest.size());
-            require(written > 0);
-            rest.remove_prefix(static_cast<std::size_t>(written));
-        }
-        require(::fdatasync(file.get()) == 0 && std::rename(staged.c_str(), path_.c_str()) == 0);
+        errno = base::replace_file(path_, text);
+        require(errno == 0);
     }
 
     sdk::json_value read() const {

@@ -1,6 +1,7 @@
 // url: where a server is: [scheme://][user[:password]@]host[:port][/path][?name=value&…]
 #pragma once
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -16,10 +17,9 @@ namespace mqb::sdk::broker {
 inline std::vector<std::string> split(std::string_view text, char separator) {
     std::vector<std::string> parts;
     for (std::size_t at = 0; at <= text.size();) {
-        std::string_view part = text.substr(at, text.find(separator, at) - at);
+        const std::string_view part = text.substr(at, text.find(separator, at) - at);
         at += part.size() + 1;
-        part.remove_prefix(std::min(part.find_first_not_of(' '), part.size()));
-        parts.emplace_back(part.substr(0, part.find_last_not_of(' ') + 1));
+        parts.emplace_back(base::trim(part, " "));
     }
     return parts;
 }
@@ -45,12 +45,12 @@ struct url {
             for (const std::string& pair : split(*query, '&')) {
                 std::string_view name = pair;
                 const auto value = cut(name, name.find('='));
-                parameters[decoded(name)] = decoded(value.value_or(""));
+                parameters[base::percent_decoded(name)] = base::percent_decoded(value.value_or(""));
             }
-        path = decoded(cut(text, text.find('/')).value_or(""));
+        path = base::percent_decoded(cut(text, text.find('/')).value_or(""));
         if (const auto place = cut(text, text.rfind('@'))) {
-            if (const auto secret = cut(text, text.find(':'))) password = decoded(*secret);
-            user = decoded(std::exchange(text, *place));
+            if (const auto secret = cut(text, text.find(':'))) password = base::percent_decoded(*secret);
+            user = base::percent_decoded(std::exchange(text, *place));
         }
         const bool is_v6 = text.starts_with('[');
         if (const auto digits = cut(text, text.find(':', is_v6 ? text.find(']') : 0))) port = number_in<std::uint16_t>(*digits).value_or(0);
@@ -69,23 +69,15 @@ private:
         return std::exchange(text, text.substr(0, at)).substr(at + 1);
     }
     void take_scheme(std::string_view& text, std::span<const scheme> schemes) {
-        const std::size_t end = text.find("://");
-        const auto found = end == text.npos ? schemes.begin() : std::ranges::find(schemes, text.substr(0, end), &scheme::name);
+        const base::url_parts parts = base::split_url(text);
+        const auto found = parts.has_scheme ? std::ranges::find(schemes, parts.scheme, &scheme::name) : schemes.begin();
         if (found == schemes.end()) {
             std::string all;
             for (const scheme& one : schemes) all += join(' ', one.name, "://");
             throw bad_config("url: must begin with one of", all);
         }
-        if (end != text.npos) text.remove_prefix(end + 3);
+        text = parts.after_scheme;
         port = found->port, has_tls = found->has_tls;
-    }
-    static std::string decoded(std::string_view text) {
-        std::string out;
-        for (std::size_t i = 0; i < text.size(); ++i) {
-            const auto byte = text[i] == '%' && i + 2 < text.size() ? number_in<std::uint8_t>(text.substr(i + 1, 2), 16) : std::nullopt;
-            out += byte ? (i += 2, static_cast<char>(*byte)) : text[i];
-        }
-        return out;
     }
 };
 

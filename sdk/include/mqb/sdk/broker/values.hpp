@@ -1,6 +1,7 @@
 // values: the canonical keys of metadata, and their values as they are after a way through a transport that carries only text.
 #pragma once
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/metadata_text.hpp>
 
 #include <ctime>
@@ -24,9 +25,7 @@ inline constexpr std::string_view source_prefix = "mqb.src.";
 // All of the text, and within the type.
 template <class Integer>
 std::optional<Integer> number_in(std::string_view text, int base = 10) noexcept {
-    Integer number{};
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-    return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+    return mqb::base::parse_integer<Integer>(text, base);
 }
 
 inline std::optional<std::int64_t> number_of(const metadata_entry& entry) noexcept {
@@ -42,13 +41,10 @@ inline std::optional<time_point> time_of(const metadata_entry& entry) {
     constexpr std::int64_t year_10000 = 253'402'300'800;
     std::optional<time_point> time = entry.as_time();
     if (entry.as_text() && entry.value().ends_with('Z') && entry.value().size() <= 30) {
-        const std::string text(entry.value().substr(0, entry.value().size() - 1));
-        std::tm parts{};
-        const char* const rest = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
-        if (!rest) return {};
-        std::string decimals = *rest == '.' ? rest + 1 : "", again;
-        decimals.resize(9, '0');
-        time = time_point{::timegm(&parts), number_in<std::uint32_t>(decimals).value_or(0)};
+        const base::scanned_time scanned = base::scan_time(entry.value());
+        if (!scanned) return {};
+        time = time_point{scanned.utc_seconds(), scanned.nanoseconds()};
+        std::string again;
         append_rfc3339(again, *time);
         if (again != entry.value()) return {};
     }
