@@ -15,6 +15,10 @@ function(mqb_link_plugin_code program plugin)
     target_sources(${program} PRIVATE $<TARGET_OBJECTS:plugin_${plugin}>)
     get_target_property(libraries plugin_${plugin} LINK_LIBRARIES)
     target_link_libraries(${program} PRIVATE ${libraries})
+    if(MQB_LIBFUZZER)
+        # This also builds the plugin. The program that indexes it must provide the C++ part of Clang's sanitizer runtime.
+        set_target_properties(mqb_plugin_index PROPERTIES LINKER_LANGUAGE CXX)
+    endif()
 endfunction()
 
 # mqb_add_fuzz(NAME [LIBS library…] [SOURCES file…] [CORPUS directory…] [RUNS n])

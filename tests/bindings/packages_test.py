@@ -63,9 +63,7 @@ class Packages(bridge.Case):
             self.skipTest("needs mypy, which ./dev setup installs")
         self.do(mypy, "--strict", f"--cache-dir={bridge.BUILD}/mypy", HERE / "types_test.py", MYPYPATH=str(TREE / "bindings/python"))
 
-    def test_python_N10_the_types_of_both_languages_match_the_schema(self):
-        if not all((bridge.PLUGINS / f"libmqb_{path.parent.name}.so").exists() for path in TREE.glob("plugins/*/manifest")):
-            self.skipTest("needs every plugin")
+    def test_types_N10_of_both_languages_match_the_schema(self):
         self.do(sys.executable, TREE / "bindings/config_types.py", "check", os.environ["MQB_BINARY"], bridge.PLUGINS)
 
     def test_node_from_a_tarball(self):

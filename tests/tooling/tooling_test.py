@@ -12,6 +12,8 @@ from contextlib import chdir
 import bridge
 
 TREE = pathlib.Path(__file__).resolve().parents[2]
+SETUP_COMMANDS = ("cmake", "install_packages", "install_node_tools", "install_python_linters", "manifest_field",
+                  "tests/expressions/install-jq.sh")
 
 
 class Tooling(bridge.Case):
@@ -66,7 +68,7 @@ class Tooling(bridge.Case):
         self.copy_dev()
         self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
         (self.folder / "tests/expressions").mkdir(parents=True)
-        for name in ("cmake", "install_packages", "install_node_tools", "manifest_field", "tests/expressions/install-jq.sh"):
+        for name in SETUP_COMMANDS:
             self.write(name, "#!/bin/sh\n").chmod(0o755)
         for status in (0, 8):
             self.write("ctest", f"#!/bin/sh\nmkdir -p build/release\ntouch build/release/tests.log\nexit {status}\n").chmod(0o755)
@@ -79,7 +81,7 @@ class Tooling(bridge.Case):
         self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
         (self.folder / "tests/expressions").mkdir(parents=True)
         (self.folder / "build/release").mkdir(parents=True)
-        for name in ("cmake", "install_packages", "install_node_tools", "manifest_field", "tests/expressions/install-jq.sh"):
+        for name in SETUP_COMMANDS:
             self.write(name, "#!/bin/sh\n").chmod(0o755)
         preset = {"version": 3, "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
                   "testPresets": [{"name": "release", "configurePreset": "release"}]}

@@ -18,7 +18,6 @@ import debezium_workload
 import servers
 from connect_importing import STRINGS
 from routes import Case, file, route
-from schema_registry_test import Registry
 
 JDBC_SOURCE = {"connector.class": "io.confluent.connect.jdbc.JdbcSourceConnector", "mode": "incrementing", "incrementing.column.name": "id"}
 JDBC_SINK = {"connector.class": "io.confluent.connect.jdbc.JdbcSinkConnector"}
@@ -383,6 +382,8 @@ class Imported(ImportCase):
 
 class Avro(ImportCase):
     def test_an_imported_source_and_its_sinks_copy_a_table(self):
+        from schema_registry_test import Registry  # its clients are installed only with that plugin
+
         registry = self.enterContext(Registry())
         avro = {}
         for part in ("key", "value"):
