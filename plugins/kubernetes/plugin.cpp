@@ -2,6 +2,7 @@
 #include "config.hpp"
 #include "http_client/blocking_client.hpp"
 
+#include <mqb/base/time_printer.hpp>
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/service.hpp>
 #include <mqb/sdk/version.hpp>
@@ -45,13 +46,11 @@ std::string first_word_of(const std::string& path, std::string_view option) {
 std::string micro_time_now() {
     std::timespec now{};
     std::timespec_get(&now, TIME_UTC);
-    std::tm parts{};
-    std::array<char, 32> text{};
-    std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S.", ::gmtime_r(&now.tv_sec, &parts));
-    return text.data() + std::to_string(1'000'000 + now.tv_nsec / 1000).substr(1) + 'Z';
+    std::string text;
+    base::append_date_time(text, now.tv_sec);
+    base::append_fraction(text, now.tv_nsec / 1000, 6, 6);
+    return text + 'Z';
 }
-
-bool is_alphanumeric(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
 
 // A name that is no valid object name is changed, and gets a hash so that it stays distinct. Every host must derive the same name.
 std::string object_name(const std::string& wanted) {
@@ -59,9 +58,9 @@ std::string object_name(const std::string& wanted) {
     std::string name = wanted.substr(0, max_size);
     std::uint64_t hash = 0xCBF29CE484222325;  // FNV-1a
     for (const char c : wanted) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001B3;
-    for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : is_alphanumeric(c) ? c : '-';
-    if (name == wanted && is_alphanumeric(name.front()) && is_alphanumeric(name.back())) return name;
-    return sdk::join(is_alphanumeric(name.front()) ? "" : "x", name, '-', hash);
+    for (char& c : name) c = base::is_alphanumeric(c) ? base::to_lower(c) : '-';
+    if (name == wanted && base::is_alphanumeric(name.front()) && base::is_alphanumeric(name.back())) return name;
+    return sdk::join(base::is_alphanumeric(name.front()) ? "" : "x", name, '-', hash);
 }
 
 http_client::client_options client_options_of(const config& with) {

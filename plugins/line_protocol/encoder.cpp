@@ -4,6 +4,7 @@
 
 #include "conversion/json_reader.hpp"
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 
 #include <algorithm>
@@ -166,7 +167,8 @@ private:
         if (!time) time = nanoseconds_of_rfc3339(time_->text);
         if (!time)
             throw sdk::rejected(subject(),
-                                " must be an RFC 3339 time with an offset or a number in the unit of `time_format`, from 1677 to 2262");
+                                " must be an RFC 3339 time with an offset or a number in the unit of `time_format`, from 1677 to 2262",
+                                base::time_fault_note(time_->text));
         line += ' ';
         const bool is_exact = append_time(line, *time, options_.precision);
         if (!is_exact && !std::exchange(has_reported_rounding_, true))

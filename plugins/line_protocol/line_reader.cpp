@@ -4,6 +4,7 @@
 
 #include "conversion/json_reader.hpp"
 
+#include <mqb/base/decimal.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
@@ -35,7 +36,7 @@ std::string float_json(std::string_view word) {
     // Arithmetic in a later step keeps a fraction, but not an exponent.
     if (word.find_first_of("eE") != std::string_view::npos && number == std::trunc(number) && std::abs(number) < 0x1p63)
         return sdk::join(std::signbit(number) ? "-" : "", static_cast<std::int64_t>(std::abs(number)), ".0");
-    std::string json = conversion::is_json_number(word) ? std::string(word) : sdk::join(number);
+    std::string json = base::is_json_number(word) ? std::string(word) : sdk::join(number);
     if (is_integer_literal(json)) json += ".0";
     return json;
 }

@@ -2,6 +2,7 @@
 
 #include "conversion/json_reader.hpp"
 
+#include <mqb/base/decimal.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
@@ -60,7 +61,7 @@ void append_quoted(std::string& line, std::string_view text, newline_rule newlin
 void append_float(std::string& line, std::string_view text, const line_part& field) {
     constexpr std::size_t always_exact_digits = 15;
     double number = 0;
-    if (!conversion::is_json_number(text) || std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc())
+    if (!base::is_json_number(text) || std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc())
         throw field.error("is not a 64-bit float");
     if (text.size() > always_exact_digits && is_integer_literal(text)) {
         std::array<char, 320> digits{};

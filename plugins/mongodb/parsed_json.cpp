@@ -1,6 +1,7 @@
 // parsed_json: Extended JSON v2 into BSON. Not by the reader of libbson 1.23, which crashes on some objects and makes 1 of 2^64 + 1.
 #include "extended_json.hpp"
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <simdjson.h>
@@ -30,28 +31,10 @@ simdjson::dom::object object_of(element from, std::size_t members) {
     return require_form(simdjson::dom::object(from).size() == members), from;
 }
 
-// RFC 3339; the offset also without its colon.
 std::int64_t milliseconds_of(std::string_view text) {
-    using namespace std::chrono;
-    const auto digits = [&](std::string_view before, std::size_t count, unsigned most) {
-        require_form(text.starts_with(before) && text.size() >= before.size() + count);
-        const auto number = whole<unsigned>(std::exchange(text, text.substr(before.size() + count)).substr(before.size(), count));
-        return require_form(number <= most), number;
-    };
-    const year_month_day date{year(static_cast<int>(digits("", 4, 9999))), month(digits("-", 2, 12)), day(digits("-", 2, 31))};
-    require_form(date.ok());
-    milliseconds time = sys_days(date).time_since_epoch() + hours(digits("T", 2, 23));
-    time += minutes(digits(":", 2, 59));
-    time += seconds(digits(":", 2, 60));
-    if (text.starts_with('.')) {
-        time += milliseconds(100 * digits(".", 1, 9));
-        for (unsigned unit = 10; text.find_first_of("Z+-") != 0; unit /= 10) time += milliseconds(unit * digits("", 1, 9));
-    }
-    if (text == "Z") return time.count();
-    const bool is_east = text.starts_with('+');
-    minutes offset = hours(digits(is_east ? "+" : "-", 2, 23));
-    offset += minutes(digits(text.starts_with(':') ? ":" : "", 2, 59));
-    return require_form(text.empty()), (is_east ? time - offset : time + offset).count();
+    const base::scanned_time time = base::scan_time(text);
+    require_form(time && time.offset && time.days >= base::days_of({0, 1, 1}) && time.days <= base::days_of({9999, 12, 31}));
+    return time.utc_seconds() * 1000 + time.fraction_ticks(3);
 }
 
 bson_oid_t object_id(std::string_view hex) {
@@ -117,7 +100,9 @@ void add_object(document& to, std::string_view key, simdjson::dom::object from, 
             one.exists())
             return (void)to.add(key, one);
     } catch (const simdjson::simdjson_error&) {
-        throw sdk::rejected("it is not valid Extended JSON: the ", first, " at \"", key.substr(0, 80), "\" is malformed");
+        const element inside = from.begin().value();
+        const std::string note = first == "$date" && inside.is_string() ? base::time_fault_note(inside) : "";
+        throw sdk::rejected("it is not valid Extended JSON: the ", first, " at \"", key.substr(0, 80), "\" is malformed", note);
     }
     document inner;
     for (const auto member : from) {

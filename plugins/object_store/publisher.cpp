@@ -4,6 +4,7 @@
 #include "formats/naming/rolling_period.hpp"
 #include "hive.hpp"
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/uuid.hpp>
 
@@ -103,7 +104,8 @@ std::int64_t publisher::event_time_of(sdk::message_view message) {
     }
     if (const auto seconds = parse_event_time(event_time_)) return *seconds;
     throw sdk::rejected("date_partition_time: ", broker::quoted(event_time_),
-                        " is not an RFC 3339 time, a date, or a time after 1973 in milliseconds; convert it with ${expr:…}");
+                        " is not an RFC 3339 time, a date, or a time after 1973 in milliseconds", base::time_fault_note(event_time_),
+                        "; convert it with ${expr:…}");
 }
 
 // A file can be replaced under the same name, and its records have no time that would show it, so `auto` does not trust their positions.

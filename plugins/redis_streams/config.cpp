@@ -1,5 +1,6 @@
 #include "config.hpp"
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/broker/failover.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/source_metadata.hpp>
@@ -60,7 +61,8 @@ std::string config::start_id() const {
     const auto time = broker::parse_rfc3339(text);
     if (!time || time->ms() <= 0)
         throw sdk::bad_config(
-            "start: must be earliest, latest, an entry id such as 1767225600000-0, or a time such as 2026-01-31T10:00:00Z");
+            "start: must be earliest, latest, an entry id such as 1767225600000-0, or a time such as 2026-01-31T10:00:00Z",
+            base::time_fault_note(text));
     return entry_id{static_cast<std::uint64_t>(time->ms() - 1), UINT64_MAX}.text();
 }
 

@@ -1,9 +1,8 @@
 #include "decimal.hpp"
 
-#include "stateful/json_index.hpp"
+#include <mqb/base/decimal.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 namespace mqb::windowing {
 
@@ -30,24 +29,18 @@ std::optional<decimal> exact_sum(const decimal& first, const decimal& second) {
 }  // namespace
 
 std::optional<decimal> decimal::parse(std::string_view text) {
-    if (text.size() > 2 * max_scale || !stateful::is_json_number(text)) return {};
-    decimal number;
-    const std::string_view mantissa = text.substr(0, text.find_first_of("eE"));
-    for (const char digit : mantissa) {
-        if (digit == '-' || digit == '.') continue;
-        if (number.coefficient >= ten_to_37) return {};
-        number.coefficient = number.coefficient * 10 + (digit - '0');
+    const auto written = base::scan_number(text);
+    if (!written || !written->is_json || text.size() > 2 * max_scale) return {};
+    const std::int64_t places = std::ssize(written->fraction) - written->exponent;
+    if (magnitude(places) > max_scale) return {};
+    decimal number{0, static_cast<int>(places)};
+    for (const std::string_view digits : {written->whole, written->fraction}) {
+        for (const char digit : digits) {
+            if (number.coefficient >= ten_to_37) return {};
+            number.coefficient = number.coefficient * 10 + (digit - '0');
+        }
     }
-    if (text.starts_with('-')) number.coefficient = -number.coefficient;
-    if (const std::size_t point = mantissa.find('.'); point != mantissa.npos) number.scale = static_cast<int>(mantissa.size() - point - 1);
-    if (mantissa.size() < text.size()) {
-        text.remove_prefix(mantissa.size() + 1);
-        if (text.starts_with('+')) text.remove_prefix(1);
-        std::int16_t exponent = 0;
-        if (std::from_chars(text.data(), text.data() + text.size(), exponent).ec != std::errc{}) return {};
-        number.scale -= exponent;
-    }
-    if (magnitude(number.scale) > max_scale) return {};
+    if (written->is_negative) number.coefficient = -number.coefficient;
     if (number.scale >= 0) return number;
     const auto integer = number.at_scale(0);
     if (!integer) return {};

@@ -1,5 +1,6 @@
 #include "event_reader.hpp"
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/message.hpp>
 
 namespace mqb::windowing {
@@ -77,7 +78,8 @@ event_time event_reader::read_time(const mqb_message& message, std::int64_t wall
     const auto time = parse_event_time(text, config_.unit);
     if (!time)
         throw sdk::rejected("time: ", source.has_tokens() ? "the value" : std::string_view(source),
-                            text.empty() ? " is missing" : " is not a valid RFC 3339 time or number since 1970");
+                            text.empty() ? " is missing" : " is not a valid RFC 3339 time or number since 1970",
+                            base::time_fault_note(text));
     if (time->ms > wall_ms + layout_.max_future)
         throw sdk::rejected("the event time ", format_time(time->ms), " is more than max_future ahead of the clock, ",
                             format_time(wall_ms));

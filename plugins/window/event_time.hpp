@@ -18,7 +18,7 @@ struct event_time {
     bool is_before(const event_time& other) const noexcept { return ms < other.ms || (ms == other.ms && ns < other.ns); }
 };
 
-// Reads RFC 3339, in which a missing offset means UTC, or a number since 1970. The year must be from 1000 to 9999.
+// Reads a date or time, in which a missing offset means UTC, or a number since 1970. The year must be from 1000 to 9999.
 std::optional<event_time> parse_event_time(std::string_view text, time_unit unit);
 std::string format_time(std::int64_t ms);
 

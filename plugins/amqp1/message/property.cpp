@@ -2,6 +2,7 @@
 
 #include "scalar.hpp"
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::amqp1::codec {
@@ -9,18 +10,11 @@ namespace mqb::amqp1::codec {
 namespace {
 
 // Unlike broker::time_of, it accepts every year.
-std::optional<sdk::time_point> parse_time(const std::string& text) {
-    constexpr int max_year = 300'000'000;  // beyond the range of a timestamp
-    int year = 0;
-    const char* const after_year = std::from_chars(text.data(), text.data() + text.size(), year).ptr;
-    if (year < -max_year || year > max_year || !text.ends_with('Z')) return std::nullopt;
-    std::tm parts{};
-    const char* const rest = ::strptime(after_year, "-%m-%dT%H:%M:%S", &parts);
-    if (rest == nullptr) return std::nullopt;
-    parts.tm_year = year - 1900;
-    std::string decimals = *rest == '.' ? std::string(rest + 1, &text.back()) : "";
-    decimals.resize(9, '0');
-    const sdk::time_point time{::timegm(&parts), broker::number_in<std::uint32_t>(decimals).value_or(0)};
+std::optional<sdk::time_point> parse_time(std::string_view text) {
+    constexpr std::int64_t max_year = 300'000'000;  // beyond the range of a timestamp
+    const base::scanned_time scanned = base::scan_time(text);
+    if (!scanned || std::abs(base::date_of(scanned.days).year) > max_year) return std::nullopt;
+    const sdk::time_point time{scanned.utc_seconds(), scanned.nanoseconds()};
     std::string canonical;
     sdk::append_rfc3339(canonical, time);
     if (canonical != text) return std::nullopt;
@@ -28,7 +22,7 @@ std::optional<sdk::time_point> parse_time(const std::string& text) {
 }
 
 std::optional<sdk::time_point> time_in(const sdk::metadata_entry& entry) {
-    return entry.as_text() ? parse_time(std::string(entry.value())) : entry.as_time();
+    return entry.as_text() ? parse_time(entry.value()) : entry.as_time();
 }
 
 // Returns false unless the entry is a time in whole milliseconds.

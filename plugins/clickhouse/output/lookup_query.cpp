@@ -55,8 +55,8 @@ std::string_view parameter_type(const sdk::json_value& value, bool is_key) {
     const bool is_fraction = value.is(sdk::json_kind::number) && value.text.find_first_of(".eE") != std::string::npos;
     if (!is_fraction) return "String";
     using limits = std::numeric_limits<double>;
-    const exact_number number(value.text);
-    const std::int64_t digits = std::ssize(number.digits);
+    const base::decimal_digits number = exact_number(value.text);
+    const std::int64_t digits = number.size();
     const bool is_long = is_key ? std::max(digits, number.whole_digits()) > limits::digits10 : digits > limits::max_digits10;
     return is_long ? "String" : "Float64";
 }

@@ -96,7 +96,7 @@ def timestamp(name, limits, scale, zone="UTC"):
             forms += [f'"{local:%F %T}{fraction}"', str(ticks)]
         return RANDOM.choice(forms), f"{time:%FT%T}{fraction}Z" if low <= ticks <= high else MISFIT
 
-    return either(name, generate, '"2024-01-01T00:00:00.0000000001Z"', '"2024-01-01 24:00:00"', '""')
+    return either(name, generate, '"2024-01-01T00:00:00.0000000001Z"', '"2024-01-01 24:00:01"', '""')
 
 
 def nullable(inner):

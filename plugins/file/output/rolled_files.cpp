@@ -13,6 +13,9 @@
 
 #include "file_name.hpp"
 
+#include <mqb/base/time_printer.hpp>
+#include <mqb/base/time_scanner.hpp>
+
 namespace mqb::file {
 namespace {
 
@@ -31,34 +34,17 @@ int rename_to_new(const std::string& from, const std::string& to) {
 }
 
 std::string rolling_time(std::int64_t at_ms) {
-    using namespace std::chrono;
-    const sys_time<milliseconds> at{milliseconds(at_ms)};
-    const auto day = floor<days>(at);
-    const year_month_day date(day);
-    const hh_mm_ss time(at - day);
-    std::array<char, 64> text{};
-    std::snprintf(text.data(), text.size(), "%04d%02u%02uT%02d%02d%02d.%03dZ", static_cast<int>(date.year()),
-                  static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), static_cast<int>(time.hours().count()),
-                  static_cast<int>(time.minutes().count()), static_cast<int>(time.seconds().count()),
-                  static_cast<int>(time.subseconds().count()));
-    return text.data();
+    const auto [seconds, milliseconds] = base::floor_divide(at_ms, 1000);
+    std::string text;
+    base::append_date_time(text, seconds, 'T', base::time_style::compact);
+    base::append_fraction(text, milliseconds, 3, 3);
+    return text + 'Z';
 }
 
 std::optional<std::int64_t> rolling_time_of(std::string_view text) {
-    using namespace std::chrono;
     if (text.size() != time_size || text[8] != 'T' || text[15] != '.' || text[19] != 'Z') return std::nullopt;
-    const auto number = [text](std::size_t at, std::size_t size) -> int {
-        const std::string_view digits = text.substr(at, size);
-        if (digits.find_first_not_of("0123456789") != std::string_view::npos) return -1;
-        int value = -1;
-        std::from_chars(digits.data(), digits.data() + digits.size(), value);
-        return value;
-    };
-    const int y = number(0, 4), mo = number(4, 2), d = number(6, 2), h = number(9, 2), mi = number(11, 2), s = number(13, 2),
-              ms = number(16, 3);
-    const year_month_day date(year(y), month(static_cast<unsigned>(mo)), day(static_cast<unsigned>(d)));
-    if (y < 0 || mo < 0 || d < 0 || h < 0 || mi < 0 || s < 0 || ms < 0 || !date.ok()) return std::nullopt;
-    return milliseconds(sys_days(date).time_since_epoch() + hours(h) + minutes(mi) + seconds(s) + milliseconds(ms)).count();
+    const base::scanned_time time = base::scan_time(text);
+    return time && time.is_compact && time.fraction.size() == 3 ? time.utc_ticks(3) : std::nullopt;
 }
 
 rolled_files::rolled_files(std::string path) : path_(std::move(path)) { take_apart(path_); }

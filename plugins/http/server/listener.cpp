@@ -2,6 +2,9 @@
 
 #include "net/headers.hpp"
 
+#include <mqb/base/time_printer.hpp>
+#include <mqb/base/url.hpp>
+
 #include <ctime>
 
 namespace mqb::http {
@@ -37,9 +40,7 @@ bool is_subject_of_probe(const service& route, const request_head& probe) {
 
 // A target may also be a whole URL.
 std::string_view without_origin(std::string_view target) {
-    const std::size_t scheme_end = target.starts_with('/') ? std::string_view::npos : target.find("://");
-    return scheme_end == std::string_view::npos ? target
-                                                : target.substr(std::min(target.find_first_of("/?", scheme_end + 3), target.size()));
+    return target.starts_with('/') || !base::has_scheme(target) ? target : base::split_url(target).target;
 }
 
 }  // namespace
@@ -218,17 +219,10 @@ void listener::refresh_certificate() {
     } catch (const sdk::failure& error) { warn(sdk::join(error.what(), "; the previous certificate stays in use")); }
 }
 
-// strftime would use the names of the locale.
 void listener::update_date() {
     const std::time_t now = std::time(nullptr);
     if (std::exchange(date_time_, now) == now) return;
-    std::tm parts{};
-    ::gmtime_r(&now, &parts);
-    std::array<char, 64> text{};
-    std::snprintf(text.data(), text.size(), "%.3s, %02d %.3s %d %02d:%02d:%02d GMT", &"SunMonTueWedThuFriSat"[3 * parts.tm_wday],
-                  parts.tm_mday, &"JanFebMarAprMayJunJulAugSepOctNovDec"[3 * parts.tm_mon], parts.tm_year + 1900, parts.tm_hour,
-                  parts.tm_min, parts.tm_sec);
-    date_ = text.data();
+    date_ = base::http_date(now);
 }
 
 void listener::warn(std::string_view text) const {

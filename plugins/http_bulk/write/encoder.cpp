@@ -2,6 +2,8 @@
 
 #include "aws/signature.hpp"
 
+#include <mqb/base/decimal.hpp>
+
 #include <strings.h>
 
 #include <algorithm>
@@ -144,7 +146,7 @@ std::string_view write_encoder::checked_document(std::string_view payload) {
     const json_cursor document = parser_.top();
     if (!requests_.stored_fields.empty()) report_ignored_fields(document);
     const std::string_view id = requests_.has_string_ids ? document.child(id_field_).json() : std::string_view();
-    if (!stateful::is_json_number(id)) return document.json();
+    if (!base::is_json_number(id)) return document.json();
     rewritten_ = parser_.with_field(id_field_, sdk::join('"', id, '"')).value();
     return rewritten_;
 }
@@ -179,7 +181,7 @@ void write_encoder::report_partial_key(const changes::row_values& values) {
 
 std::string_view write_encoder::id_in(std::string_view object) {
     const std::string_view id = parser_.read(object) ? parser_.find(id_field_) : std::string_view();
-    return id.starts_with('"') || stateful::is_json_number(id) ? id : std::string_view();
+    return id.starts_with('"') || base::is_json_number(id) ? id : std::string_view();
 }
 
 // A server decodes a URL before it reads the list of ids, so percent-encoding does not keep an id from naming other documents.

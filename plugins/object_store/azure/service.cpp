@@ -2,11 +2,10 @@
 
 #include "http_client/status.hpp"
 
+#include <mqb/base/time_printer.hpp>
 #include <mqb/sdk/base64.hpp>
 
 #include <openssl/hmac.h>
-#include <iomanip>
-#include <sstream>
 
 namespace mqb::object_store::azure {
 
@@ -22,16 +21,6 @@ http_client::client_options client_options_of(const aws::settings& source) {
     options.verifies_server = !source.tls.accept_invalid_certs;
     options.connect_timeout = std::chrono::milliseconds(source.connect_timeout_ms);
     return options;
-}
-
-std::string current_http_date() {
-    const std::time_t now = std::time(nullptr);
-    std::tm parts{};
-    ::gmtime_r(&now, &parts);
-    std::ostringstream text;
-    text.imbue(std::locale::classic());
-    text << std::put_time(&parts, "%a, %d %b %Y %H:%M:%S GMT");
-    return text.str();
 }
 
 std::string string_to_sign(const account& target, const aws::request& request, aws::parameters headers, std::size_t body_bytes) {
@@ -103,7 +92,7 @@ service::call service::start(aws::request request, std::string subject) {
 
     aws::parameters headers = request.headers;
     headers.emplace("x-ms-version", "2021-12-02");
-    headers.emplace("x-ms-date", current_http_date());
+    headers.emplace("x-ms-date", base::http_date(std::time(nullptr)));
     headers.emplace("authorization", authorization(request, headers, http.body.size()));
     for (const auto& [name, value] : headers)
         if (!value.empty()) http.headers.text(name, value);

@@ -1,7 +1,9 @@
 #include "value_text.hpp"
 
+#include <mqb/base/decimal.hpp>
+#include <mqb/base/time_printer.hpp>
+
 #include <charconv>
-#include <chrono>
 #include <cmath>
 #include <iterator>
 #include <limits>
@@ -14,13 +16,6 @@ void append_chars(std::string& json, Arguments... arguments) {
     char text[48];
     const char* const end = std::to_chars(std::begin(text), std::end(text), arguments...).ptr;
     json.append(text, static_cast<std::size_t>(end - text));
-}
-
-void append_padded(std::string& json, std::int64_t value, std::size_t width) {
-    const std::size_t start = json.size();
-    append_chars(json, value);
-    const std::size_t digits = json.size() - start;
-    if (digits < width) json.insert(start, width - digits, '0');
 }
 
 template <class Real>
@@ -40,32 +35,16 @@ void append_shortest(std::string& json, Real value) {
 }
 
 void append_calendar_day(std::string& json, std::int64_t days) {
-    // The years of <chrono> have 16 bits, but the calendar repeats every 400 years.
-    constexpr std::int64_t days_per_era = 146'097;
-    const std::chrono::year_month_day date{std::chrono::sys_days{std::chrono::days{days % days_per_era}}};
-    const std::int64_t year = static_cast<int>(date.year()) + days / days_per_era * 400;
-    if (year < 0) json += '-';
-    if (year > 9999) json += '+';
-    append_padded(json, std::abs(year), 4);
-    json += '-';
-    append_padded(json, static_cast<unsigned>(date.month()), 2);
-    json += '-';
-    append_padded(json, static_cast<unsigned>(date.day()), 2);
+    const base::civil_date date = base::date_of(days);
+    if (date.year > 9999) json += '+';
+    base::append_date(json, date);
 }
 
 void append_time_of_day(std::string& json, std::int64_t ticks, time_scale scale) {
     const std::int64_t seconds = ticks / scale.ticks_per_second;
     const std::int64_t nanos = ticks % scale.ticks_per_second * (nanos_per_second / scale.ticks_per_second);
-    append_padded(json, seconds / 3600, 2);
-    json += ':';
-    append_padded(json, seconds / 60 % 60, 2);
-    json += ':';
-    append_padded(json, seconds % 60, 2);
-    if (nanos != 0) {
-        json += '.';
-        append_padded(json, nanos, 9);
-        while (json.ends_with("000")) json.resize(json.size() - 3);
-    }
+    base::append_clock(json, seconds);
+    if (nanos != 0) base::append_fraction(json, nanos, 9, nanos % 1000 != 0 ? 9 : nanos % 1'000'000 != 0 ? 6 : 3);
     if (scale.is_utc) json += 'Z';
 }
 
@@ -86,13 +65,7 @@ void append_real(std::string& json, float value) { append_shortest(json, value);
 void append_real(std::string& json, double value) { append_shortest(json, value); }
 
 void append_decimal(std::string& json, std::string_view unscaled, std::size_t scale) {
-    if (unscaled.starts_with('-')) {
-        json += '-';
-        unscaled.remove_prefix(1);
-    }
-    if (unscaled.size() <= scale) json.append(scale + 1 - unscaled.size(), '0');
-    json += unscaled;
-    if (scale > 0) json.insert(json.size() - scale, 1, '.');
+    base::append_scaled(json, unscaled, static_cast<std::int64_t>(scale));
 }
 
 void append_date(std::string& json, std::int32_t days) {
@@ -111,17 +84,11 @@ void append_time(std::string& json, std::int64_t ticks, time_scale scale) {
 void append_timestamp(std::string& json, std::int64_t days, std::int64_t ticks, time_scale scale) {
     // In nanoseconds, the largest integer is an ordinary time in 2262.
     if (scale.ticks_per_second != nanos_per_second && append_if_infinite(json, ticks)) return;
-    const std::int64_t ticks_per_day = seconds_per_day * scale.ticks_per_second;
-    days += ticks / ticks_per_day;
-    ticks %= ticks_per_day;
-    if (ticks < 0) {
-        ticks += ticks_per_day;
-        --days;
-    }
+    const auto [more_days, ticks_of_day] = base::floor_divide(ticks, seconds_per_day * scale.ticks_per_second);
     json += '"';
-    append_calendar_day(json, days);
+    append_calendar_day(json, days + more_days);
     json += 'T';
-    append_time_of_day(json, ticks, scale);
+    append_time_of_day(json, ticks_of_day, scale);
     json += '"';
 }
 

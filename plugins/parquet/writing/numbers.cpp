@@ -2,6 +2,8 @@
 
 #include "writing/misfit.hpp"
 
+#include <mqb/base/decimal.hpp>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -19,40 +21,6 @@ constexpr auto powers_of_ten = [] {
 }();
 
 int128 power_of_ten(std::int64_t exponent) { return powers_of_ten[static_cast<std::size_t>(exponent)]; }
-
-bool skip_character(std::string_view& text, char character) {
-    if (!text.starts_with(character)) return false;
-    text.remove_prefix(1);
-    return true;
-}
-
-std::string_view take_digits(std::string_view& text) {
-    std::size_t count = 0;
-    while (count < text.size() && text[count] >= '0' && text[count] <= '9') ++count;
-    const std::string_view digits(text.data(), count);
-    text.remove_prefix(count);
-    return digits;
-}
-
-std::optional<std::int64_t> take_exponent(std::string_view& text) {
-    constexpr std::int64_t saturation = 1LL << 40;
-    const bool is_negative = skip_character(text, '-');
-    if (!is_negative) skip_character(text, '+');
-    const std::string_view digits = take_digits(text);
-    if (digits.empty()) return std::nullopt;
-    std::int64_t exponent = 0;
-    for (const char digit : digits) exponent = std::min(exponent * 10 + (digit - '0'), saturation);
-    return is_negative ? -exponent : exponent;
-}
-
-void add_digits(exact_number& number, std::string_view digits) {
-    while (number.digits == 0 && digits.starts_with('0')) digits.remove_prefix(1);
-    number.digits += std::ssize(digits);
-    if (number.digits > max_precision) return;
-    int128 coefficient = number.coefficient;
-    for (const char digit : digits) coefficient = coefficient * 10 + (digit - '0');
-    number.coefficient = coefficient;
-}
 
 template <class Float>
 bool survives_printing(const exact_number& number) {
@@ -73,31 +41,14 @@ bool is_integer_between(const exact_number& number, int128 minimum, int128 maxim
 }  // namespace
 
 std::optional<exact_number> exact_number::parse(std::string_view text) {
-    exact_number number{.text = text};
-    const bool is_negative = skip_character(text, '-');
-    std::string_view whole = take_digits(text);
-    if (whole.empty() || (whole.size() > 1 && whole.front() == '0')) return std::nullopt;
-    number.is_integer_literal = text.empty();
-    std::string_view fraction;
-    if (skip_character(text, '.')) {
-        fraction = take_digits(text);
-        if (fraction.empty()) return std::nullopt;
-    }
-    if (skip_character(text, 'e') || skip_character(text, 'E')) {
-        const std::optional<std::int64_t> exponent = take_exponent(text);
-        if (!exponent) return std::nullopt;
-        number.exponent = *exponent;
-    }
-    if (!text.empty()) return std::nullopt;
-
-    while (fraction.ends_with('0')) fraction.remove_suffix(1);
-    number.exponent -= std::ssize(fraction);
-    for (; fraction.empty() && whole.ends_with('0'); ++number.exponent) whole.remove_suffix(1);
-    add_digits(number, whole);
-    add_digits(number, fraction);
-    if (number.digits == 0) number.exponent = 0;
-    if (is_negative) number.coefficient = -number.coefficient;
-    return number;
+    const auto written = base::scan_number(text);
+    if (!written || !written->is_json) return std::nullopt;
+    const base::decimal_digits value = written->digits();
+    return exact_number{.coefficient = value.size() <= max_precision ? value.coefficient<int128>() : 0,
+                        .digits = value.size(),
+                        .exponent = value.exponent,
+                        .is_integer_literal = written->is_integer_literal(),
+                        .text = text};
 }
 
 int128 exact_number::scaled(int precision, int scale) const {

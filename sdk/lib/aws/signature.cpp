@@ -1,5 +1,7 @@
 #include "signature.hpp"
 
+#include <mqb/base/time_printer.hpp>
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include <openssl/hmac.h>
@@ -13,13 +15,6 @@ namespace {
 
 using digest = std::array<std::uint8_t, SHA256_DIGEST_LENGTH>;
 
-std::string hex(const digest& bytes) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string text;
-    for (const unsigned byte : bytes) text.append({digits[byte >> 4], digits[byte & 15]});
-    return text;
-}
-
 digest hmac(sdk::byte_view key, std::string_view text) {
     digest out{};
     HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()), sdk::bytes_of(text).data(), text.size(), out.data(), nullptr);
@@ -27,11 +22,9 @@ digest hmac(sdk::byte_view key, std::string_view text) {
 }
 
 std::string timestamp_of(wall_clock::time_point now) {
-    const std::time_t seconds = wall_clock::to_time_t(now);
-    std::tm utc{};
-    std::string time(32, '\0');
-    time.resize(std::strftime(time.data(), time.size(), "%Y%m%dT%H%M%SZ", ::gmtime_r(&seconds, &utc)));
-    return time;
+    std::string time;
+    base::append_date_time(time, wall_clock::to_time_t(now), 'T', base::time_style::compact);
+    return time + 'Z';
 }
 
 std::string scope_of(std::string_view time, std::string_view region, std::string_view service) {
@@ -42,24 +35,13 @@ std::string signature_of(std::string_view canonical, const credentials& as, std:
                          std::string_view service) {
     digest key = hmac(sdk::bytes_of("AWS4" + as.secret_key), time.substr(0, 8));
     for (const std::string_view part : {region, service, std::string_view("aws4_request")}) key = hmac(key, part);
-    return hex(hmac(key, sdk::join("AWS4-HMAC-SHA256\n", time, '\n', scope_of(time, region, service), '\n', sha256_hex(canonical))));
+    return base::to_hex(
+        hmac(key, sdk::join("AWS4-HMAC-SHA256\n", time, '\n', scope_of(time, region, service), '\n', sha256_hex(canonical))));
 }
 
 }  // namespace
 
-std::string uri_encode(std::string_view text, bool keeps_slashes) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
-    std::string out;
-    for (const unsigned byte : sdk::bytes_of(text)) {
-        const char c = static_cast<char>(byte);
-        const bool is_alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-        if (is_alphanumeric || c == '-' || c == '.' || c == '_' || c == '~' || (keeps_slashes && c == '/'))
-            out += c;
-        else
-            out.append({'%', digits[byte >> 4], digits[byte & 15]});
-    }
-    return out;
-}
+std::string uri_encode(std::string_view text, bool keeps_slashes) { return base::percent_encoded(text, keeps_slashes ? "/" : ""); }
 
 std::string encode_parameters(const parameters& all) {
     parameters encoded;
@@ -79,7 +61,7 @@ std::string encode_form(const parameters& all) {
 std::string sha256_hex(std::string_view bytes) {
     digest out{};
     SHA256(sdk::bytes_of(bytes).data(), bytes.size(), out.data());
-    return hex(out);
+    return base::to_hex(out);
 }
 
 void sign(const signed_parts& request, const credentials& as, wall_clock::time_point now, parameters& headers) {

@@ -3,6 +3,7 @@
 #include "json_nodes.hpp"
 #include "value_text.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/text.hpp>
 
 namespace mqb::changes {
@@ -15,7 +16,7 @@ std::size_t copy_loose_string(std::string& json, std::string_view text) {
     bool is_escaped = false;
     for (std::size_t i = 1; i < text.size(); ++i) {
         if (static_cast<unsigned char>(text[i]) < ' ')
-            json += sdk::join("\\u00", hex_text(text.substr(i, 1)));
+            json += sdk::join("\\u00", base::to_hex(text.substr(i, 1), base::letter_case::upper));
         else
             json += text[i];
         if (text[i] == '"' && !is_escaped) return i + 1;

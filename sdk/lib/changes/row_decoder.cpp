@@ -2,6 +2,7 @@
 
 #include "value_text.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -321,7 +322,7 @@ std::string row_decoder::decode_geometry(const json_node& value) {
     const bool is_postgres_point = column_type_.name == "point" ? table_.server != origin::mysql : source_ != origin::mysql;
     if (x.exists() && is_postgres_point) return json_string(point_text(members));
     const std::string wkb = bytes_in(member(members, "wkb"));
-    if (!x.exists() && source_ != origin::mysql) return json_string(hex_text(wkb));
+    if (!x.exists() && source_ != origin::mysql) return json_string(base::to_hex(wkb, base::letter_case::upper));
     const json_node srid = member(members, "srid");
     std::string bytes;
     append_little_endian(bytes, srid.is_null() ? 0 : static_cast<std::uint32_t>(number_of<std::int64_t>(srid)));

@@ -20,6 +20,5 @@ std::string with_sql_year(std::string_view iso_text);
 
 // Zeros and ones, padded to `length`.
 std::string bit_text(std::string_view little_endian, std::size_t length);
-std::string hex_text(std::string_view bytes);
 
 }  // namespace mqb::changes

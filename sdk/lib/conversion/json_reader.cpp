@@ -1,5 +1,6 @@
 #include "conversion/json_reader.hpp"
 
+#include <mqb/base/decimal.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -25,25 +26,6 @@ Item& reused_item(std::vector<Item>& items, std::size_t index) {
 }
 
 }  // namespace
-
-bool is_json_number(std::string_view text) noexcept {
-    const auto skip = [&text](char wanted) {
-        if (!text.starts_with(wanted)) return false;
-        text.remove_prefix(1);
-        return true;
-    };
-    const auto skip_digits = [&text] {
-        const std::size_t size = text.size();
-        while (!text.empty() && text.front() >= '0' && text.front() <= '9') text.remove_prefix(1);
-        return text.size() < size;
-    };
-    skip('-');
-    if (!skip('0') && !skip_digits()) return false;
-    if (skip('.') && !skip_digits()) return false;
-    if (!skip('e') && !skip('E')) return text.empty();
-    if (!skip('+')) skip('-');
-    return skip_digits() && text.empty();
-}
 
 struct json_reader::state {
     ondemand::parser parser;
@@ -84,7 +66,7 @@ struct json_reader::state {
             case ondemand::json_type::number:
                 target.kind = json_kind::number;
                 target.text = token_of(source);
-                if (!is_json_number(target.text)) throw simdjson::simdjson_error(simdjson::NUMBER_ERROR);
+                if (!base::is_json_number(target.text)) throw simdjson::simdjson_error(simdjson::NUMBER_ERROR);
                 break;
             case ondemand::json_type::string:
                 target.kind = json_kind::text;

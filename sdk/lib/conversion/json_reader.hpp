@@ -24,7 +24,4 @@ private:
     std::unique_ptr<state> state_;
 };
 
-// Tests the syntax alone, so the number may be beyond the range of a double.
-bool is_json_number(std::string_view text) noexcept;
-
 }  // namespace mqb::conversion

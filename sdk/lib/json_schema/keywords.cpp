@@ -1,5 +1,8 @@
 #include "keywords.hpp"
 
+#include <mqb/base/decimal.hpp>
+#include <mqb/base/hex.hpp>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -16,15 +19,8 @@ decimal decimal_of(const adapter& number) {
         std::array<char, 32> text{};  // d[.ddd]e±xx
         const char* const end =
             std::to_chars(text.data(), text.data() + text.size(), std::fabs(number.getDouble()), std::chars_format::scientific).ptr;
-        const char* at = text.data();
-        int count = 0;
-        for (; *at != 'e'; ++at) {
-            if (*at == '.') continue;
-            out.digits = out.digits * 10 + static_cast<std::uint64_t>(*at - '0');
-            ++count;
-        }
-        std::from_chars(at + (at[1] == '+' ? 2 : 1), end, out.exponent);
-        out.exponent -= count - 1;
+        const base::decimal_digits shortest = base::scan_number({text.data(), end}).value_or(base::scanned_number{}).digits();
+        out = {static_cast<std::uint64_t>(shortest.coefficient<std::int64_t>()), static_cast<int>(shortest.exponent)};
     }
     if (out.digits == 0) return {};
     for (; out.digits % 10 == 0; out.digits /= 10) ++out.exponent;
@@ -72,7 +68,7 @@ std::shared_ptr<const re2::RE2> compile_pattern(std::string_view pattern) {
     std::string translated;  // ECMA-262 writes \u00e9 for RE2's \x{00e9}
     for (std::size_t i = 0; i < pattern.size(); ++i) {
         const std::string_view rest = pattern.substr(i);
-        if (rest.starts_with("\\u") && rest.find_first_not_of("0123456789abcdefABCDEF", 2) >= 6 && rest.size() >= 6) {
+        if (rest.starts_with("\\u") && rest.size() >= 6 && base::from_hex(rest.substr(2, 4))) {
             translated.append("\\x{").append(rest.substr(2, 4)).append("}");
             i += 5;
         } else {

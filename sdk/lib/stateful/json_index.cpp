@@ -1,6 +1,7 @@
 #include "stateful/json_index.hpp"
 
 #include <simdjson.h>
+#include <mqb/base/decimal.hpp>
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -23,18 +24,6 @@ std::string_view take_name(std::string_view& path) {
     return name;
 }
 
-bool skip_digits(std::string_view& text) {
-    const std::size_t size = text.size();
-    while (!text.empty() && text.front() >= '0' && text.front() <= '9') text.remove_prefix(1);
-    return text.size() != size;
-}
-
-bool skip_character(std::string_view& text, char wanted) {
-    if (!text.starts_with(wanted)) return false;
-    text.remove_prefix(1);
-    return true;
-}
-
 // Appends `json` inside one object for each name of the path.
 void append_nested(std::string& output, std::string_view path, std::string_view json) {
     std::size_t depth = 0;
@@ -48,17 +37,6 @@ void append_nested(std::string& output, std::string_view path, std::string_view 
 }
 
 }  // namespace
-
-bool is_json_number(std::string_view text) noexcept {
-    skip_character(text, '-');
-    if (!skip_character(text, '0') && !skip_digits(text)) return false;
-    if (skip_character(text, '.') && !skip_digits(text)) return false;
-    if (skip_character(text, 'e') || skip_character(text, 'E')) {
-        if (!skip_character(text, '+')) skip_character(text, '-');
-        if (!skip_digits(text)) return false;
-    }
-    return text.empty();
-}
 
 void check_path(std::string_view option, std::string_view path) {
     const bool has_empty_name = path.empty() || path.starts_with('.') || path.ends_with('.') || path.find("..") != path.npos;
@@ -110,7 +88,7 @@ struct json_index::document {
             end = padded.find_first_not_of(whitespace, end) + 1;
         } else if (token.front() == '"') {
             if (value.get_string().error()) return 0;
-        } else if (!is_json_number(token) && token != "true" && token != "false" && token != "null") {
+        } else if (!base::is_json_number(token) && token != "true" && token != "false" && token != "null") {
             return 0;
         }
         nodes[index].end = end;

@@ -8,7 +8,6 @@
 
 namespace mqb::stateful {
 
-bool is_json_number(std::string_view text) noexcept;
 // Throws bad_config, naming `option`, unless `path` consists of names separated by dots.
 void check_path(std::string_view option, std::string_view path);
 // Appends valid JSON without its line breaks, which would split a record in a line-based output.

@@ -177,8 +177,7 @@ private:
 
     bool write_integer(const type& what, const json_value& value) {
         const bool is_temporal = what.logical != meaning::none && value.is(json_kind::text);
-        std::optional<std::int64_t> number = is_temporal ? temporal_value(what, value.text) : value.as_integer<std::int64_t>();
-        if (!number && is_lenient_ && is_temporal) number = temporal_value(what, with_full_offset(value.text));
+        std::optional<std::int64_t> number = is_temporal ? temporal_value(what, value.text, is_lenient_) : value.as_integer<std::int64_t>();
         if (!number && is_lenient_ && value.is(json_kind::number)) number = whole_number(value.text);
         if (!number || (what.kind == kind::int32 && !std::in_range<std::int32_t>(*number))) return false;
         append_varint(to_, *number);

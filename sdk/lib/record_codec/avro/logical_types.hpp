@@ -13,9 +13,8 @@ std::optional<std::string> decimal_bytes(const type& of, std::string_view number
 // Appends a JSON string as in RFC 3339, or the number itself if the value has no such form.
 void append_temporal(std::string& to, const type& of, std::int64_t value);
 // The reverse of the string. None: it is malformed, out of range, or more precise than the type.
-std::optional<std::int64_t> temporal_value(const type& of, std::string_view text);
-// Rewrites an offset such as +02 or +0200 as +02:00.
-std::string with_full_offset(std::string timestamp);
+// Unless `is_lenient`, only the form of RFC 3339 is read, so that a union with a string keeps other forms as strings.
+std::optional<std::int64_t> temporal_value(const type& of, std::string_view text, bool is_lenient);
 // Why temporal_value refuses the text.
 std::string temporal_problem(const type& of, const std::string& text);
 
