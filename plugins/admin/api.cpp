@@ -4,6 +4,8 @@
 #include "page_files.hpp"
 #include "readiness.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/url/parse.hpp>
@@ -51,7 +53,7 @@ bool is_valid_utf8(const json::value& content) {
 bool resembles_selection(std::string name) {
     constexpr std::array<std::string_view, 13> selectors{"id",       "ids",   "letter", "letters", "search", "group", "after",
                                                          "endpoint", "class", "since",  "until",   "error",  "limit"};
-    for (char& character : name) character = static_cast<char>(std::tolower(static_cast<unsigned char>(character)));
+    name = base::lower_case(name);
     return std::ranges::count(selectors, name.substr(0, name.find('['))) != 0;
 }
 

@@ -1,6 +1,6 @@
 #include "rabbitmq.hpp"
 
-#include "percent_encoding.hpp"
+#include <mqb/base/url.hpp>
 
 namespace mqb::amqp1 {
 
@@ -19,10 +19,10 @@ bool rabbitmq::is_server_of(const connection& transport) {
     return transport.server_property("product").ends_with("RabbitMQ") && !transport.server_property("version").starts_with("3.");
 }
 
-std::string rabbitmq::queue_address(const std::string& name) { return is_address(name) ? name : "/queues/" + percent_encoded(name); }
+std::string rabbitmq::queue_address(const std::string& name) { return is_address(name) ? name : "/queues/" + base::percent_encoded(name); }
 
 std::string rabbitmq::topic_address(const std::string& name) {
-    return is_address(name) ? name : "/exchanges/amq.topic/" + percent_encoded(name);
+    return is_address(name) ? name : "/exchanges/amq.topic/" + base::percent_encoded(name);
 }
 
 std::optional<queue_description> rabbitmq::describe(const std::string& address) {

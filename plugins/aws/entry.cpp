@@ -2,6 +2,8 @@
 
 #include "aws/signature.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::aws {
 
 namespace {
@@ -49,8 +51,7 @@ std::string_view attribute_type(std::string_view name, std::string_view value, s
 }  // namespace
 
 bool is_attribute_name(std::string_view name) {
-    std::string lower(name.substr(0, 7));
-    std::ranges::transform(lower, lower.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+    const std::string lower = base::lower_case(name.substr(0, 7));
     return !name.empty() && name.size() <= 256 &&
            name.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.") == std::string_view::npos &&
            !name.starts_with('.') && !name.ends_with('.') && name.find("..") == std::string_view::npos && !lower.starts_with("aws.") &&

@@ -2,6 +2,7 @@
 
 #include "stateful/duration.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/headers.hpp>
 
 #include <algorithm>
@@ -58,7 +59,7 @@ std::size_t retry_cost(const std::optional<std::string>& value) {
 }
 
 bool is_content_type_key(std::string_view key) {
-    const auto fold = [](char letter) { return letter == '_' ? '-' : std::tolower(static_cast<unsigned char>(letter)); };
+    const auto fold = [](char letter) { return letter == '_' ? '-' : base::to_lower(letter); };
     return std::ranges::equal(key, std::string_view{"content-type"}, {}, fold);
 }
 

@@ -1,5 +1,7 @@
 #include "sql.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <algorithm>
 
 namespace mqb::clickhouse {
@@ -20,15 +22,7 @@ std::string with_backslashes(std::string_view text) {
 }
 
 void append_percent_encoded(std::string& url, std::string_view text) {
-    constexpr std::string_view hex_digits = "0123456789ABCDEF";
-    for (const char character : text) {
-        const auto byte = static_cast<unsigned char>(character);
-        const bool is_letter = (byte | 0x20) >= 'a' && (byte | 0x20) <= 'z';
-        if (is_letter || (byte >= '0' && byte <= '9') || byte == '_')
-            url += character;
-        else
-            url += {'%', hex_digits[byte >> 4], hex_digits[byte & 15]};
-    }
+    base::append_percent_encoded(url, text, [](char character) { return base::is_alphanumeric(character) || character == '_'; });
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "edited_number.hpp"
 #include "floating_point.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -50,10 +51,7 @@ void fill_with(std::string_view pattern, std::span<char> bytes) {
 
 std::string hex_literal(std::string_view bytes) {
     constexpr std::size_t max_shown = 40;
-    std::string text = "X'";
-    for (std::size_t position = 0; position < 2 * std::min(bytes.size(), max_shown); ++position)
-        text += "0123456789ABCDEF"[nibble_at(bytes, position)];
-    return text + (bytes.size() > max_shown ? "…'" : "'");
+    return "X'" + base::to_hex(bytes.substr(0, max_shown), base::letter_case::upper) + (bytes.size() > max_shown ? "…'" : "'");
 }
 
 field_codec::field_codec(const record_settings& settings)

@@ -2,6 +2,7 @@
 
 #include "parser.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -19,13 +20,13 @@ bool is_within(const item& entry, const item& ancestor) {
 }
 
 void keep_record(item& root, const std::string& name) {
-    std::erase_if(root.children, [&name](const item& record) { return upper_case(record.name) != upper_case(name); });
+    std::erase_if(root.children, [&name](const item& record) { return base::upper_case(record.name) != base::upper_case(name); });
     if (root.children.empty()) throw sdk::bad_config("record: the copybook has no level-01 record ", name);
     root.children.front().redefines.clear();
 }
 
 bool defines(const item& area, const std::string& name) {
-    if (area.kind != item_kind::choice) return upper_case(area.name) == name;
+    if (area.kind != item_kind::choice) return base::upper_case(area.name) == name;
     return std::ranges::any_of(area.children, [&name](const item& definition) { return defines(definition, name); });
 }
 
@@ -143,7 +144,7 @@ std::vector<std::string> qualified_names(std::string_view reference) {
     std::vector<std::string> names;
     for (std::size_t start = 0; start <= reference.size();) {
         const std::size_t end = std::min(reference.size(), reference.find_first_of(". ", start));
-        const std::string word = upper_case(reference.substr(start, end - start));
+        const std::string word = base::upper_case(reference.substr(start, end - start));
         if (names.empty() || (word != "OF" && word != "IN")) names.push_back(word);
         start = end + 1;
     }
@@ -154,7 +155,7 @@ std::vector<std::string> qualified_names(std::string_view reference) {
 bool has_qualifiers(const layout::named_item& candidate, const std::vector<std::string>& names) {
     std::size_t matched = 1;
     for (const item* group = candidate.condition ? candidate.entry : candidate.entry->parent; group; group = group->parent) {
-        if (matched < names.size() && upper_case(group->name) == names[matched]) ++matched;
+        if (matched < names.size() && base::upper_case(group->name) == names[matched]) ++matched;
     }
     return matched == names.size();
 }
@@ -187,8 +188,9 @@ layout::layout(std::string_view source, const record_settings& settings) : root_
 void layout::place(item& entry, std::size_t offset, const record_settings& settings) {
     entry.index = items_.size();
     items_.push_back(&entry);
-    if (!entry.name.empty()) names_.emplace(upper_case(entry.name), named_item{&entry, nullptr});
-    for (const condition_name& condition : entry.conditions) names_.emplace(upper_case(condition.name), named_item{&entry, &condition});
+    if (!entry.name.empty()) names_.emplace(base::upper_case(entry.name), named_item{&entry, nullptr});
+    for (const condition_name& condition : entry.conditions)
+        names_.emplace(base::upper_case(condition.name), named_item{&entry, &condition});
     entry.has_variable_size = !entry.counter_name.empty();
     if (entry.kind == item_kind::field) {
         describe_field(entry, settings);

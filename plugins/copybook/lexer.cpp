@@ -1,5 +1,6 @@
 #include "lexer.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <algorithm>
@@ -114,7 +115,7 @@ private:
                 add_word(word);
                 continue;
             }
-            const std::string prefix = upper_case(word.substr(word.starts_with(',') ? 1 : 0));
+            const std::string prefix = base::upper_case(word.substr(word.starts_with(',') ? 1 : 0));
             const bool is_hex = prefix == "X" || prefix == "NX";
             if (!is_hex && prefix != "N" && prefix != "Z") add_word(word);
             tokens_.push_back({is_hex ? token::kind::hex : token::kind::text, take_quoted(rest), line_});
@@ -138,7 +139,7 @@ private:
     void add_word(std::string_view word) {
         const bool ends_entry = word.ends_with('.');
         if (ends_entry || word.ends_with(',') || word.ends_with(';')) word.remove_suffix(1);
-        const std::string keyword = upper_case(word);
+        const std::string keyword = base::upper_case(word);
         if (keyword == "EJECT" || keyword == "SKIP1" || keyword == "SKIP2" || keyword == "SKIP3") return;
         if (!word.empty()) tokens_.push_back({token::kind::word, std::string(word), line_});
         if (ends_entry) tokens_.push_back({token::kind::period, ".", line_});
@@ -152,14 +153,6 @@ private:
 };
 
 }  // namespace
-
-std::string upper_case(std::string_view text) {
-    std::string result(text);
-    for (char& letter : result) {
-        if (letter >= 'a' && letter <= 'z') letter = static_cast<char>(letter - 'a' + 'A');
-    }
-    return result;
-}
 
 bool is_digits(std::string_view text) noexcept { return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos; }
 

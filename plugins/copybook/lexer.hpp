@@ -33,7 +33,6 @@ std::vector<token> tokenize(std::string_view source, margins columns);
 // A warning about the first word that the right margin cuts, or nothing.
 std::string margin_warning(std::string_view source, margins columns);
 
-std::string upper_case(std::string_view text);
 bool is_digits(std::string_view text) noexcept;
 
 }  // namespace mqb::copybook

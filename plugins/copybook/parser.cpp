@@ -1,5 +1,8 @@
 #include "parser.hpp"
 
+#include <mqb/base/hex.hpp>
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <map>
 
@@ -48,7 +51,7 @@ public:
 
 private:
     const token& next() const { return tokens_[position_]; }
-    std::string keyword() const { return next().type == token::kind::word ? upper_case(next().text) : std::string(); }
+    std::string keyword() const { return next().type == token::kind::word ? base::upper_case(next().text) : std::string(); }
     bool at_entry_end() const { return next().type == token::kind::period || next().type == token::kind::end; }
     const std::string& take() { return tokens_[position_++].text; }
 
@@ -117,7 +120,7 @@ private:
     }
 
     void parse_constant() {
-        const std::string name = upper_case(take_name());
+        const std::string name = base::upper_case(take_name());
         if (!accept({"VALUE"})) expected("VALUE");
         accept({"IS"});
         literal value = take_literal();
@@ -144,7 +147,7 @@ private:
         } else if (accept({"USAGE"}) || next_usage()) {
             parse_usage(entry);
         } else if (accept({"REDEFINES"})) {
-            entry.redefines = upper_case(take_name());
+            entry.redefines = base::upper_case(take_name());
         } else if (accept({"OCCURS"})) {
             parse_occurs(entry);
         } else if (accept({"ASCENDING", "DESCENDING", "INDEXED"})) {
@@ -175,8 +178,8 @@ private:
         accept({"IS"});
         if (!entry.picture_text.empty()) fail("this entry cannot have another PICTURE");
         if (next().type != token::kind::word) expected("a picture");
-        std::string text = upper_case(take());
-        if (keyword().starts_with('(')) text += upper_case(take());
+        std::string text = base::upper_case(take());
+        if (keyword().starts_with('(')) text += base::upper_case(take());
         if (text.size() > 255) fail("the picture has more than 255 characters");
         for (std::size_t open = text.find('('); open != std::string::npos; open = text.find('(', open + 1)) {
             const auto constant = constants_.find(text.substr(open + 1, text.find(')', open) - open - 1));
@@ -234,19 +237,16 @@ private:
         if (accept({"HIGH-VALUE", "HIGH-VALUES"})) return {kind::bytes, "\xff", true};
         if (next().type == token::kind::hex) return {kind::bytes, take_hex(), repeats};
         if (next().type == token::kind::text) return {kind::text, take(), repeats};
-        if (constants_.contains(keyword())) return constants_.at(upper_case(take()));
+        if (constants_.contains(keyword())) return constants_.at(base::upper_case(take()));
         if (keyword().empty() || keyword().find_first_not_of("0123456789+-.,E") != std::string::npos) expected("a literal");
         return {kind::number, take(), repeats};
     }
 
     std::string take_hex() {
-        const std::string digits = upper_case(next().text);
-        if (digits.size() % 2 != 0 || digits.find_first_not_of("0123456789ABCDEF") != std::string::npos) expected("pairs of hex digits");
+        const std::optional<std::string> bytes = base::from_hex(next().text);
+        if (!bytes) expected("pairs of hex digits");
         take();
-        std::string bytes;
-        for (std::size_t offset = 0; offset < digits.size(); offset += 2)
-            bytes += static_cast<char>(std::stoi(digits.substr(offset, 2), nullptr, 16));
-        return bytes;
+        return *bytes;
     }
 
     std::vector<token> tokens_;

@@ -1,5 +1,7 @@
 #include "chunk_writer.hpp"
 
+#include <mqb/base/files.hpp>
+
 #include <cerrno>
 
 #include <fcntl.h>
@@ -40,7 +42,7 @@ int chunk_writer::make(const std::string& file, std::string_view content, sdk::u
     }
     if (!to) return errno;
     is_made = true;
-    return write_whole(to.get(), content);
+    return base::write_all(to.get(), content);
 }
 
 int chunk_writer::sync() {

@@ -153,14 +153,4 @@ int each_entry(int directory, const std::function<void(std::string_view name, bo
     }
 }
 
-int write_whole(int to, std::string_view text) noexcept {
-    while (!text.empty()) {
-        const ssize_t size = ::write(to, text.data(), text.size());
-        if (size < 0 && errno == EINTR) continue;
-        if (size < 0) return errno;
-        text.remove_prefix(static_cast<std::size_t>(size));
-    }
-    return 0;
-}
-
 }  // namespace mqb::dir_spool

@@ -53,6 +53,4 @@ std::string_view directory_of(std::string_view file) noexcept;
 // 0 or errno.
 int each_entry(int directory, const std::function<void(std::string_view name, bool is_directory)>& visit);
 
-int write_whole(int to, std::string_view text) noexcept;
-
 }  // namespace mqb::dir_spool

@@ -5,13 +5,13 @@
 #include <cerrno>
 #include <charconv>
 #include <cstdio>
-#include <filesystem>
 #include <iterator>
 #include <system_error>
 
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include "shortage.hpp"
@@ -38,16 +38,6 @@ bool is_forbidden_write(const sdk::failure& failed) noexcept {
     return failed.answer == sdk::status::bad_config && std::string_view(failed.what()).starts_with("cannot write '");
 }
 
-int write_whole(int to, std::string_view text) {
-    while (!text.empty()) {
-        const ssize_t size = ::write(to, text.data(), text.size());
-        if (size < 0 && errno == EINTR) continue;
-        if (size < 0) return errno;
-        text.remove_prefix(static_cast<std::size_t>(size));
-    }
-    return 0;
-}
-
 std::optional<std::string> read_small_file(const std::string& path) {
     const int from = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (from < 0 && errno == ENOENT) return std::nullopt;
@@ -67,24 +57,7 @@ std::optional<std::string> read_small_file(const std::string& path) {
 }
 
 int replace_small_file(const std::string& path, std::string_view text, bool synced) {
-    const std::string beside = path + ".tmp";
-    const int to = ::open(beside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-    if (to < 0) return errno;
-    int error = write_whole(to, text);
-    if (error == 0 && synced && ::fdatasync(to) != 0) error = errno;
-    if (::close(to) != 0 && error == 0) error = errno;
-    if (error == 0 && ::rename(beside.c_str(), path.c_str()) != 0) error = errno;
-    if (error != 0) ::unlink(beside.c_str());
-    return error;
-}
-
-int sync_directory_of(const std::string& path) {
-    const std::string parent = std::filesystem::path(path).parent_path().string();
-    const int directory = ::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (directory < 0) return errno;
-    const int error = ::fsync(directory) == 0 ? 0 : errno;
-    ::close(directory);
-    return error == EINVAL ? 0 : error;  // a file system that has nothing to synchronise there
+    return base::replace_file(path, text, {.suffix = ".tmp", .sync = synced ? base::durability::content : base::durability::none});
 }
 
 std::string position_text(std::uint64_t position) {

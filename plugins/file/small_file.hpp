@@ -28,12 +28,6 @@ std::optional<std::string> read_small_file(const std::string& path);
 // cut too. 0, or errno; then the old text stays.
 int replace_small_file(const std::string& path, std::string_view text, bool synced);
 
-// All of it: 0, or errno.
-int write_whole(int to, std::string_view text);
-
-// A file that was made or renamed is there after a power cut only when its directory was synchronised. 0, or errno.
-int sync_directory_of(const std::string& path);
-
 // Twenty decimal digits; the other way any number of digits, with white space behind them.
 std::string position_text(std::uint64_t position);
 std::optional<std::uint64_t> position_from(std::string_view text);

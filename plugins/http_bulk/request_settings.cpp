@@ -1,5 +1,7 @@
 #include "request_settings.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::http_bulk {
@@ -42,12 +44,7 @@ void request_settings::check_request(std::string_view block) const {
         throw sdk::bad_config(block, "/method: must be an HTTP method, such as POST");
 }
 
-std::string request_settings::upper_case_method() const {
-    std::string name = method;
-    for (char& letter : name)
-        if (letter >= 'a' && letter <= 'z') letter = static_cast<char>(letter - 'a' + 'A');
-    return name;
-}
+std::string request_settings::upper_case_method() const { return base::upper_case(method); }
 
 list_layout body_settings::layout(std::string_view block, std::string_view placeholder) const {
     if (envelope && format == body_format::ndjson) throw sdk::bad_config(block, "/envelope: requires format: json_array");

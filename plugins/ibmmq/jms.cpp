@@ -2,6 +2,8 @@
 
 #include "message.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::ibmmq {
 
 namespace {
@@ -11,13 +13,9 @@ std::optional<std::string> decode_provider_id(std::string_view id) {
     constexpr std::string_view prefix = "ID:";
     if (!id.starts_with(prefix)) return {};
     id.remove_prefix(prefix.size());
-    if (id.empty() || id.size() % 2 != 0 || id.size() > 2 * sizeof(MQMD::CorrelId)) return {};
-    std::string bytes(sizeof(MQMD::CorrelId), '\0');
-    for (std::size_t index = 0; index < id.size() / 2; ++index) {
-        const auto byte = broker::number_in<std::uint8_t>(id.substr(2 * index, 2), 16);
-        if (!byte) return {};
-        bytes[index] = static_cast<char>(*byte);
-    }
+    if (id.empty() || id.size() > 2 * sizeof(MQMD::CorrelId)) return {};
+    std::optional<std::string> bytes = base::from_hex(id);
+    if (bytes) bytes->resize(sizeof(MQMD::CorrelId));
     return bytes;
 }
 

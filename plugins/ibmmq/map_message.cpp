@@ -1,5 +1,6 @@
 #include "map_message.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/json.hpp>
@@ -31,15 +32,10 @@ std::string restored_text(std::string text) {
 }
 
 bool append_map_bytes(std::string& json, std::string_view hex) {
-    if (hex.size() % 2 != 0) return false;
-    std::string bytes;
-    for (; !hex.empty(); hex.remove_prefix(2)) {
-        const auto byte = sdk::broker::number_in<std::uint8_t>(hex.substr(0, 2), 16);
-        if (!byte) return false;
-        bytes += static_cast<char>(*byte);
-    }
+    const std::optional<std::string> bytes = base::from_hex(hex);
+    if (!bytes) return false;
     json += '"';
-    sdk::append_base64(json, bytes);
+    sdk::append_base64(json, *bytes);
     json += '"';
     return true;
 }

@@ -3,6 +3,9 @@
 #include "message.hpp"
 #include "number_types.hpp"
 
+#include <mqb/base/calendar.hpp>
+#include <mqb/base/hex.hpp>
+
 namespace mqb::ibmmq {
 
 namespace {
@@ -11,14 +14,12 @@ void add_id(broker::arrival& to, std::string_view key, const unsigned char (&id)
 
 // YYYYMMDD and HHMMSSTH, in UTC.
 std::optional<sdk::time_point> put_time(const MQMD& of) {
-    using namespace std::chrono;
     const auto date = broker::number_in<unsigned>(text_in(of.PutDate)), time = broker::number_in<unsigned>(text_in(of.PutTime));
     if (!date || !time) return {};
-    const year_month_day when{year(static_cast<int>(*date / 10000)), month(*date / 100 % 100), day(*date % 100)};
-    if (!when.ok()) return {};
-    return sdk::time_point::from_ms(
-        (sys_days(when).time_since_epoch() + hours(*time / 1000000) + minutes(*time / 10000 % 100) + milliseconds(*time % 10000 * 10))
-            .count());
+    const base::civil_date day{*date / 10000, static_cast<int>(*date / 100 % 100), static_cast<int>(*date % 100)};
+    if (!base::is_in_calendar(day)) return {};
+    const std::int64_t minutes = (base::days_of(day) * 24 + *time / 1000000) * 60 + *time / 10000 % 100;
+    return sdk::time_point::from_ms(minutes * 60'000 + *time % 10000 * 10);
 }
 
 // Many messages may have one MsgId: the parts of a group, and all of a program that uses its descriptor again.
@@ -35,9 +36,10 @@ sdk::message_id id_of(const wire_message& message) {
 }  // namespace
 
 std::string id_text(const unsigned char (&id)[24]) {
-    char text[3 + 2 * sizeof id] = "ID:", *at = text + 3;
-    for (const unsigned char byte : id) *at++ = "0123456789abcdef"[byte >> 4], *at++ = "0123456789abcdef"[byte & 15];
-    return {text, sizeof text};
+    std::string text;
+    text.reserve(3 + 2 * sizeof id);
+    base::append_hex(text.append("ID:"), id);
+    return text;
 }
 
 void message_reader::read(const wire_message& message, completion got) {

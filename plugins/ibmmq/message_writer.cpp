@@ -1,5 +1,7 @@
 #include "message.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::ibmmq {
 
 namespace {
@@ -22,10 +24,8 @@ void fill_put_time(MQMD& to, sdk::time_point time) {
 }  // namespace
 
 bool fill_id(unsigned char (&id)[24], std::string_view text) {
-    std::string bytes;
-    for (std::size_t at = 3; text.starts_with("ID:") && text.size() == 51 && at < text.size(); at += 2)
-        if (const auto byte = broker::number_in<std::uint8_t>(text.substr(at, 2), 16)) bytes += static_cast<char>(*byte);
-    return bytes.size() == sizeof id ? fill(id, bytes) : !text.empty() && !text.ends_with('\0') && fill(id, text);
+    const auto bytes = text.starts_with("ID:") && text.size() == 51 ? base::from_hex(text.substr(3)) : std::nullopt;
+    return bytes ? fill(id, *bytes) : !text.empty() && !text.ends_with('\0') && fill(id, text);
 }
 
 bool has_reply_role(sdk::message_view message) {

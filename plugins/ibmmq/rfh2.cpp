@@ -2,6 +2,8 @@
 
 #include "code_page.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <pugixml.hpp>
 
 namespace mqb::ibmmq {
@@ -39,16 +41,6 @@ std::optional<std::string> packed_boolean(std::string_view text) {
                                             : std::nullopt;
 }
 
-std::optional<std::string> packed_hex(std::string_view text) {
-    std::string bytes;
-    for (; !text.empty(); text.remove_prefix(2)) {
-        const auto byte = sdk::broker::number_in<std::uint8_t>(text.substr(0, 2), 16);
-        if (!byte || text.size() < 2) return {};
-        bytes += static_cast<char>(*byte);
-    }
-    return bytes;
-}
-
 // A value of an unknown type, or one that is not valid for its type, is kept as a string.
 property property_in(std::string name, const pugi::xml_node& element) {
     struct data_type {
@@ -57,7 +49,7 @@ property property_in(std::string name, const pugi::xml_node& element) {
         std::optional<std::string> (*pack)(std::string_view);
     };
     static constexpr data_type types[] = {
-        {"boolean", MQTYPE_BOOLEAN, packed_boolean},        {"bin.hex", MQTYPE_BYTE_STRING, packed_hex},
+        {"boolean", MQTYPE_BOOLEAN, packed_boolean},        {"bin.hex", MQTYPE_BYTE_STRING, base::from_hex},
         {"i1", MQTYPE_INT8, packed_number<std::int8_t>},    {"i2", MQTYPE_INT16, packed_number<std::int16_t>},
         {"i4", MQTYPE_INT32, packed_number<std::int32_t>},  {"i8", MQTYPE_INT64, packed_number<std::int64_t>},
         {"int", MQTYPE_INT64, packed_number<std::int64_t>}, {"r4", MQTYPE_FLOAT32, packed_number<float>},

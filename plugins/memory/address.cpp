@@ -2,6 +2,7 @@
 
 #include "ipc/socket_place.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/status.hpp>
 
 namespace mqb::memory {
@@ -42,7 +43,7 @@ address address::of(std::string_view topic) {
     if (take(rest, "pipe://")) throw sdk::bad_config("topic: \"", topic, "\": pipe:// is for Windows only; use ipc://");
     take(rest, "memory://");
     if (rest.empty()) throw sdk::bad_config("topic: the name is empty");
-    if (rest.find("://") != std::string_view::npos)
+    if (base::has_scheme(rest))
         throw sdk::bad_config("topic: \"", topic, "\" is not valid; use name, memory://name, ipc://name, ipc:///path or unix:///path");
     return {kind::channel, std::string(rest)};
 }

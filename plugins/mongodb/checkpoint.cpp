@@ -2,6 +2,7 @@
 
 #include "extended_json.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
@@ -19,7 +20,7 @@ std::optional<collection_url> cursor_collection_of(const config& settings) {
     const bool is_name_with_colon = text.starts_with("file:") && text.find('/') == text.npos && !text.ends_with(".json");
     if (option && !is_name_with_colon && support::checkpoint_path_unless_name(text)) return {};
     collection_url address;
-    if (text.find("://") != text.npos) {
+    if (base::has_scheme(text)) {
         try {
             if (text.starts_with("mongodb")) address = collection_url::read(text);
         } catch (const sdk::failure& error) { throw sdk::bad_config("checkpoint_store: ", error.what()); }
@@ -78,7 +79,7 @@ private:
 bool is_resume_token(value token) {
     if (!token["_data"].is(BSON_TYPE_UTF8)) return token["_data"].exists();
     const std::string_view hex = token["_data"].bytes();
-    return !hex.empty() && hex.find_first_not_of("0123456789ABCDEFabcdef") == hex.npos;
+    return !hex.empty() && std::ranges::all_of(hex, [](char digit) { return base::hex_value(digit) >= 0; });
 }
 
 void validate_position(const document& position, bool follows_changes) {

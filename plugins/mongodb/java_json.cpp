@@ -3,6 +3,7 @@
 #include "extended_json.hpp"
 #include "java_escapes.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <cmath>
@@ -11,11 +12,7 @@ namespace mqb::mongodb {
 
 namespace {
 
-std::string padded_hex(unsigned number, int width, std::string_view digits = "0123456789abcdef") {
-    std::string text;
-    for (int shift = 4 * (width - 1); shift >= 0; shift -= 4) text += digits[number >> shift & 15];
-    return text;
-}
+void append_code_unit(std::string& json, unsigned unit) { base::append_hex_number(json += "\\u", unit, 4); }
 
 bool is_escaped_by_java(unsigned code) noexcept {
     if (code < 0x7f) return code < 0x20;
@@ -33,14 +30,16 @@ std::string java_string(std::string_view text) {
         text.remove_prefix(character.size());
         code &= 0xffU >> character.size();
         for (const std::uint8_t byte : sdk::bytes_of(character.substr(1))) code = code << 6 | (byte & 63U);
-        if (const std::size_t index = special.find(character); index != std::string_view::npos)
+        if (const std::size_t index = special.find(character); index != std::string_view::npos) {
             json += sdk::join('\\', escapes[index]);
-        else if (code > 0xffff)
-            json += sdk::join("\\u", padded_hex(0xd7c0 + (code >> 10), 4), "\\u", padded_hex(0xdc00 + (code & 0x3ff), 4));
-        else if (is_escaped_by_java(code))
-            json += sdk::join("\\u", padded_hex(code, 4));
-        else
+        } else if (code > 0xffff) {
+            append_code_unit(json, 0xd7c0 + (code >> 10));
+            append_code_unit(json, 0xdc00 + (code & 0x3ff));
+        } else if (is_escaped_by_java(code)) {
+            append_code_unit(json, code);
+        } else {
             json += character;
+        }
     }
     return json + '"';
 }
@@ -77,7 +76,8 @@ document java_date(std::int64_t ms) {
 document java_binary(value content, bool is_legacy) {
     std::string base64;
     sdk::append_base64(base64, content.bytes());
-    const std::string subtype = padded_hex(content.raw().value.v_binary.subtype, 2, "0123456789ABCDEF");
+    std::string subtype;
+    base::append_hex_number(subtype, content.raw().value.v_binary.subtype, 2, base::letter_case::upper);
     if (is_legacy) return {{"$binary", base64}, {"$type", subtype}};
     return {{"$binary", document{{"base64", base64}, {"subType", subtype}}}};
 }

@@ -1,5 +1,7 @@
 #include "pool.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <sys/mman.h>
 #include <filesystem>
 #include <fstream>
@@ -42,9 +44,9 @@ uri parse_uri(const std::string& url) {
 
 // libmongoc refuses an authMechanism that needs a user if the URL has none, before the user can be set.
 std::string with_user(std::string url) {
-    const std::size_t hosts = url.find("://") + 3;
-    if (url.find("authMechanism=") == url.npos || url.find('@', hosts) < url.find_first_of("/?", hosts) || hosts > url.size()) return url;
-    return url.insert(hosts, "user@");
+    const base::url_parts parts = base::split_url(url);
+    if (url.find("authMechanism=") == url.npos || !parts.has_scheme || !parts.user_info.empty()) return url;
+    return url.insert(url.size() - parts.after_scheme.size(), "user@");
 }
 
 void set_defaults(mongoc_uri_t* in, int connect_timeout_ms) {

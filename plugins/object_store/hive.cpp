@@ -2,6 +2,7 @@
 
 #include "azure/account.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::object_store::hive {
@@ -11,7 +12,7 @@ namespace {
 constexpr std::string_view white_space = " \t\r\n";
 
 std::string decoded(std::string_view text) {
-    const std::string bytes = azure::percent_decoded(text);
+    const std::string bytes = base::percent_decoded(text);
     std::string result;
     sdk::append_as_utf8(sdk::is_utf8(bytes) ? std::string_view(bytes) : text, result);
     return result;
@@ -39,17 +40,14 @@ columns columns_of(std::string_view key) {
 }
 
 std::string escaped(std::string_view directories) {
-    constexpr std::string_view special = R"(%?#=\*[])", digits = "0123456789ABCDEF";
+    constexpr std::string_view special = R"(%?#=\*[])";
     std::string result;
     bool is_in_value = false;
-    for (const char character : directories) {
-        const auto byte = static_cast<unsigned char>(character);
-        if (is_in_value && special.find(character) != std::string_view::npos)
-            result += {'%', digits[byte / 16U], digits[byte % 16U]};
-        else
-            result += character;
+    base::append_percent_encoded(result, directories, [&](char character) {
+        const bool is_kept = !is_in_value || special.find(character) == std::string_view::npos;
         is_in_value = character != '/' && (is_in_value || character == '=');
-    }
+        return is_kept;
+    });
     return result;
 }
 

@@ -1,6 +1,7 @@
 // A directory tree as a bucket. An object is staged as KEY#NUMBER and then renamed.
 #include "bucket.hpp"
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 #include <mqb/sdk/uuid.hpp>
 
@@ -75,17 +76,11 @@ public:
     }
 
     void put(const std::string& key, std::shared_ptr<const std::string> content) override {
-        const fs::path path = root_ / key, staged = sdk::join(path.string(), '#', sdk::detail::random_bits() >> 16);
+        const fs::path path = root_ / key;
+        const std::string suffix = sdk::join('#', sdk::detail::random_bits() >> 16);
+        const base::durability sync = syncs_ ? base::durability::content : base::durability::none;
         create_directory(path.parent_path());
-        const sdk::unique_fd file(::open(staged.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
-        std::string_view rest = *content;
-        for (ssize_t written = 1; file && written > 0 && !rest.empty();)
-            if (written = ::write(file.get(), rest.data(), rest.size()); written > 0) rest.remove_prefix(static_cast<std::size_t>(written));
-        if (!file || !rest.empty() || (syncs_ && ::fdatasync(file.get()) != 0) || ::rename(staged.c_str(), path.c_str()) != 0) {
-            const int error = errno;
-            ::unlink(staged.c_str());
-            fail("write", path, error);
-        }
+        if (const int error = base::replace_file(path, *content, {.suffix = suffix, .sync = sync})) fail("write", path, error);
         sync_directory(path.parent_path());
     }
 

@@ -2,6 +2,7 @@
 #include "aws/service.hpp"
 #include "bucket.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
@@ -13,15 +14,7 @@ namespace mqb::object_store {
 namespace {
 
 // Listings are requested with this encoding, because XML cannot hold every key.
-std::string url_decoded(std::string_view text) {
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto byte = text[i] == '%' && i + 2 < text.size() ? broker::number_in<std::uint8_t>(text.substr(i + 1, 2), 16) : std::nullopt;
-        out += byte ? static_cast<char>(*byte) : text[i] == '+' ? ' ' : text[i];
-        i += byte ? 2U : 0U;
-    }
-    return out;
-}
+std::string url_decoded(std::string_view text) { return base::percent_decoded(text, ' '); }
 
 std::string md5_of(std::string_view body) {
     std::uint8_t digest[EVP_MAX_MD_SIZE];

@@ -3,6 +3,8 @@
 #include "aws/signature.hpp"
 #include "progress.hpp"
 
+#include <mqb/base/url.hpp>
+
 namespace mqb::object_store {
 
 namespace {
@@ -47,7 +49,7 @@ support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoin
 
 sdk::checkpoint_report handle_by_key(const support::checkpoint& checkpoint, sdk::checkpoint_request request) {
     if (request.action == sdk::checkpoint_action::set) {
-        if (request.position.starts_with('/') || request.position.find("://") != std::string::npos)
+        if (request.position.starts_with('/') || base::has_scheme(request.position))
             throw sdk::rejected("the position must be the key of an object, relative to url");
         const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(aws::wall_clock::now().time_since_epoch());
         request.position = progress::up_to(request.position, now.count()).serialize();

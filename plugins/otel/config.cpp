@@ -1,5 +1,7 @@
 #include "config.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <strings.h>
 #include <cstdlib>
 #include <sstream>
@@ -19,17 +21,7 @@ std::string exporter_setting(const std::string& name) {
 
 bool variable_is(const char* name, const char* word) { return ::strcasecmp(text_or(std::getenv(name)).c_str(), word) == 0; }
 
-std::string decoded(std::string_view text) {
-    text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-    std::string out;
-    for (text = text.substr(0, text.find_last_not_of(' ') + 1); !text.empty();) {
-        unsigned char byte = 0;
-        const bool is_escape = text[0] == '%' && text.size() > 2 && std::from_chars(&text[1], &text[2] + 1, byte, 16).ptr == &text[2] + 1;
-        out += is_escape ? static_cast<char>(byte) : text[0];
-        text.remove_prefix(is_escape ? 3 : 1);
-    }
-    return out;
-}
+std::string decoded(std::string_view text) { return base::percent_decoded(base::trim(text, " ")); }
 
 // False if an entry is malformed. The others are still added.
 bool read_pairs(const std::string& text, std::map<std::string, std::string>& pairs) {

@@ -1,5 +1,6 @@
 #include "tracer.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <algorithm>
@@ -8,19 +9,14 @@ namespace mqb::otel {
 
 namespace {
 
-constexpr std::string_view hex_digits = "0123456789abcdef";
-
+// Trace Context allows only lower case.
 bool read_hex(std::string_view text, std::span<char> to) {
-    if (text.substr(0, 2 * to.size()).find_first_not_of(hex_digits) != text.npos) return false;
-    for (std::size_t i = 0; i < to.size(); ++i)
-        to[i] = static_cast<char>(hex_digits.find(text[2 * i]) << 4 | hex_digits.find(text[2 * i + 1]));
+    for (std::size_t i = 0; i < to.size(); ++i) {
+        const int byte = base::hex_byte(text.substr(2 * i));
+        if (byte < 0 || base::is_upper(text[2 * i]) || base::is_upper(text[2 * i + 1])) return false;
+        to[i] = static_cast<char>(byte);
+    }
     return true;
-}
-
-std::string hex_of(const auto& bytes) {
-    std::string out;
-    for (const auto byte : bytes) (out += hex_digits[byte >> 4 & 15]) += hex_digits[byte & 15];
-    return out;
 }
 
 // W3C Trace Context, 3.2: VERSION-TRACE-PARENT-FLAGS; a later version may have more behind a dash.
@@ -81,7 +77,7 @@ void tracer::begin(span& made, mqb_message& of) {
     std::size_t entries = 0;
     made.metadata.append_without(
         given, [&](std::string_view key) { return ++entries, key == "traceparent" || (key == "tracestate" && !has_parent); });
-    made.metadata.text("traceparent", sdk::join("00-", hex_of(made.trace), '-', hex_of(made.id), made.is_open ? "-01" : "-00"));
+    made.metadata.text("traceparent", sdk::join("00-", base::to_hex(made.trace), '-', base::to_hex(made.id), made.is_open ? "-01" : "-00"));
     if (entries < MQB_META_MAX_ENTRIES && made.metadata.buffer().size <= MQB_META_MAX_SIZE) of.metadata = made.metadata.buffer();
 }
 
@@ -114,7 +110,7 @@ void tracer::end(span& one, const mqb_message& of, std::string_view outcome) {
     to.add_fixed64(end_time, std::max(host_.wall(), one.began_ns));
     add_attribute(to, attributes, "messaging.system", "mqbridge");
     add_attribute(to, attributes, "messaging.operation.type", is_input_ ? "process" : "send");
-    add_attribute(to, attributes, "messaging.message.id", hex_of(of.id));
+    add_attribute(to, attributes, "messaging.message.id", base::to_hex(of.id));
     add_attribute(to, attributes, "mqb.route", route_);
     add_attribute(to, attributes, "mqb.path", path_);
     add_attribute(to, attributes, "mqb.outcome", outcome);

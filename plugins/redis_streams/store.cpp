@@ -2,6 +2,7 @@
 
 #include "plain_keys.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 
 #include <set>
@@ -35,9 +36,9 @@ end
 return results)";
 
 std::string version_text(std::uint64_t version) {
-    char digits[version_size];
-    const std::string text(digits, std::to_chars(digits, std::end(digits), version, 16).ptr);
-    return std::string(version_size - text.size(), '0') + text;
+    std::string text;
+    base::append_hex_number(text, version, version_size);
+    return text;
 }
 
 std::string expected_version(const sdk::store_entry& entry) {

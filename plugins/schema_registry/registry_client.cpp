@@ -3,6 +3,7 @@
 #include "avro/connect.hpp"
 #include "json_tree.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 
@@ -29,15 +30,8 @@ http_client::client_options options_of(const config& with) {
 }
 
 std::string path_of(std::string_view subject) {
-    constexpr std::string_view hex = "0123456789ABCDEF";
     std::string path = "/subjects/";
-    for (const char c : subject) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (is_unreserved(c))
-            path += c;
-        else
-            path.append({'%', hex[byte >> 4], hex[byte & 15]});
-    }
+    base::append_percent_encoded(path, subject, is_unreserved);
     return path;
 }
 
@@ -140,7 +134,7 @@ registered_schema registry_client::by_id(std::uint32_t id) {
 
 std::string registry_client::registration(const std::string& schema, std::string type) const {
     std::string body = R"({"schema":)";
-    std::ranges::transform(type, type.begin(), [](char c) { return static_cast<char>(c - 'a' + 'A'); });
+    type = base::upper_case(type);
     sdk::append_json_text(body, schema);
     body += R"(,"schemaType":")" + type + R"(","references":[)";
     for (const reference& one : config_.references) {

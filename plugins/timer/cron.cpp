@@ -1,5 +1,7 @@
 #include "cron.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <charconv>
 #include <stdexcept>
@@ -109,9 +111,7 @@ cron::value_set parse_list(std::string_view text, const cron_field& field) {
 }  // namespace
 
 cron::cron(std::string_view expression) {
-    std::string upper_case{expression};
-    for (char& letter : upper_case)
-        if (letter >= 'a' && letter <= 'z') letter = static_cast<char>(letter - 'a' + 'A');
+    const std::string upper_case = base::upper_case(expression);
     const std::vector<std::string_view> fields = split_fields(upper_case);
     seconds_ = parse_list(fields[0], second_field);
     minutes_ = parse_list(fields[1], minute_field);

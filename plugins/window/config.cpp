@@ -3,6 +3,8 @@
 #include "stateful/duration.hpp"
 #include "stateful/json_index.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <set>
 #include <tuple>
@@ -10,12 +12,6 @@
 namespace mqb::windowing {
 
 namespace {
-
-std::string_view trim(std::string_view text) {
-    while (text.starts_with(' ')) text.remove_prefix(1);
-    while (text.ends_with(' ')) text.remove_suffix(1);
-    return text;
-}
 
 field parse_field(const std::string& name, std::string_view call) {
     constexpr std::pair<std::string_view, function> functions[] = {
@@ -25,8 +21,8 @@ field parse_field(const std::string& name, std::string_view call) {
     const std::string option = "fields." + name;
     std::string_view path;
     if (const std::size_t open = call.find('('); open != call.npos && call.ends_with(')')) {
-        path = trim(call.substr(open + 1, call.size() - open - 2));
-        call = trim(call.substr(0, open));
+        path = base::trim(call.substr(open + 1, call.size() - open - 2), " ");
+        call = base::trim(call.substr(0, open), " ");
     }
     for (const auto& [function_name, kind] : functions) {
         if (function_name != call) continue;
@@ -55,7 +51,8 @@ layout config::parse_layout() const {
         result.groups.push_back({path.substr(path.rfind('.') + 1), function::first, path});
         result.signature += sdk::join(" (", path, ")");
     }
-    for (const sdk::json_member& member : fields.members) result.fields.push_back(parse_field(member.name, trim(member.value.text)));
+    for (const sdk::json_member& member : fields.members)
+        result.fields.push_back(parse_field(member.name, base::trim(member.value.text, " ")));
     std::ranges::sort(result.fields, {}, [](const field& aggregate) { return std::tie(aggregate.kind, aggregate.path); });
     for (const field& aggregate : result.fields)
         result.signature += sdk::join(" ", static_cast<int>(aggregate.kind), "(", aggregate.path, ")");

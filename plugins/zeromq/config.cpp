@@ -1,5 +1,6 @@
 #include "config.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/failover.hpp>
 
 #include <zmq.h>
@@ -37,8 +38,8 @@ config config::at_side(std::uint32_t side) const {
 std::vector<std::string> config::addresses() const {
     std::vector<std::string> all = broker::split_servers(url);
     for (std::string& one : all) {
-        if (one.starts_with("zeromq://") || one.starts_with("zmq://")) one.erase(0, one.find("://") + 3);
-        if (one.find("://") == one.npos) one.insert(0, "tcp://");
+        if (one.starts_with("zeromq://") || one.starts_with("zmq://")) one = std::string(base::split_url(one).after_scheme);
+        if (!base::has_scheme(one)) one.insert(0, "tcp://");
     }
     return all;
 }

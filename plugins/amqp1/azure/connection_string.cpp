@@ -1,18 +1,9 @@
 #include "connection_string.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
 namespace mqb::amqp1 {
-
-namespace {
-
-std::string lower_case(std::string text) {
-    for (char& letter : text)
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-    return text;
-}
-
-}  // namespace
 
 connection_string connection_string::parse(std::string_view text) {
     std::map<std::string, std::string> fields;
@@ -20,15 +11,15 @@ connection_string connection_string::parse(std::string_view text) {
         if (part.empty()) continue;
         const std::size_t equals = part.find('=');
         if (equals == std::string::npos) throw sdk::bad_config("azure.connection_string: each part must have the form NAME=VALUE");
-        fields[lower_case(part.substr(0, equals))] = part.substr(equals + 1);
+        fields[base::lower_case(part.substr(0, equals))] = part.substr(equals + 1);
     }
     constexpr std::string_view scheme = "sb://";
     const std::string& endpoint = fields["endpoint"];
     if (!endpoint.starts_with(scheme))
         throw sdk::bad_config("azure.connection_string: needs Endpoint=sb://NAMESPACE.servicebus.windows.net/");
-    if (lower_case(fields["transporttype"]) == "amqpwebsockets")
+    if (base::lower_case(fields["transporttype"]) == "amqpwebsockets")
         throw sdk::bad_config("azure.connection_string: WebSockets are not supported; remove TransportType");
-    const bool is_emulator = lower_case(fields["usedevelopmentemulator"]) == "true";
+    const bool is_emulator = base::lower_case(fields["usedevelopmentemulator"]) == "true";
     connection_string result{.url = (is_emulator ? "amqp://" : "amqps://") + endpoint.substr(scheme.size()),
                              .key_name = fields["sharedaccesskeyname"],
                              .key = fields["sharedaccesskey"],

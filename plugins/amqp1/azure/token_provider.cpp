@@ -1,8 +1,8 @@
 #include "token_provider.hpp"
 
-#include "../percent_encoding.hpp"
 #include "connection_string.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 
 #include <openssl/hmac.h>
@@ -13,7 +13,7 @@ namespace {
 
 // The key is used as text, although it looks like base64.
 std::string shared_access_signature(const connection_string& policy, const std::string& audience, std::int64_t expiry) {
-    const std::string resource = percent_encoded(audience);
+    const std::string resource = base::percent_encoded(audience);
     const std::string content = sdk::join(resource, '\n', expiry);
     std::array<std::uint8_t, 32> digest{};
     const int key_size = static_cast<int>(policy.key.size());
@@ -21,8 +21,8 @@ std::string shared_access_signature(const connection_string& policy, const std::
         throw sdk::retry_later("cannot sign a token");
     std::string signature;
     sdk::append_base64(signature, sdk::view(sdk::byte_view(digest)));
-    return sdk::join("SharedAccessSignature sr=", resource, "&sig=", percent_encoded(signature), "&se=", expiry,
-                     "&skn=", percent_encoded(policy.key_name));
+    return sdk::join("SharedAccessSignature sr=", resource, "&sig=", base::percent_encoded(signature), "&se=", expiry,
+                     "&skn=", base::percent_encoded(policy.key_name));
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // The header mapping of the MessageQ queue message bridge (docs/messageq-bridge.md). Only the fields that it names cross over.
 #include "../mapping.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 
 namespace mqb::association {
@@ -11,18 +12,12 @@ constexpr std::string_view class_key = "messageq.class", type_key = "messageq.ty
 constexpr std::size_t ibmmq_id_size = 24, messageq_id_size = 32;
 constexpr std::int64_t first_index_class = 32768, index_classes = 32768, mqmt_request = 1, mqmt_report = 4;
 
-std::string id_text(std::string_view bytes) {
-    std::string text = "ID:";
-    for (const char byte : bytes) (text += "0123456789abcdef"[byte >> 4 & 15]) += "0123456789abcdef"[byte & 15];
-    return text;
-}
+std::string id_text(std::string_view bytes) { return "ID:" + base::to_hex(bytes); }
 
 // The 24 bytes of a CorrelId, which the ibmmq input gives as text or in the form of id_text.
 std::string id_bytes(std::string_view text) {
-    std::string bytes;
-    for (std::size_t at = 3; text.starts_with("ID:") && text.size() == 3 + 2 * ibmmq_id_size && at < text.size(); at += 2)
-        if (const auto byte = broker::number_in<std::uint8_t>(text.substr(at, 2), 16)) bytes += static_cast<char>(*byte);
-    if (bytes.size() != ibmmq_id_size) bytes = text;
+    const bool has_id_form = text.starts_with("ID:") && text.size() == 3 + 2 * ibmmq_id_size;
+    std::string bytes = (has_id_form ? base::from_hex(text.substr(3)) : std::nullopt).value_or(std::string(text));
     bytes.resize(ibmmq_id_size);
     return bytes;
 }

@@ -1,5 +1,6 @@
 #include "column_type.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <algorithm>
@@ -11,10 +12,7 @@ namespace {
 
 using type_arguments = std::vector<std::string_view>;
 
-std::string_view without_blanks(std::string_view text) {
-    text.remove_prefix(std::min(text.find_first_not_of(" \n"), text.size()));
-    return text.substr(0, text.find_last_not_of(" \n") + 1);
-}
+std::string_view without_blanks(std::string_view text) { return base::trim(text, " \n"); }
 
 // Removes the quoted text at the start of `text`, and returns its content.
 std::string take_quoted(std::string_view& text) {

@@ -3,6 +3,7 @@
 #include "numbers.hpp"
 #include "times.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/status.hpp>
 #include <mqb/sdk/utf8.hpp>
 #include <mqb/sdk/uuid_text.hpp>
@@ -146,7 +147,7 @@ private:
     void write_uuid(std::string_view text) {
         std::array<std::uint8_t, 16> bytes{};
         const bool is_dashed = text.size() == sdk::uuid_text_size && sdk::get_uuid(text.data(), bytes.data());
-        const bool is_plain = text.size() == 32 && text.find_first_not_of("0123456789abcdefABCDEF") == text.npos;
+        const bool is_plain = text.size() == 32 && base::from_hex(text);
         if (!is_dashed && !is_plain) throw misfit("is not a UUID");
         append_string(json_, text);
     }

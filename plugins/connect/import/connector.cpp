@@ -1,6 +1,8 @@
 // A connector's routes, notes and variables.
 #include "connector.hpp"
 
+#include <mqb/base/credential_names.hpp>
+
 #include <algorithm>
 #include <cctype>
 
@@ -13,11 +15,7 @@ bool is_variable(std::string_view text) {
     return name == variable_name(name);
 }
 
-bool is_secret_parameter(std::string_view name) {
-    const auto text = lower(name);
-    const names words = {"pass", "pwd", "secret", "token", "apikey", "api_key", "credential", "authmechanismproperties"};
-    return std::ranges::any_of(words, [&](std::string_view word) { return text.find(word) != std::string::npos; });
-}
+bool is_secret_parameter(std::string_view name) { return base::is_credential_name(name, base::credential_use::imported); }
 
 }  // namespace
 

@@ -9,6 +9,8 @@
 #include "translators.hpp"
 #include "worker.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -72,7 +74,7 @@ void take_framework_properties(connector& subject) {
         config.take_only("exactly.once.support", "requested", reason);
         for (const auto* key :
              {"worker.exactly.once.source.support", "target.cluster.exactly.once.source.support", "exactly.once.source.support"})
-            if (lower(config.take(key, "")) == "enabled") config.refuse(key, reason);
+            if (base::lower_case(config.take(key, "")) == "enabled") config.refuse(key, reason);
     }
     const auto* own_client = subject.is_sink ? "worker.consumer." : "worker.producer.";
     for (const auto& key : config.keys("worker."))

@@ -6,6 +6,8 @@
 
 #include "text.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -15,7 +17,7 @@ bool is_control(unsigned char byte) { return byte < 0x20 || byte == 0x7f; }
 
 bool needs_quotes(const std::string& text, bool in_flow) {
     if (text.empty() || text.back() == ':') return true;
-    if (is_any(lower(text), {"true", "false", "null", "yes", "no", "on", "off", "y", "n"})) return true;
+    if (is_any(base::lower_case(text), {"true", "false", "null", "yes", "no", "on", "off", "y", "n"})) return true;
     const auto first = static_cast<unsigned char>(text.front());
     if (std::isalpha(first) == 0 && first != '/' && first != '_') return true;
     const std::string_view marks = in_flow ? "_-./" : "_-./:,@";

@@ -1,6 +1,8 @@
 // Typed access to a connector's properties.
 #include "properties.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <charconv>
 
 namespace mqb::connect_import {
@@ -56,14 +58,14 @@ std::vector<std::string> properties::take_list(std::string_view key, std::string
 std::string properties::take_choice(std::string_view key, std::string_view fallback, names supported) {
     const auto value = take(key, fallback);
     for (const auto choice : supported)
-        if (lower(choice) == lower(value)) return std::string(choice);
+        if (base::lower_case(choice) == base::lower_case(value)) return std::string(choice);
     const std::string subject = has(key) ? "'" + value + "'" : "its default, '" + value + "',";
     refuse(key, subject + " is not supported; supported: " + join(std::vector<std::string>(supported.begin(), supported.end()), ", "));
     return std::string(fallback);
 }
 
 void properties::take_only(std::string_view key, std::string_view value, std::string_view reason) {
-    if (lower(take(key, value)) == lower(value)) return;
+    if (base::lower_case(take(key, value)) == base::lower_case(value)) return;
     std::string message = value.empty() ? "is not supported" : "only '" + std::string(value) + "' is supported";
     if (!reason.empty()) message.append(": ").append(reason);
     refuse(key, message);

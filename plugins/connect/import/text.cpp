@@ -1,23 +1,15 @@
 // String functions that the readers and translators share.
 #include "text.hpp"
 
+#include <mqb/base/hex.hpp>
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <cctype>
 
 namespace mqb::connect_import {
 
-std::string lower(std::string_view text) {
-    std::string result(text);
-    for (char& byte : result) byte = static_cast<char>(std::tolower(static_cast<unsigned char>(byte)));
-    return result;
-}
-
-std::string trim(std::string_view text) {
-    constexpr std::string_view spaces = " \t\r\n\f";
-    const auto first = text.find_first_not_of(spaces);
-    if (first == std::string_view::npos) return {};
-    return std::string(text.substr(first, text.find_last_not_of(spaces) - first + 1));
-}
+std::string trim(std::string_view text) { return std::string(base::trim(text, " \t\r\n\f")); }
 
 std::vector<std::string> split(std::string_view text, char separator) {
     std::vector<std::string> parts;
@@ -73,14 +65,13 @@ std::string literal(std::string_view text) {
 }
 
 std::string printable(std::string_view text) {
-    constexpr std::string_view digits = "0123456789abcdef";
     std::string result;
     for (const char character : text) {
         const auto byte = static_cast<unsigned char>(character);
         if (byte == '\n')
             result += "\\n";
         else if (byte < 0x20 || byte == 0x7f)
-            result += {'\\', 'x', digits[byte / 16], digits[byte % 16]};
+            result += {'\\', 'x', base::hex_digit(byte / 16U), base::hex_digit(byte)};
         else
             result += character;
     }

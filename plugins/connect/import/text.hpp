@@ -10,7 +10,6 @@ namespace mqb::connect_import {
 
 using names = std::initializer_list<std::string_view>;
 
-std::string lower(std::string_view text);
 std::string trim(std::string_view text);
 /// Trims the parts and omits the empty ones.
 std::vector<std::string> split(std::string_view text, char separator = ',');

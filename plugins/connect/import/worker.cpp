@@ -1,6 +1,8 @@
 // Applies a worker's settings to a connector.
 #include "worker.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::connect_import {
@@ -27,7 +29,7 @@ std::string assume_converter(const std::string& converter, const std::string& fa
     target.set(converter, fallback);
     auto assumption = converter + "=" + simple_name(fallback);
     if (fallback != json_converter) return assumption;
-    return assumption + (lower(target.value(converter + ".schemas.enable")) == "false" ? " without schemas" : " with schemas");
+    return assumption + (base::lower_case(target.value(converter + ".schemas.enable")) == "false" ? " without schemas" : " with schemas");
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include "read_mark.hpp"
 #include "small_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 #include <fcntl.h>
 #include <unistd.h>
 #include <zlib.h>
@@ -30,16 +32,16 @@ std::uint64_t range_checksum(int descriptor, std::uint64_t begin, std::uint64_t 
 int overwrite_entry(const std::string& path, std::string_view text) {
     const int descriptor = ::open(path.c_str(), O_WRONLY | O_CLOEXEC);
     if (descriptor < 0) return errno;
-    const int error = write_whole(descriptor, text);
+    const int error = base::write_all(descriptor, text);
     return ::close(descriptor) == 0 ? error : errno;
 }
 
 int create_entry(const std::filesystem::path& path, std::string_view text) {
     std::error_code failure;
     const bool is_first = std::filesystem::create_directories(path.parent_path(), failure);
-    int error = is_first ? sync_directory_of(path.parent_path()) : failure.value();
+    int error = is_first ? base::sync_directory_of(path.parent_path()) : failure.value();
     if (error == 0) error = replace_small_file(path, text, true);
-    return error == 0 ? sync_directory_of(path) : error;
+    return error == 0 ? base::sync_directory_of(path) : error;
 }
 
 }  // namespace

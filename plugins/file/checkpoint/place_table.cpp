@@ -11,6 +11,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <mqb/base/files.hpp>
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include "file_look.hpp"
@@ -26,30 +28,8 @@ std::string reason(int error) { return std::generic_category().message(error); }
 
 // A name without blanks and line feeds.
 std::string escaped(const std::string& name) {
-    constexpr char digits[] = "0123456789ABCDEF";
     std::string out;
-    for (const char letter : name) {
-        const auto byte = static_cast<unsigned char>(letter);
-        if (byte > 0x20 && byte != 0x7f && letter != '%')
-            out += letter;
-        else
-            out.append({'%', digits[byte >> 4], digits[byte & 15]});
-    }
-    return out;
-}
-
-std::string unescaped(std::string_view text) {
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        unsigned byte = 0;
-        if (text[i] == '%' && i + 2 < text.size() &&
-            std::from_chars(text.data() + i + 1, text.data() + i + 3, byte, 16).ptr == text.data() + i + 3) {
-            out += static_cast<char>(byte);
-            i += 2;
-        } else {
-            out += text[i];
-        }
-    }
+    base::append_percent_encoded(out, name, [](unsigned char byte) { return byte > 0x20 && byte != 0x7f && byte != '%'; });
     return out;
 }
 
@@ -82,7 +62,7 @@ std::optional<std::pair<file_identity, saved_place>> parse(std::string_view line
     if (at > name_end || number[4] > most_head || number[6] > std::min(most_tail, number[0])) return std::nullopt;
     const std::string_view name(at, static_cast<std::size_t>(name_end - at));
     return std::pair{file_identity{number[1], number[2]},
-                     saved_place{number[0], number[4], number[5], number[6], number[7], unescaped(name), number[3]}};
+                     saved_place{number[0], number[4], number[5], number[6], number[7], base::percent_decoded(name), number[3]}};
 }
 
 }  // namespace
@@ -223,7 +203,7 @@ bool place_table::save(const input_file& file, std::uint64_t place) {
 
 void place_table::append(const file_identity& of, const saved_place& place) {
     const std::string line = line_of(of, place);
-    int error = write_whole(journal_, line);
+    int error = base::write_all(journal_, line);
     if (error == 0 && ::fdatasync(journal_) != 0) error = errno;
     if (error != 0) {
         (void)!::ftruncate(journal_, static_cast<off_t>(size_));  // half a line would spoil the next one
@@ -256,7 +236,7 @@ void place_table::write_anew() {
     const int fresh = ::open(path_.c_str(), O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW);
     if (fresh < 0) throw sdk::retry_later("cannot open '", path_, "': ", reason(errno));
     ::close(std::exchange(journal_, fresh));
-    sync_directory_of(path_);
+    base::sync_directory_of(path_);
     lines_ = places_.size() + (has_begun_ ? 1 : 0);
     size_ = text.size();
 }

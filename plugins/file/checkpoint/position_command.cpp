@@ -9,6 +9,8 @@
 #include "place_table.hpp"
 #include "small_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 namespace mqb::file {
 namespace {
 
@@ -54,7 +56,7 @@ sdk::checkpoint_report handle_single_file(const config& settings, const sdk::che
         input_file file(path);
         open_at(settings, file, request.position);
         position.start_at(file, file.position(), last_change(rotated_files(settings.path)), false);
-        sync_directory_of(sidecar);
+        base::sync_directory_of(sidecar);
     }
     sdk::checkpoint_report report{path, sdk::join("the file '", sidecar, '\'')};
     const std::optional<std::string> text = read_small_file(sidecar);

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include "small_file.hpp"
@@ -169,7 +170,7 @@ bool shared_front::cut(const std::string& path, when how_eagerly, const checks& 
             throw sdk::retry_later("cannot remove acknowledged records from '", path, "': ", std::generic_category().message(error));
         return false;
     }
-    sync_directory_of(path);
+    base::sync_directory_of(path);
     if (before_ >= 0) ::close(before_);
     before_ = std::exchange(descriptor_, to);
     before_size_ = copied;

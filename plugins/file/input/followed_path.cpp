@@ -4,6 +4,8 @@
 #include "formats/intake/file_start.hpp"
 #include "small_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -385,7 +387,7 @@ void followed_path::open_saved() {
     if (first->bytes.position() != *start.offset) first->bytes.go_to(*start.offset);
     // Written at once: whether it can be is known before anything is read, and the tail is the one of now after a kill too.
     place_->start_at(first->bytes, *start.offset, first->beside, goes_on);
-    sync_directory_of(config_.is_group() ? config_.position_file() : std::string(config_.path));
+    base::sync_directory_of(config_.is_group() ? config_.position_file() : std::string(config_.path));
     first->settled = *start.offset;
     files_.push_back(std::move(first));
 }
@@ -395,7 +397,7 @@ void followed_path::open_saved() {
 bool followed_path::open_after(const group_position::identity& last) {
     if (!last.beside || config_.remove || !open_after(*last.beside, &*place_)) return false;
     place_->start_at(current().bytes, 0, current().beside, false);
-    sync_directory_of(config_.is_group() ? config_.position_file() : std::string(config_.path));
+    base::sync_directory_of(config_.is_group() ? config_.position_file() : std::string(config_.path));
     return true;
 }
 

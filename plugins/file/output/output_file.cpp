@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include "formats/intake/file_start.hpp"
@@ -56,7 +57,7 @@ output_file::opened output_file::open(char delimiter, bool durable, const std::o
 void output_file::sync_directory() const {
     std::error_code unknown;
     const std::filesystem::path meant = std::filesystem::canonical(path_, unknown);
-    const int error = sync_directory_of(unknown ? path_ : meant.string());
+    const int error = base::sync_directory_of(unknown ? path_ : meant.string());
     if (error != 0)
         throw sdk::failure(
             error == EACCES ? sdk::status::bad_config : sdk::status::retry,

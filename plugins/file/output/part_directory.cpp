@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include "rolled_files.hpp"
@@ -68,7 +69,7 @@ void part_directory::open(bool durable) {
                            sdk::join("cannot create the directory of parts '", path_, "': ", failed ? failed.message() : "it is a file"));
     }
     for (; durable && !unsynced_.empty(); unsynced_.pop_back())
-        if (const int error = sync_directory_of(unsynced_.back()); error != 0)
+        if (const int error = base::sync_directory_of(unsynced_.back()); error != 0)
             throw sdk::failure(error == EACCES ? sdk::status::bad_config : sdk::status::retry,
                                sdk::join("the directory of '", unsynced_.back(),
                                          "' cannot be synchronised, as `fsync` requires: ", std::generic_category().message(error)));
@@ -173,6 +174,6 @@ void part_directory::drop() noexcept {
     ::unlink(begun_.c_str());
 }
 
-int part_directory::sync() const { return sync_directory_of((fs::path(path_) / "x").string()); }
+int part_directory::sync() const { return base::sync_directory_of((fs::path(path_) / "x").string()); }
 
 }  // namespace mqb::file

@@ -6,6 +6,7 @@
 
 #include <sys/stat.h>
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/context.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -73,7 +74,7 @@ void target_files::make_folders(const std::string& path) const {
         const std::string folder = path.substr(0, end);
         int error = ::mkdir(folder.c_str(), 0777) == 0 ? 0 : errno;
         if (error == 0 && config_.syncs()) {
-            error = sync_directory_of(folder);
+            error = base::sync_directory_of(folder);
             if (may_pass(error)) ::rmdir(folder.c_str());
         }
         if (may_pass(error))

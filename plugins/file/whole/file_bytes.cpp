@@ -8,6 +8,8 @@
 
 #include "small_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 namespace mqb::file::whole {
 
 void check_write(int error, std::string_view path) {
@@ -72,7 +74,7 @@ void file_encoder::pass_on(std::string_view bytes, bool is_last) {
 }
 
 file_encoder::write_function write_to(int descriptor) {
-    return [descriptor](std::string_view bytes) { return write_whole(descriptor, bytes); };
+    return [descriptor](std::string_view bytes) { return base::write_all(descriptor, bytes); };
 }
 
 }  // namespace mqb::file::whole

@@ -6,6 +6,8 @@
 #include "small_file.hpp"
 #include "staged_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 namespace mqb::file::whole {
 
 growing_file::~growing_file() {
@@ -22,7 +24,7 @@ void growing_file::add(const sdk::send_call& call) {
     const std::string bytes = encode(call);
     if (path_ != standard_output)
         append(bytes);
-    else if (const int error = write_whole(STDOUT_FILENO, bytes); error != 0)
+    else if (const int error = base::write_all(STDOUT_FILENO, bytes); error != 0)
         throw sdk::bad_config("cannot write to standard output: ", std::generic_category().message(error));
     confirm_accepted(call);
 }
@@ -71,9 +73,9 @@ void growing_file::append(std::string_view bytes) {
     if (size < 0) check_write(errno, path_);
     const output_claim::place batch{static_cast<std::uint64_t>(size), output_claim::id_of(file.get())};
     check_write(claim_.write(batch, context_.syncs), claim_.path());
-    check_write(write_whole(file.get(), bytes), path_);
+    check_write(base::write_all(file.get(), bytes), path_);
     if (context_.syncs && ::fdatasync(file.get()) != 0) check_write(errno, path_);
-    if (context_.syncs && size == 0) check_write(sync_directory_of(path_), path_);
+    if (context_.syncs && size == 0) check_write(base::sync_directory_of(path_), path_);
     check_write(claim_.write(std::nullopt, context_.syncs), claim_.path());
 }
 

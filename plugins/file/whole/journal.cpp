@@ -11,6 +11,8 @@
 #include "file_bytes.hpp"
 #include "small_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 namespace mqb::file::whole {
 namespace {
 
@@ -109,9 +111,9 @@ void journal::commit(bool syncs) {
     store_word(&block_[2 * word_bytes], block_checksum(records));
 
     const int descriptor = file_.descriptor();
-    int error = ::lseek(descriptor, static_cast<off_t>(size_), SEEK_SET) < 0 ? errno : write_whole(descriptor, block_);
+    int error = ::lseek(descriptor, static_cast<off_t>(size_), SEEK_SET) < 0 ? errno : base::write_all(descriptor, block_);
     if (error == 0 && syncs && ::fdatasync(descriptor) != 0) error = errno;
-    if (error == 0 && syncs && is_empty()) error = sync_directory_of(path());
+    if (error == 0 && syncs && is_empty()) error = base::sync_directory_of(path());
     if (error == 0) size_ += block_.size();
     block_.clear();
     if (error != 0 && ::ftruncate(descriptor, static_cast<off_t>(size_)) != 0)

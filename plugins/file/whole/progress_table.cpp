@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include "checkpoint/read_mark.hpp"
@@ -71,7 +72,7 @@ void progress_table::replace(const progress_map& files) {
         staged.commit(true);
     }
     if (std::rename(staged_path.c_str(), path_.c_str()) != 0) check_write(errno, path_);
-    check_write(sync_directory_of(path_), path_);
+    check_write(base::sync_directory_of(path_), path_);
     journal_.emplace(path_);
     saves_ = 0;
 }

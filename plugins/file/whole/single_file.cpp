@@ -8,6 +8,8 @@
 #include "output/rolled_files.hpp"
 #include "small_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 namespace mqb::file::whole {
 
 single_file::single_file(output_context& context, const sdk::context& route)
@@ -87,7 +89,7 @@ std::string single_file::set_aside() {
     complete_staged();
     staged_->sync();
     rename_staged(name);
-    check_write(sync_directory_of(name), name);
+    check_write(base::sync_directory_of(name), name);
     journal_->clear();
     return name;
 }
@@ -173,7 +175,7 @@ void single_file::finish() {
         }
         published_ = look;
     }
-    if (context_.syncs && !is_stream_) check_write(sync_directory_of(path_), path_);
+    if (context_.syncs && !is_stream_) check_write(base::sync_directory_of(path_), path_);
     has_failed_ = false;
 }
 
@@ -194,7 +196,7 @@ void single_file::copy_to_stream() const try {
     for (std::uint64_t offset = 0;;) {
         const std::string bytes = bytes_at(staged_->descriptor(), offset, 256 << 10);
         if (bytes.empty()) return;
-        check_write(write_whole(STDOUT_FILENO, bytes), path_);
+        check_write(base::write_all(STDOUT_FILENO, bytes), path_);
         offset += bytes.size();
     }
 } catch (const sdk::failure& error) { throw sdk::bad_config(error.what()); }

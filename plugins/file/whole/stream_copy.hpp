@@ -11,6 +11,8 @@
 #include "small_file.hpp"
 #include "staged_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 namespace mqb::file::whole {
 
 // It copies in steps, so the route can stop while the stream is open.
@@ -29,7 +31,7 @@ public:
         pollfd readable{stream_.descriptor(), POLLIN, 0};
         ::poll(&readable, 1, static_cast<int>(timeout.count()));
         const std::size_t size = stream_.read(buffer_);
-        if (const int error = write_whole(descriptor(), {buffer_.data(), size}); error != 0)
+        if (const int error = base::write_all(descriptor(), {buffer_.data(), size}); error != 0)
             throw sdk::bad_config("cannot copy standard input to $TMPDIR: ", std::generic_category().message(error));
         is_complete_ = size == 0 && (stream_.is_over() || stream_.has_end());
         return is_complete_;

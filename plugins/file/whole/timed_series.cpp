@@ -7,6 +7,8 @@
 #include "output/target.hpp"
 #include "small_file.hpp"
 
+#include <mqb/base/files.hpp>
+
 namespace mqb::file::whole {
 
 timed_series::timed_series(output_context& context, std::string_view state_directory) : file_series(context) {
@@ -76,7 +78,7 @@ void timed_series::create_directories_of(const std::string& path) const {
     for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
         const std::string directory = path.substr(0, end);
         int error = ::mkdir(directory.c_str(), 0777) == 0 ? 0 : errno;
-        if (error == 0 && context_.syncs) error = sync_directory_of(directory);
+        if (error == 0 && context_.syncs) error = base::sync_directory_of(directory);
         if (may_pass(error)) check_write(error, directory);
     }
 }
@@ -95,7 +97,7 @@ void timed_series::publish(staged_file& file) {
     if (context_.syncs) file.sync();
     check_write(files_->roll_from(file.path(), static_cast<std::int64_t>(context_.host.wall() / 1'000'000)), path_);
     file.mark_renamed();
-    if (context_.syncs) check_write(sync_directory_of(path_), path_);
+    if (context_.syncs) check_write(base::sync_directory_of(path_), path_);
 
     const auto warn_of = [this](int error, std::string_view problem) {
         if (error != 0) context_.host.warning("file target '", path_, "': ", problem, ": ", std::generic_category().message(error));

@@ -3,6 +3,7 @@
 #include "net/tls.hpp"
 #include "transport/connection.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <openssl/ssl.h>
@@ -81,7 +82,7 @@ std::string timeout_header(std::chrono::milliseconds timeout) {
 }  // namespace
 
 client_target client_target::parse(std::string_view url, const net::tls_settings& tls) {
-    const bool has_scheme = url.find("://") != std::string_view::npos;
+    const bool has_scheme = base::has_scheme(url);
     const std::string whole = has_scheme ? std::string(url) : sdk::join("grpc://", url);
     const auto parsed = boost::urls::parse_absolute_uri(whole);
     const std::string scheme = parsed ? std::string(parsed->scheme()) : "";

@@ -1,7 +1,8 @@
 #include "transport/status.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <array>
-#include <charconv>
 
 namespace mqb::grpc {
 
@@ -14,12 +15,6 @@ constexpr std::array<std::string_view, 17> status_names = {
     "ABORTED",   "OUT_OF_RANGE",   "UNIMPLEMENTED",     "INTERNAL",           "UNAVAILABLE",
     "DATA_LOSS", "UNAUTHENTICATED"};
 
-bool read_status_number(std::string_view text, int base, unsigned& number) {
-    const char* const end = text.data() + text.size();
-    const auto result = std::from_chars(text.data(), end, number, base);
-    return result.ec == std::errc() && result.ptr == end;
-}
-
 // Does not split a UTF-8 sequence.
 std::string_view shortened_status_message(std::string_view message) {
     std::size_t size = max_status_message_bytes;
@@ -28,14 +23,9 @@ std::string_view shortened_status_message(std::string_view message) {
 }
 
 std::string decode_status_message(std::string_view encoded) {
-    std::string message;
-    while (!encoded.empty()) {
-        unsigned byte = 0;
-        const bool is_escape = encoded[0] == '%' && encoded.size() >= 3 && read_status_number(encoded.substr(1, 2), 16, byte);
-        if (!is_escape) byte = static_cast<unsigned char>(encoded[0]);
-        message += byte < ' ' ? ' ' : static_cast<char>(byte);
-        encoded.remove_prefix(is_escape ? 3 : 1);
-    }
+    std::string message = base::percent_decoded(encoded);
+    for (char& character : message)
+        if (static_cast<unsigned char>(character) < ' ') character = ' ';
     return std::string(shortened_status_message(message));
 }
 
@@ -62,8 +52,8 @@ std::string call_status::text() const {
 }
 
 call_status parse_status(std::string_view code, std::string_view message) {
-    unsigned number = 0;
-    const bool is_known = read_status_number(code, 10, number) && number < status_names.size();
+    const unsigned number = base::parse_integer<unsigned>(code).value_or(status_names.size());
+    const bool is_known = number < status_names.size();
     return {is_known ? static_cast<status_code>(number) : status_code::unknown, decode_status_message(message), true};
 }
 
@@ -78,15 +68,9 @@ call_status status_of_http(std::string_view http_status) {
 }
 
 std::string encode_status_message(std::string_view message) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
     std::string encoded;
-    for (const char character : shortened_status_message(message)) {
-        const auto byte = static_cast<unsigned char>(character);
-        if (byte > ' ' && byte <= '~' && byte != '%')
-            encoded += character;
-        else
-            encoded += {'%', digits[byte / 16U], digits[byte % 16U]};
-    }
+    base::append_percent_encoded(encoded, shortened_status_message(message),
+                                 [](unsigned char byte) { return byte > ' ' && byte <= '~' && byte != '%'; });
     return encoded;
 }
 

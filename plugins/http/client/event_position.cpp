@@ -4,6 +4,8 @@
 #include "net/credential_names.hpp"
 #include "net/headers.hpp"
 
+#include <mqb/base/files.hpp>
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/message_id.hpp>
 #include <mqb/sdk/status.hpp>
 #include <mqb/sdk/unique_fd.hpp>
@@ -30,7 +32,7 @@ std::string url_with_masked_files(const config& settings) {
     if (parts == nullptr) return configured_url(settings);
     std::string url;
     for (const sdk::json_value& part : parts->items) url += part.find("file") != nullptr ? net::masked_value : std::string_view(part.text);
-    const std::size_t authority_end = url.find_first_of("/?", url.find("://") + 3);
+    const std::size_t authority_end = base::split_url(url).origin.size();
     if (url.find(net::masked_value) < authority_end) return configured_url(settings);
     if (settings.path) url.replace(authority_end, url.find('?') - authority_end, net::absolute_path(*settings.path));
     return url;
@@ -38,9 +40,8 @@ std::string url_with_masked_files(const config& settings) {
 
 std::string url_without_credentials(const config& settings) {
     std::string url = url_with_masked_files(settings);
-    const std::size_t authority = url.find("://") + 3;
-    const std::size_t user_end = url.find('@');
-    if (user_end < url.find_first_of("/?", authority)) url.erase(authority, user_end + 1 - authority);
+    const base::url_parts parts = base::split_url(url);
+    url.erase(parts.origin.size() - parts.authority.size(), parts.authority.find('@') + 1);  // saved identities end it at the first @
     const std::size_t mark = url.find('?');
     if (mark == std::string::npos) return url;
     return url.substr(0, mark + 1) + net::masked_query(url.substr(mark + 1));
@@ -108,14 +109,10 @@ sdk::checkpoint_report event_position::inspect() const {
 // An old id only causes duplicates, but an empty file would skip events, so the content is synced before the rename.
 void event_position::store(std::string_view id) const {
     if (file_.empty()) return;
-    const std::string text = sdk::join(source_, '\n', id, '\n'), temporary = file_.native() + ".new";
     std::error_code ignored;
     std::filesystem::create_directories(file_.parent_path(), ignored);
-    const sdk::unique_fd file(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-    errno = file ? ENOSPC : errno;  // for a short write
-    if (!file || ::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) || ::fdatasync(file.get()) != 0 ||
-        ::rename(temporary.c_str(), file_.c_str()) != 0)
-        throw_file_error("write", file_);
+    errno = base::replace_file(file_, sdk::join(source_, '\n', id, '\n'), {.mode = 0600});
+    if (errno != 0) throw_file_error("write", file_);
 }
 
 }  // namespace mqb::http

@@ -2,6 +2,7 @@
 
 #include "net/headers.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
@@ -98,9 +99,7 @@ std::string signature_check::sign(std::string_view prefix, std::string_view body
     const sdk::byte_view bytes(digest.data(), size);
     std::string text;
     if (settings_.encoding == "base64") return sdk::append_base64(text, sdk::view(bytes)), text;
-    constexpr std::string_view digits = "0123456789abcdef";
-    for (const std::uint8_t byte : bytes) text += {digits[byte >> 4], digits[byte & 15]};
-    return text;
+    return base::to_hex(bytes);
 }
 
 }  // namespace mqb::http

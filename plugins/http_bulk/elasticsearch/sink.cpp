@@ -3,7 +3,7 @@
 #include "journal.hpp"
 #include "late_writes.hpp"
 
-#include "aws/signature.hpp"
+#include <mqb/base/url.hpp>
 
 namespace mqb::elasticsearch {
 
@@ -198,20 +198,20 @@ private:
         stage_ = stage::mapping;
         index_ = query.index;
         body.clear();
-        return send("GET", sdk::join('/', aws::uri_encode(index_), "/_mapping/field/", aws::uri_encode(query.paths)));
+        return send("GET", sdk::join('/', base::percent_encoded(index_), "/_mapping/field/", base::percent_encoded(query.paths)));
     }
 
     step send_refresh(std::string_view index) {
         take(1);
         stage_ = stage::refresh;
         index_ = index;
-        return send("POST", sdk::join('/', aws::uri_encode(index_), "/_refresh"));
+        return send("POST", sdk::join('/', base::percent_encoded(index_), "/_refresh"));
     }
 
     step send_deletion() {
         stage_ = stage::deletion;
         body = R"({"query":{"match_all":{}}})";
-        return send("POST", sdk::join('/', aws::uri_encode(index_), "/_delete_by_query"));
+        return send("POST", sdk::join('/', base::percent_encoded(index_), "/_delete_by_query"));
     }
 
     sink& owner_;
@@ -223,10 +223,10 @@ private:
 
 sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
     : host_(context.host()), config_(session.settings()),
-      index_path_(config_.index.has_tokens() ? "" : '/' + aws::uri_encode(config_.index)),
-      bulk_path_(sdk::join(index_path_, "/_bulk?filter_path=", aws::uri_encode(item_filter))), mappings_(host_),
+      index_path_(config_.index.has_tokens() ? "" : '/' + base::percent_encoded(config_.index)),
+      bulk_path_(sdk::join(index_path_, "/_bulk?filter_path=", base::percent_encoded(item_filter))), mappings_(host_),
       mapper_(host_, config_, [this](std::string_view index, std::string_view path) { mappings_.note_fraction(index, path); }) {
-    if (config_.pipeline) bulk_path_ += "&pipeline=" + aws::uri_encode(config_.pipeline.value());
+    if (config_.pipeline) bulk_path_ += "&pipeline=" + base::percent_encoded(config_.pipeline.value());
     if (config_.can_overwrite_newer()) http_bulk::log_order_limit(host_, "set version_field to prevent that");
 }
 

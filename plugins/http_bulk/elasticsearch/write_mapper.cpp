@@ -4,6 +4,7 @@
 
 #include "aws/signature.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/uuid_text.hpp>
 
 #include <algorithm>
@@ -20,11 +21,6 @@ void check_document_id(std::string_view id) {
     constexpr std::size_t max_bytes = 512;
     if (id.size() > max_bytes) throw sdk::rejected("the document's id has ", id.size(), " bytes, and the limit is ", max_bytes);
     if (!sdk::is_utf8(id)) throw sdk::rejected("the document's id is not UTF-8");
-}
-
-bool is_same_word(std::string_view left, std::string_view right) {
-    const auto lower = [](char letter) { return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter; };
-    return std::ranges::equal(left, right, {}, lower, lower);
 }
 
 // A Debezium event, with or without its schema, whose `after` is `row`.
@@ -80,7 +76,7 @@ void write_mapper::apply_operation_option(sdk::message_view message) {
     operation_ = std::string_view(config_.operation);
     if (config_.operation.has_tokens() && !host_.render({config_.operation.number}, message.raw(), operation_))
         warn_once("operation: the template has no value for some messages, which are handled as without this option");
-    const auto matches = [&](std::string_view value) { return is_same_word(operation_, value); };
+    const auto matches = [&](std::string_view value) { return base::equals_ignoring_case(operation_, value); };
     if (std::ranges::any_of(config_.delete_values, matches)) change_.action = changes::operation::remove;
     if (matches("truncate")) change_.action = changes::operation::truncate;
 }

@@ -1,6 +1,6 @@
 #include "presets/presets.hpp"
 
-#include "aws/signature.hpp"
+#include <mqb/base/url.hpp>
 
 namespace mqb::http_bulk {
 
@@ -8,11 +8,11 @@ namespace {
 
 std::string collection_path(const std::string& name) {
     if (name == "." || name == ".." || name.find("${") != name.npos) throw sdk::bad_config("collection: must be a name, without templates");
-    return "/collections/" + aws::uri_encode(name);
+    return "/collections/" + base::percent_encoded(name);
 }
 
 std::string meilisearch_index_path(const std::string& name) {
-    if (name != aws::uri_encode(name) || name.find_first_of(".~") != name.npos)
+    if (name != base::percent_encoded(name) || name.find_first_of(".~") != name.npos)
         throw sdk::bad_config("index: \"", name, "\" is not valid; use only letters, digits, - and _");
     return "/indexes/" + name;
 }
@@ -77,7 +77,7 @@ config meilisearch_config::expand(std::string_view route) const {
     if (!primary_key) result.index_path = index_resource;
 
     upsert_settings& writing = result.upsert.emplace();
-    writing.path = primary_key ? documents + "?primaryKey=" + aws::uri_encode(primary_key.value()) : documents;
+    writing.path = primary_key ? documents + "?primaryKey=" + base::percent_encoded(primary_key.value()) : documents;
     writing.result.job = meilisearch_task();
     writing.split_on_reject = true;
     result.update.emplace(writing).method = "PUT";
@@ -89,7 +89,7 @@ config meilisearch_config::expand(std::string_view route) const {
     deletion.result.job.emplace(meilisearch_task()).accepted_codes = {"index_not_found"};
     result.truncate = truncate_settings{{documents, "DELETE"}, "", deletion.result};
 
-    const std::string selection = fields ? "&fields=" + aws::uri_encode(fields.value()) : "";
+    const std::string selection = fields ? "&fields=" + base::percent_encoded(fields.value()) : "";
     result.read = listing(documents + "?offset={cursor}&limit={limit}" + selection, "/results");
     return result;
 }

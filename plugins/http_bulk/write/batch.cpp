@@ -1,7 +1,8 @@
 #include "write/batch.hpp"
 
-#include "aws/signature.hpp"
 #include "late_writes.hpp"
+
+#include <mqb/base/url.hpp>
 
 #include <algorithm>
 
@@ -121,7 +122,7 @@ http_sink::step write_batch::settle_items() {
 
 http_sink::step write_batch::begin_job(const job_settings& job) {
     const auto [before, after] = split_at("poll", job.poll, "{id}");
-    job_path_ = before + aws::uri_encode(read_job_id(shared_.parser, job, response.body)) + after;
+    job_path_ = before + base::percent_encoded(read_job_id(shared_.parser, job, response.body)) + after;
     job_start_ = http_client::clock::now();
     body.clear();
     return send("GET", job_path_);

@@ -1,8 +1,7 @@
 #include "write/encoder.hpp"
 
-#include "aws/signature.hpp"
-
 #include <mqb/base/decimal.hpp>
+#include <mqb/base/url.hpp>
 
 #include <strings.h>
 
@@ -189,10 +188,10 @@ std::string write_encoder::id_item(std::string_view id) const {
     if (requests_.remove.value().path.find("{ids}") == std::string::npos) return std::string(id);
     const std::string text = unquoted(id);
     const bool is_plain = text.find_first_of(" \t\r\n,*()[]{}&|\"'`\\") == text.npos && text.find_first_not_of('.') != text.npos;
-    if (is_plain) return aws::uri_encode(text);
+    if (is_plain) return base::percent_encoded(text);
     const bool is_trimmed = !text.empty() && text.front() != ' ' && text.back() != ' ';
     const bool is_quotable = is_trimmed && text != "*" && text.find_first_of("`\\\t\r\n") == text.npos;
-    if (requests_.has_backtick_quotes && is_quotable) return aws::uri_encode('`' + text + '`');
+    if (requests_.has_backtick_quotes && is_quotable) return base::percent_encoded('`' + text + '`');
     throw sdk::rejected("the id ", excerpt(id), " could select other documents in the URL of the delete request");
 }
 

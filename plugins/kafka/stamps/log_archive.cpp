@@ -1,5 +1,6 @@
 #include "log_archive.hpp"
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/stamp.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -23,11 +24,9 @@ std::size_t chain_of(std::string_view key) {
 }  // namespace
 
 void log_archive::create() {
-    if (directory_.empty()) directory_ = std::filesystem::temp_directory_path();
-    std::string path = directory_ + "/logs-XXXXXX";
-    file_ = sdk::unique_fd(::mkostemp(path.data(), O_CLOEXEC));
+    if (directory_.empty()) directory_ = base::temporary_directory();
+    file_ = sdk::unique_fd(base::temporary_file(directory_, "logs-"));
     if (!file_) fail();
-    ::unlink(path.c_str());
     chains_.resize(chain_count);
 }
 

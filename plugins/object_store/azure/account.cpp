@@ -2,6 +2,7 @@
 
 #include "aws/profile.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
 namespace mqb::object_store::azure {
@@ -51,7 +52,7 @@ aws::parameters parse_signature(std::string_view option, std::string_view text) 
     aws::parameters fields;
     for (const std::string& part : sdk::broker::split(text, '&')) {
         const std::size_t equals = part.find('=');
-        if (equals != std::string::npos) fields[part.substr(0, equals)] = percent_decoded(part.substr(equals + 1));
+        if (equals != std::string::npos) fields[part.substr(0, equals)] = base::percent_decoded(part.substr(equals + 1));
     }
     if (!fields.contains("sig"))
         throw sdk::bad_config(option, ": the shared access signature has no sig=; copy it whole, and quote it in a shell");
@@ -59,7 +60,7 @@ aws::parameters parse_signature(std::string_view option, std::string_view text) 
 }
 
 bool is_enabled(const char* variable) {
-    const std::string value = lower_case(environment({variable}).value_or(""));
+    const std::string value = base::lower_case(environment({variable}).value_or(""));
     return value == "true" || value == "1";
 }
 
@@ -90,9 +91,9 @@ application find_application(settings options) {
     if (!options.tenant_id || !options.client_id)
         throw sdk::bad_config("azure: OAuth needs tenant_id and client_id, or AZURE_TENANT_ID and AZURE_CLIENT_ID");
     std::string authority = without_final_slash(options.authority_host.value_or("login.microsoftonline.com"));
-    if (authority.find("://") == std::string::npos) authority.insert(0, "https://");
+    if (!base::has_scheme(authority)) authority.insert(0, "https://");
     if (!authority.starts_with("https://")) throw sdk::bad_config("azure.authority_host: must begin with https://");
-    return {sdk::join(authority, '/', aws::uri_encode(*options.tenant_id), "/oauth2/v2.0/token"), *options.client_id,
+    return {sdk::join(authority, '/', base::percent_encoded(*options.tenant_id), "/oauth2/v2.0/token"), *options.client_id,
             options.client_secret.value_or(""), options.federated_token_file.value_or("")};
 }
 
@@ -138,23 +139,6 @@ void check_address(const account& target) {
 
 }  // namespace
 
-std::string lower_case(std::string text) {
-    for (char& letter : text)
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-    return text;
-}
-
-std::string percent_decoded(std::string_view text) {
-    std::string result;
-    while (!text.empty()) {
-        const bool may_be_escape = text.starts_with('%') && text.size() >= 3;
-        const auto byte = may_be_escape ? sdk::broker::number_in<std::uint8_t>(text.substr(1, 2), 16) : std::nullopt;
-        result += byte ? static_cast<char>(*byte) : text.front();
-        text.remove_prefix(byte ? 3 : 1);
-    }
-    return result;
-}
-
 account parse_connection_string(std::string_view text) {
     constexpr std::string_view option = "azure.connection_string";
     aws::parameters fields{{"defaultendpointsprotocol", "https"}, {"endpointsuffix", "core.windows.net"}};
@@ -162,9 +146,9 @@ account parse_connection_string(std::string_view text) {
         if (part.empty()) continue;
         const std::size_t equals = part.find('=');
         if (equals == std::string::npos) throw sdk::bad_config(option, ": each part must have the form NAME=VALUE");
-        fields[lower_case(part.substr(0, equals))] = part.substr(equals + 1);
+        fields[base::lower_case(part.substr(0, equals))] = part.substr(equals + 1);
     }
-    if (lower_case(fields["usedevelopmentstorage"]) == "true") return parse_connection_string(emulator);
+    if (base::lower_case(fields["usedevelopmentstorage"]) == "true") return parse_connection_string(emulator);
     account result;
     add_name(result, fields["accountname"]);
     result.endpoint = without_final_slash(fields["blobendpoint"]);

@@ -28,7 +28,4 @@ void check(const settings& options);
 account find_account(settings options, const std::optional<std::string>& endpoint_url, const std::string& url_host);
 account parse_connection_string(std::string_view text);
 
-std::string lower_case(std::string text);
-std::string percent_decoded(std::string_view text);
-
 }  // namespace mqb::object_store::azure

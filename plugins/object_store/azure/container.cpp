@@ -2,6 +2,7 @@
 #include "../bucket.hpp"
 #include "service.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/uuid.hpp>
@@ -21,7 +22,7 @@ std::string quoted_tag(std::string tag) {
 // A name that XML cannot hold is encoded.
 std::string blob_name(const pugi::xml_node& blob) {
     const pugi::xml_node name = blob.child("Name");
-    return name.attribute("Encoded").as_bool() ? azure::percent_decoded(name.child_value()) : name.child_value();
+    return name.attribute("Encoded").as_bool() ? base::percent_decoded(name.child_value()) : name.child_value();
 }
 
 // The ids of a blob must have one length. They are random, so that two writers of one key cannot replace each other's blocks.

@@ -3,6 +3,7 @@
 #include "http_client/status.hpp"
 
 #include <mqb/base/time_printer.hpp>
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/base64.hpp>
 
 #include <openssl/hmac.h>
@@ -31,9 +32,9 @@ std::string string_to_sign(const account& target, const aws::request& request, a
         text += headers[name] + '\n';
     for (const auto& [name, value] : headers)
         if (name.starts_with("x-ms-")) text += sdk::join(name, ':', value, '\n');
-    const std::string url = target.endpoint + aws::uri_encode(request.path, true);
-    text += sdk::join('/', target.name, url.substr(url.find('/', url.find("://") + 3)));
-    for (const auto& [name, value] : request.query) text += sdk::join('\n', lower_case(name), ':', value);
+    const std::string url = target.endpoint + base::percent_encoded(request.path, "/");
+    text += sdk::join('/', target.name, base::split_url(url).target);
+    for (const auto& [name, value] : request.query) text += sdk::join('\n', base::lower_case(name), ':', value);
     return text;
 }
 
@@ -100,7 +101,8 @@ service::call service::start(aws::request request, std::string subject) {
     aws::parameters query = request.query;
     query.insert(account_.signature.begin(), account_.signature.end());
     http.method = request.method;
-    http.url = sdk::join(account_.endpoint, aws::uri_encode(request.path, true), query.empty() ? "" : "?", aws::encode_parameters(query));
+    http.url =
+        sdk::join(account_.endpoint, base::percent_encoded(request.path, "/"), query.empty() ? "" : "?", aws::encode_parameters(query));
     http.timeout = timeout_ + std::chrono::milliseconds((http.body.size() + request.expected_bytes) / slowest_bytes_per_ms);
     http.max_response_bytes = request.expected_bytes + max_other_bytes;
     transport_.start(exchange);

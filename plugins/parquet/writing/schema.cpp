@@ -1,5 +1,6 @@
 #include "writing/schema.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -40,11 +41,8 @@ constexpr named_type scalar_types[] = {
 constexpr std::string_view any_key = "*";
 
 std::string normalized_type_name(std::string_view text) {
-    std::string name;
-    for (const char character : text) {
-        const bool is_upper = character >= 'A' && character <= 'Z';
-        if (character != ' ') name += is_upper ? static_cast<char>(character - 'A' + 'a') : character;
-    }
+    std::string name = base::lower_case(text);
+    std::erase(name, ' ');
     return name;
 }
 

@@ -3,6 +3,7 @@
 #include "endpoints.hpp"
 #include "http_client/status.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 
@@ -85,9 +86,8 @@ credentials from_options(const settings& options) {
 }  // namespace
 
 std::string authority_of(std::string_view url) {
-    const std::size_t scheme = url.find("://");
-    url.remove_prefix(scheme == std::string_view::npos ? 0 : scheme + 3);
-    return std::string(url.substr(0, url.find_first_of("/?#")));
+    const std::string_view authority = base::split_url(url).authority;
+    return std::string(authority.substr(0, authority.find('#')));
 }
 
 std::optional<wall_clock::time_point> parse_time(const std::string& text) {
@@ -250,8 +250,8 @@ std::optional<credentials> credential_provider::from_instance() {
         const http_client::response role = ask_metadata("GET", roles, token_header, token.body);
         if (role.status == 404) return {};
         if (!role.is_success()) throw refusal(source, role.status);
-        return from_json(source,
-                         ask_metadata("GET", roles + uri_encode(role.body.substr(0, role.body.find('\n'))), token_header, token.body));
+        return from_json(source, ask_metadata("GET", roles + base::percent_encoded(role.body.substr(0, role.body.find('\n'))), token_header,
+                                              token.body));
     } catch (const sdk::failure& failed) {
         if (failed.answer != sdk::status::retry) throw;
         throw sdk::disconnected("no AWS credentials are configured, and ", source, " is not available: ", failed.what());

@@ -1,5 +1,6 @@
 #include "endpoints.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <strings.h>
@@ -25,8 +26,7 @@ bool endpoint_resolver::is_enabled(const char* variable, const std::string& name
 
 std::optional<std::string> endpoint_resolver::custom_url(std::string_view service) const {
     if (is_enabled("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "ignore_configured_endpoint_urls")) return {};
-    std::string variable = sdk::join("AWS_ENDPOINT_URL_", service);
-    std::ranges::transform(variable, variable.begin(), [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
+    const std::string variable = "AWS_ENDPOINT_URL_" + base::upper_case(service);
     if (auto url = environment({variable.c_str(), service == "s3" ? "AWS_ENDPOINT" : variable.c_str(), "AWS_ENDPOINT_URL"})) return url;
     if (const std::optional<std::string> section = setting("services")) {
         const std::optional<parameters> services = read_services(*section);

@@ -1,16 +1,13 @@
 #include "profile.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <fstream>
 
 namespace mqb::aws {
 
 namespace {
-
-std::string_view trimmed(std::string_view text) noexcept {
-    text.remove_prefix(std::min(text.find_first_not_of(" \t\r"), text.size()));
-    return text.substr(0, text.find_last_not_of(" \t\r") + 1);
-}
 
 // A comment after a value needs a space before it.
 std::string_view without_comment(std::string_view line) noexcept {
@@ -20,9 +17,9 @@ std::string_view without_comment(std::string_view line) noexcept {
 }
 
 std::string section_name(std::string_view line) {
-    const std::string_view name = trimmed(line.substr(1, line.find(']') - 1));
+    const std::string_view name = base::trim(line.substr(1, line.find(']') - 1));
     for (const std::string_view kind : {"profile ", "services "})
-        if (name.starts_with(kind)) return std::string(kind).append(trimmed(name.substr(kind.size())));
+        if (name.starts_with(kind)) return std::string(kind).append(base::trim(name.substr(kind.size())));
     return std::string(name);
 }
 
@@ -56,7 +53,7 @@ std::optional<parameters> read_section(std::string_view text, std::string_view s
     std::size_t indent = std::string_view::npos;  // of the last setting; a line with more belongs to that setting
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     while (!text.empty()) {
-        const std::string_view whole = text.substr(0, text.find('\n')), line = trimmed(without_comment(whole));
+        const std::string_view whole = text.substr(0, text.find('\n')), line = base::trim(without_comment(whole));
         text.remove_prefix(std::min(whole.size() + 1, text.size()));
         const std::size_t equals = line.find('=');
         if (line.starts_with('[')) {
@@ -64,15 +61,14 @@ std::optional<parameters> read_section(std::string_view text, std::string_view s
             indent = std::string_view::npos;
             if (is_inside && !found) found.emplace();
         } else if (found && is_inside && equals != std::string_view::npos) {
-            std::string name(trimmed(line.substr(0, equals)));
-            std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+            std::string name = base::lower_case(base::trim(line.substr(0, equals)));
             if (const std::size_t depth = whole.find_first_not_of(" \t"); depth <= indent) {
                 indent = depth;
                 parent = name.substr(0, max_parent_size) + '.';
             } else {
                 name.insert(0, parent);
             }
-            (*found)[name] = trimmed(line.substr(equals + 1));
+            (*found)[name] = base::trim(line.substr(equals + 1));
         }
     }
     return found;

@@ -3,6 +3,8 @@
 #include "http_client/status.hpp"
 #include "profile.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <thread>
 
 namespace mqb::aws {
@@ -109,7 +111,7 @@ service::call service::start(request what) {
     http_client::request& raw = exchange->request;
     if (what.body) raw.body = std::string_view(*what.body).substr(what.body_offset, what.body_size);
     exchange->body_owner = what.body;
-    const std::string path = base_path_ + uri_encode(what.path, true), query = encode_parameters(what.query);
+    const std::string path = base_path_ + base::percent_encoded(what.path, "/"), query = encode_parameters(what.query);
     // TLS already protects the content, and S3 then allows leaving it out of the signature.
     const std::string hash = name_ == "s3" && origin_.starts_with("https") ? "UNSIGNED-PAYLOAD" : sha256_hex(raw.body);
     parameters headers = what.headers;

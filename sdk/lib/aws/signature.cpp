@@ -41,11 +41,9 @@ std::string signature_of(std::string_view canonical, const credentials& as, std:
 
 }  // namespace
 
-std::string uri_encode(std::string_view text, bool keeps_slashes) { return base::percent_encoded(text, keeps_slashes ? "/" : ""); }
-
 std::string encode_parameters(const parameters& all) {
     parameters encoded;
-    for (const auto& [name, value] : all) encoded.emplace(uri_encode(name), uri_encode(value));
+    for (const auto& [name, value] : all) encoded.emplace(base::percent_encoded(name), base::percent_encoded(value));
     std::string out;
     for (const auto& [name, value] : encoded) out.append(out.empty() ? "" : "&").append(name).append("=").append(value);
     return out;

@@ -17,8 +17,6 @@ struct credentials {
 
 using parameters = std::map<std::string, std::string>;
 
-// Percent-encodes everything except letters, digits and -._~, and optionally the slash.
-std::string uri_encode(std::string_view text, bool keeps_slashes = false);
 // For a query, in the order that the signature needs.
 std::string encode_parameters(const parameters& all);
 // For a request body, in which a space is +.

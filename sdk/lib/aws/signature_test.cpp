@@ -2,6 +2,8 @@
 
 #include "profile.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <doctest/doctest.h>
 
 using namespace mqb::aws;
@@ -19,7 +21,7 @@ TEST_CASE("a request gets the signature that AWS publishes for it") {
 
 TEST_CASE("parameters are sorted after encoding, and an empty one keeps its equals sign") {
     CHECK(encode_parameters({{"uploads", ""}, {"a b", "x=/é"}, {"a-b", "~"}}) == "a%20b=x%3D%2F%C3%A9&a-b=~&uploads=");
-    CHECK(uri_encode("year=2026/a+b", true) == "year%3D2026/a%2Bb");
+    CHECK(mqb::base::percent_encoded("year=2026/a+b", "/") == "year%3D2026/a%2Bb");
 }
 
 TEST_CASE("a profile is read from its own section, without comments, and nested settings keep their parent") {

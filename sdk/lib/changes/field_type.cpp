@@ -1,5 +1,6 @@
 #include "field_type.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <algorithm>
@@ -37,9 +38,7 @@ field_type assumed_scalar(const sql_type& type, origin source_server, origin tar
 }  // namespace
 
 sql_type::sql_type(std::string_view declared) : precision(modifier_after(declared, '(')), scale(modifier_after(declared, ',')) {
-    std::string text(declared);
-    for (char& letter : text)
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+    const std::string text = base::lower_case(declared);
     name = text.substr(0, text.find_first_of(" (["));
     name.erase(0, name.rfind('.') + 1);
     is_array = text.ends_with("[]");

@@ -2,6 +2,8 @@
 
 #include "code_page_tables.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <iconv.h>
 #include <algorithm>
 #include <array>
@@ -295,7 +297,7 @@ std::string comparable_name(std::string_view name) {
     std::string result;
     for (const char letter : name) {
         if (letter == '-' || letter == '_') continue;
-        result += letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+        result += base::to_lower(letter);
     }
     return result;
 }

@@ -6,16 +6,15 @@
 #include "hash_order.hpp"
 #include "settings.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <cmath>
 
 namespace mqb::connect {
 
 namespace {
 
-void append_code_unit(std::string& json, unsigned unit) {
-    json += "\\u";
-    for (int shift = 12; shift >= 0; shift -= 4) json += "0123456789ABCDEF"[unit >> shift & 15];
-}
+void append_code_unit(std::string& json, unsigned unit) { base::append_hex_number(json += "\\u", unit, 4, base::letter_case::upper); }
 
 std::int32_t scale_of(const data_schema& schema) {
     const json_value* const parameter = schema.parameters.find("scale");

@@ -4,6 +4,8 @@
 #include "java_text.hpp"
 #include "pattern.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::connect {
@@ -87,7 +89,7 @@ std::vector<placed_field> placed_fields(settings& properties) {
     std::vector<placed_field> fields;
     for (const std::string& entry : split_list(properties.text(key, ""))) {
         const std::vector<std::string> parts = split_list(entry, ':');
-        const std::string place = parts.size() == 2 || parts.size() == 3 ? lower_case(parts[1]) : "";
+        const std::string place = parts.size() == 2 || parts.size() == 3 ? base::lower_case(parts[1]) : "";
         if (place != "header" && place != "envelope")
             throw setting_error(key, "must be a list of COLUMN:header[:NAME] or COLUMN:envelope[:NAME]; partition is not supported");
         fields.push_back({parts[0], parts.size() == 3 ? parts[2] : parts[0], place == "header"});

@@ -1,5 +1,7 @@
 #include "settings.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect {
 
 std::optional<std::string> settings::find(std::string_view key) {
@@ -16,7 +18,7 @@ std::string settings::required(std::string_view key) {
 }
 
 std::string settings::choice(std::string_view key, std::initializer_list<std::string_view> choices) {
-    std::string value = lower_case(text(key, *choices.begin()));
+    std::string value = base::lower_case(text(key, *choices.begin()));
     std::string listed;
     for (const std::string_view name : choices) {
         if (name == value) return value;
@@ -37,12 +39,6 @@ std::vector<std::string> settings::unread() const {
 std::string_view trimmed(std::string_view text) {
     while (!text.empty() && static_cast<unsigned char>(text.front()) <= ' ') text.remove_prefix(1);
     while (!text.empty() && static_cast<unsigned char>(text.back()) <= ' ') text.remove_suffix(1);
-    return text;
-}
-
-std::string lower_case(std::string text) {
-    for (char& letter : text)
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
     return text;
 }
 

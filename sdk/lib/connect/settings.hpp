@@ -38,7 +38,6 @@ private:
 };
 
 std::string_view trimmed(std::string_view text);
-std::string lower_case(std::string text);
 // The items are trimmed. An empty text has none.
 std::vector<std::string> split_list(std::string_view text, char separator = ',');
 

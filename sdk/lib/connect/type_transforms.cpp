@@ -3,6 +3,8 @@
 #include "factories.hpp"
 #include "java_text.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <cmath>
 
@@ -27,7 +29,7 @@ std::int64_t low_bits(std::int64_t number, std::string_view type) {
 
 json_value parse_as(const std::string& text, std::string_view type) {
     if (type == "string") return json_of(json_kind::text, text);
-    if (type == "boolean") return json_boolean(lower_case(text) == "true");
+    if (type == "boolean") return json_boolean(base::lower_case(text) == "true");
     if (is_real_type(type)) {
         if (const auto number = parse_number<double>(trimmed(text))) return json_real(*number, type == "float");
     } else if (const auto number = parse_number<std::int64_t>(text); number && low_bits(*number, type) == *number) {
@@ -81,7 +83,7 @@ void cast_datum(datum& data, std::string_view target, bool keeps_name, record& i
 
 std::string cast_target(const std::string& name) {
     constexpr std::string_view types[] = {"int8", "int16", "int32", "int64", "boolean", "string"};
-    std::string type = lower_case(name);
+    std::string type = base::lower_case(name);
     if (type == "float32") return "float";
     if (type == "float64") return "double";
     if (std::ranges::count(types, type) != 0) return type;

@@ -7,6 +7,7 @@
 
 #include <iconv.h>
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/status.hpp>
 
 namespace mqb::formats {
@@ -15,7 +16,7 @@ std::string comparable_encoding_name(std::string_view name) {
     std::string result;
     for (const char letter : name) {
         if (letter == '-' || letter == '_' || letter == ' ') continue;
-        result += letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
+        result += base::to_lower(letter);
     }
     return result;
 }

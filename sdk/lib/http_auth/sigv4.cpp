@@ -3,6 +3,7 @@
 #include "http_auth/methods.hpp"
 #include "net/headers.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/thread.hpp>
 
 #include <boost/url/pct_string_view.hpp>
@@ -15,10 +16,10 @@ namespace {
 
 std::string canonical_component(std::string_view text) {
     const auto encoded = boost::urls::make_pct_string_view(text);
-    if (!encoded) return aws::uri_encode(text);
+    if (!encoded) return base::percent_encoded(text);
     boost::urls::encoding_opts options;
     options.space_as_plus = true;
-    return aws::uri_encode(encoded->decode(options));
+    return base::percent_encoded(encoded->decode(options));
 }
 
 std::string canonical_query(std::string_view query) {
@@ -63,7 +64,7 @@ public:
         if (host.empty()) host = authority.substr(authority.rfind('@') + 1);
         // Every service but S3 encodes the path a second time.
         std::string path = sdk::join('/', location);
-        if (config_.service != "s3") path = aws::uri_encode(path, true);
+        if (config_.service != "s3") path = base::percent_encoded(path, "/");
 
         const bool has_body = request.method != "GET" && request.method != "HEAD";
         const std::string hash = aws::sha256_hex(has_body ? request.body : "");

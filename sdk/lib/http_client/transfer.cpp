@@ -2,6 +2,7 @@
 
 #include "http_client/plain_connection.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -160,7 +161,7 @@ void transfer::keep_header(std::string_view line) {
     const std::size_t colon = line.find_first_of(": ");
     if (colon == 0 || colon > 1024 || line[colon] != ':') return;
     std::string name(line.substr(0, colon));
-    std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
+    std::ranges::transform(name, name.begin(), [](char letter) { return base::to_lower(letter); });
     const std::string_view value = line.substr(std::min(line.find_first_not_of(" \t", colon + 1), line.size()));
     if (name == "transfer-encoding" && value != "chunked" && !request.is_stream) transfer_codings_.append(value).push_back(',');
     if (name == "content-encoding" && !request.is_stream)

@@ -3,6 +3,7 @@
 #include "net/credential_names.hpp"
 #include "net/headers.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <curl/curl.h>
@@ -98,16 +99,10 @@ std::string unescaped(std::string_view text) {
 
 // Servers leave spaces and non-ASCII characters in their links.
 std::string escaped_reference(std::string_view reference) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
+    if (std::ranges::any_of(reference, [](unsigned char byte) { return byte < ' '; }))
+        throw sdk::rejected("a URL contains a control character");
     std::string escaped;
-    for (const char c : reference) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (byte < ' ') throw sdk::rejected("a URL contains a control character");
-        if (byte == ' ' || byte >= 0x7f)
-            escaped += {'%', digits[byte >> 4U], digits[byte & 15U]};
-        else
-            escaped += c;
-    }
+    base::append_percent_encoded(escaped, reference, [](unsigned char byte) { return byte != ' ' && byte < 0x7f; });
     return escaped;
 }
 

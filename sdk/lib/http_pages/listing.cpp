@@ -5,6 +5,7 @@
 #include "http_pages/placeholders.hpp"
 #include "net/headers.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <algorithm>
@@ -97,7 +98,7 @@ void check_request(const listing& plan) {
     require_option(plan, net::is_token(method), "method: expected a method such as POST");
     require_option(plan, !plan.body || (method != "GET" && method != "HEAD"), "body: needs a method that has a body, such as POST");
     require_option(plan, !plan.page_size || plan.uses("{limit}"), "page_size: has no effect without {limit} in the URL or the body");
-    const std::size_t authority_end = plan.url.find_first_of("/?", plan.url.find("://") + 3);
+    const std::size_t authority_end = base::split_url(plan.url).origin.size();
     if (plan.url.find('{') < authority_end) throw sdk::bad_config("url: a placeholder can only be in the path or the query");
     try {
         origin_of(fill_url(plan.url, {}));

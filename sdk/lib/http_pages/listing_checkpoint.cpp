@@ -2,6 +2,8 @@
 
 #include "http_pages/links.hpp"
 
+#include <mqb/base/url.hpp>
+
 namespace mqb::http_pages {
 
 namespace {
@@ -9,9 +11,8 @@ namespace {
 // Only a fingerprint is stored, because a path or a body can contain a secret.
 support::checkpoint_source source_of(const listing& plan) {
     std::string url = without_credentials(plan.masked_url, plan.masked_url);
-    const std::size_t authority = url.find("://") + 3;
-    const std::size_t user_end = url.find('@', authority);
-    if (user_end < url.find_first_of("/?", authority)) url.erase(authority, user_end + 1 - authority);
+    const base::url_parts parts = base::split_url(url);
+    url.erase(parts.origin.size() - parts.authority.size(), parts.authority.find('@') + 1);  // saved identities end it at the first @
     std::string identity = sdk::join(url, '\n', plan.masked_body, '\n', static_cast<int>(plan.style()), plan.cursor.item.value_or(""));
     if (plan.cursor.page && plan.uses("{limit}")) identity += sdk::join('\n', plan.page_size.value());
     return {sdk::join("the listing ", fingerprint(identity))};

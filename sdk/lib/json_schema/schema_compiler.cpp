@@ -1,6 +1,8 @@
 // Checks a schema of drafts 4 to 2020-12, and rewrites it to the part of draft 7 that Valijson evaluates correctly.
 #include "compiled_schema.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <valijson/schema_parser.hpp>
 
 #include <algorithm>
@@ -51,18 +53,6 @@ private:
 [[noreturn]] void refuse(const pointer& at, const std::string& problem) { throw std::runtime_error('#' + at.to_string() + ": " + problem); }
 
 bool is_any_of(std::string_view word, std::initializer_list<std::string_view> all) { return std::ranges::find(all, word) != all.end(); }
-
-std::string percent_decoded(std::string_view text) {
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        unsigned char byte = 0;
-        const char* const digits = text.data() + i + 1;
-        const bool is_escape = text[i] == '%' && i + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-        out += is_escape ? static_cast<char>(byte) : text[i];
-        if (is_escape) i += 2;
-    }
-    return out;
-}
 
 class compiler {
 public:
@@ -321,7 +311,7 @@ private:
         const pointer at = r.at / "$ref";
         const std::string uri = string_at(at);
         const std::size_t hash = std::min(uri.find('#'), uri.size());
-        const std::string fragment = percent_decoded(std::string_view{uri}.substr(std::min(hash + 1, uri.size())));
+        const std::string fragment = base::percent_decoded(std::string_view{uri}.substr(std::min(hash + 1, uri.size())));
         if (hash != 0 && uri.substr(0, hash) != base_of(root_))
             refuse(at, "refers to another document, which is never fetched; copy that schema into $defs and refer to #/$defs/NAME");
         for (pointer up = r.at; hash == 0 && !up.empty(); up = up.parent_pointer())

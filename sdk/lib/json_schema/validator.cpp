@@ -2,6 +2,8 @@
 
 #include "compiled_schema.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <valijson/validator.hpp>
 
 #include <algorithm>
@@ -43,7 +45,7 @@ std::string error_text(std::string text) {
     if (text.starts_with("Expected number")) text.erase(text.find_last_not_of('0') + 1);
     if (std::isupper(static_cast<unsigned char>(text.front())) == 0) return shortened(std::move(text));
     if (text.ends_with('.')) text.pop_back();
-    text.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(text.front())));
+    text.front() = base::to_lower(text.front());
     return shortened(std::move(text));
 }
 

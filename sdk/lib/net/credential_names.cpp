@@ -2,16 +2,13 @@
 
 #include "net/headers.hpp"
 
+#include <mqb/base/credential_names.hpp>
+
 #include <algorithm>
 
 namespace mqb::net {
 
 namespace {
-
-constexpr char normalized(char c) noexcept {
-    if (c == '_') return '-';
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
 
 // Removes the first parameter from a query and returns it, without its separator.
 std::string_view pop_parameter(std::string_view& query) noexcept {
@@ -22,19 +19,7 @@ std::string_view pop_parameter(std::string_view& query) noexcept {
 
 }  // namespace
 
-bool is_credential_name(std::string_view name) noexcept {
-    static constexpr std::string_view names[] = {"token", "passwd", "jwt", "sig"};
-    static constexpr std::string_view endings[] = {"authorization",    "password",      "secret",        "api-key",       "apikey",
-                                                   "auth-key",         "access-key",    "secret-key",    "private-key",   "functions-key",
-                                                   "subscription-key", "access-token",  "accesstoken",   "api-token",     "auth-token",
-                                                   "authtoken",        "id-token",      "private-token", "refresh-token", "security-token",
-                                                   "session-token",    "amz-signature", "jwt-assertion"};
-    const auto is_ending = [name](std::string_view ending) {
-        return name.size() >= ending.size() && std::ranges::equal(name.substr(name.size() - ending.size()), ending, {}, normalized);
-    };
-    const auto is_name = [name](std::string_view known) { return equals_ignoring_case(name, known); };
-    return std::ranges::any_of(names, is_name) || std::ranges::any_of(endings, is_ending);
-}
+bool is_credential_name(std::string_view name) noexcept { return base::is_credential_name(name, base::credential_use::forwarded); }
 
 bool is_listed(std::string_view name, std::span<const std::string> patterns) noexcept {
     return std::ranges::any_of(patterns, [name](std::string_view pattern) {

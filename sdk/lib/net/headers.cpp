@@ -1,5 +1,6 @@
 #include "net/headers.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <algorithm>
@@ -8,8 +9,6 @@
 namespace mqb::net {
 
 namespace {
-
-constexpr char to_lower(char c) noexcept { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 constexpr std::array<bool, 256> token_characters = [] {
     std::array<bool, 256> table{};
@@ -20,21 +19,14 @@ constexpr std::array<bool, 256> token_characters = [] {
 
 }  // namespace
 
-bool equals_ignoring_case(std::string_view first, std::string_view second) noexcept {
-    return std::ranges::equal(first, second, {}, to_lower, to_lower);
-}
+bool equals_ignoring_case(std::string_view first, std::string_view second) noexcept { return base::equals_ignoring_case(first, second); }
 
 void assign_lower_case(std::string& to, std::string_view text) {
     to.resize(text.size());
-    std::ranges::transform(text, to.begin(), to_lower);
+    std::ranges::transform(text, to.begin(), [](char letter) { return base::to_lower(letter); });
 }
 
-std::string upper_case(std::string_view text) {
-    std::string upper(text);
-    for (char& c : upper)
-        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-    return upper;
-}
+std::string upper_case(std::string_view text) { return base::upper_case(text); }
 
 std::string_view trim_spaces(std::string_view text) noexcept {
     while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);

@@ -2,6 +2,7 @@
 
 #include "net/settings.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <boost/url/parse.hpp>
@@ -9,7 +10,7 @@
 namespace mqb::net {
 
 listen_address listen_address::parse(std::string_view url, std::string_view scheme, const std::optional<std::string>& path) {
-    const bool has_scheme = url.find("://") != std::string_view::npos;
+    const bool has_scheme = base::has_scheme(url);
     const std::string whole = has_scheme ? std::string(url) : sdk::join(scheme, "://", url);
     const auto parsed = boost::urls::parse_absolute_uri(whole);
     const bool is_tls = parsed && std::string_view(parsed->scheme()) == sdk::join(scheme, 's');

@@ -2,6 +2,7 @@
 
 #include "net/headers.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/base64.hpp>
 
 #include <openssl/crypto.h>
@@ -64,7 +65,7 @@ std::string absolute_path(std::string_view path) { return path.starts_with('/') 
 
 void check_path(std::string_view path) {
     const std::string absolute = absolute_path(path);
-    const bool is_url = !path.starts_with('/') && path.find("://") != std::string_view::npos;
+    const bool is_url = !path.starts_with('/') && base::has_scheme(path);
     if (is_url || path.find('?') != std::string_view::npos || !boost::urls::parse_origin_form(absolute))
         throw sdk::bad_config("path: expected a path such as /orders, without a query and with special characters percent-encoded");
 }

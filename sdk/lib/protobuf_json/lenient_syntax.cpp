@@ -1,5 +1,7 @@
 #include "protobuf_json/lenient_syntax.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <algorithm>
 
 namespace mqb::protobuf_json {
@@ -15,12 +17,11 @@ char take_character(std::string_view& text) {
 void skip_white_space(std::string_view& text) { text.remove_prefix(std::min(text.find_first_not_of(" \t\n\v\f\r"), text.size())); }
 
 void append_string_character(std::string& json, char character) {
-    constexpr std::string_view hex_digits = "0123456789abcdef";
     const auto byte = static_cast<unsigned char>(character);
     if (byte >= ' ' && byte != '"' && byte != '\\')
         json += character;
     else
-        json += {'\\', 'u', '0', '0', hex_digits[byte / 16U], hex_digits[byte % 16U]};
+        base::append_hex_number(json += "\\u", byte, 4);
 }
 
 void copy_quoted_string(std::string_view& text, std::string& json) {

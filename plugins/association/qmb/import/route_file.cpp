@@ -2,6 +2,7 @@
 
 #include "../config.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::association::qmb {
@@ -21,7 +22,7 @@ std::string literal(std::string_view text) {
 
 // Without a table, each route would have one of its own. The query of a server's URL belongs to its client library.
 std::string store_of(const std::string& url) {
-    const std::string scheme = url.find("://") == std::string::npos ? "embedded" : url.substr(0, url.find("://"));
+    const std::string scheme(base::has_scheme(url) ? base::split_url(url).scheme : "embedded");
     if (scheme != "sqlite" && scheme != "embedded" && scheme != "sled" && scheme != "memory")
         return join('{', literal(scheme), ": {url: ", literal(url), ", table: qmb}}");
     return literal(url.find("table=") != std::string::npos ? url

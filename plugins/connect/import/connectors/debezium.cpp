@@ -4,6 +4,8 @@
 #include "../translators.hpp"
 #include "sql_url.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -26,7 +28,7 @@ name_patterns take_name_patterns(properties& config, const std::string& kind) {
             take_pattern_list(config, kind + ".exclude.list", kind + ".blacklist")};
 }
 
-bool is_sql_word(std::string_view text) { return !text.empty() && lower(variable_name(text)) == lower(text); }
+bool is_sql_word(std::string_view text) { return !text.empty() && base::lower_case(variable_name(text)) == base::lower_case(text); }
 
 /// The names, if each pattern is this many words with dots between them. Otherwise none.
 std::vector<std::string> plain_names(const std::vector<std::string>& patterns, std::size_t words) {
@@ -138,8 +140,8 @@ bool take_slot(connector& source, node& endpoint) {
     properties& config = source.config;
     const auto slot = config.take("slot.name", "debezium");
     const auto publication = config.take("publication.name", "dbz_publication");
-    const bool is_pgoutput = lower(config.take("plugin.name", "decoderbufs")) == "pgoutput";
-    const bool repeats_snapshot = lower(config.take("snapshot.mode", "")) == "always";
+    const bool is_pgoutput = base::lower_case(config.take("plugin.name", "decoderbufs")) == "pgoutput";
+    const bool repeats_snapshot = base::lower_case(config.take("snapshot.mode", "")) == "always";
     const bool has_snapshot = repeats_snapshot || takes_snapshot(config);
     config.take_only("slot.drop.on.stop", "false", "stopping the connector would drop its position; set it to false first");
     endpoint["slot_name"] = literal(is_pgoutput ? slot : slot + "_pgoutput");

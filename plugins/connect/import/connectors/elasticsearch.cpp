@@ -1,6 +1,8 @@
 // Translates Confluent's Elasticsearch sink.
 #include "../translators.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -13,7 +15,7 @@ std::string index_of_topic(const std::string& topic) {
     }
     if (topic.find("${") != std::string::npos) return topic;
     const bool has_bad_start = topic.starts_with('-') || topic.starts_with('_');
-    return lower(topic.substr(has_bad_start ? 1 : 0));
+    return base::lower_case(topic.substr(has_bad_start ? 1 : 0));
 }
 
 std::string search_index(properties& config, const std::string& topic) {

@@ -2,6 +2,8 @@
 #include "../kafka/endpoints.hpp"
 #include "../translators.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -78,7 +80,8 @@ void translate_mq_source(connector& source) {
         target.value = record_form::json;
     } else {
         target.value = is_jms && converter != "ByteArrayConverter" ? record_form::string : record_form::bytes;
-        const bool is_plain_json = converter == "JsonConverter" && lower(config.peek("value.converter.schemas.enable")) == "false";
+        const bool is_plain_json =
+            converter == "JsonConverter" && base::lower_case(config.peek("value.converter.schemas.enable")) == "false";
         if (!is_plain_json && converter != (target.value == record_form::string ? "StringConverter" : "ByteArrayConverter"))
             config.refuse("value.converter",
                           "DefaultRecordBuilder needs ByteArrayConverter, JsonConverter without schemas, or StringConverter with "

@@ -2,6 +2,8 @@
 #include "../translators.hpp"
 #include "sql_url.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -22,7 +24,7 @@ std::vector<std::string> take_field_names(properties& config, std::string_view k
 }
 
 void account_for_inserts(connector& sink) {
-    if (lower(sink.config.peek("errors.tolerance")) == "all")
+    if (base::lower_case(sink.config.peek("errors.tolerance")) == "all")
         sink.config.refuse("insert.mode",
                            "with errors.tolerance=all, an insert keeps a key's first row, and the route its last; use upsert");
     sink.note("A record with the key of an existing row updates that row, where insert.mode=insert fails.");
@@ -74,19 +76,19 @@ void take_table_name(properties& config, const jdbc_sink_rules& rules, const std
     const auto format = config.take(rules.table_format, "${topic}");
     if (replace_all(format, "${topic}", "").find('$') != std::string::npos) config.refuse(rules.table_format, "only ${topic} is supported");
     const bool folds_case = !rules.quotes_names && endpoint["url"].text().starts_with("postgres");
-    const auto name =
-        replace_all(folds_case ? lower(format) : format, "${topic}", topic_in_table_name(topic, rules.replaced_in_topic, folds_case));
+    const auto name = replace_all(folds_case ? base::lower_case(format) : format, "${topic}",
+                                  topic_in_table_name(topic, rules.replaced_in_topic, folds_case));
     if (name.find("${metadata:") != std::string::npos || name.find("${expr:") != std::string::npos) {
         endpoint["table"] = name;
         if (rules.quotes_names) endpoint["quote_table"] = true;
         return;
     }
     const bool has_variable = name.find("${") != std::string::npos;
-    auto parts = split(folds_case && !has_variable ? lower(name) : name, '.');
+    auto parts = split(folds_case && !has_variable ? base::lower_case(name) : name, '.');
     if (parts.size() == 3) parts.erase(parts.begin());
     if (parts.empty() || parts.size() > 2) config.refuse(rules.table_format, "must give NAME or SCHEMA.NAME");
     for (auto& part : parts)
-        if (rules.quotes_names && part != lower(part)) part.insert(0, "\"").append("\"");
+        if (rules.quotes_names && part != base::lower_case(part)) part.insert(0, "\"").append("\"");
     endpoint["table"] = join(parts, ".");
 }
 
@@ -113,7 +115,7 @@ node& add_jdbc_sink(connector& sink, const jdbc_sink_rules& rules) {
     take_row_key(sink, rules, writer, endpoint);
     if (const auto fields = take_field_names(config, rules.value_fields); !fields.empty()) endpoint["fields"] = fields;
     add_table_changes(sink, rules, endpoint);
-    if (lower(config.peek("errors.tolerance")) != "all") {
+    if (base::lower_case(config.peek("errors.tolerance")) != "all") {
         endpoint["stop_at_refusal"] = true;
         writer.input["kafka"]["source_metadata"] = true;  // so that the error names the record
     }

@@ -2,6 +2,8 @@
 #include "../translators.hpp"
 #include "sql_url.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -73,7 +75,7 @@ void translate_jdbc_source(connector& source) {
     const auto mapping = config.take_choice("numeric.mapping", old_mapping, {"none", "precision_only", "best_fit"});
     const auto tables = take_polled_tables(config);
     for (const auto& table : tables) {
-        route& reader = source.add_route(tables.size() == 1 ? "" : lower(variable_name(table)));
+        route& reader = source.add_route(tables.size() == 1 ? "" : base::lower_case(variable_name(table)));
         reader.topic = literal(prefix + simple_name(table));
         reader.value = has_schema ? record_form::json_with_schema : record_form::json;
         node& endpoint = reader.input["sqlx"];

@@ -1,6 +1,8 @@
 // Turns JDBC URLs into those of the sqlx plugin.
 #include "sql_url.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <cctype>
 
 namespace mqb::connect_import {
@@ -8,7 +10,7 @@ namespace {
 
 constexpr std::string_view jdbc_url_key = "connection.url";
 
-bool is_utc(std::string_view zone) { return is_any(lower(zone), {"utc", "etc/utc", "gmt", "z", "+00:00"}); }
+bool is_utc(std::string_view zone) { return is_any(base::lower_case(zone), {"utc", "etc/utc", "gmt", "z", "+00:00"}); }
 
 bool is_driver_tuning(std::string_view name) {
     return is_any(name, {"applicationname",
@@ -43,7 +45,7 @@ std::string remove_parameter(url_parameters& parameters, const std::string& name
 
 std::vector<std::string> postgres_parameters(url_parameters& parameters) {
     std::vector<std::string> query;
-    const bool has_ssl = parameters.contains("ssl") && lower(remove_parameter(parameters, "ssl")) != "false";
+    const bool has_ssl = parameters.contains("ssl") && base::lower_case(remove_parameter(parameters, "ssl")) != "false";
     if (has_ssl) parameters.emplace("sslmode", "verify-full");
     for (const std::string name : {"sslmode", "sslrootcert", "sslcert", "sslkey"})
         if (parameters.contains(name)) query.push_back(name + "=" + remove_parameter(parameters, name));
@@ -54,9 +56,9 @@ std::vector<std::string> postgres_parameters(url_parameters& parameters) {
 
 // MariaDB's driver verifies the server whenever it uses TLS, and MySQL's only on request.
 std::vector<std::string> mysql_parameters(url_parameters& parameters, bool is_mariadb) {
-    const auto uses_ssl = lower(remove_parameter(parameters, "usessl"));
-    const bool requires_ssl = lower(remove_parameter(parameters, "requiressl")) == "true";
-    const bool verifies = lower(remove_parameter(parameters, "verifyservercertificate")) == "true";
+    const auto uses_ssl = base::lower_case(remove_parameter(parameters, "usessl"));
+    const bool requires_ssl = base::lower_case(remove_parameter(parameters, "requiressl")) == "true";
+    const bool verifies = base::lower_case(remove_parameter(parameters, "verifyservercertificate")) == "true";
     if (parameters.contains("sslmode")) return {"ssl-mode=" + mysql_ssl_mode(remove_parameter(parameters, "sslmode"))};
     if (uses_ssl == "false") return {"ssl-mode=disabled"};
     if (uses_ssl == "true" && is_mariadb) return {"ssl-mode=verify_identity"};
@@ -70,7 +72,7 @@ void account_for_parameters(connector& subject, const url_parameters& parameters
     std::vector<std::string> ignored, refused;
     for (const auto& [name, value] : parameters) {
         if (is_any(name, {"servertimezone", "connectiontimezone"}) && is_utc(value)) continue;
-        if (name == "characterencoding" && is_any(lower(value), {"utf8", "utf-8"})) continue;
+        if (name == "characterencoding" && is_any(base::lower_case(value), {"utf8", "utf-8"})) continue;
         if (is_driver_tuning(name))
             ignored.push_back(name);
         else
@@ -84,7 +86,7 @@ node server_connection(connector& subject, const std::string& address, std::stri
     url_parameters parameters;
     for (const auto& pair : split(query_text, '&')) {
         const auto equals = pair.find('=');
-        parameters[lower(pair.substr(0, equals))] = equals == std::string::npos ? "" : pair.substr(equals + 1);
+        parameters[base::lower_case(pair.substr(0, equals))] = equals == std::string::npos ? "" : pair.substr(equals + 1);
     }
     const auto query =
         address.starts_with("postgres") ? postgres_parameters(parameters) : mysql_parameters(parameters, address.starts_with("mariadb"));
@@ -104,20 +106,14 @@ node server_connection(connector& subject, const std::string& address, std::stri
 
 std::string url_part(std::string_view text) {
     if (text.find("${") != std::string_view::npos) return literal(text);
-    constexpr std::string_view digits = "0123456789ABCDEF";
     std::string encoded;
-    for (const char character : text) {
-        const auto byte = static_cast<unsigned char>(character);
-        if (std::isalnum(byte) != 0 || std::string_view("-._/").find(character) != std::string_view::npos)
-            encoded += character;
-        else
-            encoded += {'%', digits[byte / 16], digits[byte % 16]};
-    }
+    base::append_percent_encoded(encoded, text,
+                                 [](char character) { return character == '/' || (character != '~' && base::is_unreserved(character)); });
     return encoded;
 }
 
 std::string mysql_ssl_mode(std::string_view mode) {
-    auto name = replace_all(lower(mode), "-", "_");
+    auto name = replace_all(base::lower_case(mode), "-", "_");
     if (name == "disable") return "disabled";
     if (name == "trust") return "required";
     if (name == "verify_full") return "verify_identity";

@@ -1,6 +1,8 @@
 // The consumer and producer properties other than security.
 #include "client.hpp"
 
+#include <mqb/base/url.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -45,7 +47,7 @@ std::string client_properties::servers() {
     auto addresses = split(take("bootstrap.servers"));
     for (auto& address : addresses) {
         if (address.find('@') != std::string::npos) refuse("bootstrap.servers", "must not contain credentials");
-        if (const auto scheme_end = address.find("://"); scheme_end != std::string::npos) address.erase(0, scheme_end + 3);
+        address = std::string(base::split_url(address).after_scheme);
     }
     return literal(join(addresses, ","));
 }

@@ -1,6 +1,8 @@
 // Recognizes a file's encoding and format.
 #include "definition.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 #include <boost/locale/encoding_utf.hpp>
@@ -27,7 +29,7 @@ void require_utf8(const std::string& file, const std::string& text) {
 }
 
 definitions read_text(const std::string& file, const std::string& text, bool has_mark) {
-    const auto name = lower(file);
+    const auto name = base::lower_case(file);
     const auto content = trim(text);
     const bool is_yaml = name.ends_with(".yaml") || name.ends_with(".yml") || ("\n" + content).find("\napiVersion:") != std::string::npos;
     const bool is_json = name.ends_with(".json") || content.starts_with('{') || content.starts_with('[');

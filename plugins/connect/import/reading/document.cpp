@@ -1,6 +1,8 @@
 // Reads the bodies of Connect's REST API and Strimzi's resources.
 #include "document.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::connect_import {
@@ -136,7 +138,7 @@ definition rest_connector(const std::string& file, const node& body) {
     const node* config = body.find("config");
     copy_config(config != nullptr ? *config : body, "", result);
     copy_field(body, "name", "name", result);
-    result.is_paused = is_any(lower(member(body, "initial_state").text()), {"paused", "stopped"});
+    result.is_paused = is_any(base::lower_case(member(body, "initial_state").text()), {"paused", "stopped"});
     return result;
 }
 

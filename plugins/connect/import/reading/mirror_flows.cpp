@@ -3,6 +3,8 @@
 
 #include "definition.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -34,7 +36,7 @@ void copy_prefixed_keys(const definition& settings, const std::string& from, con
 
 void check_enabled_flows(const definition& settings, const std::vector<std::string>& clusters) {
     for (const auto& [key, entry] : settings.entries) {
-        if (!key.ends_with(".enabled") || lower(trim(entry.value)) != "true") continue;
+        if (!key.ends_with(".enabled") || base::lower_case(trim(entry.value)) != "true") continue;
         const auto arrow = key.find("->");
         if (arrow == std::string::npos) continue;
         const auto rest = key.substr(arrow + 2);
@@ -76,7 +78,7 @@ definitions mirror_flows(const definition& settings) {
     for (const auto& source : clusters) {
         for (const auto& target : clusters) {
             const auto prefix = flow_prefix(source, target);
-            if (source == target || lower(settings.value(prefix + "enabled")) != "true") continue;
+            if (source == target || base::lower_case(settings.value(prefix + "enabled")) != "true") continue;
             auto& flow = flows.emplace_back(mirror_flow(settings.file, source, target));
             flow.notes = settings.notes;
             copy_shared_keys(settings, clusters, flow);

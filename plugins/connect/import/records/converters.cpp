@@ -1,5 +1,7 @@
 #include "converters.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -80,8 +82,8 @@ converter peek_converter(const properties& config, std::string_view part) {
         result.form = candidate.form;
     }
     if (result.kind != converter_kind::json) return result;
-    if (lower(config.peek(result.property(".schemas.enable"))) == "false") result.form = record_form::json;
-    result.numeric_decimals = lower(config.peek(result.property(".decimal.format"))) == "numeric";
+    if (base::lower_case(config.peek(result.property(".schemas.enable"))) == "false") result.form = record_form::json;
+    result.numeric_decimals = base::lower_case(config.peek(result.property(".decimal.format"))) == "numeric";
     return result;
 }
 

@@ -5,6 +5,8 @@
 #include "converters.hpp"
 #include "transforms.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::connect_import {
 namespace {
 
@@ -112,7 +114,7 @@ private:
         const bool edits_json_key = key_.kind == converter_kind::json && uses(transforms_, access::key);
         const bool edits_json_value = value_.kind == converter_kind::json && uses(transforms_, access::value);
         if (!subject_.is_sink && (edits_json_key || edits_json_value)) options["typed_nulls"] = true;
-        const auto setting = lower(subject_.config.peek(null_defaults_key));
+        const auto setting = base::lower_case(subject_.config.peek(null_defaults_key));
         if (value_.kind != converter_kind::json || setting == "false") return;
         if (arrives_with_schema(target) && (setting == "true" || options.find("value") != nullptr)) {
             options["value"] = "connect_json";
@@ -168,7 +170,7 @@ bool source_needs_schemas(const connector& subject) {
         if (kafka.form != record_form::json || kafka.numeric_decimals) return true;
     }
     connector trial = subject;
-    return lower(subject.config.peek(null_defaults_key)) == "true" || uses(take_transforms(trial), access::key | access::value);
+    return base::lower_case(subject.config.peek(null_defaults_key)) == "true" || uses(take_transforms(trial), access::key | access::value);
 }
 
 }  // namespace mqb::connect_import

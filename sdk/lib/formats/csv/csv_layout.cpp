@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include "csv_header.hpp"
@@ -26,8 +27,6 @@ bool starts_like_number(std::string_view cell) {
     const std::size_t at = cell.find_first_not_of(" +-");
     return at != std::string_view::npos && cell[at] >= '0' && cell[at] <= '9';
 }
-
-bool is_letter(char byte) { return (byte | 0x20) >= 'a' && (byte | 0x20) <= 'z'; }
 
 // One line, split on one separator.
 struct split_line {
@@ -131,7 +130,7 @@ private:
             result.filled += cell.empty() ? 0 : 1;
             if (!cell.empty()) result.used = result.width;
             result.has_number = result.has_number || starts_like_number(cell);
-            result.has_plain_number = result.has_plain_number || (starts_like_number(cell) && std::ranges::none_of(cell, is_letter));
+            result.has_plain_number = result.has_plain_number || (starts_like_number(cell) && std::ranges::none_of(cell, base::is_letter));
             result.has_padding = result.has_padding || cell.starts_with(' ');
         }
         return result;

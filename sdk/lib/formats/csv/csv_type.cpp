@@ -1,5 +1,7 @@
 #include "csv_type.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <cstring>
 #include <string_view>
@@ -34,10 +36,6 @@ bool is_number(const char* at, const char* end, char decimal_mark) noexcept {
     return at == end;
 }
 
-bool equals_ignoring_case(std::string_view cell, std::string_view lower) noexcept {
-    return std::ranges::equal(cell, lower, {}, [](char letter) { return static_cast<char>(letter | 0x20); });
-}
-
 char* put(char* to, std::string_view text) noexcept {
     std::memmove(to, text.data(), text.size());
     return to + text.size();
@@ -52,8 +50,8 @@ char* make_value(char* const begin, char* end, csv_type type, char decimal_mark)
     if (from == end) return put(begin, "null");
     std::string_view cell(from, static_cast<std::size_t>(end - from));
     if (type == csv_type::boolean) {
-        if (equals_ignoring_case(cell, "true") || cell == "1") return put(begin, "true");
-        return equals_ignoring_case(cell, "false") || cell == "0" ? put(begin, "false") : nullptr;
+        if (base::equals_ignoring_case(cell, "true") || cell == "1") return put(begin, "true");
+        return base::equals_ignoring_case(cell, "false") || cell == "0" ? put(begin, "false") : nullptr;
     }
     if (cell.size() > 1 && cell[0] == '+' && cell[1] != '-') cell.remove_prefix(1);
     if (type == csv_type::number) {

@@ -9,17 +9,13 @@
 #include "formats/json/json_walk.hpp"
 #include "formats/reader.hpp"
 
+#include <mqb/base/text.hpp>
+
 namespace mqb::formats {
 namespace {
 
 constexpr std::string_view not_json_lines =
     "this is a JSON document, not JSON Lines. `format: json_array` reads it as one message per array element";
-
-std::string_view trimmed(std::string_view line) {
-    constexpr std::string_view white = " \t\r\n";
-    const std::size_t begin = line.find_first_not_of(white);
-    return begin == std::string_view::npos ? "" : line.substr(begin, line.find_last_not_of(white) + 1 - begin);
-}
 
 std::string invalid_json(json_check& check, std::string_view text) {
     return sdk::join("`", excerpt(text), "` is not valid JSON: ", check.why_not(text));
@@ -98,7 +94,7 @@ private:
 
     void report(const envelope& line, std::string_view text) {
         if (!line.why_raw.empty() && is_new(not_envelope)) {
-            const std::string_view first = trimmed(text);
+            const std::string_view first = base::trim(text);
             const bool is_document = first == "{" || first == "[" || first.starts_with("[{");
             warn_once(
                 not_envelope,
@@ -136,7 +132,7 @@ public:
                 seen.taken += passed;
                 if (seen.what != found::record) return seen;
                 passed = seen.taken;
-                const std::string_view value = trimmed(rest.substr(seen.begin, seen.size));
+                const std::string_view value = base::trim(rest.substr(seen.begin, seen.size));
                 if (value.empty()) continue;
                 if (!check_.is_json(value)) {
                     if (is_first_ && (value == "{" || value == "[" || value.starts_with("[{"))) refuse_document();
@@ -210,7 +206,7 @@ bool has_cr_json_lines(std::string_view start) {
     constexpr std::size_t lookahead = 4096;
     const std::size_t end = first_line_end(start);
     if (end == std::string_view::npos || start.substr(end, lookahead).find('\n') != std::string_view::npos) return false;
-    const std::string_view first = trimmed(start.substr(0, end));
+    const std::string_view first = base::trim(start.substr(0, end));
     return (first.starts_with('{') || first.starts_with('[')) && json_check().is_json(first);
 }
 

@@ -1,13 +1,15 @@
 #include "json_delimiter.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <string>
 
 namespace mqb::formats {
 namespace {
 
 void append_escape(text_buffer& to, unsigned unit) {
-    constexpr char digits[] = "0123456789abcdef";
-    const char escape[] = {'\\', 'u', digits[unit >> 12], digits[unit >> 8 & 15], digits[unit >> 4 & 15], digits[unit & 15]};
+    using base::hex_digit;
+    const char escape[] = {'\\', 'u', hex_digit(unit >> 12), hex_digit(unit >> 8), hex_digit(unit >> 4), hex_digit(unit)};
     to.append(std::string_view(escape, sizeof escape));
 }
 

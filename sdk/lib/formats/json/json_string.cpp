@@ -1,10 +1,11 @@
 #include "json_string.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::formats {
 namespace {
 
 constexpr std::array<escaped_byte, 256> make_escaped_bytes() {
-    constexpr char digits[] = "0123456789abcdef";
     std::array<escaped_byte, 256> table{};
     for (int c = 0; c < 256; ++c) {
         const auto byte = static_cast<unsigned char>(c);
@@ -20,7 +21,7 @@ constexpr std::array<escaped_byte, 256> make_escaped_bytes() {
         if (letter != '\0') {
             e = {{'\\', letter}, 2};
         } else if (c < 0x20) {
-            e = {{'\\', 'u', '0', '0', digits[byte >> 4], digits[byte & 15]}, 6};
+            e = {{'\\', 'u', '0', '0', base::hex_digit(byte >> 4U), base::hex_digit(byte)}, 6};
         } else {
             e = {{static_cast<char>(byte)}, 1};
         }

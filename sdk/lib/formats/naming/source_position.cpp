@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include "checksum.hpp"
@@ -39,9 +40,9 @@ std::string name_for_files(std::string_view kind, std::string_view place, std::s
     std::string name(place.substr(place.rfind('/') + 1).substr(0, longest));
     for (char& byte : name)
         if (static_cast<unsigned char>(byte) < 0x20 || byte == 0x7f) byte = '_';
-    std::array<char, 17> hex{};
-    std::snprintf(hex.data(), hex.size(), "%016llx", static_cast<unsigned long long>(checksum(whole)));
-    return sdk::join(kind, "-", name, "-", std::string_view(hex.data()));
+    std::string text = sdk::join(kind, "-", name, "-");
+    base::append_hex_number(text, checksum(whole), 16);
+    return text;
 }
 
 }  // namespace

@@ -1,30 +1,18 @@
 #include "spool.hpp"
 
+#include <mqb/base/files.hpp>
+
 #include <fcntl.h>
 
 #include <cerrno>
-#include <cstdlib>
 #include <system_error>
 
 namespace mqb::formats {
 namespace {
 
-std::string_view spool_directory() {
-    const char* const directory = std::getenv("TMPDIR");
-    return directory && *directory != '\0' ? directory : "/tmp";
-}
-
 sdk::failure spool_failure(int error) {
-    return sdk::retry_later("cannot keep a temporary copy of the input in '", spool_directory(),
+    return sdk::retry_later("cannot keep a temporary copy of the input in '", base::temporary_directory(),
                             "': ", std::generic_category().message(error), "; set TMPDIR to a writable directory with enough space");
-}
-
-sdk::unique_fd create_unlinked_file() {
-    std::string path = sdk::join(spool_directory(), "/mqbridge-XXXXXX");
-    sdk::unique_fd file(::mkostemp(path.data(), O_CLOEXEC));
-    if (!file) throw spool_failure(errno);
-    ::unlink(path.c_str());
-    return file;
 }
 
 }  // namespace
@@ -33,14 +21,11 @@ void spool::append(std::string_view bytes) {
     const std::string_view head = bytes.substr(0, memory_limit_ - memory_.size());
     memory_ += head;
     bytes.remove_prefix(head.size());
-    while (!bytes.empty()) {
-        if (!file_) file_ = create_unlinked_file();
-        const ssize_t written = ::write(file_.get(), bytes.data(), bytes.size());
-        if (written < 0 && errno == EINTR) continue;
-        if (written < 0) throw spool_failure(errno);
-        bytes.remove_prefix(static_cast<std::size_t>(written));
-        file_size_ += static_cast<std::uint64_t>(written);
-    }
+    if (bytes.empty()) return;
+    if (!file_) file_ = sdk::unique_fd(base::temporary_file(base::temporary_directory()));
+    if (!file_) throw spool_failure(errno);
+    if (const int error = base::write_all(file_.get(), bytes)) throw spool_failure(error);
+    file_size_ += bytes.size();
 }
 
 std::size_t spool::read_at(std::uint64_t offset, std::span<char> buffer) {
