@@ -12,7 +12,7 @@ mqb_add_plugin(amqp1 LIBS mqb_amqp1_message mqb::http_client ${proton_LINK_LIBRA
     SOURCES artemis_addresses.cpp client.cpp config.cpp consumer.cpp plugin.cpp publisher.cpp rabbitmq.cpp replier.cpp sender_pool.cpp source.cpp
     azure/authorizer.cpp azure/connection_string.cpp azure/lock_keeper.cpp azure/token_provider.cpp
     transport/connection.cpp transport/link.cpp transport/management_node.cpp transport/receiver.cpp transport/sender.cpp
-    transport/socket.cpp ../../sdk/lib/net/tls.cpp)
+    ../../sdk/lib/net/client_socket.cpp ../../sdk/lib/net/tls.cpp)
 target_include_directories(plugin_amqp1 SYSTEM PRIVATE ${proton_INCLUDE_DIRS})
 
 if(COMMAND mqb_add_fuzz)

@@ -3,7 +3,7 @@
 
 #include "../config.hpp"
 #include "data.hpp"
-#include "socket.hpp"
+#include "net/client_socket.hpp"
 
 #include <proton/connection_driver.h>
 #include <proton/engine.h>

@@ -1,4 +1,4 @@
-#include "socket.hpp"
+#include "net/client_socket.hpp"
 
 #include "net/tls.hpp"
 
