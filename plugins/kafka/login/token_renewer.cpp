@@ -1,20 +1,10 @@
 #include "token_renewer.hpp"
 
-#include <mqb/sdk/thread.hpp>
-
 namespace mqb::kafka {
 
 token_renewer::token_renewer(sdk::host_ref host, const config& settings, rd_kafka_t* handle)
-    : host_(host), handle_(handle), extensions_(settings.sasl_extensions), provider_(make_token_provider(host, settings)),
-      thread_(sdk::start_thread([this] { run(); })) {}
-
-token_renewer::~token_renewer() {
-    {
-        const std::lock_guard lock(mutex_);
-        is_stopping_ = true;
-    }
-    changed_.notify_all();
-    thread_.join();
+    : host_(host), handle_(handle), extensions_(settings.sasl_extensions), provider_(make_token_provider(host, settings)) {
+    task_.start([this] { run(); });
 }
 
 void token_renewer::require_token() {
@@ -26,17 +16,16 @@ void token_renewer::require_token() {
 void token_renewer::run() {
     constexpr std::chrono::seconds min_backoff{1}, max_backoff{10};
     std::chrono::seconds backoff{0};
-    while (true) {
+    do {
         const std::optional<sdk::failure> failure = renew();
         backoff = failure ? std::clamp(2 * backoff, min_backoff, max_backoff) : std::chrono::seconds(0);
-        std::unique_lock lock(mutex_);
+        const std::lock_guard lock(mutex_);
         // require_token() reports the first failure, and a single later one may be a file that is being replaced.
         if (failure && failure_) host_.warning("the login token could not be renewed: ", failure.value().what());
         failure_ = failure;
         has_tried_ = true;
         changed_.notify_all();
-        if (changed_.wait_for(lock, failure ? backoff : provider_->period(), [this] { return is_stopping_; })) return;
-    }
+    } while (task_.pause(backoff.count() != 0 ? backoff : provider_->period()));
 }
 
 std::optional<sdk::failure> token_renewer::renew() {

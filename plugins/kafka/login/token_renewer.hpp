@@ -1,13 +1,13 @@
 // Keeps a librdkafka client supplied with a current OAUTHBEARER token.
 #pragma once
 
+#include "support/background_task.hpp"
 #include "token_provider.hpp"
 
 #include <librdkafka/rdkafka.h>
 
 #include <condition_variable>
 #include <mutex>
-#include <thread>
 
 namespace mqb::kafka {
 
@@ -18,8 +18,6 @@ public:
     // `handle` must outlive it. Throws bad_config.
     token_renewer(sdk::host_ref host, const config& settings, rd_kafka_t* handle);
     token_renewer(const token_renewer&) = delete;
-    // Waits for a token request that is in progress.
-    ~token_renewer();
 
     // Waits until an attempt has ended, and throws the failure of the latest one.
     void require_token();
@@ -35,11 +33,11 @@ private:
     const std::unique_ptr<token_provider> provider_;
     std::string installed_;
 
-    std::mutex mutex_;  // guards the failure and the flags
+    std::mutex mutex_;  // guards the failure and the flag
     std::condition_variable changed_;
     std::optional<sdk::failure> failure_;
-    bool has_tried_ = false, is_stopping_ = false;
-    std::thread thread_;
+    bool has_tried_ = false;
+    support::background_task task_;  // its destructor waits for a token request that is in progress
 };
 
 }  // namespace mqb::kafka

@@ -25,16 +25,13 @@ bool group_list::contains(const std::string& group) const {
 group_sync::group_sync(sdk::host_ref host, config source, config target)
     : host_(host), source_config_(std::move(source)), target_config_(std::move(target)), topics_(source_config_),
       included_("mirror.groups", target_config_.mirror->groups), excluded_("mirror.exclude_groups", target_config_.mirror->exclude_groups),
-      translator_(host), thread_(sdk::start_thread([this] { run(); })) {}
+      translator_(host) {
+    task_.start([this] { run(); });
+}
 
 group_sync::~group_sync() {
     deadline_ = broker::clock::now();  // ends the current pass
-    {
-        const std::lock_guard lock(mutex_);
-        is_stopping_ = true;
-    }
-    stopped_.notify_all();
-    thread_.join();
+    task_.stop();
 }
 
 group_sync::topic_reports& group_sync::reports_of(std::string_view topic) {
@@ -63,15 +60,10 @@ void group_sync::note_returned(std::string_view topic) {
     reports_of(topic).has_returned_records = true;
 }
 
-bool group_sync::wait_for_next_pass() {
-    std::unique_lock lock(mutex_);
-    return !stopped_.wait_for(lock, target_config_.mirror->group_interval(), [this] { return is_stopping_; });
-}
-
 // Passes fail briefly while a topic is created, a leader moves or a new cluster elects its first group coordinator.
 void group_sync::run() {
     std::optional<broker::clock::time_point> next_warning;
-    while (wait_for_next_pass()) {
+    while (task_.pause(target_config_.mirror->group_interval())) {
         const auto now = broker::clock::now();
         if (try_pass()) {
             next_warning.reset();

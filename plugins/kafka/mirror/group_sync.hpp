@@ -2,9 +2,8 @@
 #pragma once
 
 #include "group_translator.hpp"
+#include "support/background_task.hpp"
 #include "topic_filter.hpp"
-
-#include <condition_variable>
 
 namespace mqb::kafka::mirror {
 
@@ -44,7 +43,6 @@ private:
 
     topic_reports& reports_of(std::string_view topic);
     void run();
-    bool wait_for_next_pass();
     void finish();
     bool try_pass();
     void pass();
@@ -66,11 +64,9 @@ private:
     std::set<std::string> active_groups_;
     std::vector<std::string> failures_;  // of the latest pass
 
-    std::mutex mutex_;  // guards the next two members
+    std::mutex mutex_;  // guards the next member
     std::map<std::string, topic_reports, std::less<>> reports_;
-    bool is_stopping_ = false;
-    std::condition_variable stopped_;
-    std::thread thread_;
+    support::background_task task_;
 };
 
 }  // namespace mqb::kafka::mirror

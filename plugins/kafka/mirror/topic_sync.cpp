@@ -41,22 +41,13 @@ topic_sync::topic_sync(sdk::host_ref host, const config& source, const config& t
     }
     for (const auto& [topic, name] : options_.rename)
         if (!filter_.selects(topic)) host_.warning("mirror.rename.", topic, " has no effect, because the input does not read that topic");
-    if (!drains) thread_ = sdk::start_thread([this] { run(); });
-}
-
-topic_sync::~topic_sync() {
-    {
-        const std::lock_guard lock(mutex_);
-        is_stopping_ = true;
-    }
-    stop_signal_.notify_one();
-    if (thread_.joinable()) thread_.join();
+    if (!drains) task_.start([this] { run(); });
 }
 
 void topic_sync::prepare(const std::string& topic, std::int32_t partition) {
-    if (!thread_.joinable()) {
+    if (!task_.is_started()) {
         refresh(true);
-        thread_ = sdk::start_thread([this] { run(); });
+        task_.start([this] { run(); });
     }
     const int present = target_.partitions(checked_target(topic));
     if (partition < present) return;
@@ -71,7 +62,7 @@ void topic_sync::require_running() {
 }
 
 void topic_sync::run() try {
-    for (unsigned pass = 0; sleep(); ++pass) {
+    for (unsigned pass = 0; task_.pause(options_.refresh_interval()); ++pass) {
         source_.serve();
         target_.serve();
         warn_on_failure({}, [&] { refresh(pass % passes_per_comparison == 0); });
@@ -81,16 +72,11 @@ void topic_sync::run() try {
     failure_ = sdk::join("mirror: ", error.what());
 }
 
-bool topic_sync::sleep() {
-    std::unique_lock lock(mutex_);
-    return !stop_signal_.wait_for(lock, options_.refresh_interval(), [this] { return is_stopping_.load(); });
-}
-
 void topic_sync::refresh(bool compares_settings) {
     const auto sources = source_.list().partitions;
     auto targets = target_.list().partitions;
     for (const auto& entry : sources) {
-        if (is_stopping_) return;
+        if (task_.is_stopping()) return;
         const std::string& topic = entry.first;
         if (!filter_.selects(topic)) continue;
         const int present = targets[options_.target_of(topic)];

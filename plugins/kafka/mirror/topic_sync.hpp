@@ -4,10 +4,9 @@
 // Only changes of settings are copied to an existing topic. Otherwise, the mirror of the opposite direction would undo each change.
 #pragma once
 
+#include "support/background_task.hpp"
 #include "topic_admin.hpp"
 #include "topic_filter.hpp"
-
-#include <condition_variable>
 
 namespace mqb::kafka::mirror {
 
@@ -16,7 +15,6 @@ class topic_sync {
 public:
     // If the route `drains`, as `check --connect` does too, the first pass is part of the first prepare().
     topic_sync(sdk::host_ref host, const config& source, const config& target, bool drains);
-    ~topic_sync();
 
     [[nodiscard]] bool is_one_cluster() const noexcept { return is_one_cluster_; }
     // Creates or extends the copy of a source topic, so that it has this partition.
@@ -26,7 +24,6 @@ public:
 
 private:
     void run();
-    bool sleep();
     void refresh(bool compares_settings);
     void warn_on_failure(const std::string& topic, const std::function<void()>& step);
     [[nodiscard]] std::string checked_target(const std::string& topic) const;
@@ -47,9 +44,7 @@ private:
     std::mutex mutex_;                                      // of the next two
     std::map<std::string, topic_settings> known_settings_;  // by source topic
     std::string failure_;
-    std::atomic<bool> is_stopping_ = false;
-    std::condition_variable stop_signal_;
-    std::thread thread_;
+    support::background_task task_;
 };
 
 }  // namespace mqb::kafka::mirror
