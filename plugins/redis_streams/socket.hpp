@@ -1,11 +1,10 @@
-// A TCP or Unix socket with optional TLS, which hiredis 0.14 lacks.
+// The socket of a connection, with blocking writes that a timeout or a cancellation ends. hiredis 0.14 lacks TLS.
 #pragma once
 
 #include "config.hpp"
-#include "net/tls.hpp"
+#include "net/client_socket.hpp"
 #include "support/interrupter.hpp"
 
-#include <openssl/ssl.h>
 #include <poll.h>
 #include <span>
 
@@ -19,31 +18,23 @@ public:
     stream_socket(const stream_socket&) = delete;
     ~stream_socket() { cancellation_.forget(); }
 
-    int descriptor() const noexcept { return descriptor_.get(); }
+    int descriptor() const noexcept { return socket_.descriptor(); }
     void write(std::string_view bytes);
     // Returns how much it has written. It waits only with TLS, which cannot abandon a record.
     std::size_t write_some(std::string_view bytes);
-    bool has_tls() const noexcept { return tls_ != nullptr; }
+    bool has_tls() const noexcept { return socket_.has_tls(); }
     // Does not wait. 0: nothing has arrived.
-    std::size_t read(std::span<char> to);
+    std::size_t read(std::span<char> to) { return socket_.read(to); }
     // Throws after the timeout.
     void wait(short events);
     void set_timeout(int milliseconds) noexcept { timeout_ms_ = milliseconds; }
     std::chrono::milliseconds timeout() const noexcept { return std::chrono::milliseconds(timeout_ms_); }
-    sdk::failure timed_out() const { return sdk::disconnected(name_, " did not respond within ", timeout_ms_, " ms"); }
+    sdk::failure timed_out() const { return sdk::disconnected(socket_.name(), " did not respond within ", timeout_ms_, " ms"); }
 
 private:
-    int connect(int family, const sockaddr* address, socklen_t size);
-    void connect_by_name(const server& to);
-    void handshake(const broker::tls_settings& with, const std::string& host);
-    short events_for(int tls_result) const;
-    sdk::failure system_failure(int error) const;
-
-    const std::string name_;
+    net::client_socket socket_;
     int timeout_ms_;
     support::interrupter& cancellation_;
-    sdk::unique_fd descriptor_;
-    broker::owned<SSL, SSL_free> tls_;
 };
 
 }  // namespace mqb::redis_streams

@@ -15,6 +15,15 @@ void free_if_ended(pn_session_t* session) {
     pn_session_free(session);
 }
 
+net::client_socket connected_socket(const config& settings, const broker::url& server) {
+    net::client_socket socket(server.address(), settings.connect_timeout_ms);
+    try {
+        socket.connect(server.host, server.port);
+    } catch (const sdk::failure& error) { throw sdk::disconnected("cannot connect to ", error.what()); }
+    if (server.has_tls || settings.tls.is_on()) socket.start_tls(settings.tls, server.host);
+    return socket;
+}
+
 }  // namespace
 
 void connection::open(const container& identity) {
@@ -27,7 +36,7 @@ void connection::open_at(const broker::url& server, const container& identity) {
     close();
     address_ = server.address();
     host_name_ = server.host;
-    socket_.emplace(config_, server);
+    socket_.emplace(connected_socket(config_, server));
     if (pn_connection_driver_init(&driver_, nullptr, nullptr) != 0) throw std::bad_alloc();
     configure_login(server);
     pn_transport_set_max_frame(driver_.transport, max_frame_size);

@@ -5,6 +5,8 @@
 #include "data.hpp"
 #include "net/client_socket.hpp"
 
+#include <mqb/sdk/broker/url.hpp>
+
 #include <proton/connection_driver.h>
 #include <proton/engine.h>
 
@@ -82,7 +84,7 @@ private:
     const config& config_;
     broker::failover failover_;
     std::string address_, host_name_, mechanism_;
-    std::optional<stream_socket> socket_;
+    std::optional<net::client_socket> socket_;
     pn_connection_driver_t driver_{};
     std::vector<sender*> streaming_senders_;
     bool is_open_ = false, is_congested_ = false, has_waited_ = false;

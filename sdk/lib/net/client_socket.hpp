@@ -1,44 +1,51 @@
-// A non-blocking TCP socket with optional TLS. Proton's own TLS layer does not verify IP addresses in certificates.
+// A non-blocking TCP or Unix socket with optional TLS, for client libraries that have no TLS or do not verify IP addresses.
 #pragma once
 
 #include <mqb/sdk/broker/endpoint.hpp>
 #include <mqb/sdk/broker/settings.hpp>
-#include <mqb/sdk/broker/url.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
-#include <netdb.h>
 #include <openssl/ssl.h>
+#include <sys/socket.h>
 
-namespace mqb::amqp1 {
+#include <span>
 
-namespace broker = sdk::broker;
+namespace mqb::net {
 
-// Threads: one. Errors: disconnected, or bad_config for a certificate problem.
-class stream_socket {
+// It is connected once, and can then start TLS. Threads: one. Errors: disconnected, or bad_config for a certificate problem.
+class client_socket {
 public:
-    // Connects. Each step may take connect_timeout_ms.
-    stream_socket(const broker::settings& settings, const broker::url& server);
+    // Errors begin with `name`. Each step of connecting may take `timeout_ms`.
+    client_socket(std::string name, int timeout_ms) : name_(std::move(name)), timeout_ms_(timeout_ms) {}
 
+    void connect(const std::string& host, std::uint16_t port);
+    void connect_unix(const std::string& path);
+    void start_tls(const sdk::broker::tls_settings& settings, const std::string& host);
+
+    const std::string& name() const noexcept { return name_; }
     int descriptor() const noexcept { return descriptor_.get(); }
-    // Both return the number of bytes, which is 0 if the call would block.
+    bool has_tls() const noexcept { return tls_ != nullptr; }
+
+    // Both return the number of bytes, which is 0 if the call would block. With TLS, the next write must then begin with the same bytes.
     std::size_t read(std::span<char> buffer);
     std::size_t write(std::string_view bytes);
+    // What to poll for after one of them has returned 0.
+    short awaited_events() const noexcept { return awaited_events_; }
     // Whether read() has bytes that polling does not show.
     bool has_buffered_input() const noexcept { return tls_ && SSL_pending(tls_.get()) > 0; }
 
 private:
-    void connect(const broker::url& server);
-    int connect_to(const addrinfo& address);
-    void handshake(const broker::tls_settings& settings, const std::string& host);
+    int connect_to(int family, const sockaddr* address, socklen_t size);
     bool wait_for(short events) const;
-    short awaited_events(int tls_result) const;
-    std::size_t transferred(ssize_t result) const;
+    short events_of_tls(int result) const;
+    std::size_t transferred(ssize_t result, short plain_events);
     sdk::failure system_failure(int error) const;
 
-    const std::string address_;
+    const std::string name_;
     const int timeout_ms_;
     sdk::unique_fd descriptor_;
-    broker::owned<SSL, SSL_free> tls_;
+    sdk::broker::owned<SSL, SSL_free> tls_;
+    short awaited_events_ = 0;
 };
 
-}  // namespace mqb::amqp1
+}  // namespace mqb::net

@@ -1,5 +1,7 @@
 #include "net/stream.hpp"
 
+#include "net/tls.hpp"
+
 // The host's build of Asio has no TLS part.
 #include <boost/asio/ssl/impl/src.hpp>
 #include <boost/asio/ssl/stream.hpp>
@@ -32,10 +34,7 @@ SSL* stream::tls() const noexcept { return tls_ ? tls_->native_handle() : nullpt
 void stream::async_server_handshake(completion done) { tls_->async_handshake(tls_layer::server, std::move(done)); }
 
 void stream::async_client_handshake(const std::string& host, completion done) {
-    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls()), host.c_str()) != 1) {
-        SSL_set1_host(tls(), host.c_str());
-        SSL_ctrl(tls(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, const_cast<char*>(host.c_str()));
-    }
+    expect_server(tls(), host);
     tls_->async_handshake(tls_layer::client, std::move(done));
 }
 

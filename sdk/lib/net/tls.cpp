@@ -2,6 +2,7 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
 namespace mqb::net {
 
@@ -50,6 +51,12 @@ tls_context make_client_context(const tls_settings& with) {
     if (!with.ca_file) SSL_CTX_set_default_verify_paths(context.get());
     SSL_CTX_set_verify(context.get(), with.accept_invalid_certs ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
     return context;
+}
+
+bool expect_server(SSL* connection, const std::string& host) {
+    if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(connection), host.c_str()) == 1) return true;
+    SSL_ctrl(connection, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, const_cast<char*>(host.c_str()));
+    return SSL_set1_host(connection, host.c_str()) == 1;
 }
 
 server_tls::server_tls(tls_settings with, const std::string_view* protocols) : settings_(std::move(with)), protocols_(protocols) { load(); }

@@ -14,6 +14,8 @@ using tls_context = std::shared_ptr<SSL_CTX>;
 
 // Throws bad_config for a file that cannot be used.
 tls_context make_client_context(const tls_settings& with);
+// Sets the name or IP address that the server's certificate must have, and sends a name with SNI. False: it is not a valid name.
+bool expect_server(SSL* connection, const std::string& host);
 
 // The context of a listener, which follows a renewed certificate. Threads: one at a time.
 class server_tls {
