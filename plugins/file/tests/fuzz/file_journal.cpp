@@ -4,6 +4,7 @@
 #include "whole/file_bytes.hpp"
 #include "whole/journal.hpp"
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include <fcntl.h>
@@ -49,7 +50,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check(::pwrite(file.get(), &data[1], 1, static_cast<off_t>(offset)) == 1);
     check(records_in(file.get(), length).empty() == (byte != data[1]));
 
-    check(mqb::write_whole(file.get(), text) == 0);
+    check(mqb::base::write_all(file.get(), text) == 0);
     records_in(file.get(), size);
     return 0;
 }

@@ -1,0 +1,15 @@
+# agreement: the values in tables.py run through every component that reads them. Each test needs one plugin.
+function(mqb_add_agreement_test plugin)
+    mqb_add_python_test(e2e.agreement_${plugin} agreement/agreement_test.py ${ARGN} PLUGINS ${plugin})
+endfunction()
+
+mqb_add_agreement_test(clickhouse ClickHouse)
+mqb_add_agreement_test(copybook Copybook)
+mqb_add_agreement_test(kafka Kafka)
+mqb_add_agreement_test(line_protocol LineProtocol)
+mqb_add_agreement_test(mongodb MongoDb)
+mqb_add_agreement_test(object_store ObjectStore)
+mqb_add_agreement_test(parquet Parquet)
+mqb_add_agreement_test(redis_streams Redis)
+mqb_add_agreement_test(schema_registry Avro)
+mqb_add_agreement_test(window Window)
