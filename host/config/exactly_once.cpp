@@ -90,7 +90,7 @@ private:
 
 // Each branch knows only the stamps that it has committed itself.
 bool has_changing_condition(const core::endpoint_definition& choice) {
-    boost::json::error_code absent;
+    boost::system::error_code absent;
     const boost::json::value options = boost::json::parse(choice.config, absent);
     const boost::json::value* const branches = options.find_pointer("/when", absent);
     if (branches == nullptr || !branches->is_array()) return false;

@@ -12,7 +12,7 @@ std::string member_text(const boost::json::value& parent, std::string_view key) 
 }
 
 std::string option_text(std::string_view config, std::string_view key) {
-    boost::json::error_code invalid;
+    boost::system::error_code invalid;
     return member_text(boost::json::parse(config, invalid), key);
 }
 

@@ -91,7 +91,7 @@ void warn_of_responses(const planned_ends& ends, findings& to) {
 
 // Returns null unless a held_default rule of the option's schema applies to these options.
 const boost::json::value* held_default_of(const boost::json::value& option, const boost::json::object& options) {
-    boost::json::error_code absent;
+    boost::system::error_code absent;
     const boost::json::value* const rules = option.find_pointer("/x-mqb-warnings", absent);
     if (rules == nullptr || !rules->is_array()) return nullptr;
     const auto is_given = [&](const boost::json::value& name) { return name.is_string() && options.contains(name.get_string()); };
@@ -108,7 +108,7 @@ void apply_held_defaults(core::endpoint_definition& input, const known_types& ty
         if (!nested.store) apply_held_defaults(nested.endpoint, types);
     const auto factory = types.endpoints.find(input.type);
     if (!factory) return;
-    boost::json::error_code invalid;
+    boost::system::error_code invalid;
     const boost::json::value description = boost::json::parse(factory->schema(), invalid);
     const boost::json::value* const properties = description.find_pointer("/properties", invalid);
     boost::json::value options = boost::json::parse(input.config, invalid);

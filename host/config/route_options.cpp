@@ -165,7 +165,7 @@ route_options read_route_options(const node& value, const place& where, core::ro
                                  findings& to) {
     node without_steps = value;  // each step is validated against the schema of its own type
     std::erase_if(without_steps.entries, [](const entry& member) { return member.key == "steps"; });
-    json::error_code failed;
+    boost::system::error_code failed;
     const json::value parsed = json::parse(checks.check(without_steps, route_schema(), where), failed);
     route_options out;
     out.endpoints = checks.take_nested();

@@ -22,7 +22,7 @@ bool stamp_rule_applies(const boost::json::value& rule, std::string_view kind, c
 }  // namespace
 
 std::vector<std::string> stamp_rules(std::string_view schema, std::string_view config, std::string_view kind, core::side which) {
-    boost::json::error_code absent;
+    boost::system::error_code absent;
     const boost::json::value description = boost::json::parse(schema, absent);
     const boost::json::value options = boost::json::parse(config, absent);
     const boost::json::value* const properties = description.find_pointer("/properties", absent);

@@ -31,6 +31,8 @@ private:
         head_.target = target;
         head_.version = version == 10 ? "HTTP/1.0" : "HTTP/1.1";
     }
+    // Current versions of Beast call this for a trailer. Older ones do not declare it, so it has no `override`.
+    void on_trailer_field_impl(beast::http::field /*field*/, text /*name*/, text /*value*/, net::error_code& /*error*/) {}
     void on_field_impl(beast::http::field /*field*/, text name, text value, net::error_code& error) override {
         if (is_header_done())
             return;  // a trailer

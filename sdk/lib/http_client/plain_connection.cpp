@@ -94,6 +94,8 @@ private:
         if (of_.response.status != 0) return;  // a trailer
         if (field == boost::beast::http::field::retry_after) of_.response.retry_after = retry_after_of(std::string(value));
     }
+    // Current versions of Beast call this for a trailer. Older ones do not declare it, so it has no `override`.
+    void on_trailer_field_impl(boost::beast::http::field /*field*/, text /*name*/, text /*value*/, error_code& /*error*/) {}
     void on_header_impl(error_code& /*error*/) override {
         if (status_ < 200) return of_.forget_headers();
         of_.response.status = status_;

@@ -28,7 +28,7 @@ void add_mongo_connection(connector& subject, node& endpoint) {
 // Empty if the pipeline has no stages, and missing unless they are all `$match`.
 std::optional<std::string> match_condition(std::string pipeline) {
     if (pipeline.find_first_of("\"\\") == std::string::npos) pipeline = replace_all(pipeline, "'", "\"");
-    boost::json::error_code error;
+    boost::system::error_code error;
     const auto stages = boost::json::parse(pipeline.empty() ? "[]" : pipeline, error);
     if (!stages.is_array()) return std::nullopt;
     std::vector<std::string> conditions;

@@ -21,7 +21,7 @@ struct deaf {
     static constexpr std::size_t max_key_size = std::numeric_limits<std::size_t>::max();
     static constexpr std::size_t max_string_size = std::numeric_limits<std::size_t>::max();
 
-    using error = json::error_code;
+    using error = boost::system::error_code;
     bool on_document_begin(error&) { return true; }
     bool on_document_end(error&) { return true; }
     bool on_array_begin(error&) { return true; }
@@ -61,13 +61,13 @@ json_check::json_check() : parser_(std::make_unique<parser>()) {}
 json_check::~json_check() = default;
 
 bool json_check::is_json(std::string_view text) {
-    json::error_code error;
+    boost::system::error_code error;
     parser_->basic.reset();
     return parser_->basic.write_some(false, text.data(), text.size(), error) == text.size() && !error;
 }
 
 bool json_check::is_json_stream(const std::function<std::string()>& next_piece) {
-    json::error_code error;
+    boost::system::error_code error;
     parser_->basic.reset();
     for (std::string piece = next_piece(); !piece.empty(); piece = next_piece())
         if (parser_->basic.write_some(true, piece.data(), piece.size(), error) != piece.size() || error) return false;
@@ -78,7 +78,7 @@ std::string json_check::why_not(std::string_view text) {
     constexpr std::string_view white = " \t\r\n";
     if (text.find_first_not_of(white) == std::string_view::npos) return text.empty() ? "it is empty" : "it contains only white space";
     if (!is_utf8(text)) return sdk::join("it is not UTF-8 at byte ", valid_utf8_prefix(text), " (a file input has the option `encoding`)");
-    json::error_code error;
+    boost::system::error_code error;
     parser_->basic.reset();
     const std::size_t at = std::min(parser_->basic.write_some(false, text.data(), text.size(), error), text.size());
     if (error == json::error::too_deep) return "it is nested more than 512 levels deep";
