@@ -14,7 +14,7 @@
 
 #include <mqb/status.h>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
 #ifdef MQB_HAS_CONFORMANCE

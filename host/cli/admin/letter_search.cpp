@@ -5,6 +5,7 @@
 #include "host/state/utf8.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 

@@ -5,6 +5,7 @@
 #include "host/state/utf8.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace mqb::host::admin {
 

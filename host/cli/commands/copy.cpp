@@ -7,7 +7,7 @@
 #include "host/cli/logs/json_stderr.hpp"
 #include "host/cli/terminal.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <boost/asio/steady_timer.hpp>
 
 #include <unistd.h>

@@ -4,6 +4,7 @@
 #include "host/cli/file_extension.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <fnmatch.h>
 

@@ -6,6 +6,7 @@
 #include "host/loading/factories.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>

@@ -7,7 +7,7 @@
 #include "host/cli/outline/explanation.hpp"
 #include "host/config/near_match.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <fstream>

@@ -1,7 +1,7 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/config/scalar.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <iostream>
 

@@ -3,6 +3,7 @@
 #include "host/config/rotated_secrets.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <iterator>

@@ -3,7 +3,7 @@
 #include "host/config/document.hpp"
 #include "host/config/near_match.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
