@@ -1,0 +1,121 @@
+"""The base of tests that open what the release 02685801 stored. Each test has one sample: a directory in the archive.
+
+A test passes the function that writes its sample to `restore`. That function runs only for write_samples.py, with the release's program."""
+
+import contextlib
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+from unittest import mock
+
+import bridge
+import routes
+
+ARCHIVE = pathlib.Path(__file__).with_name("02685801.tar.gz")
+# The scratch directory as the program sees it, under a name that is the same on every machine.
+HERE = "/proc/self/cwd"
+BY_ID = {"unique_id": {"id": "${payload:id}"}}
+ONCE = {"require": ["exactly_once"]}
+
+
+def through(endpoint, *middlewares):
+    return endpoint | {"middlewares": list(middlewares)}
+
+
+def fnv1a(text):
+    """The hash in the names of source records and in event positions."""
+    value = 0x6C62272E07BB014262B821756295C58D
+    for byte in text.encode():
+        value = (value ^ byte) * 0x1000000000000000000013B % 2**128
+    return f"{value:032x}"
+
+
+class Case(routes.Case):
+    def restore(self, write):
+        """Unpacks the files that `write` left in the scratch directory, and returns its result."""
+        name = f"{type(self).__name__}.{self._testMethodName.removeprefix('test_')}"
+        if staging := os.environ.get("MQB_WRITE_SAMPLES"):
+            self.write("result.json", json.dumps(write()))
+            transient = shutil.ignore_patterns("route.json", "summary.json", "out", "admin.sock", "*-shm")
+            shutil.copytree(self.folder, pathlib.Path(staging, name), ignore=transient)
+            self.skipTest("wrote the sample")
+        subprocess.run(
+            ["tar", "--extract", "--no-same-owner", "--strip-components=1", "--file", ARCHIVE, name], cwd=self.folder, check=True
+        )
+        return json.loads((self.folder / "result.json").read_text())
+
+    @contextlib.contextmanager
+    def in_sixty_years(self):
+        """For a sample with a deadline: the program's clock is that far ahead, so the sample does not expire."""
+        days = self.write("days", "." * 365 * 61)
+        with mock.patch.dict(os.environ, LD_PRELOAD=str(bridge.BUILD / "tests/stateful/libsurroundings.so")):
+            yield
+        days.unlink()
+
+    def launch(self, source, target=None, *options, name="orders", **more):
+        """Runs one route with the state directory `state`. The default output is the file `out`, which starts empty."""
+        self.write("out", "")
+        definition = {name: routes.route(source, target or routes.file("out"), **more)}
+        running = self.start("run", self.write("route.json", json.dumps(definition)), *options)
+        running.state = "state"
+        return running
+
+    def finish(self, source, target=None, code=0, **more):
+        """Drains the route and returns the lines of `out`. `self.log` has its log."""
+        running = self.launch(source, target, "--drain", **more)
+        self.assertEqual(running.end(), code, running.text)
+        self.log = running.text
+        self.gaps = sum(ledger.get("counts", {}).get("source_gaps", 0) for ledger in running.ledgers().values())
+        return self.lines()
+
+    def assert_continues(self, source, *lines, **more):
+        """The input delivers only these lines, without a gap, and then has nothing left."""
+        for expected in (list(lines), []):
+            self.assertEqual(self.finish(source, **more), expected, self.log)
+            self.assertEqual(self.gaps, 0, self.log)
+
+    def feed(self, *rows, name="in"):
+        """Appends JSON rows, and returns an input that reads the whole file."""
+        self.append((json.dumps(row, separators=(",", ":")) for row in rows), name)
+        return routes.file(name)
+
+    def query(self, *arguments):
+        done = self.bridge(*arguments, "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
+    def replace_in_state(self, pattern, old, new):
+        """Adapts the one file that matches to a fact of today's server, such as its identifier."""
+        (path,) = (self.folder / "state").rglob(pattern)
+        self.assertIn(old, path.read_text())
+        path.write_text(path.read_text().replace(old, new))
+
+    def source_of_record(self):
+        """For a sample: the text whose hash names the input's source record."""
+        (source,) = [
+            entry["source"] for entry in self.query("checkpoint", "show", "route.json")["checkpoints"] if entry["name"] == "source"
+        ]
+        return source
+
+    def move_record(self, source, port):
+        """The name of a source record depends on the server's port, which is another in each run."""
+        (path,) = (self.folder / "state").rglob("source-" + fnv1a(source))
+        old_port = source.rpartition(":")[2].partition("/")[0]
+        path.rename(path.with_name("source-" + fnv1a(source.replace(f":{old_port}", f":{port}"))))
+
+    def assert_store_continues(self, store, save=lambda: None, load=lambda _: None):
+        """Deduplication keys and aggregates. `save` returns the content of a store on a server, and `load` puts it back."""
+        seen = {"deduplication": {"store": store, "key": "${payload:id}", "ttl_seconds": 100 * 365 * 86400}}
+        totals = {"aggregate": {"store": store, "key": "${payload:shop}", "into": "totals", "fields": {"sum": "sum(amount)"}}}
+        source = through(routes.file("in"), totals, seen)
+
+        def write():
+            self.feed(*({"id": key, "shop": "Zoë", "amount": 10.25} for key in (1, "é/2", "x" * 300)))
+            self.assertEqual(len(self.finish(source)), 3)
+            return save()
+
+        load(self.restore(write))
+        self.feed({"id": 4, "shop": "Zoë", "amount": 5})
+        self.assertEqual([json.loads(line)["totals"] for line in self.finish(source)], [{"sum": 35.75}])

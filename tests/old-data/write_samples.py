@@ -1,0 +1,70 @@
+"""Writes COMMIT.tar.gz and describe-COMMIT.json.gz with the build of a release that has all plugins and the tests' helpers. Run it once:
+
+/usr/bin/python3 tests/old-data/write_samples.py BUILD COMMIT"""
+
+import gzip
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tarfile
+import tempfile
+
+HERE = pathlib.Path(__file__).resolve().parent
+SUITES = ("old_files_test.py", "old_databases_test.py", "old_brokers_test.py", "old_kafka_test.py")
+
+
+def descriptions(build):
+    """By plugin and name. The built-in types are under the plugin `host`."""
+
+    def query(*arguments):
+        return json.loads(subprocess.check_output([build / "bin/mqbridge", *arguments], env={"HOME": "/nowhere"}))
+
+    plugins = query("plugins", "--json")
+    in_schema = set(re.findall(r'"(?:input|output)-(?:middleware-)?(\w+)":', json.dumps(query("schema")))) - {"middleware"}
+    names = {"host": in_schema - {offer["name"] for plugin in plugins for offer in plugin["offers"]}}
+    for plugin in plugins:
+        if (HERE.parents[1] / "plugins" / plugin["name"]).is_dir():
+            offers = {offer["name"] + ("://" if offer["kind"] == "store" else "") for offer in plugin["offers"]}
+            names[plugin["name"]] = offers or {plugin["name"]}
+    return {plugin: {name: query("describe", name, "--json") | {"file": None} for name in sorted(types)} for plugin, types in names.items()}
+
+
+def run_suites(build, staging):
+    environment = os.environ | {
+        "MQB_BINARY": str(build / "bin/mqbridge"),
+        "MQB_TEST_PLUGINS": str(build / "plugins"),
+        "MQB_TEST_BUILD": str(build),
+        "MQB_WRITE_SAMPLES": str(staging),
+        "PYTHONPATH": ":".join(str(HERE.parent / name) for name in ("end-to-end", "brokers", "web")),
+    }
+    for suite in SUITES:
+        subprocess.run([sys.executable, "-B", HERE / suite], env=environment, check=True)
+
+
+def pack(staging, target):
+    def anonymous(entry):
+        if entry.isfile():
+            content = (staging / entry.name).read_bytes()
+            assert b"mqb-e2e-" not in content, f"{entry.name} contains the path of its scratch directory"
+        entry.uid = entry.gid = 0
+        entry.uname = entry.gname = ""
+        return entry
+
+    with tarfile.open(target, "x:gz") as archive:
+        for sample in sorted(staging.iterdir()):
+            archive.add(sample, sample.name, filter=anonymous)
+
+
+def main(build, commit):
+    with tempfile.TemporaryDirectory() as scratch:
+        run_suites(build, pathlib.Path(scratch))
+        pack(pathlib.Path(scratch), HERE / f"{commit}.tar.gz")
+    with gzip.open(HERE / f"describe-{commit}.json.gz", "xt") as target:
+        json.dump(descriptions(build), target)
+
+
+if __name__ == "__main__":
+    main(pathlib.Path(sys.argv[1]).resolve(), sys.argv[2])
