@@ -1,10 +1,10 @@
 # schema_registry: a middleware between JSON and Avro, Protobuf or JSON Schema records in the Confluent wire format.
 find_package(CURL 7.87 QUIET)
 mqb_plugin_needs(schema_registry CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
-find_package(PkgConfig QUIET)
-pkg_check_modules(protobuf_library QUIET protobuf>=3.21 protobuf<4)
-mqb_plugin_needs(schema_registry protobuf_library_FOUND "Protocol Buffers 3.21 (Debian: libprotobuf-dev)")
-find_path(MQB_PROTO_PARSER google/protobuf/compiler/parser.h HINTS ${protobuf_library_INCLUDE_DIRS})
+include("${PROJECT_SOURCE_DIR}/sdk/lib/protobuf_json/find_protobuf.cmake")
+mqb_plugin_needs(schema_registry mqb_protobuf_library "Protocol Buffers 3.21 or later (Debian: libprotobuf-dev)")
+get_target_property(protobuf_includes ${mqb_protobuf_library} INTERFACE_INCLUDE_DIRECTORIES)
+find_path(MQB_PROTO_PARSER google/protobuf/compiler/parser.h HINTS ${protobuf_includes})
 mqb_plugin_needs(schema_registry MQB_PROTO_PARSER "the header of the .proto parser (Debian: libprotoc-dev)")
 find_package(valijson CONFIG QUIET)
 find_package(nlohmann_json CONFIG QUIET)
@@ -24,7 +24,7 @@ set_target_properties(schema_codecs PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_
 mqb_add_plugin(schema_registry LIBS schema_codecs mqb::http_client mqb::payload
     SOURCES config.cpp middleware.cpp plugin.cpp registry_client.cpp schema_cache.cpp)
 if(COMMAND mqb_add_test)
-    mqb_add_test(schema_registry_unit LABEL unit LIBS schema_codecs SOURCES codec_test.cpp)
+    mqb_add_test(schema_registry_unit LABEL unit LIBS schema_codecs mqb::protobuf_json SOURCES codec_test.cpp)
 endif()
 
 if(COMMAND mqb_add_fuzz)

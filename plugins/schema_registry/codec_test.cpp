@@ -1,5 +1,6 @@
 // Decoding a record and encoding it with the same schema keeps every value, in each format.
 #include "avro/connect.hpp"
+#include "protobuf_json/library.hpp"
 #include "record_metadata.hpp"
 #include "type_hints.hpp"
 #include "wire.hpp"
@@ -112,17 +113,22 @@ TEST_CASE("Protobuf checks the values inside and after lenient forms") {
     const std::string schema = R"(syntax = "proto3"; import "google/protobuf/wrappers.proto"; import "google/protobuf/struct.proto";
         message M { int64 id = 1; repeated int64 ids = 2; bool flag = 3; repeated M parts = 4; map<string, M> named = 5; string text = 6;
                     google.protobuf.Int64Value boxed = 7; repeated double rates = 8; repeated google.protobuf.ListValue rows = 9; })";
-    for (const std::string form :
-         {R"({"flag":"true","id":#.0})", R"({"ids":1,"id":#.0})", R"({"ids":#.0})", R"({"ids":[[1],[#.0]]})", R"({"id":1,"id":#.0})",
-          R"({"parts":[{"flag":"true"},{"id":#.0}]})", R"({"parts":{"id":#.0}})", R"({"named":{"a":{"ids":1},"b":{"id":#.0}}})",
-          R"({"boxed":{"value":#.0}})", R"({"rows":[[null,#]]})", R"({flag : true, 'ids':[0,], id:#.,})",
-          R"({"rates":[-.5,01.5,1.e2],"id":#.0})", "{text:'\"\\'\\q\\v\\n\\\\\t',\f'\\u0069d':#.0}"}) {
+    for (const std::string form : {R"({"flag":"true","id":#.0})", R"({"ids":1,"id":#.0})", R"({"ids":#.0})", R"({"ids":[[1],[#.0]]})",
+                                   R"({"id":1,"id":#.0})", R"({"parts":[{"flag":"true"},{"id":#.0}]})", R"({"parts":{"id":#.0}})",
+                                   R"({"named":{"a":{"ids":1},"b":{"id":#.0}}})", R"({"boxed":{"value":#.0}})", R"({"rows":[[null,#]]})",
+                                   R"({flag : true, 'ids':[0,], id:#.0,})", R"({flag : true, 'ids':[0,], id:#.,})",
+                                   R"({"rates":[-.5,01.5,1.e2],"id":#.0})", "{text:'\"\\'\\q\\v\\n\\\\\t',\f'\\u0069d':#.0}"}) {
         CAPTURE(form);
         const auto encode_with = [&](const char* number) {
             const std::string json = std::string(form).replace(form.find('#'), 1, number);
             return protobuf_again(schema, "\0"s, json.c_str());
         };
-        CHECK_NOTHROW(encode_with("7"));
+        // Current versions of the library refuse these departures from JSON.
+        const bool needs_old_library = form.find("#.,") != form.npos || form.find("-.5") != form.npos || form.find("\\q") != form.npos;
+        if (needs_old_library && MQB_PROTOBUF_HAS_ABSEIL)
+            CHECK_THROWS_AS(encode_with("7"), invalid);
+        else
+            CHECK_NOTHROW(encode_with("7"));
         CHECK_THROWS_AS(encode_with("9007199254740993"), invalid);
     }
 }
@@ -144,7 +150,8 @@ TEST_CASE("Protobuf checks the values of very large and very deep payloads") {
     CHECK(encode(large + "7]}]}").ends_with('\7'));
     CHECK_THROWS_WITH(encode(large + "null]}]}"), "the payload is not a valid M: /parts/1/ids/1000000: a list or map cannot hold null");
 
-    const auto in_parts = [&](const char* json) { return repeat(R"({"parts":[)", 70) + json + repeat("]}", 70); };
+    constexpr int parts = MQB_PROTOBUF_HAS_ABSEIL ? 40 : 70;  // current versions of the library refuse the latter depth
+    const auto in_parts = [&](const char* json) { return repeat(R"({"parts":[)", parts) + json + repeat("]}", parts); };
     CHECK(encode(in_parts(R"({"ids":[7]})")).ends_with('\7'));
     CHECK_THROWS_AS(encode(in_parts(R"({"ids":[9007199254740993.0]})")), invalid);
 
@@ -223,6 +230,24 @@ TEST_CASE("W09: an edition keeps presence, packing and open enums") {
     CHECK(protobuf_again(schema, "\0"s, R"({"a":0,"d":[1,2]})") == "\0\x08\0\x20\1\x20\2"s);
     CHECK_THROWS_WITH(make_protobuf_codec({{"", R"(edition = "2023"; option features.message_encoding = DELIMITED;)"}}, ""),
                       "the feature value DELIMITED is not supported");
+}
+
+TEST_CASE("an edition in a file descriptor keeps its presence with every version of Protobuf") {
+    // edition = "2023"; option features.field_presence = IMPLICIT; enum E { option features.enum_type = OPEN; A = 0; }
+    // message M { int32 a = 1 [features.field_presence = EXPLICIT]; int32 b = 2; E e = 3; }
+    const std::string descriptor =
+        "CgdlLnByb3RvIjgKAU0SEwoBYRgBIAEoBUIFqgECCAFSAWESDAoBYhgCIAEoBVIBYhIQCgFlGAMgASgOMgIuRVIBZSoQ"
+        "CgFFEgUKAUEQABoEOgIQAUIFkgMCCAJiCGVkaXRpb25zcOgH";
+    CHECK(json_of(*make_protobuf_codec({{"", descriptor}}, ""), "\0"s) == R"({"b":0,"e":"A"})");
+}
+
+TEST_CASE("every version of Protobuf refuses a time that does not exist") {
+    const std::string schema =
+        R"(syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; })";
+    const auto encode = [&](const std::string& time) { return protobuf_again(schema, "\0"s, (R"({"at":")" + time + "\"}").c_str()); };
+    CHECK(encode("1970-01-01T01:00:01+01:00") == "\0\n\4\x08\1\x10\0"s);
+    for (const char* time : {"2026-02-30T10:00:00Z", "2026-13-01T10:00:00Z", "2026-01-31T24:00:00Z", "2026-01-31T10:00:60Z"})
+        CHECK_THROWS_AS(encode(time), invalid);
 }
 
 TEST_CASE("W09: Confluent's options need no reference") {

@@ -12,7 +12,6 @@
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
-#include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/util/json_util.h>
 
 #include <mqb/sdk/base64.hpp>
@@ -26,18 +25,8 @@ namespace mqb::schema_registry {
 namespace {
 
 namespace pb = google::protobuf;
-
-class first_error final : public pb::io::ErrorCollector, public pb::DescriptorPool::ErrorCollector {
-public:
-    void AddError(int line, int, const std::string& message) override {
-        if (text.empty()) text = "line " + std::to_string(line + 1) + ": " + message;
-    }
-    void AddError(const std::string&, const std::string& element, const pb::Message*, ErrorLocation, const std::string& message) override {
-        if (text.empty()) text = element + ": " + message;
-    }
-
-    std::string text;
-};
+using protobuf_json::first_error;
+using protobuf_json::full_name_of;
 
 // The parser adds a nested type for each map field. Unlike an entry type that the text declares, it has no message index.
 void collect_added_types(const pb::DescriptorProto& message, const std::string& prefix, std::set<std::string>& to) {
@@ -62,7 +51,7 @@ void read_source(const std::string& source, pb::FileDescriptorProto& file) {
     pb::io::Tokenizer tokens(&input, &error);
     pb::compiler::Parser parser;
     parser.RecordErrorsTo(&error);
-    if (!parser.Parse(&tokens, &file)) throw invalid(error.text);
+    if (!parser.Parse(&tokens, &file)) throw invalid(error.text());
     if (rewritten) file.set_syntax("editions");
 }
 
@@ -99,7 +88,7 @@ public:
     record_details decode(std::string_view body, std::string& to) override {
         wire_reader in(body);
         const pb::Descriptor& type = read_type(in);
-        const pb::LogSilencer quiet;
+        const protobuf_json::log_silencer quiet;
         const protobuf_json::printed_message printed = print(*parse(type, in.rest()));
         to += printed.json;
         hint_writer hints;
@@ -115,7 +104,7 @@ public:
     }
 
     void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
-        const pb::LogSilencer quiet;
+        const protobuf_json::log_silencer quiet;
         if (const pb::Descriptor* const hinted = hinted_type(hints); hinted && hinted != written_) {
             try {
                 to += indexes_of(*hinted) + message_of(*hinted, json, hints.original);
@@ -153,10 +142,7 @@ private:
     }
 
     protobuf_json::printed_message print(const pb::Message& message) try {
-        pb::util::JsonPrintOptions options;
-        options.preserve_proto_field_names = true;
-        options.always_print_primitive_fields = true;
-        return printer_.print(message, options);
+        return printer_.print(message, protobuf_json::json_style::complete);
     } catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
     std::string binary_of(const pb::Descriptor& type, std::string_view json) {
@@ -165,8 +151,8 @@ private:
         const auto result =
             pb::util::JsonToBinaryString(printer_.resolver(), protobuf_json::printer::url_of(type), {json.data(), json.size()}, &bytes);
         if (!result.ok()) {
-            const std::string text = result.message().ToString();
-            throw invalid("the payload is not a valid " + type.full_name() + ": " + text.substr(0, std::min(text.find('\n'), max_shown)));
+            const std::string text(result.message());
+            throw invalid("the payload is not a valid " + full_name_of(type) + ": " + text.substr(0, std::min(text.find('\n'), max_shown)));
         }
         refuse_changed_values(type, json);
         return bytes;
@@ -177,14 +163,15 @@ private:
             if (const auto tree = read_small_tree(json)) return protobuf_json::refuse_changed_values(pool_, type, *tree);
             protobuf_json::refuse_changed_values_in_text(pool_, type, json);
         } catch (const protobuf_json::changed_value& error) {
-            throw invalid("the payload is not a valid " + type.full_name() + ": " + error.what());
+            throw invalid("the payload is not a valid " + full_name_of(type) + ": " + error.what());
         } catch (const protobuf_json::unreadable_json& error) { throw invalid(error.what()); }
     }
 
     [[nodiscard]] std::vector<const pb::Descriptor*> declared_types(const pb::Descriptor* parent) const {
         std::vector<const pb::Descriptor*> types;
         for (int i = 0; i < (parent ? parent->nested_type_count() : file_->message_type_count()); ++i)
-            if (const auto* const one = parent ? parent->nested_type(i) : file_->message_type(i); !added_types_.contains(one->full_name()))
+            if (const auto* const one = parent ? parent->nested_type(i) : file_->message_type(i);
+                !added_types_.contains(full_name_of(*one)))
                 types.push_back(one);
         return types;
     }
@@ -210,7 +197,7 @@ private:
 
     const pb::FileDescriptor& build(const schema_text& schema) {
         if (const pb::FileDescriptor* const built_in = pool_.FindFileByName(schema.name)) return *built_in;
-        const pb::LogSilencer quiet;
+        const protobuf_json::log_silencer quiet;
         first_error error;
         pb::FileDescriptorProto parsed;
         if (!read_descriptor(schema.text, parsed)) {
@@ -224,7 +211,7 @@ private:
             if (const auto source = known_proto_file(name)) build({name, *source});
         parsed.set_name(schema.name.empty() ? "mqbridge-main.proto" : schema.name);
         const pb::FileDescriptor* const file = pool_.BuildFileCollectingErrors(parsed, &error);
-        if (!file) throw invalid(error.text + (has_edition ? " An edition is supported as far as proto3 can express it." : ""));
+        if (!file) throw invalid(error.text() + (has_edition ? " An edition is supported as far as proto3 can express it." : ""));
         return *file;
     }
 

@@ -1,9 +1,12 @@
 // Encodes any JSON as an Any, which reaches each built-in type. libprotobuf must be able to parse what the encoder accepts.
+// It also prints the input as a serialized message.
 #include "protobuf_json/encoder.hpp"
 #include "protobuf_json/lenient_syntax.hpp"
 #include "protobuf_json/printer.hpp"
 
 #include <google/protobuf/any.pb.h>
+#include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/struct.pb.h>
 
 #include <cstdlib>
 
@@ -23,6 +26,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     } catch (const std::runtime_error&) {
         // As above.
     }
+    for (const pb::Descriptor* const type : {pb::Any::descriptor(), pb::Value::descriptor(), pb::FileDescriptorProto::descriptor()}) {
+        try {
+            mqb::protobuf_json::message_json(pool, *type, text, mqb::protobuf_json::json_style::complete);
+        } catch (const std::runtime_error&) {
+            // As above.
+        }
+    }
     std::string bytes;
     try {
         mqb::protobuf_json::encode(pool, *pb::Any::descriptor(), mqb::sdk::parse_json(text), bytes);
@@ -31,5 +41,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (!any.ParseFromString(bytes)) std::abort();
     const std::string name = any.type_url().substr(any.type_url().rfind('/') + 1);
     if (const pb::Descriptor* const type = pool.FindMessageTypeByName(name)) printer.parse(*type, any.value());
+    try {
+        printer.print(any, mqb::protobuf_json::json_style::standard);
+    } catch (const std::runtime_error&) {
+        // The limits on nesting differ.
+    }
     return 0;
 }

@@ -16,7 +16,7 @@ namespace {
 
 namespace pb = google::protobuf;
 
-class pool_builder final : pb::DescriptorPool::ErrorCollector {
+class pool_builder {
 public:
     pool_builder(pb::DescriptorPool& pool, const pb::FileDescriptorSet& set) : pool_(pool) {
         for (const pb::FileDescriptorProto& file : set.file()) files_.emplace(file.name(), &file);
@@ -29,22 +29,18 @@ public:
             throw sdk::bad_config("the descriptors lack the imported file '", name, "'; run protoc with --include_imports");
         if (depth > 100) throw sdk::bad_config("the imports of '", name, "' form a cycle or are deeper than 100 files");
         for (const std::string& dependency : entry->second->dependency()) build(dependency, depth + 1);
-        const pb::FileDescriptor* const file = pool_.BuildFileCollectingErrors(*entry->second, this);
-        if (!file) throw sdk::bad_config("the descriptor of '", name, "' cannot be used: ", first_error_);
+        const pb::FileDescriptor* const file = pool_.BuildFileCollectingErrors(*entry->second, &error_);
+        if (!file) throw sdk::bad_config("the descriptor of '", name, "' cannot be used: ", error_.text());
         return *file;
     }
 
 private:
-    void AddError(const std::string&, const std::string& element, const pb::Message*, ErrorLocation, const std::string& message) override {
-        if (first_error_.empty()) first_error_ = element + ": " + message;
-    }
-
     pb::DescriptorPool& pool_;
     std::map<std::string, const pb::FileDescriptorProto*> files_;
-    std::string first_error_;
+    protobuf_json::first_error error_;
 };
 
-void append_choice(std::string& choices, const std::string& name) {
+void append_choice(std::string& choices, std::string_view name) {
     if (!choices.empty()) choices += ", ";
     choices += name;
 }
@@ -84,7 +80,7 @@ struct method::state {
 
 method::method(const std::string& descriptor_set, const std::string& service_name, const std::string& method_name)
     : state_(std::make_unique<state>()), path_(sdk::join('/', service_name, '/', method_name)) {
-    const pb::LogSilencer quiet;
+    const protobuf_json::log_silencer quiet;
     state_->descriptor = &find_method(load_service(state_->pool, descriptor_set, service_name), method_name);
 }
 
@@ -109,10 +105,10 @@ std::string_view method::encode(std::string_view json) { return encode(state_->r
 
 const decoded_response& method::decode(std::string_view response) {
     if (state_->response == response) return state_->decoded;
-    const pb::LogSilencer quiet;
+    const protobuf_json::log_silencer quiet;
     try {
         const auto message = state_->printer.parse(*state_->descriptor->output_type(), response);
-        protobuf_json::printed_message printed = state_->printer.print(*message, {});
+        protobuf_json::printed_message printed = state_->printer.print(*message, protobuf_json::json_style::standard);
         state_->response = response;
         state_->decoded = {std::move(printed.json), printed.omits_data};
     } catch (const protobuf_json::error& error) { throw sdk::rejected("cannot convert the response to JSON: ", error.what()); }

@@ -20,7 +20,7 @@ std::string message_with_field(int number, const std::string& value) {
     pb::UnknownFieldSet fields;
     fields.AddLengthDelimited(number, value);
     std::string message;
-    fields.SerializeToString(&message);
+    if (!fields.SerializeToString(&message)) throw std::runtime_error("a descriptor is too large");
     return message;
 }
 
@@ -30,7 +30,8 @@ std::vector<std::string> values_of_field(std::string_view message, int number) {
     std::vector<std::string> values;
     for (int i = 0; i < fields.field_count(); ++i) {
         const pb::UnknownField& field = fields.field(i);
-        if (field.number() == number && field.type() == pb::UnknownField::TYPE_LENGTH_DELIMITED) values.push_back(field.length_delimited());
+        if (field.number() == number && field.type() == pb::UnknownField::TYPE_LENGTH_DELIMITED)
+            values.emplace_back(field.length_delimited());
     }
     return values;
 }

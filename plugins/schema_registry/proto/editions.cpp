@@ -1,6 +1,7 @@
 #include "editions.hpp"
 
 #include "codec.hpp"
+#include "protobuf_json/library.hpp"
 
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
@@ -11,11 +12,6 @@ namespace mqb::schema_registry {
 namespace {
 
 namespace pb = google::protobuf;
-
-// The parser reports them when it reads the same tokens.
-class ignored_errors final : public pb::io::ErrorCollector {
-    void AddError(int, int, const std::string&) override {}
-};
 
 // The numbers of `features` in FileOptions and FieldOptions. The features that affect records can be set nowhere else.
 constexpr int file_features = 50, field_features = 21;
@@ -45,9 +41,9 @@ struct features {
             if (option.aggregate_value().find(value.name) != std::string::npos) set(value.name);
     }
 
-    void read_binary(const std::string& bytes) {
+    void read_binary(std::string_view bytes) {
         pb::UnknownFieldSet fields;
-        if (!fields.ParseFromString(bytes)) throw invalid("its features are malformed");
+        if (!fields.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) throw invalid("its features are malformed");
         for (int i = 0; i < fields.field_count(); ++i) {
             const pb::UnknownField& field = fields.field(i);
             if (field.type() != pb::UnknownField::TYPE_VARINT) continue;
@@ -58,8 +54,10 @@ struct features {
 
     void read(const auto& options, int number) {
         for (const pb::UninterpretedOption& option : options.uninterpreted_option()) read_text(option);
-        for (int i = 0; i < options.unknown_fields().field_count(); ++i) {
-            const pb::UnknownField& field = options.unknown_fields().field(i);
+        pb::UnknownFieldSet fields;  // only some versions of the library know the field
+        if (!fields.ParseFromString(options.SerializePartialAsString())) throw invalid("its options are malformed");
+        for (int i = 0; i < fields.field_count(); ++i) {
+            const pb::UnknownField& field = fields.field(i);
             if (field.number() == number && field.type() == pb::UnknownField::TYPE_LENGTH_DELIMITED) read_binary(field.length_delimited());
         }
     }
@@ -70,6 +68,22 @@ void remove_features(auto& element) {
     auto& options = *element.mutable_options()->mutable_uninterpreted_option();
     for (int i = options.size() - 1; i >= 0; --i)
         if (options[i].name_size() != 0 && options[i].name(0).name_part() == "features") options.DeleteSubrange(i, 1);
+}
+
+// A library that knows editions refuses these fields in a proto3 file. An older one keeps them as unknown fields.
+void clear_edition_fields(pb::Message& element) {
+    const pb::Reflection& reflection = *element.GetReflection();
+    std::vector<const pb::FieldDescriptor*> fields;
+    reflection.ListFields(element, &fields);
+    for (const pb::FieldDescriptor* const field : fields) {
+        if (field->name() == "features" || field->name() == "edition" || field->name() == "visibility")
+            reflection.ClearField(&element, field);
+        else if (field->message_type() && !field->is_repeated())
+            clear_edition_fields(*reflection.MutableMessage(&element, field));
+        else if (field->message_type())
+            for (int i = 0; i < reflection.FieldSize(element, field); ++i)
+                clear_edition_fields(*reflection.MutableRepeatedMessage(&element, field, i));
+    }
 }
 
 void lower_field(pb::FieldDescriptorProto& field, pb::DescriptorProto& message, features inherited) {
@@ -95,7 +109,7 @@ void lower_message(pb::DescriptorProto& message, features inherited) {
 }  // namespace
 
 std::optional<std::string> edition_as_proto3(const std::string& source) {
-    ignored_errors errors;
+    protobuf_json::first_error errors;  // the parser reports them when it reads the same tokens
     pb::io::ArrayInputStream input(source.data(), static_cast<int>(source.size()));
     pb::io::Tokenizer tokens(&input, &errors);
     if (!tokens.Next() || tokens.current().text != "edition") return {};
@@ -125,6 +139,7 @@ void lower_edition(pb::FileDescriptorProto& file) {
     file.set_syntax("proto3");
     for (auto& message : *file.mutable_message_type()) lower_message(message, defaults);
     for (auto& enumeration : *file.mutable_enum_type()) remove_features(enumeration);
+    clear_edition_fields(file);
 }
 
 }  // namespace mqb::schema_registry

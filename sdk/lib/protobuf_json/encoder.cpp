@@ -1,7 +1,9 @@
 #include "protobuf_json/encoder.hpp"
 
 #include "protobuf_json/json_outline.hpp"
+#include "protobuf_json/library.hpp"
 #include "protobuf_json/scalars.hpp"
+#include "protobuf_json/wire_reader.hpp"
 
 #include <google/protobuf/struct.pb.h>
 #include <google/protobuf/util/field_mask_util.h>
@@ -15,13 +17,10 @@ namespace mqb::protobuf_json {
 
 namespace {
 
-namespace pb = google::protobuf;
 using pb::Descriptor;
 using pb::FieldDescriptor;
 using sdk::json_kind;
 using sdk::json_value;
-
-enum class wire_type : unsigned { varint = 0, fixed64 = 1, delimited = 2, group_start = 3, group_end = 4, fixed32 = 5 };
 
 struct wire_number {
     wire_type type;
@@ -59,7 +58,7 @@ const FieldDescriptor& field_named(const Descriptor& type, const std::string& na
     if (declared && declared->json_name() == name) return *declared;
     for (int i = 0; i < type.field_count(); ++i)
         if (type.field(i)->json_name() == name) return *type.field(i);
-    if (!declared) throw error(type.full_name() + " has no such field");
+    if (!declared) throw error(full_name_of(type) + " has no such field");
     return *declared;
 }
 
@@ -69,9 +68,9 @@ std::int32_t read_enum(const pb::EnumDescriptor& type, const json_value& value) 
         if (const auto* const named = type.FindValueByName(value.text)) return named->number();
     } else {
         const auto number = read_integer<std::int32_t>(value);
-        if (type.file()->syntax() == pb::FileDescriptor::SYNTAX_PROTO3 || type.FindValueByNumber(number)) return number;
+        if (is_open(type) || type.FindValueByNumber(number)) return number;
     }
-    throw error(type.full_name() + " has no such value");
+    throw error(full_name_of(type) + " has no such value");
 }
 
 wire_number read_wire_number(const FieldDescriptor& field, const json_value& value) {
@@ -194,7 +193,7 @@ private:
         for (const FieldDescriptor* const other : std::span(set_fields_).subspan(first)) {
             if (other == &field) throw error("the field is set twice");
             if (field.containing_oneof() && field.containing_oneof() == other->containing_oneof())
-                throw error("it excludes `" + other->name() + "`, which is in the same oneof");
+                throw error("it excludes `" + name_of(*other) + "`, which is in the same oneof");
         }
         if (!is_lenient_) set_fields_.push_back(&field);
         write_field(field, member.value);
@@ -208,7 +207,7 @@ private:
         current_ = &object;
         for (int i = 0; i < type.field_count(); ++i)
             if (type.field(i)->is_required() && std::ranges::count(std::span(set_fields_).subspan(first), type.field(i)) == 0)
-                throw error("the required field `" + type.field(i)->name() + "` is missing");
+                throw error("the required field `" + name_of(*type.field(i)) + "` is missing");
         set_fields_.resize(first);
     }
 
@@ -302,7 +301,7 @@ private:
         pb::FieldMask mask;
         if (!pb::util::FieldMaskUtil::FromJsonString(expect(value, json_kind::text).text, &mask))
             throw error("expected field paths in lowerCamelCase, separated by commas");
-        mask.AppendToString(&output_);
+        output_ += mask.SerializeAsString();
     }
 
     void write_tag(int field, wire_type type) { append_varint(output_, static_cast<unsigned>(field) << 3 | static_cast<unsigned>(type)); }

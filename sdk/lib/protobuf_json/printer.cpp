@@ -13,7 +13,6 @@ namespace mqb::protobuf_json {
 namespace {
 
 constexpr const char* type_url_prefix = "type.googleapis.com";
-constexpr std::size_t max_printed_bytes = 64 << 20;
 
 bool has_unprintable_proto2_field(const pb::Message& message) {
     const pb::Reflection& reflection = *message.GetReflection();
@@ -29,7 +28,7 @@ bool has_unprintable_proto2_field(const pb::Message& message) {
     return false;
 }
 
-// The library drops an unset Value, turns its NaN into a string, and changes a path such as `line_1`.
+// The JSON drops an unset Value, turns its NaN into a string, and changes a path such as `line_1`.
 bool is_unprintable_built_in(const pb::Message& message) {
     const pb::Descriptor* const type = message.GetDescriptor();
     if (type == pb::Value::descriptor()) {
@@ -56,15 +55,17 @@ bool is_any(const pb::Descriptor& type) {
 
 // The library's resolver accepts only one prefix, but the URL in an Any may have any.
 class any_prefix_resolver final : public pb::util::TypeResolver {
+    using status = decltype(std::declval<TypeResolver>().ResolveEnumType({}, nullptr));
+
 public:
     explicit any_prefix_resolver(const pb::DescriptorPool& pool)
         : inner_(pb::util::NewTypeResolverForDescriptorPool(type_url_prefix, &pool)) {}
 
-    pb::util::Status ResolveMessageType(const std::string& url, pb::Type* type) override {
+    status ResolveMessageType(const std::string& url, pb::Type* type) override {
         const std::size_t slash = url.rfind('/');
         return inner_->ResolveMessageType(slash == std::string::npos ? url : type_url_prefix + url.substr(slash), type);
     }
-    pb::util::Status ResolveEnumType(const std::string& url, pb::Enum* type) override { return inner_->ResolveEnumType(url, type); }
+    status ResolveEnumType(const std::string& url, pb::Enum* type) override { return inner_->ResolveEnumType(url, type); }
 
 private:
     const std::unique_ptr<pb::util::TypeResolver> inner_;
@@ -74,36 +75,37 @@ private:
 
 printer::printer(const pb::DescriptorPool& pool) : pool_(pool), factory_(&pool), resolver_(std::make_unique<any_prefix_resolver>(pool)) {}
 
-std::string printer::url_of(const pb::Descriptor& type) { return type_url_prefix + ('/' + type.full_name()); }
+std::string printer::url_of(const pb::Descriptor& type) { return type_url_prefix + ('/' + full_name_of(type)); }
 
 std::unique_ptr<pb::Message> printer::parse(const pb::Descriptor& type, std::string_view bytes) {
     std::unique_ptr<pb::Message> message(factory_.GetPrototype(&type)->New());
     if (bytes.size() > max_printed_bytes || !message->ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-        throw error("the record is truncated or is not a valid " + type.full_name());
+        throw error("the record is truncated or is not a valid " + full_name_of(type));
     return message;
 }
 
-printed_message printer::print(const pb::Message& message, const pb::util::JsonPrintOptions& options) {
+printed_message printer::print(const pb::Message& message, json_style style) {
     printed_message result;
     fields_left_ = 1'000'000;
     inspect(message, 0, result);
-    const auto status =
-        pb::util::BinaryToJsonString(resolver(), url_of(*message.GetDescriptor()), message.SerializeAsString(), &result.json, options);
-    if (status.message().starts_with("Message too deep")) throw error("the record is nested deeper than 64 levels");
-    if (!status.ok())
-        throw error("the record has a value without a JSON form, such as a timestamp out of range or an Any of an unknown type");
-    if (result.json.size() > max_printed_bytes) throw error("the record is larger than 64 MiB as JSON");
+    result.json = message_json(pool_, *message.GetDescriptor(), message.SerializeAsString(), style);
     return result;
 }
 
-// The library's JSON writer builds a node for every field, set or not, and follows nested Any values without a limit.
+bool printer::is_in_proto3_file(const pb::Descriptor& type) {
+    const auto [entry, is_new] = is_proto3_.try_emplace(type.file());
+    if (is_new) entry->second = is_proto3(*type.file());
+    return entry->second;
+}
+
+// The JSON can have a member for every field, set or not, and the content of each Any is parsed again.
 void printer::inspect(const pb::Message& message, int depth, printed_message& result) {
     const pb::Descriptor& type = *message.GetDescriptor();
     const pb::Reflection& reflection = *message.GetReflection();
     if (depth > 100) throw error("the record is nested deeper than 100 levels");
     fields_left_ -= type.field_count() + 1;
     if (fields_left_ < 0) throw error("the record has more than 1000000 fields");
-    const bool is_proto2 = type.file()->syntax() != pb::FileDescriptor::SYNTAX_PROTO3;
+    const bool is_proto2 = !is_in_proto3_file(type);
     const bool has_unknown_fields = !reflection.GetUnknownFields(message).empty();
     if (is_proto2 || has_unknown_fields) ++result.hidden_parts;
     if (has_unknown_fields || (is_proto2 && has_unprintable_proto2_field(message))) result.omits_data = true;

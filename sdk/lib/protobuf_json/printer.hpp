@@ -2,16 +2,15 @@
 #pragma once
 
 #include "protobuf_json/error.hpp"
+#include "protobuf_json/message_json.hpp"
 
 #include <google/protobuf/dynamic_message.h>
-#include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/type_resolver.h>
 
+#include <map>
 #include <string_view>
 
 namespace mqb::protobuf_json {
-
-namespace pb = google::protobuf;
 
 struct printed_message {
     std::string json;
@@ -25,17 +24,19 @@ public:
     explicit printer(const pb::DescriptorPool& pool);
 
     std::unique_ptr<pb::Message> parse(const pb::Descriptor& type, std::string_view bytes);
-    printed_message print(const pb::Message& message, const pb::util::JsonPrintOptions& options);
+    printed_message print(const pb::Message& message, json_style style);
 
     pb::util::TypeResolver* resolver() const noexcept { return resolver_.get(); }
     static std::string url_of(const pb::Descriptor& type);
 
 private:
     void inspect(const pb::Message& message, int depth, printed_message& result);
+    bool is_in_proto3_file(const pb::Descriptor& type);
 
     const pb::DescriptorPool& pool_;
     pb::DynamicMessageFactory factory_;
     const std::unique_ptr<pb::util::TypeResolver> resolver_;
+    std::map<const pb::FileDescriptor*, bool> is_proto3_;  // current libraries answer this slowly
     std::int64_t fields_left_ = 0;
 };
 

@@ -1,5 +1,6 @@
 #include "protobuf_json/scalars.hpp"
 
+#include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/base64.hpp>
 
 #include <google/protobuf/util/time_util.h>
@@ -47,13 +48,17 @@ bool denotes(std::string_view integer, auto number) {
     return significant_digits(integer) == significant_digits(text_of_real(number, std::chars_format::scientific));
 }
 
-void check_nanoseconds(std::string_view time) {
-    const std::size_t point = time.find('.');
-    if (point == std::string_view::npos) return;
-    time.remove_prefix(point + 1);
-    const std::string_view fraction = time.substr(0, time.find_first_not_of(decimal_digits));
+void check_nanoseconds(std::string_view fraction) {
     if (fraction.find_first_not_of('0', nanosecond_digits) != std::string_view::npos)
         throw changed_value("the time is more precise than a nanosecond");
+}
+
+// Such as 30 February, 24:00 or a leap second. Current versions of libprotobuf would move it to another day or minute.
+bool is_impossible_time(std::string_view text, const base::scanned_time& time) {
+    if (time) return time.is_leap_second || time.second_of_day == base::seconds_per_day;
+    constexpr std::size_t seconds_end = std::string_view("2026-01-31T12:00:00").size();
+    const bool has_standard_layout = text.size() > seconds_end && text[4] == '-' && text[10] == 'T' && text[16] == ':';
+    return has_standard_layout && time.position < seconds_end - 1;
 }
 
 }  // namespace
@@ -117,15 +122,15 @@ std::string read_bytes(const sdk::json_value& value) {
 }
 
 seconds_and_nanos read_timestamp(const sdk::json_value& value) {
+    constexpr const char* expected = "expected a timestamp such as 2026-01-31T12:00:00Z, in the years 1 to 9999";
     const std::string& text = expect(value, sdk::json_kind::text).text;
-    // The library accepts a short year, and stops at a zero byte.
-    const bool is_well_formed = text.find('T') == 10 && text.find('\0') == std::string::npos;
-    google::protobuf::Timestamp time;
-    if (!is_well_formed || !TimeUtil::FromString(text, &time) || time.seconds() < TimeUtil::kTimestampMinSeconds ||
-        time.seconds() > TimeUtil::kTimestampMaxSeconds)
-        throw error("expected a timestamp such as 2026-01-31T12:00:00Z, in the years 1 to 9999");
-    check_nanoseconds(text);
-    return {time.seconds(), time.nanos()};
+    const base::scanned_time time = base::scan_time(text);
+    if (is_impossible_time(text, time)) throw changed_value(expected + base::time_fault_note(text));
+    const bool is_instant = time && time.has_clock && time.offset;
+    if (!is_instant || time.utc_seconds() < TimeUtil::kTimestampMinSeconds || time.utc_seconds() > TimeUtil::kTimestampMaxSeconds)
+        throw error(expected + base::time_fault_note(text));
+    check_nanoseconds(time.fraction);
+    return {time.utc_seconds(), time.nanoseconds()};
 }
 
 seconds_and_nanos read_duration(const sdk::json_value& value) {
@@ -138,7 +143,7 @@ seconds_and_nanos read_duration(const sdk::json_value& value) {
                                 read_whole_number(number.substr(0, point), duration.seconds);
     if (!is_well_formed || duration.seconds < TimeUtil::kDurationMinSeconds || duration.seconds > TimeUtil::kDurationMaxSeconds)
         throw error("expected a duration such as 1.5s, of at most 10,000 years");
-    check_nanoseconds(text);
+    check_nanoseconds(fraction);
     fraction.resize(nanosecond_digits, '0');
     read_whole_number(fraction, duration.nanos);
     if (text.starts_with('-')) duration.nanos = -duration.nanos;
