@@ -6,7 +6,7 @@
 #   sha256, sources   the arguments of download.sh for an archive
 #   unpack ARCHIVE    optional; the default unpacks a tar archive without its top directory
 #   build PREFIX      runs in the unpacked archive; it installs lib/, include/ and licenses/ in PREFIX
-# A file NAME.patch beside the recipe is the standard input of `build`.
+# The files NAME-patches/*.patch beside the recipe, joined by blank lines, are the standard input of `build`.
 # PREFIX/version is written last, and marks a complete build.
 set -euo pipefail
 tree=$(cd "$(dirname "$0")/.." && pwd)
@@ -18,15 +18,24 @@ die() {
 }
 
 name=$(basename "$1" .sh)
-patch=${1%.sh}.patch
-[[ -f $patch ]] || patch=/dev/null
+patch_directory=${1%.sh}-patches
 version='' sha256='' sources=()
 unpack() { tar --extract --no-same-owner --strip-components 1 --file "$1"; }
 # shellcheck source=/dev/null
 . "$1"
 
+patches() {
+  local patch separator=''
+  for patch in "$patch_directory"/*.patch; do
+    [[ -f $patch ]] || continue
+    printf %s "$separator"
+    cat "$patch"
+    separator=$'\n'
+  done
+}
+
 # Systems that share a home directory must not share a build.
-key=$({ cat "$1" "$patch" && uname -m && ${CC:-cc} --version | sed -n 1p; } | sha256sum | cut -c1-12)
+key=$({ cat "$1" && patches && uname -m && ${CC:-cc} --version | sed -n 1p; } | sha256sum | cut -c1-12)
 prefix=$cache/libraries/$name-$version-$key
 
 build_once() {
@@ -44,7 +53,7 @@ build_once() {
     cd "$scratch"
     unpack "$archive"
     build "$prefix"
-  ) <"$patch" >"$prefix.log" 2>&1
+  ) < <(patches) >"$prefix.log" 2>&1
   local status=$?
   set -e
   ((status == 0)) || die "cannot build $name $version. The end of $prefix.log is:

@@ -10,13 +10,19 @@ namespace mqb::kafka {
 
 namespace {
 
-// Sizes that the user has set are obeyed. Only a library with librdkafka.patch knows the property.
+constexpr const char* unpacked_limit = "fetch.max.unpacked.bytes";
+
+// The patches are applied together, and only one of them is visible: it adds this property.
+bool is_library_patched() {
+    const configuration trial(rd_kafka_conf_new());
+    return !property_of(trial.get(), unpacked_limit).empty();
+}
+
+// Sizes that the user has set are obeyed.
 void adapt_fetch_size(properties& defaults, const properties& options) {
     for (const char* size : {"fetch.max.bytes", "fetch.min.bytes", "max.partition.fetch.bytes", "fetch.message.max.bytes"})
         if (value_of(options, size)) return;
-    const char* const name = "fetch.max.unpacked.bytes";
-    const configuration trial(rd_kafka_conf_new());
-    if (!property_of(trial.get(), name).empty()) defaults.push_back({name, "16777216"});
+    if (is_library_patched()) defaults.push_back({unpacked_limit, "16777216"});
 }
 
 }  // namespace
@@ -26,6 +32,10 @@ consumer::consumer(const sdk::context& made, config with)
       names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()),
       gaps_(made, config_.group_id.value_or("")) {
     warn_of_login_risks(host(), config_);
+    if (!is_library_patched())
+        host().warning("librdkafka ", rd_kafka_version_str(),
+                       " lacks mqbridge's patches, so this input can skip or repeat records after a rebalance; use a release of mqbridge, "
+                       "or patch the library (see docs/installing.md)");
     if (config_.mirror) mirror_.emplace(made, config_);
     if (sdk::must_give_stamps(made)) stamper_.emplace(config_);
     if (made.transaction() != 0)

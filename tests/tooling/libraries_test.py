@@ -50,6 +50,16 @@ build() {{ {step}; echo "$version" >>'{self.folder}/builds'; cp content "$1/lib/
         self.assertEqual((self.folder / "builds").read_text(), "1.0\n2.0\n")
         self.assertEqual((self.library / "lib/content").read_text(), "code")
 
+    def test_patches_reach_the_build_in_order_and_a_changed_one_is_built_again(self):
+        self.write_recipe("good.tgz", step='cat >"$1/lib/patches"')
+        (self.folder / "plugins/demo/libdemo-patches").mkdir()
+        self.write("plugins/demo/libdemo-patches/README.md", "not a patch\n")
+        self.write("plugins/demo/libdemo-patches/2-b.patch", "second\n")
+        for first in ("first\n", "changed\n"):
+            self.write("plugins/demo/libdemo-patches/1-a.patch", first)
+            self.assert_ends(self.start_setup(), 0)
+            self.assertEqual((self.library / "lib/patches").read_text(), first + "\nsecond\n")
+
     def test_a_failed_download_names_the_package_and_accepts_a_saved_file(self):
         self.write_recipe("absent.tgz", "gone.tgz")
         self.assert_ends(self.start_setup(), 1, r"(?s)cannot download libdemo 1.0:.*absent.*gone.*save the file as .*downloads/libdemo-1.0")
