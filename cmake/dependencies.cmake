@@ -9,7 +9,11 @@ find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS headers json)
 find_package(yaml-cpp REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(fmt REQUIRED)
+# Core calls an internal interface of simdjson (docs/decisions/0020). Its package matches only a request for its own minor version.
 find_package(simdjson REQUIRED)
+if(simdjson_VERSION VERSION_LESS 3.0.1 OR simdjson_VERSION VERSION_GREATER_EQUAL 5)
+    message(FATAL_ERROR "mqbridge needs simdjson 3.0.1 to 4.x, but ${simdjson_DIR} has ${simdjson_VERSION}. Set simdjson_DIR to another version.")
+endif()
 find_package(date CONFIG REQUIRED) # time zones; GCC 12 has none in <chrono>
 find_package(SQLite3 3.35 REQUIRED)
 find_package(OpenSSL 3 REQUIRED COMPONENTS Crypto)

@@ -3,8 +3,8 @@
 
 version=27.0.0
 case $(uname -m) in
-  x86_64) sha256=0502f77ea3847a587be5733d53be2e6ddc5ebebea47e75bd0803b62fc2c0df94 ;;
-  aarch64) sha256=f31c4913cc787c483612727d6464d8925271902d5d54f508f05f04cb30d0b4a4 ;;
+  x86_64) has_jemalloc=1 sha256=0502f77ea3847a587be5733d53be2e6ddc5ebebea47e75bd0803b62fc2c0df94 ;;
+  aarch64) has_jemalloc=0 sha256=f31c4913cc787c483612727d6464d8925271902d5d54f508f05f04cb30d0b4a4 ;;
   *) die "Apache Arrow has no build for $(uname -m). Leave the plugin parquet out of MQB_PLUGINS." ;;
 esac
 sources=("wheel:pyarrow==$version")
@@ -17,6 +17,14 @@ build() {
   cp "pyarrow-$version.dist-info"/licenses/{LICENSE,NOTICE}.txt "$1/licenses/"
   # Loading a plugin must not start a thread, but Arrow's jemalloc, which this plugin does not use, starts one. At run time, only the
   # environment can prevent that, so its built-in options are replaced by others of the same length.
-  LC_ALL=C sed -i 's/muzzy_decay_ms:1000,background_thread:true/muzzy_decay_ms:999,background_thread:false/' "$1"/lib/libarrow.so.*
-  echo "mqbridge changed the default options of jemalloc in libarrow, so that it starts no background thread." >"$1/licenses/CHANGES.txt"
+  if ((has_jemalloc)); then
+    LC_ALL=C sed -i 's/muzzy_decay_ms:1000,background_thread:true/muzzy_decay_ms:999,background_thread:false/' "$1"/lib/libarrow.so.*
+    if cmp -s pyarrow/libarrow.so."${version%%.*}00" "$1"/lib/libarrow.so.*; then
+      die "libarrow does not contain the expected options of jemalloc. Adapt plugins/parquet/arrow.sh to this version."
+    fi
+    echo "mqbridge changed the default options of jemalloc in libarrow, so that it starts no background thread." >"$1/licenses/CHANGES.txt"
+  fi
+  if LC_ALL=C grep -q background_thread:true "$1"/lib/libarrow.so.*; then
+    die "libarrow would start a thread of jemalloc. Adapt plugins/parquet/arrow.sh to this version."
+  fi
 }

@@ -59,6 +59,7 @@ set_target_properties(boundary_child PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJ
 
 mqb_add_test(finding_test LABEL abi SOURCES catalogue_test.cpp crash_test.cpp safety_test.cpp LIBS mqb::loading DEFINITIONS
     MQB_BOUNDARY_PLUGINS="${boundary_plugins}" MQB_BOUNDARY_CHILD="$<TARGET_FILE:boundary_child>")
+target_include_directories(finding_test PRIVATE "${PROJECT_BINARY_DIR}/host/loading/generated")
 add_dependencies(finding_test boundary_child boundary_small boundary_other boundary_third boundary_aborts boundary_hangs boundary_exits boundary_ignores boundary_lingers)
 
 mqb_add_room(tests/bad-plugins)

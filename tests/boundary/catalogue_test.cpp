@@ -1,6 +1,7 @@
 // Finding plugins: where, in which order, whom to believe, and how little of it needs a library to be opened.
 #include "host/loading/sha256.hpp"
 #include "host/loading/signal_guard.hpp"
+#include "plugin_directory.hpp"
 #include "plugin_folder.hpp"
 
 #include <doctest/doctest.h>
@@ -229,14 +230,15 @@ TEST_CASE("the order is: named files, given directories, the environment, beside
     o.binary = make("build/bin") / "mqbridge";
     make("build/plugins");
     o.prefix = make("prefix");
-    make("prefix/lib/mqbridge/plugins");
+    const std::string installed = std::string("prefix/").append(plugins_below_prefix);
+    make(installed.c_str());
     o.data_home = make("data");
     make("data/mqbridge/plugins");
     std::vector<std::string> found;
     for (const search_place& place : search_places(o))
         found.push_back(fs::relative(place.directory, folder.dir).string() + (place.is_beside_binary ? " beside" : ""));
-    CHECK(found == std::vector<std::string>{"a", "b", "c", "d", "build/bin beside", "build/plugins beside", "prefix/lib/mqbridge/plugins",
-                                            "data/mqbridge/plugins"});
+    CHECK(found ==
+          std::vector<std::string>{"a", "b", "c", "d", "build/bin beside", "build/plugins beside", installed, "data/mqbridge/plugins"});
     folder.add("small", "x", "c");
     folder.add("small", "y", "a");
     o.plugin_files = {folder.add("small", "z", "elsewhere")};

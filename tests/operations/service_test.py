@@ -180,7 +180,8 @@ class Service(operations.Case):
         if os.geteuid() != 0:
             self.skipTest("needs root")
         prefix = self.folder / "prefix"
-        for source, directory in ((bridge.BINARY, "bin"), (bridge.PLUGINS / "libmqb_file.so", "lib/mqbridge/plugins")):
+        installed = (bridge.BUILD / "CMakeCache.txt").read_text().split("\nMQB_INSTALL_PKGLIBDIR:STRING=")[1].split()[0]
+        for source, directory in ((bridge.BINARY, "bin"), (bridge.PLUGINS / "libmqb_file.so", f"{installed}/plugins")):
             (prefix / directory).mkdir(parents=True)
             shutil.copy(source, prefix / directory)
         for path in (prefix, *prefix.rglob("*")):

@@ -10,3 +10,4 @@ mqb_add_python_test(docs.performance tooling/report_test.py)
 mqb_add_python_test(e2e.static_libraries tooling/libraries_test.py PLUGINS kafka) # its manifest installs curl
 mqb_add_python_test(e2e.workflows tooling/workflows_test.py)
 mqb_add_python_test(e2e.ci_plan tooling/plan_test.py)
+mqb_add_python_test(e2e.packaging tooling/packaging_test.py)
