@@ -199,7 +199,7 @@ private:
         if (is_default_ && value.is(json_kind::text))
             bytes = latin1_bytes(value.text);
         else if (what.logical == meaning::decimal)
-            bytes = decimal_bytes(what, value.text);
+            bytes = is_lenient_ || !value.text.starts_with('+') ? decimal_bytes(what, value.text) : std::nullopt;  // +49… suits a string
         else if (value.is(json_kind::text))
             bytes = bytes_of_string(what, value.text);
         if (!bytes || (what.kind == kind::fixed && std::ssize(*bytes) != what.size)) return false;
