@@ -1,5 +1,5 @@
 // The endpoints sqlx, postgres_cdc and mysql_cdc and the SQL stores, also under the schemes of its URLs.
-#include "input/consumer.hpp"
+#include "consumer.hpp"
 #include "output/publisher.hpp"
 #include "store.hpp"
 

@@ -1,6 +1,6 @@
 #include "store.hpp"
 
-#include "output/bulk.hpp"
+#include "sql/bulk.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 

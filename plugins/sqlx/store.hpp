@@ -1,7 +1,7 @@
 // A table of PostgreSQL or MariaDB as a store. Expiry uses the server's clock.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 #include <mqb/sdk/blocking_store.hpp>
 

@@ -3,7 +3,7 @@
 
 #include "event.hpp"
 #include "table_map.hpp"
-#include "value.hpp"
+#include "sql/value.hpp"
 
 namespace mqb::sqlx::binlog {
 

@@ -1,7 +1,7 @@
 // Decodes PostgreSQL's replication stream with version 1 of the pgoutput protocol ("Logical Replication Message Formats" in its manual).
 #pragma once
 
-#include "value.hpp"
+#include "sql/value.hpp"
 
 #include <optional>
 #include <unordered_map>

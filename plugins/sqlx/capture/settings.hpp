@@ -1,7 +1,7 @@
 // The options of the postgres_cdc endpoint.
 #pragma once
 
-#include "config.hpp"
+#include "options/config.hpp"
 #include "events/options.hpp"
 
 namespace mqb::sqlx {

@@ -1,7 +1,7 @@
 // Tells apart the histories in which one LSN means different transactions, for exactly-once delivery.
 #pragma once
 
-#include "input/transaction_stamps.hpp"
+#include "source/transaction_stamps.hpp"
 #include "slot.hpp"
 #include "stream_order.hpp"
 #include "wal_history.hpp"

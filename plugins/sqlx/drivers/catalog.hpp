@@ -1,7 +1,7 @@
 // Reads the definitions of tables from the catalogs of the servers.
 #pragma once
 
-#include "connection.hpp"
+#include "sql/connection.hpp"
 
 namespace mqb::sqlx {
 

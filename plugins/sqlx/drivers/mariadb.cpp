@@ -1,6 +1,6 @@
 // A MariaDB or MySQL connection on MariaDB Connector/C.
 #include "catalog.hpp"
-#include "mariadb_errors.hpp"
+#include "dialects/mariadb_errors.hpp"
 #include "mariadb_rows.hpp"
 
 #include <mqb/sdk/broker/url.hpp>

@@ -1,7 +1,7 @@
 // Reads the result of a prepared statement of MariaDB Connector/C.
 #pragma once
 
-#include "connection.hpp"
+#include "sql/connection.hpp"
 
 #include <mysql.h>
 

@@ -1,7 +1,7 @@
 // Gives a session the server's own text for intervals and CHAR values, on which payloads and message ids of table endpoints depend.
 #pragma once
 
-#include "connection.hpp"
+#include "sql/connection.hpp"
 
 namespace mqb::sqlx {
 

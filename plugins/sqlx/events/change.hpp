@@ -1,7 +1,7 @@
 // A captured change, independent of the server that logged it and of the format that delivers it.
 #pragma once
 
-#include "value.hpp"
+#include "sql/value.hpp"
 
 #include <mqb/sdk/metadata.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "change.hpp"
-#include "input/backlog.hpp"
+#include "source/backlog.hpp"
 #include "options.hpp"
 
 #include <memory>

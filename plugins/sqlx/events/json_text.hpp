@@ -1,7 +1,7 @@
 // Small steps of writing JSON into a string.
 #pragma once
 
-#include "value.hpp"
+#include "sql/value.hpp"
 
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/text.hpp>

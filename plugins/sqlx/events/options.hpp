@@ -1,7 +1,7 @@
 // The options that decide which messages a capture delivers for a change.
 #pragma once
 
-#include "filter_warning.hpp"
+#include "options/filter_warning.hpp"
 
 #include <mqb/sdk/option.hpp>
 

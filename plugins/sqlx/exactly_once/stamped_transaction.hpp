@@ -1,7 +1,7 @@
 // Commits rows together with the stamps of their messages, and leaves out the messages that the database already has.
 #pragma once
 
-#include "guarded_transaction.hpp"
+#include "sql/guarded_transaction.hpp"
 #include "id_table.hpp"
 #include "log_table.hpp"
 

@@ -1,7 +1,7 @@
 // What the two tables of stamps have in common.
 #pragma once
 
-#include "output/bulk.hpp"
+#include "sql/bulk.hpp"
 
 #include <mqb/sdk/stamp.hpp>
 

@@ -1,7 +1,7 @@
 // Where a cursor is saved: a table of the source database or of another one, a file, or a store of the host.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "support/checkpoint.hpp"
 
 namespace mqb::sqlx {

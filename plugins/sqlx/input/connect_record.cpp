@@ -1,7 +1,7 @@
 #include "connect_record.hpp"
 
 #include "events/json_text.hpp"
-#include "schema/sql_type.hpp"
+#include "sql/sql_type.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
 

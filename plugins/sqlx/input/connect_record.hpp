@@ -1,7 +1,7 @@
 // Writes rows as Kafka Connect's JDBC source and JSON converter do.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "events/debezium/value_writer.hpp"
 
 #include <set>

@@ -1,7 +1,7 @@
 // Reads a table in the order of an increasing column, without changing it.
 #pragma once
 
-#include "backlog.hpp"
+#include "source/backlog.hpp"
 #include "checkpoint.hpp"
 #include "support/duplicate_bound.hpp"
 #include "table_rows.hpp"

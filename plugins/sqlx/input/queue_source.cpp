@@ -1,6 +1,6 @@
 #include "queue_source.hpp"
 
-#include "output/query_template.hpp"
+#include "sql/query_template.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "connect_record.hpp"
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
 

@@ -1,7 +1,7 @@
 // Reads all rows of a table or view, once or at an interval.
 #pragma once
 
-#include "backlog.hpp"
+#include "source/backlog.hpp"
 #include "table_rows.hpp"
 
 #include <cstdio>

@@ -1,7 +1,7 @@
 // Notices that the table under a cursor was recreated or restored, so that its numbers may be assigned a second time.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "support/checkpoint.hpp"
 
 namespace mqb::sqlx {

@@ -5,7 +5,7 @@
 // InnoDB does not, but makes a locking read wait for the uncommitted rows in its range.
 #pragma once
 
-#include "source.hpp"
+#include "source/source.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 

@@ -1,7 +1,7 @@
 // Change capture from MySQL and MariaDB: the changes in the binary log, and snapshots beside them.
 #pragma once
 
-#include "input/source.hpp"
+#include "source/source.hpp"
 #include "settings.hpp"
 
 namespace mqb::sqlx::mysql {

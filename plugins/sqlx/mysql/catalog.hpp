@@ -2,7 +2,7 @@
 #pragma once
 
 #include "binlog/table_map.hpp"
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "events/change.hpp"
 
 namespace mqb::sqlx::mysql {

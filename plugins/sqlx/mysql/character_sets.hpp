@@ -1,7 +1,7 @@
 // Converts text from the server's character sets to UTF-8. Errors: as for connection.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 #include <map>
 #include <unordered_map>

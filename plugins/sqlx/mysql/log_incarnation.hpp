@@ -1,7 +1,7 @@
 // Tells apart the histories in which one GTID means different transactions, for exactly-once delivery.
 #pragma once
 
-#include "input/transaction_stamps.hpp"
+#include "source/transaction_stamps.hpp"
 #include "session.hpp"
 
 namespace mqb::sqlx::mysql {

@@ -1,6 +1,6 @@
 #include "log_link.hpp"
 
-#include "drivers/mariadb_errors.hpp"
+#include "dialects/mariadb_errors.hpp"
 
 #include <mqb/sdk/thread.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "binlog/gtid.hpp"
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 namespace mqb::sqlx::mysql {
 

@@ -1,7 +1,7 @@
 #include "settings.hpp"
 
 #include "binlog/gtid.hpp"
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "support/checkpoint.hpp"
 
 #include <mqb/sdk/broker/url.hpp>

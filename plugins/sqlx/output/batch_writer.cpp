@@ -2,8 +2,8 @@
 
 #include "drivers/early_commit.hpp"
 #include "exactly_once/stamped_transaction.hpp"
-#include "input/source.hpp"
-#include "query_kind.hpp"
+#include "source/source.hpp"
+#include "sql/query_kind.hpp"
 
 #include <set>
 

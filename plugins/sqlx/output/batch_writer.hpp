@@ -2,7 +2,7 @@
 #pragma once
 
 #include "batch_limit.hpp"
-#include "bulk.hpp"
+#include "sql/bulk.hpp"
 
 namespace mqb::sqlx {
 

@@ -1,7 +1,7 @@
 // What an output needs to know about its database, beyond the description of a table.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 namespace mqb::sqlx {
 

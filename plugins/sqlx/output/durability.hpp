@@ -1,7 +1,7 @@
 // Makes the commits of an output survive a crash of the database.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 namespace mqb::sqlx {
 

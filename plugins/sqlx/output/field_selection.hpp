@@ -1,8 +1,8 @@
 // Chooses the fields of a row by the options `fields` and `key_from`.
 #pragma once
 
-#include "config.hpp"
-#include "json_fields.hpp"
+#include "options/config.hpp"
+#include "sql/json_fields.hpp"
 #include "outgoing.hpp"
 
 namespace mqb::sqlx {

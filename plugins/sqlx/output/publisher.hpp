@@ -2,7 +2,7 @@
 #pragma once
 
 #include "exactly_once/stamped_transaction.hpp"
-#include "query_template.hpp"
+#include "sql/query_template.hpp"
 #include "support/ordered_publisher.hpp"
 #include "table_mapper.hpp"
 #include "table_names.hpp"

@@ -1,7 +1,7 @@
 // Assigns the fields of a JSON object to the columns of a table.
 #pragma once
 
-#include "json_fields.hpp"
+#include "sql/json_fields.hpp"
 #include "schema/field_converter.hpp"
 #include "table_statements.hpp"
 

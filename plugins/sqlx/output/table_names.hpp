@@ -1,7 +1,7 @@
 // Decides which table a message may be written to.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "outgoing.hpp"
 
 namespace mqb::sqlx {

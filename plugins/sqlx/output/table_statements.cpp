@@ -1,6 +1,6 @@
 #include "table_statements.hpp"
 
-#include "drivers/mariadb_errors.hpp"
+#include "dialects/mariadb_errors.hpp"
 
 namespace mqb::sqlx {
 

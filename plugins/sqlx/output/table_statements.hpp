@@ -1,7 +1,7 @@
 // The SQL that writes rows to one table.
 #pragma once
 
-#include "bulk.hpp"
+#include "sql/bulk.hpp"
 
 #include <map>
 

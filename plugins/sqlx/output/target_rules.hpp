@@ -1,7 +1,7 @@
 // Warns of the triggers, cascades and missing privileges that can stop a mirror or make it differ from its source.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 #include <mqb/sdk/host.hpp>
 

@@ -1,6 +1,6 @@
 #include "cascades.hpp"
 
-#include "type_mapping.hpp"
+#include "sql/type_mapping.hpp"
 
 namespace mqb::sqlx::schema {
 

@@ -1,9 +1,9 @@
 #include "field_converter.hpp"
 
-#include "capacity.hpp"
-#include "literals.hpp"
-#include "postgres_text.hpp"
-#include "scanner.hpp"
+#include "sql/capacity.hpp"
+#include "sql/literals.hpp"
+#include "dialects/postgres_text.hpp"
+#include "sql/scanner.hpp"
 
 #include <bit>
 #include <bitset>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "changes/change.hpp"
-#include "drivers/connection.hpp"
-#include "output/json_fields.hpp"
-#include "sql_type.hpp"
+#include "sql/connection.hpp"
+#include "sql/json_fields.hpp"
+#include "sql/sql_type.hpp"
 
 #include <set>
 

@@ -1,6 +1,6 @@
 #include "source_table.hpp"
 
-#include "output/json_fields.hpp"
+#include "sql/json_fields.hpp"
 
 namespace mqb::sqlx::schema {
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "changes/change.hpp"
-#include "drivers/connection.hpp"
-#include "sql_type.hpp"
+#include "sql/connection.hpp"
+#include "sql/sql_type.hpp"
 
 #include <map>
 

@@ -1,9 +1,9 @@
 #include "table_builder.hpp"
 
-#include "capacity.hpp"
+#include "sql/capacity.hpp"
 #include "cascades.hpp"
 #include "events/change.hpp"
-#include "type_mapping.hpp"
+#include "sql/type_mapping.hpp"
 
 namespace mqb::sqlx::schema {
 

@@ -1,7 +1,7 @@
 // Decides how a table is created or extended so that it holds a message.
 #pragma once
 
-#include "output/json_fields.hpp"
+#include "sql/json_fields.hpp"
 #include "source_table.hpp"
 #include "table_editor.hpp"
 

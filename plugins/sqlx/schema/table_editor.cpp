@@ -1,8 +1,8 @@
 #include "table_editor.hpp"
 
-#include "literals.hpp"
-#include "scanner.hpp"
-#include "type_mapping.hpp"
+#include "sql/literals.hpp"
+#include "sql/scanner.hpp"
+#include "sql/type_mapping.hpp"
 
 namespace mqb::sqlx::schema {
 

@@ -1,8 +1,8 @@
 // Runs and logs the statements that create and alter tables.
 #pragma once
 
-#include "drivers/connection.hpp"
-#include "sql_type.hpp"
+#include "sql/connection.hpp"
+#include "sql/sql_type.hpp"
 
 namespace mqb::sqlx::schema {
 

@@ -1,7 +1,7 @@
 // What the snapshot engine needs from the capture that runs it.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "events/change.hpp"
 
 namespace mqb::sqlx::snapshots {

@@ -1,6 +1,6 @@
 #include "progress.hpp"
 
-#include "value.hpp"
+#include "sql/value.hpp"
 
 #include <mqb/sdk/json.hpp>
 

@@ -1,7 +1,7 @@
 // Decides whether an error of MariaDB or MySQL concerns a row, the configuration or the state of the server.
 #pragma once
 
-#include "connection.hpp"
+#include "sql/connection.hpp"
 
 namespace mqb::sqlx {
 

@@ -1,7 +1,7 @@
 // A read view on PostgreSQL, which lists the transactions that it does not show.
-#include "capture/pgoutput.hpp"
+#include "pgoutput.hpp"
 #include "drivers/postgres.hpp"
-#include "read_view.hpp"
+#include "snapshot/read_view.hpp"
 
 namespace mqb::sqlx::snapshots {
 

@@ -1,7 +1,7 @@
 // A row that keeps a MySQL or MariaDB output from starting until an operator deletes it.
 #pragma once
 
-#include "state_table.hpp"
+#include "exactly_once/state_table.hpp"
 
 namespace mqb::sqlx {
 

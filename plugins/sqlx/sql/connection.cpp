@@ -1,6 +1,6 @@
 #include "connection.hpp"
 
-#include "postgres.hpp"
+#include "drivers/postgres.hpp"
 
 #include <mqb/sdk/broker/failover.hpp>
 

@@ -1,7 +1,7 @@
 // Chooses the target's type for a source's type or a JSON value.
 #pragma once
 
-#include "source_table.hpp"
+#include "schema/source_table.hpp"
 
 namespace mqb::sqlx::schema {
 

@@ -1,7 +1,7 @@
 // A statement from the route file, in which each token is a bound parameter.
 #pragma once
 
-#include "config.hpp"
+#include "options/config.hpp"
 #include "json_fields.hpp"
 
 #include <mqb/sdk/host.hpp>

@@ -1,9 +1,9 @@
 #include "consumer.hpp"
 
 #include "capture/change_source.hpp"
-#include "cursor_source.hpp"
+#include "input/cursor_source.hpp"
 #include "mysql/capture_source.hpp"
-#include "queue_source.hpp"
+#include "input/queue_source.hpp"
 #include "snapshot/engine.hpp"
 
 namespace mqb::sqlx {

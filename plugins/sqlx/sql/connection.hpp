@@ -1,7 +1,7 @@
 // What the three database drivers have in common.
 #pragma once
 
-#include "config.hpp"
+#include "options/config.hpp"
 #include "support/interrupter.hpp"
 #include "value.hpp"
 

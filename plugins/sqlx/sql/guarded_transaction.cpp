@@ -1,7 +1,7 @@
 #include "guarded_transaction.hpp"
 
-#include "drivers/mariadb_errors.hpp"
-#include "output/query_kind.hpp"
+#include "dialects/mariadb_errors.hpp"
+#include "query_kind.hpp"
 
 #include <mysql.h>
 

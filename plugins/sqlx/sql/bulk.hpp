@@ -1,7 +1,7 @@
 // The rows of one transaction, and the statements that write them.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "connection.hpp"
 
 #include <memory_resource>
 

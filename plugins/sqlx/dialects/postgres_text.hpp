@@ -1,7 +1,7 @@
 // Finds the digits that PostgreSQL drops from money, intervals, and arrays or ranges in their text form.
 #pragma once
 
-#include "sql_type.hpp"
+#include "sql/sql_type.hpp"
 
 namespace mqb::sqlx::schema {
 

@@ -1,8 +1,8 @@
 // A read view on MySQL or MariaDB.
 #include "binlog/gtid.hpp"
-#include "drivers/mariadb_errors.hpp"
+#include "dialects/mariadb_errors.hpp"
 #include "drivers/mariadb_rows.hpp"
-#include "read_view.hpp"
+#include "snapshot/read_view.hpp"
 
 namespace mqb::sqlx::snapshots {
 

@@ -1,7 +1,7 @@
 // A column type, parsed from the text that a catalog or a message gives.
 #pragma once
 
-#include "config.hpp"
+#include "options/config.hpp"
 #include "value.hpp"
 
 namespace mqb::sqlx::schema {

@@ -1,8 +1,8 @@
 #include "postgres_text.hpp"
 
-#include "capacity.hpp"
-#include "literals.hpp"
-#include "scanner.hpp"
+#include "sql/capacity.hpp"
+#include "sql/literals.hpp"
+#include "sql/scanner.hpp"
 
 #include <cctype>
 #include <numeric>

@@ -1,7 +1,7 @@
 // A transaction that a frozen host cannot keep open, and that notices writes which a rollback would not undo.
 #pragma once
 
-#include "scope_block.hpp"
+#include "dialects/scope_block.hpp"
 
 #include <mqb/sdk/host.hpp>
 

@@ -3,7 +3,7 @@
 
 #include "capture/settings.hpp"
 #include "mysql/settings.hpp"
-#include "source.hpp"
+#include "source/source.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/promises.hpp>

@@ -1,7 +1,7 @@
 // What the text of an insert_query tells about its effects.
 #pragma once
 
-#include "config.hpp"
+#include "options/config.hpp"
 #include "value.hpp"
 
 namespace mqb::sqlx {

@@ -1,9 +1,9 @@
-#include "config.hpp"
+#include "options/config.hpp"
 
 #include "capture/settings.hpp"
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 #include "input/checkpoint.hpp"
-#include "output/query_template.hpp"
+#include "sql/query_template.hpp"
 
 #include <mqb/sdk/broker/failover.hpp>
 

@@ -1,7 +1,7 @@
 // One way to read from a database: a queue table, a cursor or change capture. A source outlives its connections.
 #pragma once
 
-#include "drivers/connection.hpp"
+#include "sql/connection.hpp"
 
 #include <mqb/sdk/batch.hpp>
 #include <mqb/sdk/checkpoint_control.hpp>
