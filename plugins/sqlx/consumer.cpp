@@ -2,8 +2,8 @@
 
 #include "capture/change_source.hpp"
 #include "input/cursor_source.hpp"
-#include "mysql/capture_source.hpp"
 #include "input/queue_source.hpp"
+#include "mysql/capture_source.hpp"
 #include "snapshot/engine.hpp"
 
 namespace mqb::sqlx {
@@ -17,7 +17,7 @@ bool reads_only_changes(const auto& settings) {
 
 }  // namespace
 
-consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made) {
+consumer::consumer(const sdk::context& made, const endpoint_config& with) : broker::consumer<receipt>(made) {
     with.warn_of_server_risks(host());
     if (with.publication)
         source_ = std::make_unique<change_source>(made, with.as_capture());
@@ -37,7 +37,7 @@ consumer::consumer(const sdk::context& context, const mysql::capture_settings& s
     settings.warn_of_server_risks(host());
 }
 
-sdk::promises consumer::promise(const config& with) {
+sdk::promises consumer::promise(const endpoint_config& with) {
     if (with.publication) return promise(with.as_capture());
     sdk::promises all;
     if (with.reread_interval_ms) return all.acknowledges(sdk::settles::prefix).stable_identity();
@@ -48,7 +48,8 @@ sdk::promises consumer::promise(const config& with) {
     }
     all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.cursor_id) all.keeps_position();
-    const bool skips_late_commits = dialect_of(with.url) == dialect::mariadb && !with.single_writer && !with.connect_record;
+    const bool skips_late_commits =
+        dialect_of(with.url).traits.writers == writer_detection::locking_read && !with.single_writer && !with.connect_record;
     return skips_late_commits ? all.clear(MQB_ACKNOWLEDGES) : all;
 }
 

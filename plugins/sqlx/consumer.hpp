@@ -1,7 +1,7 @@
 // The input of all endpoints, which reads through the source that the configuration selects.
 #pragma once
 
-#include "capture/settings.hpp"
+#include "endpoint_config.hpp"
 #include "mysql/settings.hpp"
 #include "source/source.hpp"
 
@@ -12,11 +12,11 @@ namespace mqb::sqlx {
 
 class consumer final : public broker::consumer<receipt> {
 public:
-    consumer(const sdk::context& made, const config& with);
+    consumer(const sdk::context& made, const endpoint_config& with);
     consumer(const sdk::context& made, const capture_config& with);
     consumer(const sdk::context& context, const mysql::capture_settings& settings);
     ~consumer() override { stop(); }
-    static sdk::promises promise(const config& with);
+    static sdk::promises promise(const endpoint_config& with);
     static sdk::promises promise(const capture_config& with);
     static sdk::promises promise(const mysql::capture_settings& settings);
 

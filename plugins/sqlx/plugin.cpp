@@ -9,7 +9,7 @@
 using namespace mqb::sqlx;
 
 template <mqb::sdk::fixed_text Name>
-using table_endpoint = mqb::sdk::offer_endpoint<Name, config, consumer, publisher>;
+using table_endpoint = mqb::sdk::offer_endpoint<Name, endpoint_config, consumer, publisher>;
 template <mqb::sdk::fixed_text Name>
 using capture_endpoint = mqb::sdk::offer_endpoint<Name, capture_config, consumer>;
 template <mqb::sdk::fixed_text Name>

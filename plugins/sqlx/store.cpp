@@ -21,7 +21,7 @@ std::uint64_t remaining_ns(std::int64_t expires_at, std::int64_t now) noexcept {
 // The default table is named after the route, whose name may have any characters.
 store_config store_config::resolved() const {
     store_config out = *this;
-    if (dialect_of(url) == dialect::sqlite) throw sdk::bad_config("url: write an SQLite store as sqlite://FILE");
+    if (!dialect_of(url).traits.is_server) throw sdk::bad_config("url: write an SQLite store as sqlite://FILE");
     check_server();
     std::tie(out.url, out.table) = split_table_url(url);
     if (out.table.empty()) out.table = table.starts_with("mqb_") ? derived_table_name(table) : table;
@@ -44,9 +44,7 @@ void store::connect() {
         if (was_connected) throw sdk::retry_later(error.what());  // a login is refused for a while when its password is replaced
         throw;
     }
-    const std::string_view bytes = database_->language == dialect::postgres
-                                       ? "entry_key BYTEA PRIMARY KEY, entry_value BYTEA NOT NULL"
-                                       : "entry_key VARBINARY(3000) PRIMARY KEY, entry_value LONGBLOB NOT NULL";
+    const std::string_view bytes = database_->language.text.store_entry_columns;
     const table_description found =
         database_->create_table(place.table, sdk::join(bytes, ", version BIGINT NOT NULL, expires_at BIGINT"), "expires_at");
     if (found.find("entry_key") == nullptr)
@@ -55,9 +53,7 @@ void store::connect() {
 }
 
 std::int64_t store::server_time() {
-    const text_rows now = database_->rows(database_->sql(database_->language == dialect::postgres
-                                                             ? "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint"
-                                                             : "SELECT CAST(UNIX_TIMESTAMP(NOW(3)) * 1000 AS SIGNED)"));
+    const text_rows now = database_->rows(database_->sql(database_->language.text.store_clock_query));
     return broker::number_in<std::int64_t>(now.at(0).at(0)).value_or(0);
 }
 
@@ -129,7 +125,7 @@ void store::write(entries accepted, const stored_rows& found, std::int64_t now, 
     const std::string key[] = {"entry_key"}, others[] = {"entry_value", "version", "expires_at"};
     const auto inserting = std::make_shared<const row_shape>(row_shape{row_shape::form::multi, insert});
     const auto replacing =
-        std::make_shared<const row_shape>(row_shape{row_shape::form::multi, insert, database_->upsert_clause(key, others)});
+        std::make_shared<const row_shape>(row_shape{row_shape::form::multi, insert, database_->language.upsert_clause(key, others)});
     bulk inserts(database_->language), updates(database_->language);
     std::vector<value> removed;
     for (const sdk::store_entry& entry : accepted) {
@@ -177,11 +173,7 @@ void store::idle() {
 void store::remove_expired() {
     const std::string now = std::to_string(server_time());
     statement removal = database_->sql(sdk::join("DELETE FROM ", table_, " WHERE "));
-    if (database_->language == dialect::postgres)
-        removal << "entry_key IN (SELECT entry_key FROM " << table_ << " WHERE expires_at <= " << value{type::integer, now}
-                << " LIMIT 100000 FOR UPDATE SKIP LOCKED)";
-    else
-        removal << "expires_at <= " << value{type::integer, now} << " LIMIT 100000";
+    database_->language.append_expiry_condition(removal, table_, {type::integer, now});
     database_->query(removal);
 }
 

@@ -1,7 +1,7 @@
 // A table of PostgreSQL or MariaDB as a store. Expiry uses the server's clock.
 #pragma once
 
-#include "sql/connection.hpp"
+#include "drivers/drivers.hpp"
 
 #include <mqb/sdk/blocking_store.hpp>
 

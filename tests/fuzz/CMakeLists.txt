@@ -32,26 +32,9 @@ endif()
 if(TARGET mqb_connect)
     mqb_add_fuzz(connect_records RUNS 30000 LIBS mqb::connect)
 endif()
-add_library(sqlx_headers INTERFACE)
-target_include_directories(sqlx_headers INTERFACE "${PROJECT_SOURCE_DIR}/plugins/sqlx" "${PROJECT_SOURCE_DIR}/sdk/lib")
-find_package(ZLIB REQUIRED)
-find_library(MQB_zstd_LIBRARY zstd REQUIRED)
-file(GLOB binlog_sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/plugins/sqlx/binlog/*.cpp")
-mqb_add_fuzz(binlog SOURCES ${binlog_sources} LIBS mqb::sdk sqlx_headers ZLIB::ZLIB ${MQB_zstd_LIBRARY})
-mqb_add_fuzz(pgoutput SOURCES ../../plugins/sqlx/capture/pgoutput.cpp ../../plugins/sqlx/value.cpp LIBS mqb::sdk sqlx_headers)
-mqb_add_fuzz(snapshot_progress LIBS mqb::sdk sqlx_headers
-    SOURCES ../../plugins/sqlx/snapshot/progress.cpp ../../plugins/sqlx/value.cpp)
-mqb_add_fuzz(debezium_values RUNS 30000 LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES ../../plugins/sqlx/value.cpp
-    ../../plugins/sqlx/events/debezium/geometry.cpp ../../plugins/sqlx/events/debezium/numeric.cpp
-    ../../plugins/sqlx/events/debezium/temporal.cpp ../../plugins/sqlx/events/debezium/value_writer.cpp)
-mqb_add_fuzz(sql_text LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES ../../plugins/sqlx/output/json_fields.cpp
-    ../../plugins/sqlx/output/query_template.cpp ../../plugins/sqlx/value.cpp)
 if(TARGET mqb_changes)
     mqb_add_fuzz(changes RUNS 30000 LIBS mqb::changes)
 endif()
-mqb_add_fuzz(sql_types RUNS 30000 LIBS mqb::sdk simdjson::simdjson sqlx_headers SOURCES ../../plugins/sqlx/value.cpp
-    ../../plugins/sqlx/output/json_fields.cpp ../../plugins/sqlx/schema/capacity.cpp ../../plugins/sqlx/schema/literals.cpp
-    ../../plugins/sqlx/schema/postgres_text.cpp ../../plugins/sqlx/schema/source_table.cpp ../../plugins/sqlx/schema/sql_type.cpp)
 if(TARGET mqb_code_page)
     mqb_add_fuzz(code_pages RUNS 20000 LIBS mqb::code_page)
 endif()

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "event.hpp"
-#include "table_map.hpp"
 #include "sql/value.hpp"
+#include "table_map.hpp"
 
 namespace mqb::sqlx::binlog {
 

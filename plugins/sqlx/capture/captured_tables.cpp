@@ -1,5 +1,6 @@
 #include "captured_tables.hpp"
 
+#include "postgres_view.hpp"
 #include "session.hpp"
 
 namespace mqb::sqlx {
@@ -11,6 +12,10 @@ captured_tables::captured_tables(sdk::host_ref host, const capture_config& setti
 
 std::unique_ptr<connection> captured_tables::connect_for_snapshot(support::interrupter& cancellation) {
     return open_capture_session(settings_, url_, postgres::role::reader, cancellation);
+}
+
+std::unique_ptr<snapshots::read_view> captured_tables::make_view(std::unique_ptr<connection> session, const std::string& exported) {
+    return snapshots::make_postgres_view(std::move(session), exported);
 }
 
 // A table is listed after its shape is recorded, so that either the listing or the next check shows an ALTER TABLE.

@@ -15,6 +15,7 @@ public:
                     capture_records& records);
 
     std::unique_ptr<connection> connect_for_snapshot(support::interrupter& cancellation) override;
+    std::unique_ptr<snapshots::read_view> make_view(std::unique_ptr<connection> session, const std::string& exported) override;
     std::vector<snapshots::listed_table> list_tables() override;
     bool shows_listed_tables(connection& database) override;
     std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override;

@@ -1,7 +1,7 @@
 // Reads the tables of a publication and their definitions from PostgreSQL's catalog. Errors: as for connection.
 #pragma once
 
-#include "sql/connection.hpp"
+#include "drivers/drivers.hpp"
 #include "pgoutput.hpp"
 #include "settings.hpp"
 #include "snapshot/capture.hpp"

@@ -101,10 +101,10 @@ void change_encoder::fetch_unchanged(const events::table_definition& table) {
     const std::string name = table_id{table.schema, table.name}.text();
     statement query = database_.sql("SELECT ");
     for (const std::size_t at : unchanged_)
-        query << (at == unchanged_.front() ? "" : ", ") << quote(dialect::postgres, table.columns[at].name);
+        query << (at == unchanged_.front() ? "" : ", ") << postgres_dialect().quote(table.columns[at].name);
     query << " FROM " << name;
     for (const std::size_t at : table.key)
-        query << (at == table.key.front() ? " WHERE " : " AND ") << quote(dialect::postgres, table.columns[at].name) << " = " << new_[at];
+        query << (at == table.key.front() ? " WHERE " : " AND ") << postgres_dialect().quote(table.columns[at].name) << " = " << new_[at];
     try {
         database_.query(query, [&](columns, values row) {
             for (std::size_t i = 0; i < unchanged_.size(); ++i) new_[unchanged_[i]] = {row[i].kind, scratch_[unchanged_[i]] = row[i].data};

@@ -167,7 +167,7 @@ void change_source::undo_creation() {
     engine_.reset();
     slot_.undo_creation(*database_);
     if (std::exchange(has_created_publication_, false))
-        database_->execute("DROP PUBLICATION " + quote(dialect::postgres, config_.publication));
+        database_->execute("DROP PUBLICATION " + postgres_dialect().quote(config_.publication));
     must_rewind_ = true;
 }
 

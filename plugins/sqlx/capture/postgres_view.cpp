@@ -1,7 +1,7 @@
-// A read view on PostgreSQL, which lists the transactions that it does not show.
-#include "pgoutput.hpp"
+#include "postgres_view.hpp"
+
 #include "drivers/postgres.hpp"
-#include "snapshot/read_view.hpp"
+#include "pgoutput.hpp"
 
 namespace mqb::sqlx::snapshots {
 
@@ -79,7 +79,7 @@ public:
 
     void begin_scan(columns selected, const std::string& from) override {
         std::vector<std::string> names;
-        for (const column& source : selected) names.push_back(quote(dialect::postgres, source.name));
+        for (const column& source : selected) names.push_back(postgres_dialect().quote(source.name));
         database().execute(sdk::join("DECLARE mqb_snapshot SCROLL CURSOR FOR SELECT ", joined(names), " FROM ", from));
         scanned_ = 0;
         page_ = {};

@@ -33,7 +33,7 @@ void create_publication(const capture_config& with, postgres& database) {
     for (const std::string& table : with.listed_tables()) tables.push_back(database.require_table(table).sql_name);
     // Generated columns would change the payloads of plain rows, but a table that is created from the column types needs them.
     const bool has_generated_columns = with.column_types && major_version(database) >= 18;
-    const std::string command = sdk::join("CREATE PUBLICATION ", quote(dialect::postgres, with.publication), " FOR ",
+    const std::string command = sdk::join("CREATE PUBLICATION ", postgres_dialect().quote(with.publication), " FOR ",
                                           tables.empty() ? "ALL TABLES" : "TABLE " + joined(tables), " WITH (publish_via_partition_root",
                                           has_generated_columns ? ", publish_generated_columns = stored)" : ")");
     try {

@@ -8,7 +8,7 @@ table_selection::table_selection(sdk::host_ref host, const capture_config& setti
     : host_(host), settings_(settings), database_(database) {
     if (!settings.names_tables()) return;
     std::vector<std::string> names;
-    for (const std::string& name : settings.listed_tables()) names.push_back(quote_table(dialect::postgres, name));
+    for (const std::string& name : settings.listed_tables()) names.push_back(postgres_dialect().quote_table(name));
     if (names.empty()) return;
     listed_ = joined(names, ",");
 

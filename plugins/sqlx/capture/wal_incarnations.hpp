@@ -1,8 +1,8 @@
 // Tells apart the histories in which one LSN means different transactions, for exactly-once delivery.
 #pragma once
 
-#include "source/transaction_stamps.hpp"
 #include "slot.hpp"
+#include "source/transaction_stamps.hpp"
 #include "stream_order.hpp"
 #include "wal_history.hpp"
 

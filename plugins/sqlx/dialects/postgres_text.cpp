@@ -7,7 +7,7 @@
 #include <cctype>
 #include <numeric>
 
-namespace mqb::sqlx::schema {
+namespace mqb::sqlx {
 
 namespace {
 
@@ -143,7 +143,7 @@ bool postgres_rounds_value(const sql_type& column_type, std::string_view text) {
     if (column_type.name == "money") return rounds_money(std::string(text));
     if (column_type.name == "interval") return rounds_interval(interval_step_us(column_type), std::string(text));
     const std::string_view bound = range_bound_type(column_type.name);
-    return !bound.empty() && postgres_rounds_elements(make_type(dialect::postgres, bound), text);
+    return !bound.empty() && postgres_rounds_elements(make_type(*column_type.language, bound), text);
 }
 
 bool postgres_rounds_elements(const sql_type& element_type, std::string_view literal) {
@@ -154,4 +154,4 @@ bool postgres_rounds_elements(const sql_type& element_type, std::string_view lit
     return false;
 }
 
-}  // namespace mqb::sqlx::schema
+}  // namespace mqb::sqlx

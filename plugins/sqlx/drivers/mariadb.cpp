@@ -1,6 +1,6 @@
 // A MariaDB or MySQL connection on MariaDB Connector/C.
-#include "catalog.hpp"
 #include "dialects/mariadb_errors.hpp"
+#include "drivers.hpp"
 #include "mariadb_rows.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
@@ -92,7 +92,7 @@ struct handshake_error : sql_error {
 class mariadb final : public connection {
 public:
     mariadb(const server_settings& with, const mariadb_address& server, access need, support::interrupter& cancellation)
-        : connection(dialect::mariadb), cancellation_(cancellation), settings_(with), server_(server) {
+        : connection(mariadb_dialect()), cancellation_(cancellation), settings_(with), server_(server) {
         static const int initialized = mysql_library_init(0, nullptr, nullptr);
         if (initialized == 0) handle_.reset(mysql_init(nullptr));
         if (!handle_) throw sdk::retry_later("cannot initialize MariaDB Connector/C");
@@ -170,8 +170,8 @@ public:
         };
         const text_rows found = rows(of_table("SELECT table_schema, table_name FROM information_schema.tables WHERE"));
         if (found.empty()) return {};
-        table_description out{quote_table(language, name), {}, {}, {}, {found[0][0], found[0][1]}};
-        out.version = version_of(version_query(language, out));
+        table_description out{language.quote_table(name), {}, {}, {}, {found[0][0], found[0][1]}};
+        out.version = version_of(language.version_query(out));
         const text_rows declared =
             rows(of_table("SELECT column_name, column_type, extra, is_nullable, column_default, "
                           "IF(column_default IS NULL, 'NO', 'YES'), collation_name FROM information_schema.columns WHERE")
@@ -221,7 +221,7 @@ private:
     // The kinds come from the metadata of a query, because MariaDB's catalog shows JSON as text.
     std::vector<column> describe_columns(const std::string& table, const text_rows& declared) {
         std::vector<std::string> names;
-        for (const auto& row : declared) names.push_back(quote(language, row[0]));
+        for (const auto& row : declared) names.push_back(language.quote(row[0]));
         const std::string probe = sdk::join("SELECT ", joined(names), " FROM ", table, " LIMIT 0");
         prepared_.clear();  // MySQL keeps the character sets that a statement's parameters had before an ALTER TABLE
         std::vector<column> described = result_columns(prepare(probe));
@@ -342,7 +342,7 @@ private:
     }
 
     void fetch(MYSQL_STMT* handle, const row_visitor& each) {
-        mariadb_rows result(handle, settings_.bits == "number");
+        mariadb_rows result(handle, settings_.bits == bit_format::number);
         for (auto state = result.fetch(); state != mariadb_rows::outcome::end; state = result.fetch()) {
             if (state == mariadb_rows::outcome::error) throw error_of(handle);
             library_row_ = result.library_row();

@@ -1,7 +1,6 @@
 #include "postgres.hpp"
 
 #include "catalog.hpp"
-#include "early_commit.hpp"
 
 #include <openssl/x509.h>
 
@@ -112,7 +111,7 @@ void check_postgres_url(const std::string& url) {
 }
 
 postgres::postgres(const server_settings& with, const std::string& url, role as, support::interrupter& cancellation)
-    : connection(dialect::postgres), cancellation_(cancellation),
+    : connection(postgres_dialect()), cancellation_(cancellation),
       timeout_(as == role::terminator ? with.connect_timeout_ms : with.query_timeout_ms), settings_(with), url_(url) {
     std::vector<const char*> keywords, settings;
     const auto set = [&](const char* keyword, const char* setting) { keywords.push_back(keyword), settings.push_back(setting); };
@@ -174,7 +173,7 @@ void postgres::configure_session(role as) {
 }
 
 void postgres::set_parameter(std::string_view name, std::string_view setting) {
-    const std::string assignment = sdk::join(name, " = ", string_constant(language, setting), "; ");
+    const std::string assignment = sdk::join(name, " = ", postgres_constant(setting), "; ");
     if (!is_pooled_) return execute("SET " + assignment);
     execute("SET LOCAL " + assignment);
     local_settings_ += "SET LOCAL " + assignment;
@@ -420,7 +419,7 @@ void postgres::start_pipeline(std::span<const statement> all, bool is_checked) {
     }
     require(PQenterPipelineMode(raw()));
     for (std::size_t i = 0; i < all.size(); ++i) send(all[i], *plans[i], i > 0 && plans[i] == plans[i - 1]);
-    const bool commits_early = all.front().sql == early_commit_sql;
+    const bool commits_early = all.front().sql == language.text.early_commit;
     require(commits_early ? PQpipelineSync(raw()) : PQsendFlushRequest(raw()));
     awaited_results_ = commits_early ? 0 : all.size();
 }
@@ -472,7 +471,7 @@ bool postgres::finish(bool waits) {
 void postgres::commit_after(std::span<const statement> checks) {
     limit_prepared();
     std::string commands;
-    for (const statement& check : checks) commands += sdk::join("EXECUTE ", quote(language, prepare_for(check, true).name), "; ");
+    for (const statement& check : checks) commands += sdk::join("EXECUTE ", language.quote(prepare_for(check, true).name), "; ");
     try {
         execute(commands + "COMMIT");
         must_commit_ = false;

@@ -1,7 +1,7 @@
 // A PostgreSQL connection on libpq. The socket is non-blocking, so that every wait has a timeout.
 #pragma once
 
-#include "sql/connection.hpp"
+#include "drivers.hpp"
 
 #include <libpq-fe.h>
 #include <unordered_map>

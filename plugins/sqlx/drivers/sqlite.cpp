@@ -1,5 +1,5 @@
 // A connection to an SQLite file.
-#include "catalog.hpp"
+#include "drivers.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
@@ -55,7 +55,7 @@ std::optional<double> exact_double(std::string_view text) {
 class sqlite final : public connection {
 public:
     sqlite(const sqlite_address& file, access need)
-        : connection(dialect::sqlite), name_(file.uri.substr(file.uri.starts_with("file://") ? 7 : 5)) {
+        : connection(sqlite_dialect()), name_(file.uri.substr(file.uri.starts_with("file://") ? 7 : 5)) {
         constexpr int lock_timeout_ms = 2000;  // a longer wait could not be cancelled
         const bool creates = file.mode == "rwc" || (file.mode.empty() && need == access::create);
         const int mode = file.mode == "ro" ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | (creates ? SQLITE_OPEN_CREATE : 0);
@@ -103,9 +103,9 @@ public:
     }
 
     std::optional<table_description> describe(std::string_view name) override {
-        table_description out{quote_table(language, name), {}, {}, {}, {{}, table_id::parse(name).name}};
+        table_description out{language.quote_table(name), {}, {}, {}, {{}, table_id::parse(name).name}};
         const value table{type::text, out.location.name};
-        out.version = rows(sql(version_query(language, out))).at(0).at(0);
+        out.version = rows(sql(language.version_query(out))).at(0).at(0);
         for (const auto& row :
              rows(sql("SELECT name, type, hidden, `notnull`, dflt_value, pk = 1 AND max(pk) OVER () = 1 FROM pragma_table_xinfo(")
                   << table << ") WHERE hidden <> 1 ORDER BY cid")) {

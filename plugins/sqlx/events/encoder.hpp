@@ -2,8 +2,8 @@
 #pragma once
 
 #include "change.hpp"
-#include "source/backlog.hpp"
 #include "options.hpp"
+#include "source/backlog.hpp"
 
 #include <memory>
 

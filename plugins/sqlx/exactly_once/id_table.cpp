@@ -12,34 +12,16 @@ sdk::stamp_hash hash_in_cell(value cell) {
     return hash;
 }
 
-std::string_view hash_column_type(dialect language) {
-    if (language == dialect::postgres) return "BYTEA";
-    return language == dialect::mariadb ? "BINARY(16)" : "BLOB";
-}
-
-std::string_view epoch_ms_query(dialect language) {
-    if (language == dialect::postgres) return "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint";
-    if (language == dialect::mariadb) return "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000";
-    return "SELECT CAST((julianday('now') - 2440587.5) * 86400000 AS INTEGER)";
-}
-
-row_shape id_row_shape(dialect language) {
+row_shape id_row_shape(const dialect& language) {
     const std::string target = sdk::join(id_table_name, " (id, digest, expires_ms)");
-    if (language == dialect::postgres) return {row_shape::form::copy, sdk::join("COPY ", target, " FROM STDIN")};
+    if (language.traits.has_copy) return {row_shape::form::copy, sdk::join("COPY ", target, " FROM STDIN")};
     return {row_shape::form::multi, sdk::join("INSERT INTO ", target, " VALUES ")};
-}
-
-std::string id_purge_sql(dialect language, std::int64_t now_ms, std::size_t limit) {
-    const std::string expired = sdk::join("FROM ", id_table_name, " WHERE expires_ms < ", now_ms, " ORDER BY expires_ms LIMIT ", limit);
-    if (language == dialect::mariadb) return "DELETE " + expired;
-    if (language == dialect::sqlite) return sdk::join("DELETE FROM ", id_table_name, " WHERE rowid IN (SELECT rowid ", expired, ')');
-    return sdk::join("DELETE FROM ", id_table_name, " WHERE ctid = ANY(ARRAY(SELECT ctid ", expired, " FOR UPDATE SKIP LOCKED))");
 }
 
 }  // namespace
 
 table_description id_table::create() {
-    const std::string_view hash = hash_column_type(database_.language);
+    const std::string_view hash = database_.language.text.hash_type;
     const std::string definition = sdk::join("id ", hash, " PRIMARY KEY, digest ", hash, " NOT NULL, expires_ms BIGINT NOT NULL");
     return database_.create_table(id_table_name, definition, "expires_ms");
 }
@@ -54,7 +36,7 @@ id_table::entry& id_table::entry_of(const sdk::id_claim& claim) {
 }
 
 std::int64_t id_table::read_clock() {
-    const text_rows time = database_.rows(database_.sql(epoch_ms_query(database_.language)));
+    const text_rows time = database_.rows(database_.sql(database_.language.text.epoch_ms_query));
     return broker::number_in<std::int64_t>(time.at(0).at(0)).value();
 }
 
@@ -62,19 +44,10 @@ void id_table::load() {
     if (entries_.empty()) return;
     now_ms_ = read_clock();
     const std::string selection = sdk::join("SELECT id, digest, expires_ms FROM ", id_table_name, " WHERE id ");
-    if (database_.language != dialect::postgres) {
-        std::vector<value> ids;
-        ids.reserve(entries_.size());
-        for (const auto& [id, known] : entries_) ids.push_back(cell_of_hash(id));
-        return for_each_key_list(ids, [&](values keys) { load_rows(database_.sql(selection + "IN ").in_list(keys)); });
-    }
-    std::string ids;
-    for (const auto& [id, known] : entries_) ids += sdk::view_of_hash(id);
-    statement query = database_.sql(selection);
-    query << "= ANY(ARRAY(SELECT substr(" << value{type::binary, ids}
-          << "::bytea, n, 16) FROM generate_series(1, length($1::bytea), 16) n))";
-    query.has_message_values = true;  // plans it each time: a plan for the empty table would scan the full one
-    load_rows(query);
+    std::vector<value> ids;
+    ids.reserve(entries_.size());
+    for (const auto& [id, known] : entries_) ids.push_back(cell_of_hash(id));
+    database_.language.for_each_hash_query(selection, ids, [this](const statement& query) { load_rows(query); });
 }
 
 void id_table::load_rows(const statement& query) {
@@ -123,7 +96,9 @@ void id_table::purge_if_due() {
     if (entries_.empty() || (now < next_purge_ && added_since_purge_ < step)) return;
     next_purge_ = now + std::chrono::seconds(1);
     const std::size_t limit = step + std::exchange(added_since_purge_, 0);
-    database_.execute(id_purge_sql(database_.language, read_clock(), limit));
+    const std::string expired =
+        sdk::join("FROM ", id_table_name, " WHERE expires_ms < ", read_clock(), " ORDER BY expires_ms LIMIT ", limit);
+    database_.execute(database_.language.limited_deletion(id_table_name, expired));
 }
 
 }  // namespace mqb::sqlx

@@ -31,7 +31,7 @@ log_table::log_table(sdk::host_ref host, connection& database, std::string scope
     : host_(host), database_(database), scope_(std::move(scope)) {}
 
 table_description log_table::create() {
-    const std::string_view binary = database_.language == dialect::postgres ? "BYTEA" : "LONGBLOB";
+    const std::string_view binary = database_.language.text.binary_type;
     const std::string definition = sdk::join("id VARCHAR(32) PRIMARY KEY, log_id VARCHAR(32), scope TEXT, log TEXT, incarnation TEXT, ",
                                              "positions ", binary, ", refused ", binary, ", written_ms BIGINT");
     return database_.create_table(log_table_name, definition, "log_id");
@@ -77,7 +77,7 @@ void log_table::lock_existing() {
         if (!state.stored) ids.push_back({type::text, id});
     for_each_key_list(ids, [this](values keys) {
         statement query = database_.sql(sdk::join("SELECT id, positions, refused FROM ", log_table_name, " WHERE id IN "));
-        query.in_list(keys) << (database_.language == dialect::sqlite ? "" : " ORDER BY id FOR UPDATE");
+        query.in_list(keys) << (database_.language.traits.has_row_locks ? " ORDER BY id FOR UPDATE" : "");
         for (const auto& row : database_.rows(query)) {
             positions stored{decode_positions(row.at(0), row.at(1)), {}};
             if (!row.at(2).empty()) stored.refused = decode_positions(row.at(0), row.at(2));
@@ -94,7 +94,7 @@ void log_table::insert(const std::string& id, const log_state& state) {
     statement insertion = database_.sql("INSERT INTO ");
     insertion << log_table_name << " (id, log_id, scope, log, incarnation, positions) VALUES (";
     for (const std::string& text : texts) insertion << value{type::text, text} << ", ";
-    insertion << value{type::binary, empty_set} << ")" << database_.upsert_clause(key, {});
+    insertion << value{type::binary, empty_set} << ")" << database_.language.upsert_clause(key, {});
     database_.query(insertion);
 }
 
@@ -113,7 +113,7 @@ void log_table::save() {
     const std::string now_ms = std::to_string(std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1));
     const auto upsert = std::make_shared<const row_shape>(
         row_shape{row_shape::form::multi, sdk::join("INSERT INTO ", log_table_name, " (id, positions, refused, written_ms) VALUES "),
-                  database_.upsert_clause(key, changed)});
+                  database_.language.upsert_clause(key, changed)});
     bulk rows(database_.language);
     for (auto& [id, state] : logs_) {
         if (state.current == state.stored) continue;

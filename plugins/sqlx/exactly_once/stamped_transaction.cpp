@@ -15,6 +15,10 @@ void access_stamps(const std::function<void()>& work) {
     }
 }
 
+guard_settings guard_settings_of(sdk::host_ref host, const config& options, const std::string& scope) {
+    return {host, options.stall_timeout_ms, options.max_destinations, options.insert_query.text, log_table_name, scope};
+}
+
 // The user of an insert_query may lack the privileges that describe() needs.
 std::optional<table_description> configured_table(const config& options, connection& database) {
     if (options.table.has_tokens()) return {};
@@ -27,12 +31,13 @@ std::optional<table_description> configured_table(const config& options, connect
 
 stamped_transaction::stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope,
                                          stamp_finder finder, bool retries_refused)
-    : host_(host), retries_refused_(retries_refused), transaction_(host, options, database, scope), logs_(host, database, scope),
+    : host_(host), retries_refused_(retries_refused),
+      transaction_(database.language.guard_transactions(database, guard_settings_of(host, options, scope))), logs_(host, database, scope),
       ids_(database, scope), find_stamp_(std::move(finder)), floor_skips_(host) {
-    if (const auto table = configured_table(options, database)) transaction_.require_transactional(table.value());
-    transaction_.require_transactional(logs_.create());
-    transaction_.require_transactional(ids_.create());
-    transaction_.require_unblocked();
+    if (const auto table = configured_table(options, database)) transaction_->require_transactional(table.value());
+    transaction_->require_transactional(logs_.create());
+    transaction_->require_transactional(ids_.create());
+    transaction_->require_unblocked();
 }
 
 void stamped_transaction::clear() noexcept {
@@ -52,7 +57,7 @@ void stamped_transaction::want(std::uint64_t ticket) {
 void stamped_transaction::lock_and_load() {
     access_stamps([this] {
         ids_.purge_if_due();
-        transaction_.begin();
+        transaction_->begin();
         logs_.lock();
         ids_.load();
     });
@@ -63,7 +68,7 @@ void stamped_transaction::begin(std::span<const bulk::row> rows) {
     const table_description* last_table = nullptr;
     for (const bulk::row& row : rows) {
         const table_description* const table = row.shape->table.get();
-        if (table != nullptr && table != last_table) transaction_.require_transactional(*table);
+        if (table != nullptr && table != last_table) transaction_->require_transactional(*table);
         last_table = table;
         if (candidates_.empty() || candidates_.back().ticket != row.ticket) want(row.ticket);
     }
@@ -110,7 +115,7 @@ void stamped_transaction::stop_at_reuse(const candidate& message) {
     logs_.revert();
     committed.mark_reused();
     access_stamps([this] { logs_.save(); });
-    transaction_.commit();
+    transaction_->commit();
     throw sdk::bad_config(sdk::reuse_error(committed, message.stamp));
 }
 
@@ -120,7 +125,7 @@ void stamped_transaction::commit() {
         logs_.save();
         ids_.save();
     });
-    transaction_.commit();
+    transaction_->commit();
     floor_skips_.commit();
 }
 

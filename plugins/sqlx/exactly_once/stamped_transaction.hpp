@@ -1,9 +1,10 @@
 // Commits rows together with the stamps of their messages, and leaves out the messages that the database already has.
 #pragma once
 
-#include "sql/guarded_transaction.hpp"
 #include "id_table.hpp"
 #include "log_table.hpp"
+#include "options/config.hpp"
+#include "sql/guarded_transaction.hpp"
 
 #include <mqb/sdk/skip_reports.hpp>
 
@@ -23,9 +24,9 @@ public:
 
     // Throws a rejected sql_error if a message is refused for its stamp, and bad_config if its log has reused positions.
     void begin(std::span<const bulk::row> rows);
-    void submit(std::span<statement> writes) { transaction_.submit(writes); }
+    void submit(std::span<statement> writes) { transaction_->submit(writes); }
     void commit();
-    void abandon(const sql_error& cause) { transaction_.abandon(cause); }
+    void abandon(const sql_error& cause) { transaction_->abandon(cause); }
 
     // These describe the rows of the last begin().
     [[nodiscard]] bool has_duplicates() const noexcept { return !duplicates_.empty(); }
@@ -52,7 +53,7 @@ private:
     sdk::host_ref host_;
     bool retries_refused_;
     bool has_reported_unproven_ = false;
-    guarded_transaction transaction_;
+    std::unique_ptr<guarded_transaction> transaction_;
     log_table logs_;
     id_table ids_;
     stamp_finder find_stamp_;

@@ -10,12 +10,6 @@ namespace mqb::sqlx {
 inline constexpr std::string_view log_table_name = "mqb_exactly_once";
 inline constexpr std::string_view id_table_name = "mqb_exactly_once_ids";
 
-// Calls `each` with consecutive parts of `keys` that fit into one statement.
-inline void for_each_key_list(values keys, const std::function<void(values)>& each) {
-    constexpr std::size_t max_keys = 512;
-    for (std::size_t first = 0; first < keys.size(); first += max_keys) each(keys.subspan(first, std::min(max_keys, keys.size() - first)));
-}
-
 // Throws bad_config if a privilege is missing. It changes no row.
 inline void try_state_permissions(connection& database) {
     for (const std::string_view table : {log_table_name, id_table_name}) {
@@ -33,7 +27,7 @@ inline void try_state_permissions(connection& database) {
 // Writes the rows within the open transaction.
 inline void write_state_rows(connection& database, bulk& rows) {
     if (rows.rows().empty()) return;
-    if (database.language == dialect::postgres) {
+    if (database.language.traits.has_pipelines) {
         database.submit(rows.statements());
         database.finish(true);
         return;

@@ -4,25 +4,6 @@ namespace mqb::sqlx {
 
 namespace {
 
-constexpr std::pair<type, std::string_view> position_tags[] = {{type::integer, "int:"},  {type::number, "number:"},
-                                                               {type::boolean, "bool:"}, {type::binary, "bytes:"},
-                                                               {type::null, "null:"},    {type::text, "text:"}};
-
-std::string encode_cell(value cell) {
-    const auto* const tag =
-        std::find_if(position_tags, std::end(position_tags) - 1, [&](const auto& one) { return one.first == cell.kind; });
-    return std::string(tag->second) + printable(cell);
-}
-
-owned_value decode_cell(std::string_view text) {
-    for (const auto& [kind, tag] : position_tags) {
-        if (!text.starts_with(tag)) continue;
-        owned_value cell({kind, text.substr(tag.size())});
-        if (kind != type::binary || cell.data.empty() || broker::decode_base64(text.substr(tag.size()), cell.data)) return cell;
-    }
-    throw sdk::bad_config(broker::quoted(text), " is not a cursor such as int:42 or text:2026-01-31");
-}
-
 bool is_integer_text(std::string_view text) { return broker::number_in<std::int64_t>(text) || broker::number_in<std::uint64_t>(text); }
 
 void validate_position(const std::string& position) {
@@ -84,7 +65,7 @@ public:
         if (!text) return database_.query(on_row("DELETE"));
         const std::string key[] = {"cursor_id"}, others[] = {"saved_position"};
         statement upsert = database_.sql(sdk::join("INSERT INTO ", sql_name_, " (cursor_id, saved_position) VALUES ("));
-        upsert << value{type::text, key_} << "," << value{type::text, *text} << ")" << database_.upsert_clause(key, others);
+        upsert << value{type::text, key_} << "," << value{type::text, *text} << ")" << database_.language.upsert_clause(key, others);
         database_.query(upsert);
     }
 
@@ -113,10 +94,7 @@ std::unique_ptr<connection> connect_to_cursor_database(const config& settings, c
 
 // The name of the database is the same after a failover, an upgrade or a move, unlike the server's address and identifier.
 std::string database_identity(connection& database) {
-    const char* query = "SELECT DATABASE()";
-    if (database.language == dialect::postgres) query = "SELECT current_database()::text";
-    if (database.language == dialect::sqlite) query = "SELECT file FROM pragma_database_list WHERE name = 'main'";
-    const std::filesystem::path name = database.rows(database.sql(query)).at(0).at(0);
+    const std::filesystem::path name = database.rows(database.sql(database.language.text.database_name_query)).at(0).at(0);
     return "database " + name.filename().string();
 }
 
@@ -149,35 +127,17 @@ void require_fitting_position(connection& source, const config& settings, const 
 
 }  // namespace
 
-std::string encode_position(values cells) {
-    if (cells.size() == 1) return encode_cell(cells.front());
-    std::string text = "row:";
-    for (const value& cell : cells) append_json_string(text += &cell == cells.data() ? '[' : ',', encode_cell(cell));
-    return text + ']';
-}
-
-std::vector<owned_value> decode_position(std::string_view text) {
-    std::vector<owned_value> cells;
-    try {
-        if (text.starts_with("row:"))
-            for (const sdk::json_value& one : sdk::parse_json(text.substr(4)).items) cells.push_back(decode_cell(one.text));
-    } catch (const sdk::json_error&) { cells.clear(); }
-    if (cells.empty() && !text.empty()) cells.push_back(decode_cell(text));
-    return cells;
-}
-
 std::string cursor_mismatch(connection& database, const table_description& table, const column& cursor, const std::string& position) {
     if (position.empty()) return {};
     const owned_value cell = decode_position(position).front();
     const std::string problem = sdk::join("the cursor ", broker::quoted(printable(cell.view())), " does not fit the column ",
                                           broker::quoted(cursor.name), " of ", table.sql_name, ": ");
-    // MariaDB would convert such a value silently. SQLite can store any value in any column.
-    if (database.language == dialect::mariadb) {
+    if (database.language.traits.coerces_comparisons) {
         if (cursor.kind == type::integer && !is_integer_text(cell.data)) return problem + "it is not an integer";
         if (cursor.kind == type::timestamp && cell.data.find('-') != 4)
             return problem + "it is not a time such as text:2026-01-31 10:00:00";
     }
-    statement comparison = database.sql(sdk::join("SELECT 1 FROM ", table.sql_name, " WHERE ", quote(database.language, cursor.name)));
+    statement comparison = database.sql(sdk::join("SELECT 1 FROM ", table.sql_name, " WHERE ", database.language.quote(cursor.name)));
     try {
         database.rows(comparison << " >= " << cell.view() << " LIMIT 0");
     } catch (const sql_error& error) {

@@ -1,15 +1,12 @@
 // Where a cursor is saved: a table of the source database or of another one, a file, or a store of the host.
 #pragma once
 
-#include "sql/connection.hpp"
+#include "drivers/drivers.hpp"
+#include "options/config.hpp"
+#include "sql/row_position.hpp"
 #include "support/checkpoint.hpp"
 
 namespace mqb::sqlx {
-
-// A position is the values of the ordering columns: "int:3" for one, and "row:" with a JSON array of those for several.
-std::string encode_position(values cells);
-// Throws bad_config.
-std::vector<owned_value> decode_position(std::string_view text);
 
 // Throws bad_config.
 void check_checkpoint_store(const config& settings);

@@ -18,12 +18,12 @@ jdbc_type jdbc_integer(std::int64_t bits) {
     return {jdbc_encoding::integer, bits <= 32 ? "int32" : "int64"};
 }
 
-// The connector maps only JDBC's NUMERIC, and MySQL's drivers report DECIMAL.
-jdbc_type jdbc_decimal(const schema::sql_type& declared, std::string_view mapping) {
-    const bool is_limited = declared.size != schema::unlimited;
+// The connector maps only JDBC's NUMERIC.
+jdbc_type jdbc_decimal(const sql_type& declared, std::string_view mapping) {
+    const bool is_limited = declared.size != unlimited;
     const std::int64_t digits = is_limited ? declared.size : 0;
     const int scale = is_limited ? static_cast<int>(declared.scale) : 0;
-    if (mapping != "none" && declared.language != dialect::mariadb && digits <= 18) {
+    if (mapping != "none" && declared.language->traits.has_jdbc_numeric && digits <= 18) {
         if (scale == 0) return jdbc_integer(digits * 10 / 3 + 2);
         if (mapping == "best_fit") return {jdbc_encoding::real, "double"};
     }
@@ -31,37 +31,23 @@ jdbc_type jdbc_decimal(const schema::sql_type& declared, std::string_view mappin
             sdk::join(R"("scale":")", scale, R"(","connect.decimal.precision":")", digits, '"')};
 }
 
-// Any other name is taken for an enum, which the driver reports as a string.
-bool has_no_jdbc_type(const schema::sql_type& declared) {
-    constexpr std::string_view names[] = {"interval", "inet",   "cidr",   "macaddr",  "macaddr8",  "point",  "line",
-                                          "lseg",     "box",    "path",   "polygon",  "circle",    "varbit", "tsvector",
-                                          "tsquery",  "pg_lsn", "hstore", "geometry", "geography", "ltree",  "vector"};
-    constexpr std::string_view range_bounds[] = {"int4", "int8", "num", "ts", "tstz", "date"};
-    const auto is_range_of = [&](std::string_view bound) {
-        return declared.name == sdk::join(bound, "range") || declared.name == sdk::join(bound, "multirange");
-    };
-    if (declared.language != dialect::postgres) return false;
-    return declared.is_array || std::ranges::count(names, declared.name) != 0 || std::ranges::any_of(range_bounds, is_range_of);
-}
-
 // Empty for a column that the connector leaves out.
-std::optional<jdbc_type> jdbc_type_of(const schema::sql_type& declared, std::string_view numeric_mapping) {
-    using schema::family;
-    const bool is_sqlite = declared.language == dialect::sqlite;
-    if (has_no_jdbc_type(declared)) return {};
-    if (is_sqlite && declared.name.find("int") != std::string::npos) return jdbc_integer(64);
+std::optional<jdbc_type> jdbc_type_of(const sql_type& declared, std::string_view numeric_mapping) {
+    const bool is_untyped = !declared.language->traits.enforces_types;
+    if (!declared.language->is_known_to_jdbc(declared)) return {};
+    if (is_untyped && declared.name.find("int") != std::string::npos) return jdbc_integer(64);
     if (declared.name == "boolean") return jdbc_type{jdbc_encoding::boolean, "boolean"};
     if (declared.name == "money") return jdbc_type{.kind = jdbc_encoding::real, .connect_type = "double", .is_money = true};
     if (declared.name == "year" || declared.group == family::date) return jdbc_type{jdbc_encoding::date, "int32", "Date"};
     switch (declared.group) {
         case family::integer: return jdbc_integer(declared.size * (declared.is_unsigned ? 2 : 1));
-        case family::decimal: return is_sqlite ? jdbc_type{jdbc_encoding::real, "double"} : jdbc_decimal(declared, numeric_mapping);
+        case family::decimal: return is_untyped ? jdbc_type{jdbc_encoding::real, "double"} : jdbc_decimal(declared, numeric_mapping);
         case family::real: return jdbc_type{jdbc_encoding::real, declared.size == 32 ? "float" : "double"};
         case family::binary: return jdbc_type{jdbc_encoding::base64, "bytes"};
         case family::time: return jdbc_type{jdbc_encoding::time, "int32", "Time", 3};
         case family::timestamp: return jdbc_type{jdbc_encoding::timestamp, "int64", "Timestamp", 3};
         case family::bits:
-            if (declared.language == dialect::mariadb) return jdbc_integer(8);
+            if (!declared.language->traits.has_bit_strings) return jdbc_integer(8);
             return declared.size == 1 ? jdbc_type{jdbc_encoding::boolean, "boolean"} : jdbc_type{};
         default: return jdbc_type{};
     }
@@ -92,12 +78,12 @@ bool loses_microseconds(const jdbc_type& target, std::string_view text) {
 
 }  // namespace
 
-void connect_record_encoder::adopt(dialect language, const table_description& table) {
+void connect_record_encoder::adopt(const dialect& language, const table_description& table) {
     fields_.clear();
     prefix_ = R"({"schema":{"type":"struct","fields":[)";
     for (const column& source : table.columns) {
         if (source.is_invisible) continue;
-        const std::optional<jdbc_type> target = jdbc_type_of(schema::type_of_column(language, source), settings_.numeric_mapping);
+        const std::optional<jdbc_type> target = jdbc_type_of(type_of_column(language, source), settings_.numeric_mapping);
         fields_.push_back({source.name, target});
         if (target)
             append_jdbc_schema(prefix_, source, target.value());

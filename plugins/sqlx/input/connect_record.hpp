@@ -1,8 +1,9 @@
 // Writes rows as Kafka Connect's JDBC source and JSON converter do.
 #pragma once
 
-#include "sql/connection.hpp"
 #include "events/debezium/value_writer.hpp"
+#include "options/config.hpp"
+#include "sql/connection.hpp"
 
 #include <set>
 
@@ -14,7 +15,7 @@ public:
     // `settings` must outlive it.
     connect_record_encoder(sdk::host_ref host, const config& settings) : host_(host), settings_(settings) {}
 
-    void adopt(dialect language, const table_description& table);
+    void adopt(const dialect& language, const table_description& table);
     // Valid until the next call. Throws disconnected if the row has other columns than the table, and bad_config for a value that
     // its Connect type cannot hold.
     std::string_view encode(columns names, values row);

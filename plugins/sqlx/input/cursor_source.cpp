@@ -35,7 +35,7 @@ void cursor_source::open() {
         throw sdk::bad_config("cursor_column: the table ", table.sql_name, " has no column ",
                               broker::quoted(config_.cursor_column.value_or("")));
     table_ = table.sql_name;
-    is_distant_ = is_distant_postgres(*database_);
+    is_distant_ = is_distant(*database_);
     page_.set_distant(is_distant_);
     rows_.open(*database_, table);
     choose_order(table, *cursor);
@@ -101,16 +101,14 @@ void cursor_source::try_permissions() {
 }
 
 void cursor_source::choose_order(const table_description& table, const column& cursor) {
-    order_ = {quote(database_->language, cursor.name)};
+    order_ = {database_->language.quote(cursor.name)};
     is_order_unique_ = std::ranges::find(table.unique_keys, std::vector{cursor.name}) != table.unique_keys.end();
     if (is_order_unique_) return;
     for (const std::string& name : table.primary_key)
-        if (name != cursor.name) order_.push_back(quote(database_->language, name));
-    const value name{type::text, table.location.name};
-    if (order_.size() == 1 && database_->language == dialect::sqlite &&
-        !database_->rows(database_->sql("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ") << name << " COLLATE NOCASE")
-             .empty())
-        order_.emplace_back("rowid");
+        if (name != cursor.name) order_.push_back(database_->language.quote(name));
+    if (order_.size() == 1)
+        if (const std::string_view hidden = database_->language.hidden_row_key(*database_, table); !hidden.empty())
+            order_.emplace_back(hidden);
     is_order_unique_ = order_.size() > 1;
 }
 

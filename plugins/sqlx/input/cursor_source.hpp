@@ -1,8 +1,9 @@
 // Reads a table in the order of an increasing column, without changing it.
 #pragma once
 
-#include "source/backlog.hpp"
 #include "checkpoint.hpp"
+#include "polling.hpp"
+#include "source/backlog.hpp"
 #include "support/duplicate_bound.hpp"
 #include "table_rows.hpp"
 #include "table_watch.hpp"

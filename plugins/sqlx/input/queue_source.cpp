@@ -62,24 +62,16 @@ void queue_source::try_permissions() {
     if (config_.delete_after_read) database_->execute(sdk::join("DELETE FROM ", table_, " WHERE 1 = 0"));
 }
 
-std::string queue_source::time_from_now(int seconds) const {
-    switch (database_->language) {
-        case dialect::postgres: return sdk::join("now() + interval '", seconds, " seconds'");
-        case dialect::mariadb: return sdk::join("NOW(3) + INTERVAL ", seconds, " SECOND");
-        default: return sdk::join("strftime('%Y-%m-%d %H:%M:%f', 'now', '+", seconds, " seconds')");
-    }
-}
-
 statement queue_source::available_rows(std::string_view selected) const {
     statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_, " t"));
-    if (has_leases_) query << " WHERE (locked_until IS NULL OR locked_until < " << time_from_now(0) << ")";
+    if (has_leases_) query << " WHERE (locked_until IS NULL OR locked_until < " << database_->language.time_from_now(0) << ")";
     return query;
 }
 
 // The rows that a crashed input has leased must come before later ones. The leases of this input precede them, and are skipped.
 void queue_source::find_pending_row() {
     const std::string own_leases = std::to_string(held_.size());
-    statement query = database_->sql(sdk::join("SELECT id FROM ", table_, " WHERE locked_until >= ", time_from_now(0)));
+    statement query = database_->sql(sdk::join("SELECT id FROM ", table_, " WHERE locked_until >= ", database_->language.time_from_now(0)));
     // Sorting by an expression keeps the planner from scanning the whole table along its primary key.
     query << " ORDER BY COALESCE(id, id) LIMIT 1 OFFSET " << value{type::integer, own_leases};
     database_->query(query, [&](columns, values row) { pending_id_.emplace(row.front()); });
@@ -107,7 +99,7 @@ statement queue_source::fetch(std::size_t rows) {
         query.parameters.assign(custom.parameter_count(), limit);
         return query;
     }
-    const bool locks = has_leases_ && database_->language != dialect::sqlite;
+    const bool locks = has_leases_ && database_->language.traits.has_row_locks;
     // Rows that stay in the table must not keep the new ones waiting.
     const std::string_view order = config_.delete_after_read ? " ORDER BY id" : " ORDER BY locked_until IS NOT NULL, id";
     statement query = available_rows(rows_.all_columns());
@@ -146,7 +138,7 @@ milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, 
         if (pending_id_ && held_.empty() && acknowledged_.empty() && returned_.empty()) watch_other_leases();
         database_->stream(fetch(std::min<std::size_t>(page_.rows(), call.max_messages())),
                           [&](columns names, values row) { return add_row(names, row, to, call); });
-        set_lease(time_from_now(config_.lease_seconds), claimed_);
+        set_lease(database_->language.time_from_now(config_.lease_seconds), claimed_);
     };
     has_leases_ ? database_->transaction(claim) : claim();
     if (!claimed_.empty()) others_.latest_end.reset();
@@ -190,7 +182,7 @@ void queue_source::serve() {
     std::vector<owned_value> ids;
     ids.reserve(held_.size());
     for (const auto& [number, id] : held_) ids.push_back(id);
-    set_lease(time_from_now(config_.lease_seconds), ids);
+    set_lease(database_->language.time_from_now(config_.lease_seconds), ids);
 }
 
 void queue_source::release(const receipt& of, std::vector<owned_value>& to) {

@@ -2,6 +2,7 @@
 // With read_once, or in a drain of a table that is no queue, it delegates to a table_scan.
 #pragma once
 
+#include "drivers/drivers.hpp"
 #include "table_scan.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -42,7 +43,6 @@ private:
     };
 
     void open_queue(const table_description& table);
-    std::string time_from_now(int seconds) const;
     statement available_rows(std::string_view selected) const;
     void find_pending_row();
     void watch_other_leases();

@@ -1,9 +1,5 @@
 #include "table_rows.hpp"
 
-#include "drivers/server_formats.hpp"
-
-#include <charconv>
-
 namespace mqb::sqlx {
 
 table_rows::table_rows(sdk::host_ref host, const config& settings)
@@ -19,8 +15,8 @@ void table_rows::open(connection& database, table_description table, std::string
 }
 
 void table_rows::use_server_formats() {
-    const bool has_ambiguous_intervals = use_server_interval_style(*database_);
-    const bool pads_chars = use_server_char_padding(*database_);
+    const bool has_ambiguous_intervals = database_->language.use_server_interval_style(*database_);
+    const bool pads_chars = database_->language.use_server_char_padding(*database_);
     for (const column& source : table_.columns) {
         std::string_view problem;
         if (has_ambiguous_intervals && source.base_type.starts_with("interval"))
@@ -50,8 +46,9 @@ void table_rows::adopt(table_description table) {
     if (connect_encoder_) connect_encoder_->adopt(database_->language, table_);
     if (settings_.select_query) return;
     for (const column& source : table_.columns) {
-        if (source.is_invisible) invisible_.push_back(quote(database_->language, source.name));
-        const bool is_encoded_bit = source.kind == type::binary && source.base_type.starts_with("bit(") && settings_.bits != "number";
+        if (source.is_invisible) invisible_.push_back(database_->language.quote(source.name));
+        const bool is_encoded_bit =
+            source.kind == type::binary && source.base_type.starts_with("bit(") && settings_.bits != bit_format::number;
         if (is_encoded_bit && !connect_encoder_ && !std::exchange(has_warned_of_bits_, true))
             host_.warning("the BIT column ", broker::quoted(source.name),
                           " is read as base64; set `bits: number` for numbers and booleans");
@@ -61,58 +58,26 @@ void table_rows::adopt(table_description table) {
 // A query that names a dropped column would fail the route.
 void table_rows::refresh() {
     if (connect_encoder_) return adopt(database_->require_table(settings_.table));
-    if (database_->language != dialect::mariadb) return;
+    if (!database_->language.traits.has_invisible_columns) return;
     if (!invisible_.empty() || described_.is_due(std::chrono::seconds(1))) adopt(database_->require_table(settings_.table));
 }
 
 std::string table_rows::all_columns() const { return invisible_.empty() ? "t.*" : "t.*, t." + joined(invisible_, ", t."); }
 
-// The catalog lists the labels as SQL constants. It has `?` for a character beyond U+FFFF, so such a label is looked up in the rows.
-// A label that no longer exists counts as the lowest, which repeats rows instead of skipping them.
-std::string table_rows::number_of_labels(const column& source, const owned_value& cell) const {
-    const std::string_view labels = std::string_view(source.declared_type).substr(source.declared_type.find('(') + 1);
-    const bool is_set = source.declared_type.starts_with("set(");
-    std::uint64_t number = 0;
-    for (std::string_view rest = cell.data;;) {
-        const std::string_view label = is_set ? rest.substr(0, rest.find(',')) : rest;
-        statement search = database_->sql("SELECT FIELD(CAST(");
-        search << value{type::text, label} << " AS BINARY), " << labels;
-        const std::uint64_t index = broker::number_in<std::uint64_t>(database_->rows(search).at(0).at(0)).value_or(0);
-        if (index == 0) break;
-        number |= is_set ? std::uint64_t{1} << (index - 1) : index;
-        if (label.size() == rest.size()) return std::to_string(number);
-        rest.remove_prefix(label.size() + 1);
-    }
-    statement lookup = database_->sql(sdk::join("SELECT ", ordering_expression(dialect::mariadb, source), " FROM ", table_.sql_name));
-    lookup << " WHERE CAST(CONVERT(" << quote(dialect::mariadb, source.name) << " USING utf8mb4) AS BINARY) = " << cell.view()
-           << " LIMIT 1";
-    const text_rows found = database_->rows(lookup);
-    return found.empty() ? "0" : found[0].at(0);
-}
-
-// MySQL sorts ENUM, SET and BIT by their numbers, and compares a FLOAT as a DOUBLE.
 owned_value table_rows::comparable(std::string_view name, const owned_value& cell) const {
-    if (database_->language != dialect::mariadb) return cell;
-    const auto source = std::ranges::find(table_.columns, name, [](const column& other) { return quote(dialect::mariadb, other.name); });
-    if (source == table_.columns.end()) return cell;
-    const std::string& declared = source->declared_type;
-    if (declared.starts_with("enum(") || declared.starts_with("set(")) return owned_value({type::integer, number_of_labels(*source, cell)});
-    if (declared.starts_with("bit(") && cell.kind == type::binary)
-        return owned_value({type::integer, std::to_string(number_of_bits(cell.data))});
-    if (!declared.starts_with("float")) return cell;
-    float number = 0;
-    std::from_chars(cell.data.data(), cell.data.data() + cell.data.size(), number);
-    return owned_value({type::number, sdk::join(double{number})});
+    const dialect& language = database_->language;
+    const auto source = std::ranges::find(table_.columns, name, [&](const column& other) { return language.quote(other.name); });
+    return source == table_.columns.end() ? cell : language.comparable(*database_, table_, *source, cell);
 }
 
-// MySQL uses no index for a comparison of rows. SQLite allows NULL in a primary key, and sorts it first.
+// SQLite allows NULL in a primary key, and sorts it first.
 void table_rows::append_after(statement& query, std::span<const std::string> order, std::span<const owned_value> position) {
     bounds_.clear();
     for (std::size_t i = 0; i < position.size(); ++i) bounds_.push_back(comparable(order[i], position[i]));
     query << "t." << order.front() << (bounds_.size() > 1 ? " >= " : " > ") << bounds_.front().view();
     if (bounds_.size() == 1) return;
     const bool has_null = std::ranges::count(bounds_, type::null, &owned_value::kind) > 0;
-    if (query.language != dialect::mariadb && !has_null) {
+    if (query.language->traits.indexes_row_comparisons && !has_null) {
         query << " AND (t." << joined(order, ", t.") << ") > (";
         for (const owned_value& bound : bounds_) query << (&bound == bounds_.data() ? "" : ",") << bound.view();
         query << ")";

@@ -38,7 +38,6 @@ private:
     void use_server_formats();
     void warn_of_json_null(columns names, values row);
     void adopt(table_description table);
-    std::string number_of_labels(const column& source, const owned_value& cell) const;
     std::string_view encode_with(row_encoder& encoder, columns names, values row) const;
 
     sdk::host_ref host_;

@@ -34,15 +34,12 @@ std::FILE* create_spool_file() {
 // Empty unless the primary key identifies each row that a SELECT returns. SQLite allows NULL in it, and in PostgreSQL it does not
 // cover the tables that inherit.
 std::vector<std::string> scan_key(connection& database, const table_description& table) {
-    if (database.language == dialect::postgres) {
-        statement children = database.sql("SELECT 1 FROM pg_class WHERE relkind = 'r' AND relhassubclass AND oid = to_regclass(");
-        if (!database.rows(children << value{type::text, table.sql_name} << ")").empty()) return {};
-    }
+    if (database.language.has_heirs(database, table)) return {};
     std::vector<std::string> key;
     for (const std::string& name : table.primary_key) {
         const column* const part = table.find(name);
         if (part == nullptr || part->is_nullable) return {};
-        key.push_back(quote(database.language, name));
+        key.push_back(database.language.quote(name));
     }
     return key;
 }
@@ -55,7 +52,7 @@ void table_scan::open(connection& database, const table_description& table) {
     lost_connection_ = nullptr;
     table_ = table.sql_name;
     rows_.open(database, table);
-    page_.set_distant(is_distant_postgres(database));
+    page_.set_distant(is_distant(database));
     metadata_.clear();
     if (settings_.connect_record) metadata_.null(broker::keys::key);
     if (settings_.source_metadata) metadata_.text("mqb.src.sqlx_table", settings_.table);

@@ -1,6 +1,7 @@
 // Reads all rows of a table or view, once or at an interval.
 #pragma once
 
+#include "polling.hpp"
 #include "source/backlog.hpp"
 #include "table_rows.hpp"
 

@@ -4,7 +4,6 @@
 
 #include <mqb/sdk/broker/url.hpp>
 
-#include <sys/stat.h>
 #include <cmath>
 #include <iomanip>
 #include <sstream>
@@ -54,35 +53,12 @@ void table_watch::remove_saved() const {
     if (record_) record_->handle({sdk::checkpoint_action::reset, {}, {}});
 }
 
-// The first column identifies the table, and the second the server.
 std::string table_watch::generation() const {
-    const table_id table = table_id::parse(settings_.table);
-    statement query = database_->sql();
-    switch (database_->language) {
-        case dialect::postgres:
-            query << "SELECT oid || '/' || relfilenode, pg_postmaster_start_time() FROM pg_class WHERE oid = to_regclass("
-                  << value{type::text, table_} << ")";
-            break;
-        case dialect::mariadb:
-            // The creation time has whole seconds, so a new table gets a new generation each time.
-            query << "SELECT CONCAT(create_time, IF(create_time BETWEEN NOW() - INTERVAL 1 SECOND AND NOW(), NOW(6), '')), @@server_id "
-                     "FROM information_schema.tables WHERE table_name = "
-                  << value{type::text, table.name};
-            if (table.schema.empty())
-                query << " AND table_schema = DATABASE()";
-            else
-                query << " AND table_schema = " << value{type::text, table.schema};
-            break;
-        case dialect::sqlite: query << "SELECT schema_version, file FROM pragma_schema_version, pragma_database_list WHERE name = 'main'";
-    }
-    const text_rows found = database_->rows(query);
-    if (found.empty()) return fingerprint_of("");
+    const std::optional<table_generation> found = database_->language.generation_of(*database_, table_id::parse(settings_.table), table_);
+    if (!found) return fingerprint_of("");
     // A cursor that is saved beside the rows follows them to any server.
-    if (is_checkpoint_in_source(settings_)) return fingerprint_of(found[0][0]);
-    std::string server = found[0][1];
-    struct stat file {};
-    if (database_->language == dialect::sqlite && ::stat(server.c_str(), &file) == 0) server = std::to_string(file.st_ino);
-    return fingerprint_of(sdk::join(found[0][0], ' ', server));
+    if (is_checkpoint_in_source(settings_)) return fingerprint_of(found->table);
+    return fingerprint_of(sdk::join(found->table, ' ', found->server));
 }
 
 table_watch::row_sample table_watch::sample(statement condition, std::string_view direction) const {

@@ -1,6 +1,7 @@
 // Notices that the table under a cursor was recreated or restored, so that its numbers may be assigned a second time.
 #pragma once
 
+#include "options/config.hpp"
 #include "sql/connection.hpp"
 #include "support/checkpoint.hpp"
 

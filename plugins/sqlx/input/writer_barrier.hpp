@@ -5,6 +5,7 @@
 // InnoDB does not, but makes a locking read wait for the uncommitted rows in its range.
 #pragma once
 
+#include "options/config.hpp"
 #include "source/source.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -33,7 +34,7 @@ private:
 
     sdk::host_ref host_;
     connection& database_;
-    std::string condition_;  // on pg_locks; empty if there is nothing to look up
+    std::string writers_query_;  // empty if there is nothing to look up
     milliseconds delay_{};
     broker::clock::time_point began_;
     std::optional<transactions> awaited_;

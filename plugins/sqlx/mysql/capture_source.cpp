@@ -6,6 +6,8 @@
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
 
+#include "mysql_view.hpp"
+
 #include <random>
 
 namespace mqb::sqlx::mysql {
@@ -146,6 +148,18 @@ private:
         return session_->connect(cancellation);
     }
 
+    events::server_kind server_kind() const {
+        return session_->origin.is_mariadb() ? events::server_kind::mariadb : events::server_kind::mysql;
+    }
+
+    std::unique_ptr<snapshots::read_view> make_view(std::unique_ptr<connection> database, const std::string& /*exported*/) override {
+        return snapshots::make_mysql_view(std::move(database), server_kind());
+    }
+
+    std::string exclude_writers(connection& database, const std::set<std::string>& tables) override {
+        return snapshots::exclude_mysql_writers(database, tables);
+    }
+
     std::vector<snapshots::listed_table> list_tables() override {
         std::vector<snapshots::listed_table> tables;
         for (const table_name& name : session_->tables.list()) tables.push_back({{name.database, name.table}});
@@ -230,13 +244,13 @@ private:
     }
 
     void start_snapshots(snapshots::history past) {
-        const auto kind = session_->origin.is_mariadb() ? events::server_kind::mariadb : events::server_kind::mysql;
         const std::string& database = session_->origin.default_database();
-        const events::stream_identity stream{.server = kind,
+        const events::stream_identity stream{.server = server_kind(),
                                              .database = database,
                                              .source = is_finite() ? database : position_.context->id,
                                              .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source()};
-        const snapshots::settings options{.server = kind,
+        const snapshots::settings options{.logs_cascades = false,
+                                          .has_exact_views = false,
                                           .past = past,
                                           .copies_all = settings_.consume != capture_mode::capture_new,
                                           .precedes_changes = is_finite() || settings_.initial_snapshot == "before_changes",

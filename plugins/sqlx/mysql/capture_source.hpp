@@ -1,8 +1,8 @@
 // Change capture from MySQL and MariaDB: the changes in the binary log, and snapshots beside them.
 #pragma once
 
-#include "source/source.hpp"
 #include "settings.hpp"
+#include "source/source.hpp"
 
 namespace mqb::sqlx::mysql {
 

@@ -115,7 +115,7 @@ void read_constraints(connection& database, const table_name& name, events::tabl
 
 }  // namespace
 
-std::string sql_name(const table_name& name) { return quote(dialect::mariadb, name.database) + '.' + quote(dialect::mariadb, name.table); }
+std::string sql_name(const table_name& name) { return mariadb_dialect().quote(name.database) + '.' + mariadb_dialect().quote(name.table); }
 
 std::string sql_string(std::string_view text) {
     std::string literal = "'";

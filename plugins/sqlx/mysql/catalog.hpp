@@ -2,7 +2,7 @@
 #pragma once
 
 #include "binlog/table_map.hpp"
-#include "sql/connection.hpp"
+#include "drivers/drivers.hpp"
 #include "events/change.hpp"
 
 namespace mqb::sqlx::mysql {

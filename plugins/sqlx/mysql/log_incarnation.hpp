@@ -1,8 +1,8 @@
 // Tells apart the histories in which one GTID means different transactions, for exactly-once delivery.
 #pragma once
 
-#include "source/transaction_stamps.hpp"
 #include "session.hpp"
+#include "source/transaction_stamps.hpp"
 
 namespace mqb::sqlx::mysql {
 

@@ -1,8 +1,8 @@
-// A read view on MySQL or MariaDB.
+#include "mysql_view.hpp"
+
 #include "binlog/gtid.hpp"
 #include "dialects/mariadb_errors.hpp"
 #include "drivers/mariadb_rows.hpp"
-#include "snapshot/read_view.hpp"
 
 namespace mqb::sqlx::snapshots {
 
@@ -60,7 +60,7 @@ public:
     // Only reading a row shows whether the table is newer than the view.
     bool lock(const table_id& table) override {
         try {
-            rows(sdk::join("SELECT 1 FROM ", quote_table(dialect::mariadb, table.text()), " LIMIT 1"));
+            rows(sdk::join("SELECT 1 FROM ", database().language.quote_table(table.text()), " LIMIT 1"));
         } catch (const sql_error& error) {
             const std::string_view text = error.what();
             const bool is_replaced = text.find("error 1146") != std::string_view::npos || text.find("error 1412") != std::string_view::npos;
@@ -72,7 +72,7 @@ public:
 
     void begin_scan(columns selected, const std::string& from) override {
         std::vector<std::string> expressions;
-        for (const column& source : selected) expressions.push_back(value_expression(dialect::mariadb, source));
+        for (const column& source : selected) expressions.push_back(database().language.value_expression(source));
         const std::string query = sdk::join("SELECT ", joined(expressions), " FROM ", from);
         scan_.reset(mysql_stmt_init(database().mariadb_handle()));
         if (!scan_) throw std::bad_alloc();
@@ -136,7 +136,7 @@ std::unique_ptr<read_view> make_mysql_view(std::unique_ptr<connection> session, 
 
 std::string exclude_mysql_writers(connection& session, const std::set<std::string>& tables) {
     std::string locks;
-    for (const std::string& table : tables) locks += sdk::join(locks.empty() ? "" : ", ", quote_table(dialect::mariadb, table), " READ");
+    for (const std::string& table : tables) locks += sdk::join(locks.empty() ? "" : ", ", session.language.quote_table(table), " READ");
     try {
         session.execute("SET lock_wait_timeout = 1, wait_timeout = 5");
         session.execute("LOCK TABLES " + locks);

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "binlog/gtid.hpp"
-#include "sql/connection.hpp"
+#include "drivers/drivers.hpp"
 
 namespace mqb::sqlx::mysql {
 

@@ -1,7 +1,6 @@
 #include "settings.hpp"
 
 #include "binlog/gtid.hpp"
-#include "sql/connection.hpp"
 #include "support/checkpoint.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
@@ -9,7 +8,7 @@
 namespace mqb::sqlx::mysql {
 
 void capture_settings::check(std::uint32_t /*side*/) const {
-    if (dialect_of(url) != dialect::mariadb) throw sdk::bad_config("url: must begin with mysql:// or mariadb://");
+    if (dialect_of(url) != mariadb_dialect()) throw sdk::bad_config("url: must begin with mysql:// or mariadb://");
     check_server();
     if (checkpoint_store && !support::is_host_store(checkpoint_store) && !support::checkpoint_path(checkpoint_store->text))
         throw sdk::bad_config("checkpoint_store: must be a path, file:///PATH or a store");

@@ -1,8 +1,9 @@
 // The options of the mysql_cdc endpoint.
 #pragma once
 
-#include "options/config.hpp"
+#include "drivers/drivers.hpp"
 #include "events/options.hpp"
+#include "options/choices.hpp"
 
 namespace mqb::sqlx::mysql {
 

@@ -1,46 +1,17 @@
 // The options of the sqlx endpoint.
 #pragma once
 
+#include "choices.hpp"
+#include "drivers/server_settings.hpp"
 #include "filter_warning.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/pending_first.hpp>
-#include <mqb/sdk/broker/settings.hpp>
-#include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/context.hpp>
 
 namespace mqb::sqlx {
 
-namespace broker = sdk::broker;
-
 class query_template;
-
-enum class dialect { postgres, mariadb, sqlite };
-
-// Throws bad_config for an unknown scheme.
-dialect dialect_of(std::string_view url);
-// Letters, digits and underscores, with at most one dot between schema and table.
-bool is_table_name(std::string_view name) noexcept;
-
-struct server_settings : broker::settings {
-    std::string url, bits = "base64";
-    int query_timeout_ms = 60'000;
-
-    static constexpr auto server_options() {
-        return login_options() + connection_options() +
-               sdk::options(sdk::option("query_timeout_ms", &server_settings::query_timeout_ms)
-                                .by_default(60'000)
-                                .at_least(1)
-                                .doc("How long the server may stay silent before the connection counts as lost."));
-    }
-    // Throws bad_config.
-    void check_server() const;
-    void warn_of_server_risks(sdk::host_ref host) const;
-};
-
-enum class capture_mode { capture_new, capture_all, snapshot };
-
-struct capture_config;
 
 struct config : server_settings {
     static constexpr int default_stall_timeout_ms = 10'000;
@@ -135,8 +106,8 @@ struct config : server_settings {
                 .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
             option("bits", &config::bits)
                 .by_default("base64")
-                .value("base64")
-                .value("number")
+                .value("base64", bit_format::base64)
+                .value("number", bit_format::number)
                 .doc("The format of MySQL's `BIT` values in rows that are read. With `number`, `BIT(1)` is a boolean."),
             option("connect_record", &config::connect_record)
                 .value("with_schema")
@@ -351,16 +322,12 @@ struct config : server_settings {
                input_options() + output_options() + server_options() + source_options() + pool_options();
     }
 
-    // Throws bad_config.
-    void check(std::uint32_t side) const;
     // The names in `key`, which may be just `auto`. Empty without the option.
     std::vector<std::string> key_columns() const;
     // `change` is a value of `table_changes`.
     bool allows(std::string_view change) const;
     // Of insert_query or lookup_query. Throws bad_config.
     query_template query() const;
-    // The same input as a postgres_cdc configuration. Requires `publication`.
-    capture_config as_capture() const;
 };
 
 }  // namespace mqb::sqlx

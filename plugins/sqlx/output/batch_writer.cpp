@@ -1,8 +1,6 @@
 #include "batch_writer.hpp"
 
-#include "drivers/early_commit.hpp"
 #include "exactly_once/stamped_transaction.hpp"
-#include "source/source.hpp"
 #include "sql/query_kind.hpp"
 
 #include <set>
@@ -10,6 +8,8 @@
 namespace mqb::sqlx {
 
 namespace {
+
+using std::chrono::milliseconds;
 
 std::set<const table_description*> tables_written_by(std::span<const bulk::row> rows) {
     std::set<const table_description*> tables;
@@ -30,7 +30,7 @@ std::string refusal_reason(const row_shape& shape, const sql_error& error) {
 batch_writer::batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report,
                            stamped_transaction* stamps)
     : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)), stamps_(stamps),
-      pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant_postgres(database)),
+      pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant(database)),
       expects_matches_(expects_matching_row(options.insert_query.text)) {}
 
 // A slow statement can still commit after a crash. For a plain INSERT, that adds only duplicates.
@@ -63,7 +63,7 @@ bool batch_writer::start() {
     started_at_ = broker::clock::now();
     commits_early_ = may_commit_early(running_->rows());
     std::vector<statement> statements = running_->take_statements();
-    if (commits_early_) statements.insert(statements.begin(), database_.sql(early_commit_sql));
+    if (commits_early_) statements.insert(statements.begin(), database_.sql(database_.language.text.early_commit));
     try {
         submit(*running_, std::move(statements), running_->rows(), ignores_foreign_keys_);
     } catch (const sql_error& error) { recover(error); }
@@ -100,15 +100,15 @@ void batch_writer::ignore_foreign_keys(bool ignores) {
 
 void batch_writer::submit(const bulk& batch, std::vector<statement> statements, row_span rows, bool ignores_foreign_keys) {
     limit_.begin();
-    if (database_.language != dialect::postgres && !statements.empty()) switch_foreign_keys(ignores_foreign_keys);
+    const std::string_view bypass = database_.language.text.foreign_key_bypass;
+    if (bypass.empty() && !statements.empty()) switch_foreign_keys(ignores_foreign_keys);
     if (stamps_ != nullptr) {
         stamps_->begin(rows);
         if (stamps_->has_duplicates()) statements = statements_without_duplicates(batch, rows);
     }
     database_.unmatched_writes = 0;
     if (statements.empty()) return;
-    if (database_.language == dialect::postgres && ignores_foreign_keys)
-        statements.insert(statements.begin(), database_.sql("SELECT set_config('session_replication_role', 'replica', true)"));
+    if (!bypass.empty() && ignores_foreign_keys) statements.insert(statements.begin(), database_.sql(bypass));
     for (const table_description* const table : tables_written_by(rows)) statements.push_back(database_.version_check(*table));
     submitted_ = std::move(statements);
     if (stamps_ != nullptr)
@@ -151,8 +151,7 @@ void batch_writer::abandon(const sql_error& error) {
 void batch_writer::switch_foreign_keys(bool ignores) {
     if (!ignores && !session_ignores_foreign_keys_) return;
     session_ignores_foreign_keys_ = ignores;
-    const std::string_view setting = database_.language == dialect::sqlite ? "PRAGMA foreign_keys = " : "SET foreign_key_checks = ";
-    database_.execute(sdk::join(setting, ignores ? "0" : "1"));
+    database_.execute(sdk::join(database_.language.text.foreign_key_switch, ignores ? "0" : "1"));
 }
 
 // Rows that were mapped to an outdated definition of the table are not at fault. Reconnecting maps them again.
@@ -207,11 +206,10 @@ void batch_writer::write_despite_foreign_key(const bulk& batch, row_span rows, c
     } catch (const sql_error& error) {
         abandon(error);
         if (error.answer == sdk::status::rejected) return report_.refused(rows.front().ticket, error.what());
-        if (error.answer != sdk::status::bad_config || database_.language != dialect::postgres) throw;
-        return report_.refused(rows.front().ticket,
-                               sdk::join(violation.what(),
-                                         " To apply a change ahead of the rows that it depends on, drop the foreign key "
-                                         "or GRANT SET ON PARAMETER session_replication_role to the user"));
+        const std::string_view grant = database_.language.text.foreign_key_bypass_grant;
+        if (error.answer != sdk::status::bad_config || grant.empty()) throw;
+        constexpr std::string_view advice = " To apply a change ahead of the rows that it depends on, drop the foreign key or ";
+        return report_.refused(rows.front().ticket, sdk::join(violation.what(), advice, grant, " to the user"));
     }
     host_.count("foreign_key_checks_skipped", 1);
     if (!std::exchange(has_warned_of_foreign_key_, true))

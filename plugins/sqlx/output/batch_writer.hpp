@@ -2,6 +2,7 @@
 #pragma once
 
 #include "batch_limit.hpp"
+#include "options/config.hpp"
 #include "sql/bulk.hpp"
 
 namespace mqb::sqlx {

@@ -194,7 +194,7 @@ void table_mapper::plan_truncate(const outgoing& item) {
 bool table_mapper::bypasses_cascades(const outgoing& item) {
     if (item.change.server != changes::origin::mysql) return false;
     const bool is_unchecked = item.change.action == changes::operation::truncate || item.metadata("mysql.foreign_key_checks") == "false";
-    if (!is_unchecked || output_.database.language != dialect::postgres) return is_unchecked;
+    if (!is_unchecked || output_.database.language.text.foreign_key_bypass_grant.empty()) return is_unchecked;
     return item.change.action != changes::operation::insert && has_children(item);  // PostgreSQL needs a privilege for it
 }
 

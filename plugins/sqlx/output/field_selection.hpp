@@ -2,8 +2,8 @@
 #pragma once
 
 #include "options/config.hpp"
-#include "sql/json_fields.hpp"
 #include "outgoing.hpp"
+#include "sql/json_fields.hpp"
 
 namespace mqb::sqlx {
 

@@ -1,7 +1,5 @@
 #include "mirror_positions.hpp"
 
-#include "catalog_queries.hpp"
-
 #include <mqb/sdk/stamp.hpp>
 
 namespace mqb::sqlx {
@@ -46,6 +44,17 @@ bool can_be_reloaded(const table_description& table, connection& database) {
     return database.rows(any_row).empty() && database.foreign_keys(table).empty();
 }
 
+bool is_captured_by(connection& database, std::string_view source) {
+    const std::optional<statement> query = database.language.capture_query(source);
+    if (source.empty() || !query) return false;
+    try {
+        return !database.rows(query.value()).empty();
+    } catch (const sql_error& error) {
+        if (error.answer != sdk::status::bad_config) throw;
+        return false;  // a hosted server may withhold the functions
+    }
+}
+
 void refuse_own_change(const outgoing& item, const table_id& table, connection& database) {
     if (!is_captured_by(database, item.change.source)) return;
     const table_id origin{std::string(item.source_schema()), std::string(item.source_table())};
@@ -69,7 +78,7 @@ mirror_positions::mirror_positions(const sdk::context& context, bool trusts_topi
 }
 
 void mirror_positions::open(connection& database) {
-    const std::string_view text = database.language == dialect::mariadb ? "TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "TEXT";
+    const std::string_view text = database.language.text.exact_text_type;
     database.create_table(
         table_name, sdk::join("id VARCHAR(32) PRIMARY KEY, route ", text, ", target ", text, ", source ", text, ", source_table ", text,
                               ", first_position TEXT, last_position TEXT, capture_position TEXT, "
@@ -131,7 +140,7 @@ void mirror_positions::load(stream& state, connection& database) {
     const auto progress_names = std::span(names).last(5);
     statement query = database.sql("SELECT ");
     query << joined(progress_names) << " FROM " << table_name << " WHERE id = " << value{type::text, state.id}
-          << (database.language == dialect::sqlite ? "" : " FOR UPDATE");
+          << (database.language.traits.has_row_locks ? " FOR UPDATE" : "");
     state.applied = {};
     for (const auto& row : database.rows(query))
         state.applied = {row[0], row[1], row[2], row[3], broker::number_in<std::int64_t>(row[4]).value_or(0)};
@@ -139,7 +148,7 @@ void mirror_positions::load(stream& state, connection& database) {
     statement upsert = database.sql("INSERT INTO ");
     upsert << table_name << " (" << joined(names) << ") VALUES (" << value{};
     for (std::size_t i = 1; i < std::size(names); ++i) upsert << ", " << value{};
-    upsert << ")" << database.upsert_clause(std::span(names).first(1), progress_names);
+    upsert << ")" << database.language.upsert_clause(std::span(names).first(1), progress_names);
     state.upsert = std::make_shared<const row_shape>(row_shape{row_shape::form::single, upsert.sql});
 }
 

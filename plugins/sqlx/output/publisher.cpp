@@ -1,9 +1,9 @@
 #include "publisher.hpp"
 
-#include "catalog_queries.hpp"
-#include "drivers/server_formats.hpp"
-#include "durability.hpp"
 #include "target_rules.hpp"
+
+#include "drivers/drivers.hpp"
+#include "sql/query_kind.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 
@@ -63,23 +63,24 @@ void publisher::open() {
         stamps_ = std::make_unique<stamped_transaction>(host(), config_, *database_, scope_.value(), finder, retries_refused_);
     }
     writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report), stamps_.get());
-    if (!config_.mirror) use_server_interval_style(*database_);
+    if (!config_.mirror) database_->language.use_server_interval_style(*database_);
     if (query_) {
         if (config_.auto_create_table) database_->create_queue_table(config_.table);
         database_->use_server_sql_mode();
-        if (!looks_up) numbered_column_ = column_that_replaces_zero(*database_, table_id::parse(config_.table), query_->sql());
+        if (looks_up) return;
+        numbered_column_ = database_->language.column_that_replaces_zero(*database_, table_id::parse(config_.table));
+        if (!names_column(query_->sql(), numbered_column_)) numbered_column_.clear();
         return;
     }
-    schema::prepare_session(*database_, config_);
-    if (config_.mirror) database_->set_parameter("lc_monetary", "C");     // as a capture with column_types prints money
-    if (config_.mirror) database_->set_parameter("row_security", "off");  // a policy then causes an error instead of hiding rows
+    if (config_.mirror) database_->language.prepare_mirror_session(*database_, config_.auto_create_table);
     if (positions_) positions_->open(*database_);
     if (!config_.table.has_tokens()) fixed_mapper_ = make_mapper(config_.table);
 }
 
 void publisher::make_durable() {
-    for (const std::string& warning : request_durable_commits(*database_, scope_.has_value()))
-        if (durability_warnings_.insert(warning).second) host().warn(warning);
+    for (const std::string_view remedy : database_->language.request_durable_commits(*database_, scope_.has_value()))
+        if (durability_remedies_.insert(remedy).second)
+            host().warn(sdk::join("a crash of the database's machine can lose acknowledged messages; ", remedy));
 }
 
 void publisher::close() noexcept {

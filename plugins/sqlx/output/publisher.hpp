@@ -3,6 +3,7 @@
 
 #include "exactly_once/stamped_transaction.hpp"
 #include "sql/query_template.hpp"
+#include "support/interrupter.hpp"
 #include "support/ordered_publisher.hpp"
 #include "table_mapper.hpp"
 #include "table_names.hpp"
@@ -55,9 +56,9 @@ private:
     std::uint64_t turns_ = 1;
     row_encoder encoder_{config_.timestamps == "rfc3339"};
     broker::pace turn_;
-    std::set<std::string> durability_warnings_;  // that were logged
-    std::string numbered_column_;                // in which insert_query would replace a 0; empty after the warning
-    bool expects_tombstones_ = false;            // after a delete event or a warning
+    std::set<std::string_view> durability_remedies_;  // that were logged
+    std::string numbered_column_;                     // in which insert_query would replace a 0; empty after the warning
+    bool expects_tombstones_ = false;                 // after a delete event or a warning
     bool has_reported_duplicate_ = false;
 };
 

@@ -2,7 +2,7 @@
 
 namespace mqb::sqlx {
 
-row_builder::row_builder(sdk::host_ref host, const config& options, dialect language)
+row_builder::row_builder(sdk::host_ref host, const config& options, const dialect& language)
     : host_(host), converter_(host, options, language),
       rejects_unknown_(options.on_unknown_field.text.empty() ? options.mirror : options.on_unknown_field.text == "reject"),
       adds_columns_(options.allows("add_columns")) {}

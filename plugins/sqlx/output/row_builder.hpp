@@ -1,8 +1,8 @@
 // Assigns the fields of a JSON object to the columns of a table.
 #pragma once
 
-#include "sql/json_fields.hpp"
 #include "schema/field_converter.hpp"
+#include "sql/json_fields.hpp"
 #include "table_statements.hpp"
 
 namespace mqb::sqlx {
@@ -12,7 +12,7 @@ using field_span = std::span<const json_field>;
 // The cells of a row borrow from the fields. Errors: rejected. Threads: one.
 class row_builder {
 public:
-    row_builder(sdk::host_ref host, const config& options, dialect language);
+    row_builder(sdk::host_ref host, const config& options, const dialect& language);
 
     // The table must live until the next call.
     void adopt(const target_table& table);

@@ -1,6 +1,5 @@
 #include "table_mapper.hpp"
 
-#include "catalog_queries.hpp"
 #include "target_rules.hpp"
 
 namespace mqb::sqlx {
@@ -29,7 +28,7 @@ void table_mapper::adopt(table_description description) {
         throw sdk::rejected("table: ", broker::quoted(name_), " is in a system schema");
     target_table table(std::move(description), config_, prefers_own_key_);
     if (config_.mirror && !table_) warn_of_triggers(output_.host, output_.writer.drain(), table.location);
-    table.excludes_heirs = config_.mirror && can_have_heirs(output_.writer.drain(), table);
+    table.excludes_heirs = config_.mirror && output_.database.language.can_have_heirs(output_.writer.drain(), table);
     table.prefer_key(identity_);
     table_ = std::make_shared<const target_table>(std::move(table));
     statements_.emplace(table_, output_.database.language, config_.bulk_copy && !config_.mirror);
@@ -88,8 +87,7 @@ const changes::row_values& table_mapper::decode(const outgoing& item) const {
         return found->base_type.empty() ? found->declared_type : found->base_type;
     };
     if (table_->key.size() == 1) target.key_column = table_->columns[table_->key.front()].name;
-    if (output_.database.language == dialect::postgres) target.server = changes::origin::postgres;
-    if (output_.database.language == dialect::mariadb) target.server = changes::origin::mysql;
+    target.server = output_.database.language.traits.origin;
     return item.reader.values(target);
 }
 
@@ -119,7 +117,7 @@ const changes::row_values& table_mapper::assign_row(const outgoing& item) {
 // Another table can get a foreign key at any time.
 bool table_mapper::has_children(const outgoing& item) {
     if (!has_children_ && std::exchange(children_turn_, item.turn) != item.turn)
-        has_children_ = is_referenced(output_.writer.drain(), *table_);
+        has_children_ = !output_.writer.drain().rows(output_.database.language.referrers_query(*table_) << " LIMIT 1").empty();
     return has_children_;
 }
 

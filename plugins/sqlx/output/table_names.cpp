@@ -4,12 +4,6 @@ namespace mqb::sqlx {
 
 namespace {
 
-bool is_system_schema(dialect language, std::string_view schema) {
-    if (schema == "information_schema") return true;
-    if (language == dialect::postgres) return schema.starts_with("pg_");
-    return schema == "mysql" || schema == "sys" || schema == "performance_schema";
-}
-
 bool is_hyphenated_name(std::string name) {
     std::ranges::replace(name, '-', '_');
     return is_table_name(name);
@@ -31,7 +25,7 @@ const std::string& table_names::of(const outgoing& item) {
     const bool is_plain = (config_.quote_table ? is_hyphenated_name(name) : is_table_name(name)) && table.name.find('.') == none;
     const bool is_reserved = folded.starts_with("mqb_") || folded.starts_with("sqlite_") || (folded.starts_with("pg_") && !is_captured);
     if (is_reserved || !(is_plain || is_captured)) template_.reject("is not a valid table name, or is reserved");
-    const std::size_t max_bytes = language_ == dialect::postgres ? 63 : 192;
+    const std::size_t max_bytes = language_.traits.max_name_bytes;
     if (std::max(table.name.size(), table.schema.size()) > max_bytes) template_.reject(sdk::join("has more than ", max_bytes, " bytes"));
     if (dot != none) check_schema(table.schema, name);
     if (is_plain && !config_.quote_table) return name;
@@ -40,7 +34,7 @@ const std::string& table_names::of(const outgoing& item) {
 }
 
 void table_names::check_schema(const std::string& schema, const std::string& name) {
-    if (is_system_schema(language_, lower_case(schema))) template_.reject("is in a system schema");
+    if (language_.is_system_schema(lower_case(schema))) template_.reject("is in a system schema");
     if (config_.schemas) {
         if (std::ranges::count(config_.schemas.value(), schema) == 0)
             template_.reject("is in a schema that the option `schemas` does not list");

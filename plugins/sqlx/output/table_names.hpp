@@ -1,7 +1,8 @@
 // Decides which table a message may be written to.
 #pragma once
 
-#include "sql/connection.hpp"
+#include "dialects/dialects.hpp"
+#include "options/config.hpp"
 #include "outgoing.hpp"
 
 namespace mqb::sqlx {
@@ -23,7 +24,7 @@ private:
     const config& config_;
     broker::destination template_;
     std::string quoted_;
-    dialect language_;
+    const dialect& language_;
     bool has_warned_of_schema_ = false;
 };
 

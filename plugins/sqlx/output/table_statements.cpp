@@ -1,7 +1,5 @@
 #include "table_statements.hpp"
 
-#include "dialects/mariadb_errors.hpp"
-
 namespace mqb::sqlx {
 
 namespace {
@@ -48,7 +46,7 @@ std::vector<std::string> configured_key_of(const table_description& table, const
 // Writes one statement, and notes which cell each of its parameters takes.
 class shape_builder {
 public:
-    shape_builder(const target_table& table, dialect language, const table_row& row, const table_row& old_row)
+    shape_builder(const target_table& table, const dialect& language, const table_row& row, const table_row& old_row)
         : table_(table), row_(row), old_row_(old_row), text_(language), language_(language) {}
 
     row_shape build(row_action action, bool uses_copy) && {
@@ -95,7 +93,7 @@ public:
 
 private:
     std::string own_rows() const { return (table_.excludes_heirs ? "ONLY " : "") + table_.sql_name; }
-    std::string name(std::size_t index) const { return quote(language_, table_.columns[index].name); }
+    std::string name(std::size_t index) const { return language_.quote(table_.columns[index].name); }
 
     void bind(std::size_t index, row_age age) {
         text_ << value{};
@@ -122,37 +120,20 @@ private:
         if (!table_.key.empty()) shape_.tail = upsert_clause(indexes);
     }
 
-    // An equal version is applied, because two changes can share a timestamp.
     std::string upsert_clause(std::span<const std::size_t> indexes) const {
-        const bool is_mariadb = language_ == dialect::mariadb;
-        const std::string version = table_.version ? name(table_.version.value()) : "";
-        std::vector<std::string> key, assignments;
+        std::vector<std::string> key, others;
         key.reserve(table_.key.size());
         for (const std::size_t index : table_.key) key.push_back(name(index));
-        // MariaDB would also update a row that collides on another unique index. Assigning the version does not change the condition.
-        if (is_mariadb) assignments.push_back(same_key_assertion(key));
-        for (const std::size_t index : indexes) {
-            if (table_.is_key(index) || table_.columns[index].is_always_identity) continue;
-            std::string assigned = is_mariadb ? sdk::join("VALUES(", name(index), ')') : "excluded." + name(index);
-            if (is_mariadb && table_.version)
-                assigned = sdk::join("IF(", version, " > VALUES(", version, "), ", name(index), ", ", assigned, ')');
-            assignments.push_back(sdk::join(name(index), " = ", assigned));
-        }
-        if (is_mariadb) return " ON DUPLICATE KEY UPDATE " + joined(assignments);
-        std::string clause = sdk::join(" ON CONFLICT (", joined(key), ") DO ");
-        if (assignments.empty()) return clause + "NOTHING";
-        clause += "UPDATE SET " + joined(assignments);
-        if (!table_.version) return clause;
-        const std::string stored = language_ == dialect::postgres ? sdk::join(table_.sql_name, '.', version) : version;
-        return sdk::join(clause, " WHERE ", stored, " IS NULL OR ", stored, " <= excluded.", version);
+        for (const std::size_t index : indexes)
+            if (!table_.is_key(index) && !table_.columns[index].is_always_identity) others.push_back(name(index));
+        return language_.checked_upsert_clause(table_.sql_name, key, others, table_.version ? name(table_.version.value()) : "");
     }
 
-    // MariaDB refuses a statement that omits a required column even if it selects no row.
     void insert_missing() {
         std::vector<std::size_t> indexes = written_columns();
         const std::string upsert = upsert_clause(indexes);  // another writer may insert the key meanwhile
         for (const std::size_t index : table_.required)
-            if (language_ == dialect::mariadb && !row_.has(index)) indexes.push_back(index);
+            if (language_.traits.checks_columns_without_rows && !row_.has(index)) indexes.push_back(index);
         text_ << insert_into(language_, table_, indexes);
         for (const std::size_t index : indexes) {
             text_ << (index == indexes.front() ? " SELECT " : ", ");
@@ -161,7 +142,7 @@ private:
             else
                 text_ << "NULL";
         }
-        text_ << (language_ == dialect::mariadb ? " FROM DUAL" : "") << " WHERE NOT EXISTS (SELECT 1 FROM " << own_rows();
+        text_ << language_.text.dummy_table << " WHERE NOT EXISTS (SELECT 1 FROM " << own_rows();
         where_key(row_age::current);
         text_ << ")" << upsert;
     }
@@ -214,27 +195,14 @@ private:
         text_ << ")";
     }
 
-    // The text before and after the parameter. Some types have no `=`, and a collation can take different values for equal.
-    std::pair<std::string, std::string> exact_comparison(std::size_t index) const {
-        const column& target = table_.columns[index];
-        if (language_ == dialect::sqlite) return {name(index) + " IS ", " COLLATE BINARY"};
-        if (language_ == dialect::postgres)
-            return {name(index) + "::text IS NOT DISTINCT FROM CAST(", sdk::join(" AS ", target.declared_type, ")::text")};
-        if (!target.collation.empty())
-            return {sdk::join("CAST(CONVERT(", name(index), " USING utf8mb4) AS BINARY) <=> CAST("), " AS BINARY)"};
-        if (target.declared_type == "json") return {name(index) + " <=> CAST(", " AS JSON)"};
-        if (target.declared_type.starts_with("float")) return {name(index) + " <=> CAST(", " AS FLOAT)"};
-        return {name(index) + " <=> ", ""};
-    }
-
     void where_one_equal() {
-        const bool has_subquery = language_ != dialect::mariadb;
-        const std::string_view address = language_ == dialect::postgres ? "tableoid, ctid" : "_rowid_";
+        const std::string_view address = language_.text.row_address;
+        const bool has_subquery = !address.empty();
         if (has_subquery) text_ << " WHERE (" << address << ") = (SELECT " << address << " FROM " << own_rows();
         std::string_view separator = " WHERE ";
         for (std::size_t index = 0; index < table_.columns.size(); ++index) {
             if (!old_row_.has(index)) continue;
-            const auto [before, after] = exact_comparison(index);
+            const auto [before, after] = language_.exact_comparison(table_.columns[index]);
             text_ << std::exchange(separator, " AND ") << before;
             bind(index, row_age::old);
             text_ << after;
@@ -246,7 +214,7 @@ private:
     const table_row &row_, &old_row_;
     statement text_;
     row_shape shape_{row_shape::form::single, {}};
-    dialect language_;
+    const dialect& language_;
 };
 
 }  // namespace
@@ -300,8 +268,7 @@ std::string table_statements::permission_probe() const {
     const auto writable = std::ranges::find(table_->columns, false, &column::is_generated);
     if (writable == table_->columns.end()) throw sdk::bad_config("the table ", table_->sql_name, " has no column that can be written");
     const std::size_t index = table_->payload.value_or(static_cast<std::size_t>(writable - table_->columns.begin()));
-    return sdk::join(insert_into(language_, *table_, {&index, 1}), " SELECT NULL", language_ == dialect::mariadb ? " FROM DUAL" : "",
-                     " WHERE 1 = 0");
+    return sdk::join(insert_into(language_, *table_, {&index, 1}), " SELECT NULL", language_.text.dummy_table, " WHERE 1 = 0");
 }
 
 }  // namespace mqb::sqlx

@@ -1,6 +1,7 @@
 // The SQL that writes rows to one table.
 #pragma once
 
+#include "options/config.hpp"
 #include "sql/bulk.hpp"
 
 #include <map>
@@ -52,7 +53,7 @@ enum class row_action : char {
 // Builds a statement once for each action and set of columns. Threads: one.
 class table_statements {
 public:
-    table_statements(std::shared_ptr<const target_table> table, dialect language, bool uses_copy)
+    table_statements(std::shared_ptr<const target_table> table, const dialect& language, bool uses_copy)
         : table_(std::move(table)), language_(language), uses_copy_(uses_copy) {}
 
     // Valid until the next call.
@@ -64,7 +65,7 @@ private:
     std::shared_ptr<const target_table> table_;
     std::map<std::string, std::shared_ptr<const row_shape>, std::less<>> shapes_;
     std::string signature_;
-    dialect language_;
+    const dialect& language_;
     bool uses_copy_;
 };
 

@@ -1,7 +1,5 @@
 #include "cascades.hpp"
 
-#include "sql/type_mapping.hpp"
-
 namespace mqb::sqlx::schema {
 
 namespace {
@@ -49,7 +47,8 @@ table_id cascades::parent_in_target(const table_id& child, const table_id& sourc
     if (folded.starts_with("mqb_") || folded.starts_with("pg_") || folded.starts_with("sqlite_"))
         throw sdk::rejected("a foreign key refers to the reserved table name ", broker::quoted(parent.name));
     if (const auto existing = database.describe(parent.text())) return existing->location;
-    const auto lower = database.language == dialect::postgres ? database.describe(table_id{parent.schema, folded}.text()) : std::nullopt;
+    const auto lower =
+        database.language.traits.folds_unquoted_names ? database.describe(table_id{parent.schema, folded}.text()) : std::nullopt;
     return lower ? lower->location : parent;
 }
 
@@ -75,9 +74,11 @@ void cascades::prepare_parent(const foreign_key& reference) const {
         std::vector<new_column> definitions;
         definitions.reserve(key.size());
         for (std::size_t i = 0; i < key.size(); ++i)
-            definitions.push_back({key[i], indexable_type(resolved_type(database, source.columns.at(reference.columns[i])), key.size())});
-        parent =
-            editor.create(reference.parent.text(), definitions, database.language == dialect::sqlite ? key : std::vector<std::string>{});
+            definitions.push_back(
+                {key[i], database.language.indexable_type(
+                             database.language.resolved_type(database, source.columns.at(reference.columns[i])), key.size())});
+        parent = editor.create(reference.parent.text(), definitions,
+                               database.language.traits.alters_constraints ? std::vector<std::string>{} : key);
     }
     if (!respell_columns(key, parent.value()))
         throw sdk::rejected("the table ", parent.value().sql_name, " needs the columns ", broker::quoted(joined(key)),
@@ -104,7 +105,7 @@ bool cascades::retire(const table_description& child, const foreign_key& existin
 
 bool cascades::follow(const table_description& child) const {
     std::vector<foreign_key> missing = wanted_by(child.location);
-    if (database.language == dialect::sqlite)  // its tables are created with their keys, before their parents
+    if (!database.language.traits.alters_constraints)  // its tables are created with their keys, before their parents
         for (const foreign_key& reference : missing) prepare_parent(reference);
     for (const foreign_key& existing : database.foreign_keys(child)) {
         const auto found = std::ranges::find_if(missing, [&](const foreign_key& wanted) { return link_same_columns(existing, wanted); });

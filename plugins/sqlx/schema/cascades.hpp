@@ -1,6 +1,7 @@
 // Gives a mirrored table the foreign keys whose actions its source does not log.
 #pragma once
 
+#include "options/config.hpp"
 #include "source_table.hpp"
 #include "table_editor.hpp"
 

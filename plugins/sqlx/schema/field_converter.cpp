@@ -2,8 +2,6 @@
 
 #include "sql/capacity.hpp"
 #include "sql/literals.hpp"
-#include "dialects/postgres_text.hpp"
-#include "sql/scanner.hpp"
 
 #include <bit>
 #include <bitset>
@@ -19,44 +17,15 @@ bool lacks_empty_value(const sql_type& declared, type kind) {
            declared.name == "daterange" || declared.name == "datemultirange";
 }
 
-std::string unsigned_word(std::string_view text) { return lower_case(text.substr(std::min(text.find_first_not_of(" +-"), text.size()))); }
-
 bool is_nonfinite_text(std::string_view text) {
     const std::string word = unsigned_word(text);
     return word == "nan" || word == "inf" || word == "infinity";
-}
-
-// NaN, Infinity, 0x1F and 1_000, which the server checks.
-bool may_be_postgres_number(std::string_view text) {
-    const std::string word = unsigned_word(text);
-    return word.starts_with("nan") || word.starts_with("inf") || word.starts_with("0x") || word.starts_with("0o") ||
-           word.starts_with("0b") || word.find('_') != std::string::npos;
-}
-
-bool is_beyond_mysql_dates(std::string_view text) {
-    scanner input{text};
-    const std::size_t year_digits = input.digits().size();
-    return text.ends_with("infinity") || text.ends_with(" BC") || (year_digits > 4 && year_digits < 8 && input.skip("-"));
-}
-
-bool has_any_part(std::string_view name, std::initializer_list<std::string_view> parts) {
-    return std::ranges::any_of(parts, [&](std::string_view part) { return name.find(part) != std::string_view::npos; });
-}
-
-bool is_numeric_in_sqlite(const column& described) {
-    const std::string name = lower_case(described.declared_type);
-    if (name.empty() || name == "any") return false;
-    return has_any_part(name, {"int"}) || !has_any_part(name, {"char", "clob", "text", "blob"});
 }
 
 bool is_respelled(value given, const sql_type& declared) {
     if (given.kind != type::text) return false;
     if (declared.group == family::boolean) return !holds(declared, given);
     return declared.is_number() && !is_json_number(given.data) && decimal_number::parse(given.data).has_value();
-}
-
-bool has_letters(std::string_view text) {
-    return std::ranges::any_of(text, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); });
 }
 
 bool is_bytea_hex(std::string_view text) {
@@ -79,31 +48,7 @@ void append_array_element(std::string& literal, value element) {
     literal += '"';
 }
 
-// The first number of a JSON text that is neither a 64-bit integer nor a double.
-std::optional<std::string_view> overlong_json_number(std::string_view json) {
-    bool is_in_string = false;
-    for (scanner input{json}; !input.rest.empty();) {
-        if (input.skip("\"")) {
-            is_in_string = !is_in_string;
-        } else if (is_in_string || !scanner{input.rest}.skip_one_of("-0123456789")) {
-            input.take(input.rest.starts_with('\\') ? 2 : 1);
-        } else {
-            const std::string_view text = input.take(input.rest.find_first_not_of("+-.0123456789eE"));
-            if (broker::number_in<std::int64_t>(text) || broker::number_in<std::uint64_t>(text)) continue;
-            if (const auto number = decimal_number::parse(text); number && !number->survives_as_real(64)) return text;
-        }
-    }
-    return {};
-}
-
 }  // namespace
-
-void prepare_session(connection& database, const config& settings) {
-    if (!settings.mirror || database.language != dialect::mariadb) return;
-    database.execute("SET sql_mode = REPLACE(REPLACE(@@sql_mode, 'NO_ZERO_DATE', ''), 'NO_ZERO_IN_DATE', '')");
-    // MySQL 8.4 otherwise refuses to refer to a parent by an index that is not unique, and to alter such a parent.
-    if (settings.auto_create_table) database.execute("/*!80400 SET restrict_fk_on_non_standard_key = OFF */");
-}
 
 void field_converter::adopt(const table_description& table) {
     targets_.clear();
@@ -113,8 +58,8 @@ void field_converter::adopt(const table_description& table) {
             caseless_key_ = targets_.size();
         std::string title =
             sdk::join("the column ", broker::quoted(described.name), " (", described.declared_type, ") of ", table.sql_name);
-        targets_.push_back({std::move(title), type_of_column(language_, described), described.kind,
-                            language_ == dialect::sqlite && is_numeric_in_sqlite(described)});
+        targets_.push_back(
+            {std::move(title), type_of_column(language_, described), described.kind, language_.has_numeric_affinity(described)});
     }
 }
 
@@ -139,7 +84,7 @@ value field_converter::convert(const json_field& field, std::size_t column_index
     if (given.data.empty() && lacks_empty_value(to.declared, to.kind)) return {};
     if (to.kind != type::array) return to_scalar(given, to, scratch);
     if (!field.raw.starts_with('[')) {
-        if (postgres_rounds_elements(to.declared, given.data)) report_rounding(given.data, to);
+        if (language_.rounds_elements(to.declared, given.data)) report_rounding(given.data, to);
         return to_text(given, to, scratch);
     }
     scratch.clear();
@@ -149,7 +94,7 @@ value field_converter::convert(const json_field& field, std::size_t column_index
 
 value field_converter::to_scalar(value given, const target& to, std::string& scratch) {
     if (given.is_null()) return given;
-    if (config_.auto_create_table && source_ == changes::origin::unknown && language_ != dialect::sqlite &&
+    if (config_.auto_create_table && source_ == changes::origin::unknown && language_.traits.enforces_types &&
         is_respelled(given, to.declared))
         warn_once(to, "converts a string such as \"007\" or \"no\" to its own type; to keep the spelling, alter it to text");
     if (to.kind == type::boolean) given = to_boolean(given, to);
@@ -163,8 +108,7 @@ value field_converter::to_scalar(value given, const target& to, std::string& scr
         default: break;
     }
     if (to.kind == type::binary) return to_binary(given, to, scratch);
-    if (language_ == dialect::postgres ? postgres_rounds_value(to.declared, given.data) : cuts_spaces(to.declared, given.data))
-        report_rounding(given.data, to);
+    if (language_.rounds_text(to.declared, given.data)) report_rounding(given.data, to);
     return to.kind == type::text || to.kind == type::array ? to_text(given, to, scratch) : given;
 }
 
@@ -172,9 +116,7 @@ value field_converter::to_boolean(value given, const target& to) const {
     if (given.kind == type::boolean) return given;
     const std::string word = lower_case(given.data);
     if (word == "true" || word == "false") return {type::boolean, word == "true" ? "true" : "false"};
-    // PostgreSQL also reads yes, no, on, off and their prefixes.
-    if (language_ == dialect::postgres && word.find_first_not_of("01truefalsyno \t\r\n") != std::string::npos)
-        throw sdk::rejected(to.title, " needs a boolean, not ", broker::quoted(given.data));
+    if (!language_.may_be_boolean(word)) throw sdk::rejected(to.title, " needs a boolean, not ", broker::quoted(given.data));
     return given;
 }
 
@@ -183,24 +125,20 @@ value field_converter::to_number(value given, const target& to, std::string& scr
     const fit outcome = fit_of_number(to.declared, given.data);
     if (outcome == fit::too_large) throw sdk::rejected("the value ", broker::quoted(given.data), " is out of range for ", to.title);
     if (outcome == fit::malformed) {
-        if (language_ == dialect::sqlite || (language_ == dialect::postgres && may_be_postgres_number(given.data))) return given;
+        if (language_.may_be_number(given.data)) return given;
         if (!is_nonfinite_text(given.data)) throw sdk::rejected(to.title, " needs a number, not ", broker::quoted(given.data));
         report_invalid("NaN or an infinite number", "NULL", to);
         return {};
     }
     if (outcome == fit::rounded) {
         report_rounding(given.data, to);
-    } else if (to.declared.group == family::integer && !broker::number_in<std::int64_t>(given.data)) {
+        return given;
+    }
+    if (to.declared.group == family::integer && !broker::number_in<std::int64_t>(given.data)) {
         scratch = decimal_number::parse(given.data).value().integer_text().value();
         return {type::integer, scratch};
-    } else if (language_ == dialect::mariadb && to.declared.name == "float") {
-        // The server reads a double, in which the shortest text of a float can be out of range or unequal to the stored value.
-        float nearest = 0;
-        if (std::from_chars(given.data.data(), given.data.data() + given.data.size(), nearest).ec != std::errc{}) return given;
-        scratch = sdk::join(static_cast<double>(nearest));
-        return {type::text, scratch};
     }
-    return given;
+    return language_.number_parameter(to.declared, given, scratch);
 }
 
 std::string_view field_converter::with_iso_date(std::string_view text, const target& to, std::string& scratch) {
@@ -211,7 +149,7 @@ std::string_view field_converter::with_iso_date(std::string_view text, const tar
         throw sdk::rejected(to.title, " needs a date in ISO 8601 or in the date_order ", *config_.date_order, ", not ",
                             broker::quoted(text));
     }
-    if (language_ != dialect::sqlite)
+    if (language_.traits.enforces_types)
         warn_once(to, "receives a date that is not ISO 8601, so the server guesses the order of day, month and year; set date_order");
     return text;
 }
@@ -219,13 +157,9 @@ std::string_view field_converter::with_iso_date(std::string_view text, const tar
 value field_converter::to_time(value given, const target& to, std::string& scratch) {
     if (given.kind != type::text) return to.kind == type::text ? value{type::text, given.data} : given;
     const std::string_view text = to.declared.group == family::time ? given.data : with_iso_date(given.data, to, scratch);
-    if (language_ == dialect::sqlite) return {type::text, text};
-    if (language_ == dialect::postgres && is_zero_date(text)) {
-        report_invalid("a zero date", "NULL", to);
-        return {};
-    }
-    if (language_ == dialect::mariadb && is_beyond_mysql_dates(text)) {
-        report_invalid("a date that is infinite, BC or after 9999", "NULL", to);
+    if (!language_.traits.enforces_types) return {type::text, text};
+    if (const std::string_view kind = language_.unstorable_date(text); !kind.empty()) {
+        report_invalid(kind, "NULL", to);
         return {};
     }
     if (fit_of_time(to.declared, text) == fit::rounded) report_rounding(text, to);
@@ -237,8 +171,7 @@ value field_converter::to_time(value given, const target& to, std::string& scrat
         scratch = moment->utc_text();
         return {type::text, scratch};
     }
-    const std::string_view suffix = text.substr(std::min(text.find(':'), text.size()));
-    if (!moment && language_ == dialect::postgres && has_letters(suffix) && !suffix.ends_with("BC") && !suffix.ends_with('M'))
+    if (!moment && language_.ignores_zone_name(text))
         warn_once(to, "ignores the name of a time zone; write an offset such as +02:00, or use timestamptz");
     return {type::text, text};
 }
@@ -246,12 +179,12 @@ value field_converter::to_time(value given, const target& to, std::string& scrat
 // A string with a digit for each bit would be too long for the column if it were base64.
 value field_converter::to_bits(value given, const target& to, std::string& scratch) const {
     const std::int64_t width = to.declared.size;
-    const bool is_postgres = language_ == dialect::postgres;
+    const bool takes_digits = language_.traits.has_bit_strings;
     const bool is_digit_string = given.kind == type::text && is_bit_string(given.data) && std::ssize(given.data) == width;
     std::optional<std::uint64_t> number;
     if (given.kind == type::boolean || (width == 1 && (given.data == "true" || given.data == "false")))
         number = given.data == "true" ? 1 : 0;
-    else if (is_postgres && (is_digit_string || (source_ != changes::origin::mysql && !given.data.ends_with('='))))
+    else if (takes_digits && (is_digit_string || (source_ != changes::origin::mysql && !given.data.ends_with('='))))
         return {type::text, given.data};
     else if (given.kind != type::text)
         number = broker::number_in<std::uint64_t>(given.data);
@@ -260,7 +193,7 @@ value field_converter::to_bits(value given, const target& to, std::string& scrat
     if (!number && given.kind == type::text) number = given.data.empty() ? 0 : bits_in_base64(given.data);
     if (!number || std::cmp_greater(std::bit_width(*number), width))
         throw sdk::rejected(to.title, " needs a boolean, a number or base64 that fits its bits, not ", broker::quoted(given.data));
-    if (!is_postgres) {
+    if (!takes_digits) {
         scratch = std::to_string(*number);
         return {type::integer, scratch};
     }
@@ -277,17 +210,15 @@ value field_converter::to_binary(value given, const target& to, std::string& scr
 }
 
 value field_converter::to_text(value given, const target& to, std::string& scratch) {
-    if (language_ != dialect::postgres || given.data.find('\0') == std::string_view::npos) return {type::text, given.data};
+    if (language_.traits.stores_nul || given.data.find('\0') == std::string_view::npos) return {type::text, given.data};
     report_invalid("a NUL character", "U+FFFD", to);
     scratch.clear();
     for (const char& c : given.data) scratch += c == '\0' ? "\xef\xbf\xbd" : std::string_view(&c, 1);
     return {type::text, scratch};
 }
 
-// MySQL stores the numbers of a document in binary, whereas MariaDB keeps its text.
 value field_converter::to_json(std::string_view json, const target& to) {
-    if (language_ == dialect::mariadb && to.declared.name == "json")
-        if (const auto number = overlong_json_number(json)) report_rounding(*number, to);
+    if (const auto number = language_.rounded_json_number(to.declared, json)) report_rounding(*number, to);
     if (to.has_numeric_affinity && fit_of_number(to.declared, json) == fit::rounded) report_rounding(json, to);
     return {type::json, json};
 }
@@ -336,7 +267,7 @@ bool field_converter::rejects_rounding(const target& to) const {
 
 void field_converter::report_rounding(std::string_view text, const target& to) {
     const bool is_integer = to.declared.group == family::integer;
-    if (is_integer && language_ == dialect::postgres) throw sdk::rejected(to.title, " needs an integer, not ", broker::quoted(text));
+    if (is_integer && !language_.traits.rounds_to_integers) throw sdk::rejected(to.title, " needs an integer, not ", broker::quoted(text));
     if (rejects_rounding(to))
         throw sdk::rejected(to.title, " would round ", broker::quoted(text), "; widen the column, or set on_rounding: warn");
     host_.count("rounded_values", 1);

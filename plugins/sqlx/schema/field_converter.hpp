@@ -2,22 +2,19 @@
 #pragma once
 
 #include "changes/change.hpp"
-#include "sql/connection.hpp"
+#include "options/config.hpp"
 #include "sql/json_fields.hpp"
-#include "sql/sql_type.hpp"
 
 #include <set>
 
 namespace mqb::sqlx::schema {
 
-// Lets a mirror store all that its source can hold. Call it once after connecting.
-void prepare_session(connection& database, const config& settings);
-
 // Threads: one. Errors: rejected, with the name of the column.
 class field_converter {
 public:
     // `settings` must outlive it.
-    field_converter(sdk::host_ref host, const config& settings, dialect language) : host_(host), config_(settings), language_(language) {}
+    field_converter(sdk::host_ref host, const config& settings, const dialect& language)
+        : host_(host), config_(settings), language_(language) {}
 
     void adopt(const table_description& table);
     // The server that the following fields were captured from.
@@ -53,7 +50,7 @@ private:
 
     sdk::host_ref host_;
     const config& config_;
-    dialect language_;
+    const dialect& language_;
     changes::origin source_ = changes::origin::unknown;
     std::vector<target> targets_;
     std::optional<std::size_t> caseless_key_;  // a key column that ignores case, until it is reported

@@ -1,5 +1,6 @@
 #include "source_table.hpp"
 
+#include "dialects/dialects.hpp"
 #include "sql/json_fields.hpp"
 
 namespace mqb::sqlx::schema {
@@ -36,7 +37,7 @@ private:
     std::span<const json_field> members_;
 };
 
-sql_type validated_type(dialect language, std::string_view column_name, std::string_view text) {
+sql_type validated_type(const dialect& language, std::string_view column_name, std::string_view text) {
     std::optional<sql_type> parsed = parse_type(language, text);
     if (!parsed || (parsed->group == family::other && parsed->name.find(' ') < parsed->name.find('"')))
         throw sdk::rejected("the message declares the column ", broker::quoted(column_name), " as ", broker::quoted(text),
@@ -44,9 +45,9 @@ sql_type validated_type(dialect language, std::string_view column_name, std::str
     return std::move(*parsed);
 }
 
-source_column read_source_column(dialect language, const definition_object& entry) {
+source_column read_source_column(const dialect& language, const definition_object& entry) {
     const std::string name = entry.text("name");
-    const std::string base_text = language == dialect::postgres ? entry.text("base_type") : "";
+    const std::string base_text = language.traits.has_domains ? entry.text("base_type") : "";
     sql_type declared = validated_type(language, name, entry.text("type"));
     if (auto labels = entry.list("labels"); declared.group == family::choice && !labels.empty()) declared.labels = std::move(labels);
     const sql_type base = base_text.empty() ? declared : validated_type(language, name, base_text);
@@ -82,7 +83,7 @@ source_table source_table::parse(std::string_view json) {
     source_table table;
     for (const std::string& text : definition.list("columns")) {
         const definition_object entry(text);
-        table.columns.emplace(entry.text("name"), read_source_column(server == "postgres" ? dialect::postgres : dialect::mariadb, entry));
+        table.columns.emplace(entry.text("name"), read_source_column(server == "postgres" ? postgres_dialect() : mariadb_dialect(), entry));
     }
     table.key = definition.list("key");
     for (const std::string& text : definition.list("foreign_keys"))
@@ -95,7 +96,7 @@ source_table source_table::parse(std::string_view json) {
 source_table source_table::from_connect_schema(std::span<const changes::column> fields) {
     source_table table;
     for (const changes::column& field : fields) {
-        const sql_type declared = validated_type(dialect::postgres, field.name, field.type);
+        const sql_type declared = validated_type(postgres_dialect(), field.name, field.type);
         table.columns.emplace(field.name, source_column{declared, declared, {}, !field.default_json.empty()});
     }
     return table;

@@ -9,13 +9,6 @@
 
 namespace mqb::sqlx::schema {
 
-struct source_column {
-    sql_type declared;
-    sql_type base;               // what a domain stands for; otherwise the same
-    std::string collation = {};  // not validated
-    bool has_default = false;    // only in a Connect schema
-};
-
 // Errors: rejected.
 struct source_table {
     std::map<std::string, source_column, std::less<>> columns;

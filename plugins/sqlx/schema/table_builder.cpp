@@ -1,8 +1,7 @@
 #include "table_builder.hpp"
 
-#include "sql/capacity.hpp"
 #include "cascades.hpp"
-#include "events/change.hpp"
+#include "sql/capacity.hpp"
 #include "sql/type_mapping.hpp"
 
 namespace mqb::sqlx::schema {
@@ -53,7 +52,7 @@ table_description table_builder::create(const sample& row) {
     std::vector<foreign_key> references;
     if (config_.mirror) references = cascades{host_, config_, database_, source_, row.change}.wanted_by(table_id::parse(name_));
     // SQLite cannot add them later, whereas the servers need the parents first.
-    if (database_.language != dialect::sqlite) references.clear();
+    if (database_.language.traits.alters_constraints) references.clear();
     if (config_.lowercase_columns) std::ranges::transform(key, key.begin(), lower_case);
     table_description table = editor_.create(name_, definitions, key, references);
     are_cascades_checked_ = definition_.empty();
@@ -84,7 +83,7 @@ void table_builder::follow_foreign_keys(const table_description& table, const sa
 // Such a table was created for the foreign key of another, or before its source had a key.
 bool table_builder::awaits_primary_key(const table_description& table, const sample& row) {
     if (!table.primary_key.empty() || source_.key.empty() || !config_.mirror || has_explicit_key(config_)) return false;
-    if (database_.language == dialect::sqlite) return false;
+    if (!database_.language.traits.alters_constraints) return false;
     if (table.unique_keys.empty()) return true;
     if (row.change.server != changes::origin::mysql) return false;
     drain_();
@@ -92,7 +91,7 @@ bool table_builder::awaits_primary_key(const table_description& table, const sam
 }
 
 void table_builder::read_declarations(const sample& row) {
-    const auto entry = row.message.metadata().get(events::keys::columns);
+    const auto entry = row.message.metadata().get("cdc.columns");
     const std::string_view definition = entry ? entry->value() : "";
     if (definition == definition_ && std::ranges::equal(row.change.columns, connect_columns_)) return;
     source_ = definition.empty() ? source_table::from_connect_schema(row.change.columns) : source_table::parse(definition);
@@ -159,12 +158,11 @@ void table_builder::compare_kind(const column& target, column_state& state) cons
 void table_builder::compare_collation(const table_description& table, const column& target, column_state& state) const {
     const std::string& current = target.collation;
     const std::string& declared = state.source->collation;
-    if (state.source->base.language != dialect::mariadb || current.empty() || declared.empty() || current == declared) return;
-    if (current == "utf8mb4_0900_bin" || current == "utf8mb4_nopad_bin") return;  // these hold and distinguish all strings
+    if (*state.source->base.language != database_.language || current.empty() || declared.empty() || current == declared) return;
+    const std::optional<collation_loss> loss = database_.language.compare_collations(current, declared);
+    if (!loss) return;
     const bool is_in_key = std::ranges::any_of(table.unique_keys, [&](const auto& key) { return size_of_key_with(key, target.name) != 0; });
-    const bool merges_case = is_in_key && current.ends_with("_ci") && !declared.ends_with("_ci");
-    const bool lacks_characters = declared.starts_with("utf8mb4") && !current.starts_with("utf8mb4");
-    state.needs_source_collation = config_.mirror && (merges_case || lacks_characters);
+    state.needs_source_collation = config_.mirror && ((is_in_key && loss->merges_case) || loss->lacks_characters);
     if (is_in_key && !state.needs_source_collation)
         host_.warn(sdk::join("the key column ", broker::quoted(target.name), " of ", name_, " has the collation ", current, ", but ",
                              broker::quoted(declared), " in the source, which can merge rows; alter the column"));
@@ -183,8 +181,8 @@ void table_builder::compare_types(const table_description& table) {
         check_encoding(name, state.current, source.base);
         state.source = &source;
         const std::size_t key_size = size_of_key_with(table.primary_key, target->name);
-        state.wider = widened(state.current, indexable_type(translated_type(source.base, database_.language), key_size));
-        if (config_.mirror && !definition_.empty() && database_.language != dialect::sqlite) compare_kind(*target, state);
+        state.wider = widened(state.current, database_.language.indexable_type(translated_type(source.base, database_.language), key_size));
+        if (config_.mirror && !definition_.empty() && database_.language.traits.enforces_types) compare_kind(*target, state);
         compare_collation(table, *target, state);
     }
     compared_version_ = table.version;
@@ -241,7 +239,7 @@ void table_builder::plan_addition(const table_description& table, const json_fie
     if (field.parsed.is_null() && source_.find(field.name) == nullptr) return;
     if (std::ranges::count(steps.additions, field.name, &json_field::name) != 0) return;
     const bool is_full = table.columns.size() + steps.additions.size() >= config_.max_columns;
-    if (config_.extra_column && (is_full || !name_problem(database_.language, field.name).empty())) return;
+    if (config_.extra_column && (is_full || !database_.language.name_problem(field.name).empty())) return;
     if (is_full)
         throw sdk::rejected("the field ", broker::quoted(field.name), " would give the table ", name_, " more than ", config_.max_columns,
                             " columns; raise max_columns, or set extra_column");
@@ -260,8 +258,10 @@ new_column table_builder::define_column(const json_field& field, std::span<const
     std::size_t key_size = size_of_key_with(key, field.name);
     for (const foreign_key& reference : source_.foreign_keys)
         key_size = std::max(key_size, size_of_key_with(reference.columns, field.name));
-    sql_type wanted = source != nullptr ? resolved_type(database_, *source) : inferred_type(field.parsed, database_.language);
-    return {config_.lowercase_columns ? lower_case(field.name) : std::string(field.name), indexable_type(std::move(wanted), key_size)};
+    sql_type wanted =
+        source != nullptr ? database_.language.resolved_type(database_, *source) : inferred_type(field.parsed, database_.language);
+    return {config_.lowercase_columns ? lower_case(field.name) : std::string(field.name),
+            database_.language.indexable_type(std::move(wanted), key_size)};
 }
 
 void table_builder::apply(const table_description& table, const plan& steps, const sample& row) {
@@ -274,11 +274,12 @@ void table_builder::apply(const table_description& table, const plan& steps, con
     for (const auto& [index, wider] : steps.widenings) {
         const column& current = table.columns[index];
         const source_column* const source = states_[index].source;
-        sql_type wanted = indexable_type(wider, size_of_key_with(table.primary_key, current.name));
+        sql_type wanted = database_.language.indexable_type(wider, size_of_key_with(table.primary_key, current.name));
         if (source != nullptr && states_[index].needs_source_collation)
-            wanted.collation = with_exact_collation(database_, resolved_type(database_, *source)).collation;
+            wanted.collation =
+                database_.language.with_exact_collation(database_, database_.language.resolved_type(database_, *source)).collation;
         compared_version_.reset();
-        editor_.widen_column(table, current, wanted, source != nullptr ? source->base.language : database_.language);
+        editor_.widen_column(table, current, wanted, source != nullptr ? *source->base.language : database_.language);
     }
 }
 

@@ -1,8 +1,9 @@
 // Decides how a table is created or extended so that it holds a message.
 #pragma once
 
-#include "sql/json_fields.hpp"
+#include "options/config.hpp"
 #include "source_table.hpp"
+#include "sql/json_fields.hpp"
 #include "table_editor.hpp"
 
 #include <mqb/sdk/message.hpp>

@@ -2,7 +2,8 @@
 #pragma once
 
 #include "sql/connection.hpp"
-#include "sql/sql_type.hpp"
+
+#include <mqb/sdk/host.hpp>
 
 namespace mqb::sqlx::schema {
 
@@ -11,24 +12,22 @@ struct new_column {
     sql_type declared;
 };
 
-// Why the database would refuse or shorten the name of a table or column. Empty if it would not.
-std::string_view name_problem(dialect language, std::string_view name);
 // Throws rejected.
-void check_table_id(dialect language, const table_id& table);
+void check_table_id(const dialect& language, const table_id& table);
 // Whether table_editor::add_foreign_key created it.
 bool is_own_foreign_key(const foreign_key& reference);
 
 // Threads: that of its connection, which must be idle. Errors: bad_config for a missing privilege, rejected for another refusal.
 class table_editor {
 public:
-    table_editor(sdk::host_ref host, connection& database) : host_(host), database_(database) {}
+    table_editor(sdk::host_ref host, connection& database) : host_(host), database_(database), language_(database.language) {}
 
     // Returns the existing table if another writer was faster.
     table_description create(const std::string& name, std::span<const new_column> definitions, std::span<const std::string> key,
                              std::span<const foreign_key> references = {});
     void add_column(const table_description& table, const new_column& added);
     // `source` is the dialect that the column's values come from.
-    void widen_column(const table_description& table, const column& current, const sql_type& wider, dialect source);
+    void widen_column(const table_description& table, const column& current, const sql_type& wider, const dialect& source);
     void add_primary_key(const table_description& table, std::span<const std::string> names);
     // Adds the index that a foreign key needs in its parent, unless a unique key serves.
     void index_referenced_columns(const table_description& table, std::span<const std::string> names);
@@ -37,17 +36,15 @@ public:
     void drop_foreign_key(const table_description& table, const foreign_key& reference);
 
 private:
-    std::string name_list(std::span<const std::string> names) const;
     std::string column_sql(const new_column& added);
     std::string foreign_key_sql(const foreign_key& reference) const;
-    std::string mysql_column_attributes(const table_description& table, const column& current);
     void create_schema(const std::string& name);
-    void require_no_foreign_key(const table_description& table, const column& current, const sql_type& wider);
     void run_unchecked(const std::string& ddl);
     void run(const std::string& ddl);
 
     sdk::host_ref host_;
     connection& database_;
+    const dialect& language_;
 };
 
 }  // namespace mqb::sqlx::schema

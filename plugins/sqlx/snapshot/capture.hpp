@@ -1,8 +1,11 @@
 // What the snapshot engine needs from the capture that runs it.
 #pragma once
 
-#include "sql/connection.hpp"
 #include "events/change.hpp"
+#include "sql/connection.hpp"
+#include "support/interrupter.hpp"
+
+#include <set>
 
 namespace mqb::sqlx::snapshots {
 
@@ -33,12 +36,18 @@ struct stream_point {
     bool has_stream() const noexcept { return offset != UINT64_MAX; }
 };
 
+class read_view;
+
 class capture {
 public:
     virtual ~capture() = default;
 
     // A new session on the stream's server, which prints values as the stream does.
     virtual std::unique_ptr<connection> connect_for_snapshot(support::interrupter& cancellation) = 0;
+    // On such a session. If `exported` names a snapshot, that view is open and reached.
+    virtual std::unique_ptr<read_view> make_view(std::unique_ptr<connection> session, const std::string& exported) = 0;
+    // Without exact views: keeps writers away from the tables until `session` ends. Returns why that failed, or an empty text.
+    virtual std::string exclude_writers(connection& /*session*/, const std::set<std::string>& /*tables*/) { return {}; }
     // The captured tables, in any order.
     virtual std::vector<listed_table> list_tables() = 0;
     // Whether the same tables were captured at the time of the exported snapshot that `database` has imported.

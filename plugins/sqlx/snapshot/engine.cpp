@@ -1,9 +1,10 @@
 #include "engine.hpp"
 
-#include "input/checkpoint.hpp"
 #include "overlay.hpp"
 #include "range_reader.hpp"
 #include "schedule.hpp"
+
+#include "sql/row_position.hpp"
 
 #include <thread>
 
@@ -35,7 +36,7 @@ public:
         pending_.text(pending_key, "true");
         restart_.text(restart_key, "true");
         if (!options_.copies_all || options_.exported_snapshot.empty()) return;
-        view_ = make_postgres_view(source.connect_for_snapshot(cancellation), options_.exported_snapshot);
+        view_ = source.make_view(source.connect_for_snapshot(cancellation), options_.exported_snapshot);
         phase_ = phase::catching_up;
     }
 
@@ -124,8 +125,6 @@ public:
 private:
     enum class phase : std::uint8_t { closed, catching_up, reading };
 
-    bool is_postgres() const noexcept { return options_.server == events::server_kind::postgres; }
-
     // It is true once for each listing interval, since the table may be gone.
     bool is_new(const events::table_definition& table) {
         if (!options_.copies_all || !streamed_[table.schema].insert(table.name).second) return false;
@@ -134,8 +133,7 @@ private:
 
     read_view& view() {
         if (view_) return *view_;
-        std::unique_ptr<connection> session = source_.connect_for_snapshot(cancellation_);
-        view_ = is_postgres() ? make_postgres_view(std::move(session), {}) : make_mysql_view(std::move(session), options_.server);
+        view_ = source_.make_view(source_.connect_for_snapshot(cancellation_), {});
         return *view_;
     }
 
@@ -172,7 +170,7 @@ private:
                 range.equal[table.columns[index].name] = encode_position(change.after.subspan(index, 1));
             schedule_.add_moved_rows(name, range);
         }
-        if (is_postgres()) return false;
+        if (options_.logs_cascades) return false;
         const auto effects = references_.cascades(table, change);
         for (const auto& [child, cells] : effects) {
             const table_progress* const state = schedule_.find(child);
@@ -202,7 +200,7 @@ private:
         shows_all_changes_ = false;
         bool is_usable = !cascades || !ancestors_.contains(name);
         if (is_usable && name == schedule_.queue().front())
-            is_usable = (is_postgres() || !table.key.empty()) && overlay_.add(table, change);
+            is_usable = (options_.has_exact_views || !table.key.empty()) && overlay_.add(table, change);
         if (is_usable) return;
         ++conflicts_;
         postpone("concurrent changes of " + name + " conflict with it", milliseconds{});
@@ -236,12 +234,12 @@ private:
     // The last resort on MySQL, if no view has been free of conflicts. The writers wait for as long as the result exists.
     std::unique_ptr<connection> exclude_writers(support::interrupter& cancellation) {
         constexpr unsigned max_conflicts = 20;
-        if (is_postgres() || conflicts_ < max_conflicts) return nullptr;
+        if (options_.has_exact_views || conflicts_ < max_conflicts) return nullptr;
         conflicts_ = 0;
         std::set<std::string> tables = ancestors_;
         tables.insert(schedule_.queue().front());
         std::unique_ptr<connection> session = source_.connect_for_snapshot(cancellation);
-        lock_failure_ = exclude_mysql_writers(*session, tables);
+        lock_failure_ = source_.exclude_writers(*session, tables);
         return session;
     }
 
@@ -302,7 +300,8 @@ private:
         schedule_.use_key(reader.key_names(), reader.key_types());
         const bool is_resumed = schedule_.current().is_partly_read();
         if (std::exchange(announced_, name) != name) host_.info(is_resumed ? "resuming" : "starting", " the snapshot of ", name);
-        cascades_in_cycle_ = !is_postgres() && !table->definition.foreign_keys.empty() && references_.ancestors(name).contains(name);
+        cascades_in_cycle_ =
+            !options_.logs_cascades && !table->definition.foreign_keys.empty() && references_.ancestors(name).contains(name);
         table_encoder_ = encoder_.prepare(std::move(table->definition));
         adjust_ = std::move(table->adjust);
         table_rows_ = is_resumed ? 1 : 0;

@@ -19,7 +19,8 @@ enum class history {
 };
 
 struct settings {
-    events::server_kind server = events::server_kind::postgres;
+    bool logs_cascades = true;    // the stream has the changes that foreign keys cause
+    bool has_exact_views = true;  // a view knows of each change whether it shows it
     history past = history::fresh;
     bool copies_all = true;              // otherwise tables are read only on request
     bool precedes_changes = false;       // a fresh snapshot holds the stream until it ends or is interrupted

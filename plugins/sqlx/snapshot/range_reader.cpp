@@ -1,6 +1,5 @@
 #include "range_reader.hpp"
-
-#include "input/checkpoint.hpp"
+#include "sql/row_position.hpp"
 
 namespace mqb::sqlx::snapshots {
 
@@ -31,25 +30,17 @@ std::string range_reader::key_types() const {
 }
 
 // Without the table's alias, ORDER BY would prefer a selected expression of the same name.
-std::string range_reader::reference_to(const column& source) const { return "t." + quote(language_, source.name); }
+std::string range_reader::reference_to(const column& source) const { return "t." + language_.quote(source.name); }
 
-// PostgreSQL cannot infer a composite type, and MySQL can compare a decimal with a string as floating-point numbers.
 void range_reader::append_operand(statement& query, const column& target, value cell) {
     cell.data = operands_.emplace_back(cell.data);
-    const std::string& declared = target.declared_type;
-    if (language_ == dialect::postgres)
-        query << cell << (cell.kind == type::binary ? "::bytea::" : "::text::") << declared;
-    else if (declared.starts_with("decimal("))
-        query << "CAST(" << cell << " AS " << declared.substr(0, declared.find(' ')) << ")";
-    else
-        query << cell;
+    language_.append_operand(query, target, cell);
 }
 
-// MySQL uses no index range for a comparison of rows.
 void range_reader::append_lower_bound(statement& query, std::span<const owned_value> after) {
     if (after.size() != key_.size())
         throw sdk::bad_config("the snapshot's checkpoint is damaged; remove it with `mqbridge checkpoint reset`");
-    if (language_ == dialect::postgres) {
+    if (language_.traits.indexes_row_comparisons) {
         for (std::size_t i = 0; i < key_.size(); ++i) query << (i == 0 ? " AND (" : ", ") << reference_to(key_[i]);
         for (std::size_t i = 0; i < key_.size(); ++i) append_operand(query << (i == 0 ? ") > (" : ", "), key_[i], after[i].view());
     } else {
@@ -67,8 +58,8 @@ void range_reader::append_lower_bound(statement& query, std::span<const owned_va
 bool range_reader::read_keyed_page(const key_range& range, const stoppable_visitor& each) {
     operands_.clear();
     statement query = view_.database().sql("SELECT ");
-    for (const column& source : columns_) query << (&source == columns_.data() ? "" : ", ") << value_expression(language_, source);
-    for (const column& part : key_) query << ", " << ordering_expression(language_, part);
+    for (const column& source : columns_) query << (&source == columns_.data() ? "" : ", ") << language_.value_expression(source);
+    for (const column& part : key_) query << ", " << language_.ordering_expression(part);
     query << " FROM " << from_;
     for (const column& part : key_)
         if (const auto wanted = range.equal.find(part.name); wanted != range.equal.end())

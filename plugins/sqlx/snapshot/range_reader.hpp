@@ -33,7 +33,7 @@ private:
 
     read_view& view_;
     page_limit& page_;
-    const dialect language_;
+    const dialect& language_;
     std::vector<column> columns_, key_;
     std::string from_;                  // with a WHERE clause
     std::deque<std::string> operands_;  // of the current statement

@@ -55,11 +55,4 @@ private:
     std::unique_ptr<connection> session_;
 };
 
-// If `exported` names a snapshot, that view is open and reached.
-std::unique_ptr<read_view> make_postgres_view(std::unique_ptr<connection> session, const std::string& exported);
-std::unique_ptr<read_view> make_mysql_view(std::unique_ptr<connection> session, events::server_kind server);
-
-// Keeps writers away from MySQL tables until the session ends. Returns why that failed, or nothing.
-std::string exclude_mysql_writers(connection& session, const std::set<std::string>& tables);
-
 }  // namespace mqb::sqlx::snapshots

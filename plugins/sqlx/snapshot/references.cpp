@@ -4,16 +4,6 @@ namespace mqb::sqlx::snapshots {
 
 namespace {
 
-// PostgreSQL logs what a cascade changes, so its columns are not needed.
-constexpr std::string_view postgres_references =
-    "SELECT cs.nspname, c.relname, '', ps.nspname, p.relname, '' FROM pg_constraint "
-    "JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace cs ON cs.oid = c.relnamespace "
-    "LEFT JOIN pg_partition_tree(confrelid) ON true JOIN pg_class p ON p.oid = coalesce(relid::oid, confrelid) "
-    "JOIN pg_namespace ps ON ps.oid = p.relnamespace WHERE contype = 'f'";
-constexpr std::string_view mysql_references =
-    "SELECT table_schema, table_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name "
-    "FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL";
-
 template <class Node>
 std::set<Node> reachable_from(const Node& start, const std::multimap<Node, Node>& edges) {
     std::set<Node> reached;
@@ -30,7 +20,7 @@ std::set<Node> reachable_from(const Node& start, const std::multimap<Node, Node>
 }  // namespace
 
 references::references(connection& database) {
-    for (const auto& row : database.rows(database.sql(database.language == dialect::postgres ? postgres_references : mysql_references))) {
+    for (const auto& row : database.rows(database.sql(database.language.text.references_query))) {
         const std::string child = table_id{row[0], row[1]}.text();
         const std::string parent = table_id{row[3], row[4]}.text();
         parents_.emplace(child, parent);

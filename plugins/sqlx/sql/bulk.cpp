@@ -66,12 +66,6 @@ std::size_t rows_for_mixed_insert(std::span<const bulk::row> rows) {
     return replaced >= min_replaced ? count : 0;
 }
 
-// Under NO_AUTO_VALUE_ON_ZERO, the DEFAULT of an AUTO_INCREMENT column is 0.
-std::string_view missing_value_sql(dialect language, const column& target) {
-    const bool is_numbered = target.kind == type::integer && target.has_default && target.default_sql.empty();
-    return language == dialect::mariadb && is_numbered ? "NULL" : "DEFAULT";
-}
-
 // Returns the number of rows at the front that it has taken.
 std::size_t append_copy_rows(std::string& data, std::span<const bulk::row> rows) {
     std::size_t count = 0;
@@ -87,16 +81,15 @@ std::size_t append_copy_rows(std::string& data, std::span<const bulk::row> rows)
 
 }  // namespace
 
-std::string table_with_columns(dialect language, const table_description& table, std::span<const std::size_t> indexes) {
+std::string table_with_columns(const dialect& language, const table_description& table, std::span<const std::size_t> indexes) {
     std::string text = table.sql_name + " (";
     for (const std::size_t index : indexes)
-        text.append(index == indexes.front() ? "" : ", ").append(quote(language, table.columns[index].name));
+        text.append(index == indexes.front() ? "" : ", ").append(language.quote(table.columns[index].name));
     return text + ')';
 }
 
-std::string insert_into(dialect language, const table_description& table, std::span<const std::size_t> indexes) {
-    return sdk::join("INSERT INTO ", table_with_columns(language, table, indexes),
-                     language == dialect::postgres ? " OVERRIDING SYSTEM VALUE" : "");
+std::string insert_into(const dialect& language, const table_description& table, std::span<const std::size_t> indexes) {
+    return sdk::join("INSERT INTO ", table_with_columns(language, table, indexes), language.text.insert_override);
 }
 
 void bulk::add(std::uint64_t ticket, std::shared_ptr<const row_shape> shape, values cells, std::size_t key_hash) {
@@ -151,7 +144,7 @@ void bulk::append_marks(std::span<const row> some, std::vector<statement>& to) c
 void bulk::append_statements(std::span<const row> some, std::vector<statement>& to) const {
     while (!some.empty()) {
         const row_shape& shape = *some.front().shape;
-        const std::size_t mixed = language_ == dialect::sqlite ? 0 : rows_for_mixed_insert(some);  // SQLite has no DEFAULT in VALUES
+        const std::size_t mixed = language_.traits.has_default_in_values ? rows_for_mixed_insert(some) : 0;
         std::size_t count = 1;
         if (mixed > 0) {
             count = mixed;
@@ -192,7 +185,7 @@ statement bulk::mixed_insert_of(std::span<const row> run) const {
             if (next < member.cells.size() && member.shape->parameters[next].column == index)
                 out << member.cells[next++];
             else
-                out << missing_value_sql(language_, table.columns[index]);
+                out << language_.missing_value(table.columns[index]);
         }
         out << ")";
     }

@@ -29,8 +29,8 @@ struct row_shape {
 };
 
 // "TABLE (COLUMN, …)", and an INSERT up to its values.
-std::string table_with_columns(dialect language, const table_description& table, std::span<const std::size_t> indexes);
-std::string insert_into(dialect language, const table_description& table, std::span<const std::size_t> indexes);
+std::string table_with_columns(const dialect& language, const table_description& table, std::span<const std::size_t> indexes);
+std::string insert_into(const dialect& language, const table_description& table, std::span<const std::size_t> indexes);
 
 class bulk {
 public:
@@ -41,7 +41,7 @@ public:
         std::size_t bytes = 0, key_hash = 0;  // the hash is 0 without an upsert key
     };
 
-    explicit bulk(dialect language) noexcept : language_(language) {}
+    explicit bulk(const dialect& language) noexcept : language_(language) {}
 
     // Copies the cells.
     void add(std::uint64_t ticket, std::shared_ptr<const row_shape> shape, values cells, std::size_t key_hash = 0);
@@ -69,7 +69,7 @@ private:
     void append_statements(std::span<const row> some, std::vector<statement>& to) const;
     statement insert_of(std::span<const row> run) const;
 
-    const dialect language_;
+    const dialect& language_;
     std::pmr::monotonic_buffer_resource memory_{64 << 10};
     std::vector<row> rows_, marks_;
     std::vector<statement> statements_;

@@ -1,15 +1,16 @@
 #include "capacity.hpp"
 
 #include "literals.hpp"
-#include "value.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
+
+#include "dialect.hpp"
 
 #include <bit>
 #include <map>
 #include <set>
 
-namespace mqb::sqlx::schema {
+namespace mqb::sqlx {
 
 namespace {
 
@@ -45,11 +46,11 @@ bool covers_number(const sql_type& wide, const sql_type& narrow) {
 }
 
 sql_type common_number(const sql_type& current, const sql_type& wanted) {
-    for (const sql_type& candidate : {current, wanted, make_type(current.language, "bigint")})
+    for (const sql_type& candidate : {current, wanted, make_type(*current.language, "bigint")})
         if (covers_number(candidate, current) && covers_number(candidate, wanted)) return candidate;
-    if (current.group == family::real) return text_type(current.language);  // a cast to a decimal would round
-    if (wanted.group == family::real) return decimal_type(current.language, unlimited, unlimited);
-    return decimal_type(current.language, std::max(current.whole_digits(), wanted.whole_digits()), std::max(current.scale, wanted.scale));
+    if (current.group == family::real) return text_type(*current.language);  // a cast to a decimal would round
+    if (wanted.group == family::real) return decimal_type(*current.language, unlimited, unlimited);
+    return decimal_type(*current.language, std::max(current.whole_digits(), wanted.whole_digits()), std::max(current.scale, wanted.scale));
 }
 
 // A label that only changes case is replaced, because most collations refuse to have both.
@@ -71,7 +72,7 @@ sql_type common_choice(sql_type current, const sql_type& wanted) {
 sql_type common_time(const sql_type& current, const sql_type& wanted) {
     const std::string& name = wanted.name == "datetime" ? wanted.name : current.name;
     if (name == current.name && wanted.scale <= current.scale) return current;
-    return make_type(current.language, name, {std::max(current.scale, wanted.scale)});
+    return make_type(*current.language, name, {std::max(current.scale, wanted.scale)});
 }
 
 sql_type common_type(const sql_type& current, const sql_type& wanted) {
@@ -81,7 +82,7 @@ sql_type common_type(const sql_type& current, const sql_type& wanted) {
         const bool is_unlimited_text = current.group == family::text && current.size == unlimited;
         const bool has_text_form = current.group != family::binary && current.group != family::bits && !current.is_array;
         const bool needs_text = wanted.group == family::text || current.group == family::text;
-        return needs_text && has_text_form && !is_unlimited_text ? text_type(current.language) : current;
+        return needs_text && has_text_form && !is_unlimited_text ? text_type(*current.language) : current;
     }
     switch (current.group) {
         case family::choice: return common_choice(current, wanted);
@@ -97,14 +98,14 @@ sql_type common_type(const sql_type& current, const sql_type& wanted) {
 }  // namespace
 
 fit fit_of_number(const sql_type& column_type, std::string_view text) {
-    const bool is_sqlite = column_type.language == dialect::sqlite;
+    const bool is_untyped = !column_type.language->traits.enforces_types;
     if (column_type.group == family::integer && is_in_integer_range(column_type, text)) return fit::exact;
-    if (is_sqlite && column_type.group != family::real && broker::number_in<std::int64_t>(text)) return fit::exact;
+    if (is_untyped && column_type.group != family::real && broker::number_in<std::int64_t>(text)) return fit::exact;
     const std::optional<decimal_number> number = decimal_number::parse(text);
     if (!number) return fit::malformed;
     if (number->digits.empty()) return fit::exact;
     if (number->is_negative && column_type.is_unsigned) return fit::too_large;
-    if (is_sqlite || column_type.group == family::real)
+    if (is_untyped || column_type.group == family::real)
         return number->scale() <= column_type.scale && number->survives_as_real(column_type.size) ? fit::exact : fit::rounded;
     if (number->exponent > column_type.whole_digits()) return fit::too_large;
     if (number->scale() > column_type.scale) return fit::rounded;
@@ -123,9 +124,8 @@ fit fit_of_time(const sql_type& column_type, std::string_view text) {
     const std::optional<date_time> moment = date_time::parse(text);
     if (!moment) return fit::malformed;
     if (column_type.group == family::date) return moment->time.count() == 0 && digits == 0 ? fit::exact : fit::rounded;
-    if (column_type.language != dialect::mariadb || column_type.name != "timestamp") return fit::exact;
     const std::int64_t seconds = (moment->day + moment->time).time_since_epoch().count();
-    return seconds > 0 && seconds <= INT32_MAX ? fit::exact : fit::too_large;
+    return column_type.language->holds_instant(column_type, seconds) ? fit::exact : fit::too_large;
 }
 
 bool holds(const sql_type& column_type, value given) {
@@ -154,7 +154,7 @@ bool cuts_spaces(const sql_type& column_type, std::string_view text) {
 }
 
 std::optional<sql_type> widened(const sql_type& current, const sql_type& wanted) {
-    if (current.language == dialect::sqlite || current.is_array != wanted.is_array) return {};
+    if (!current.language->traits.enforces_types || current.is_array != wanted.is_array) return {};
     sql_type result = common_type(current, wanted);
     result.is_array = current.is_array;
     result.collation.clear();
@@ -162,16 +162,12 @@ std::optional<sql_type> widened(const sql_type& current, const sql_type& wanted)
     return result;
 }
 
-sql_type text_type(dialect language) { return make_type(language, language == dialect::mariadb ? "longtext" : "text"); }
+sql_type text_type(const dialect& language) { return make_type(language, language.text.long_text_type); }
 
-sql_type decimal_type(dialect language, std::int64_t whole_digits, std::int64_t scale) {
+sql_type decimal_type(const dialect& language, std::int64_t whole_digits, std::int64_t scale) {
     scale = std::max<std::int64_t>(scale, 0);
     const std::int64_t digits = std::max<std::int64_t>(whole_digits, 0) + scale;
-    switch (language) {
-        case dialect::postgres: return digits <= 1000 ? make_type(language, "numeric", {digits, scale}) : make_type(language, "numeric");
-        case dialect::mariadb: return digits <= 65 && scale <= 30 ? make_type(language, "decimal", {digits, scale}) : text_type(language);
-        default: return digits <= 15 ? make_type(language, "numeric", {digits, scale}) : text_type(language);
-    }
+    return language.decimal_of(digits, scale);
 }
 
-}  // namespace mqb::sqlx::schema
+}  // namespace mqb::sqlx

@@ -3,7 +3,7 @@
 
 #include "sql_type.hpp"
 
-namespace mqb::sqlx::schema {
+namespace mqb::sqlx {
 
 enum class fit : std::uint8_t { exact, rounded, too_large, malformed };
 
@@ -17,8 +17,8 @@ bool cuts_spaces(const sql_type& column_type, std::string_view text);
 // A type for the values of both. Nothing: `current` is one, or there is none.
 std::optional<sql_type> widened(const sql_type& current, const sql_type& wanted);
 
-sql_type text_type(dialect language);
+sql_type text_type(const dialect& language);
 // Text if the database has no such decimal.
-sql_type decimal_type(dialect language, std::int64_t whole_digits, std::int64_t scale);
+sql_type decimal_type(const dialect& language, std::int64_t whole_digits, std::int64_t scale);
 
-}  // namespace mqb::sqlx::schema
+}  // namespace mqb::sqlx

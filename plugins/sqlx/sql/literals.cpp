@@ -4,11 +4,13 @@
 
 #include <mqb/sdk/broker/values.hpp>
 
+#include "value.hpp"
+
 #include <array>
 #include <charconv>
 #include <limits>
 
-namespace mqb::sqlx::schema {
+namespace mqb::sqlx {
 
 namespace {
 
@@ -165,6 +167,8 @@ std::optional<std::string> reordered_date(std::string_view text, std::string_vie
     return iso_date(date).append(input.rest);
 }
 
+std::string unsigned_word(std::string_view text) { return lower_case(text.substr(std::min(text.find_first_not_of(" +-"), text.size()))); }
+
 bool is_bit_string(std::string_view text) noexcept { return text.find_first_not_of("01") == std::string_view::npos; }
 
 std::optional<std::uint64_t> bits_in_base64(std::string_view text) {
@@ -179,4 +183,4 @@ std::int64_t text_length(std::string_view utf8) noexcept {
     return std::ranges::count_if(utf8, [](char c) { return (c & 0xc0) != 0x80; });
 }
 
-}  // namespace mqb::sqlx::schema
+}  // namespace mqb::sqlx

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace mqb::sqlx::schema {
+namespace mqb::sqlx {
 
 // The value 0.DIGITS × 10^exponent. The digits neither begin nor end with 0, so zero has none.
 struct decimal_number {
@@ -45,10 +45,13 @@ bool is_zero_date(std::string_view text) noexcept;
 // Rewrites a date such as 03.04.2026 as ISO 8601, and keeps what follows it. `order` is "dmy", "mdy" or "ymd".
 std::optional<std::string> reordered_date(std::string_view text, std::string_view order);
 
+// In lower case, without leading spaces and signs.
+std::string unsigned_word(std::string_view text);
+
 bool is_bit_string(std::string_view text) noexcept;
 // The big-endian number in up to eight bytes.
 std::optional<std::uint64_t> bits_in_base64(std::string_view text);
 // In characters.
 std::int64_t text_length(std::string_view utf8) noexcept;
 
-}  // namespace mqb::sqlx::schema
+}  // namespace mqb::sqlx

@@ -1,8 +1,9 @@
 // What the text of an insert_query tells about its effects.
 #pragma once
 
-#include "options/config.hpp"
 #include "value.hpp"
+
+#include <algorithm>
 
 namespace mqb::sqlx {
 
@@ -11,6 +12,13 @@ inline bool is_plain_write(std::string_view query) {
     const std::size_t start = std::min(query.find_first_not_of(" \t\r\n"), query.size());
     const std::string text = lower_case(query.substr(start));
     return text.starts_with("insert") || text.starts_with("update") || text.starts_with("delete") || text.starts_with("replace");
+}
+
+inline bool names_column(std::string_view query, std::string_view name) {
+    std::string words = lower_case(query);
+    const auto is_separator = [](char c) { return std::string_view("(),=`\"\t\r\n").find(c) != std::string_view::npos; };
+    std::ranges::replace_if(words, is_separator, ' ');
+    return words.find(' ' + lower_case(name) + ' ') != std::string::npos;
 }
 
 // Whether the statement looks for rows, and has no clause that skips a message on purpose.

@@ -8,7 +8,7 @@ namespace mqb::sqlx {
 namespace {
 
 // The size of the string, quoted name or comment at the start of `text`; 0 if none starts there.
-std::size_t size_of_literal(std::string_view text, dialect language) noexcept {
+std::size_t size_of_literal(std::string_view text, const dialect& language) noexcept {
     const auto through = [&](std::string_view end, std::size_t from) {
         return std::min(text.find(end, from), text.size() - end.size()) + end.size();
     };
@@ -16,7 +16,7 @@ std::size_t size_of_literal(std::string_view text, dialect language) noexcept {
     if (text.starts_with("/*")) return through("*/", 2);
     if (text.front() != '\'' && text.front() != '"' && text.front() != '`') return 0;
     std::size_t at = 1;
-    while (at < text.size() && text[at] != text.front()) at += text[at] == '\\' && language == dialect::mariadb ? 2U : 1U;
+    while (at < text.size() && text[at] != text.front()) at += text[at] == '\\' && language.traits.has_backslash_escapes ? 2U : 1U;
     return std::min(at + 1, text.size());
 }
 
@@ -24,10 +24,11 @@ bool starts_token(std::string_view text) noexcept { return text.starts_with("${"
 
 }  // namespace
 
-query_template::query_template(std::string_view option, std::string_view text, dialect language, std::string_view table) {
+query_template::query_template(std::string_view option, std::string_view text, const dialect& language, std::string_view table) {
     const bool has_tokens = text.find("${") != std::string_view::npos;
     const bool has_number = text.find("$1") != std::string_view::npos;
-    const auto append_placeholder = [&] { sql_ += language == dialect::postgres ? sdk::join('$', parameters_.size()) : "?"; };
+    const placeholder_style style = language.traits.placeholders;
+    const auto append_placeholder = [&] { sql_ += style == placeholder_style::numbered ? sdk::join('$', parameters_.size()) : "?"; };
     while (!text.empty()) {
         std::size_t size = size_of_literal(text, language);
         if (size > 0) {
@@ -45,7 +46,10 @@ query_template::query_template(std::string_view option, std::string_view text, d
         } else if (!has_tokens && parameters_.empty() && text.starts_with(has_number ? "$1" : "?")) {
             size = has_number ? 2 : 1;
             parameters_.push_back({origin::payload});
-            has_number&& language == dialect::sqlite ? void(sql_ += "$1") : append_placeholder();
+            if (has_number && style == placeholder_style::either)
+                sql_ += "$1";
+            else
+                append_placeholder();
         } else {
             size = 1;
             sql_ += text.front();

@@ -1,7 +1,7 @@
 // A statement from the route file, in which each token is a bound parameter.
 #pragma once
 
-#include "options/config.hpp"
+#include "dialect.hpp"
 #include "json_fields.hpp"
 
 #include <mqb/sdk/host.hpp>
@@ -13,7 +13,7 @@ namespace mqb::sqlx {
 class query_template {
 public:
     // Throws bad_config. A statement without tokens receives the payload in its one placeholder, if it has one.
-    query_template(std::string_view option, std::string_view text, dialect language, std::string_view table);
+    query_template(std::string_view option, std::string_view text, const dialect& language, std::string_view table);
 
     const std::string& sql() const noexcept { return sql_; }
     std::size_t parameter_count() const noexcept { return parameters_.size(); }

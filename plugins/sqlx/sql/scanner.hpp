@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-namespace mqb::sqlx::schema {
+namespace mqb::sqlx {
 
 struct scanner {
     std::string_view rest;
@@ -35,4 +35,4 @@ struct scanner {
     }
 };
 
-}  // namespace mqb::sqlx::schema
+}  // namespace mqb::sqlx

@@ -2,17 +2,13 @@
 
 #include "scanner.hpp"
 
+#include "dialect.hpp"
+
 #include <mqb/sdk/broker/values.hpp>
 
-namespace mqb::sqlx::schema {
+namespace mqb::sqlx {
 
 namespace {
-
-struct known_type {
-    std::string_view name;
-    family group;
-    std::int64_t size = unlimited;
-};
 
 constexpr known_type common_types[] = {{"smallint", family::integer, 16},
                                        {"int", family::integer, 32},
@@ -30,44 +26,6 @@ constexpr known_type common_types[] = {{"smallint", family::integer, 16},
                                        {"time", family::time},
                                        {"timestamp", family::timestamp}};
 
-constexpr known_type postgres_types[] = {{"real", family::real, 32},
-                                         {"double precision", family::real, 64},
-                                         {"text", family::text},
-                                         {"bpchar", family::text},
-                                         {"bytea", family::binary},
-                                         {"varbit", family::bits},
-                                         {"jsonb", family::json},
-                                         {"timetz", family::time},
-                                         {"timestamptz", family::timestamp}};
-
-constexpr known_type mysql_types[] = {{"tinyint", family::integer, 8},
-                                      {"mediumint", family::integer, 24},
-                                      {"year", family::integer, 16},
-                                      {"float", family::real, 32},
-                                      {"double", family::real, 64},
-                                      {"tinytext", family::text, 0xff},
-                                      {"text", family::text, 0xffff},
-                                      {"mediumtext", family::text, 0xffffff},
-                                      {"longtext", family::text},
-                                      {"enum", family::choice},
-                                      {"set", family::choice},
-                                      {"datetime", family::timestamp},
-                                      {"binary", family::binary, 1},
-                                      {"varbinary", family::binary},
-                                      {"tinyblob", family::binary, 0xff},
-                                      {"blob", family::binary, 0xffff},
-                                      {"mediumblob", family::binary, 0xffffff},
-                                      {"longblob", family::binary},
-                                      {"vector", family::binary},
-                                      {"geometry", family::binary},
-                                      {"point", family::binary},
-                                      {"linestring", family::binary},
-                                      {"polygon", family::binary},
-                                      {"multipoint", family::binary},
-                                      {"multilinestring", family::binary},
-                                      {"multipolygon", family::binary},
-                                      {"geometrycollection", family::binary}};
-
 constexpr std::pair<std::string_view, std::string_view> type_aliases[] = {{"character varying", "varchar"},
                                                                           {"character", "char"},
                                                                           {"bit varying", "varbit"},
@@ -77,17 +35,17 @@ constexpr std::pair<std::string_view, std::string_view> type_aliases[] = {{"char
                                                                           {"timestamp with time zone", "timestamptz"},
                                                                           {"geomcollection", "geometrycollection"}};
 
-known_type look_up_type(dialect language, std::string_view name) {
+known_type look_up_type(const dialect& language, std::string_view name) {
     using list = std::span<const known_type>;
     for (const auto& [alias, meaning] : type_aliases)
         if (name == alias) name = meaning;
-    for (const list types : {list(common_types), language == dialect::postgres ? list(postgres_types) : list(mysql_types)})
+    for (const list types : {list(common_types), language.traits.own_types})
         if (const auto found = std::ranges::find(types, name, &known_type::name); found != types.end()) return *found;
     return {name, family::other};
 }
 
 void classify_type(sql_type& result) {
-    const known_type known = look_up_type(result.language, result.name);
+    const known_type known = look_up_type(*result.language, result.name);
     result.name = std::string(known.name);
     result.group = known.group;
     result.size = known.size;
@@ -102,7 +60,7 @@ void classify_type(sql_type& result) {
             result.scale = modifier(1, result.modifiers.empty() ? unlimited : 0);
             break;
         case family::time:
-        case family::timestamp: result.scale = modifier(0, result.language == dialect::postgres ? 6 : 0); break;
+        case family::timestamp: result.scale = modifier(0, result.language->traits.default_time_scale); break;
         default: result.size = result.name == "vector" ? unlimited : modifier(0, known.size);
     }
 }
@@ -167,21 +125,6 @@ std::string label_literal(std::string_view label) {
     return literal + '\'';
 }
 
-// SQLite ignores lengths, and converts a value by the affinity that parts of the type's name imply.
-sql_type sqlite_column_type(const column& described) {
-    sql_type result = parse_type(dialect::sqlite, described.declared_type).value_or(make_type(dialect::sqlite, ""));
-    result.size = unlimited;
-    result.scale = unlimited;
-    if (result.group == family::date || result.group == family::timestamp || result.name.empty() || result.name == "any") return result;
-    const auto has_part = [&](std::string_view part) { return result.name.find(part) != std::string::npos; };
-    switch (described.kind) {
-        case type::text: result.group = family::text; break;
-        case type::binary: result.group = family::binary; break;
-        default: result.group = has_part("real") || has_part("floa") || has_part("doub") ? family::real : family::decimal;
-    }
-    return result;
-}
-
 }  // namespace
 
 std::int64_t sql_type::whole_digits() const noexcept {
@@ -203,21 +146,21 @@ std::string sql_type::sql() const {
     return text;
 }
 
-std::optional<sql_type> parse_type(dialect language, std::string_view text) {
-    const bool is_mysql = language == dialect::mariadb;
+std::optional<sql_type> parse_type(const dialect& language, std::string_view text) {
+    const bool has_attributes = language.traits.has_type_attributes;
     // MariaDB notes a storage format in a comment.
-    scanner input{is_mysql && text.ends_with("*/") ? text.substr(0, text.rfind("/*")) : text};
-    sql_type result{.name = {}, .language = language};
+    scanner input{has_attributes && text.ends_with("*/") ? text.substr(0, text.rfind("/*")) : text};
+    sql_type result{.name = {}, .language = &language};
     for (; !input.rest.empty(); input.skip_spaces()) {
         if (input.skip("(")) {
             if (!take_type_modifiers(input, result)) return {};
-        } else if (!is_mysql && input.skip("[]")) {
+        } else if (!has_attributes && input.skip("[]")) {
             result.is_array = true;
         } else if (const std::string word = take_type_word(input); word.empty()) {
             return {};
-        } else if (is_mysql && word == "unsigned") {
+        } else if (has_attributes && word == "unsigned") {
             result.is_unsigned = true;
-        } else if (is_mysql && word == "zerofill") {
+        } else if (has_attributes && word == "zerofill") {
             result.has_zero_fill = true;
         } else {
             result.name += result.name.empty() ? word : ' ' + word;
@@ -232,18 +175,16 @@ std::optional<sql_type> parse_type(dialect language, std::string_view text) {
     return result;
 }
 
-sql_type make_type(dialect language, std::string_view name, std::vector<std::int64_t> modifiers) {
-    sql_type result{.name = std::string(name), .modifiers = std::move(modifiers), .language = language};
+sql_type make_type(const dialect& language, std::string_view name, std::vector<std::int64_t> modifiers) {
+    sql_type result{.name = std::string(name), .modifiers = std::move(modifiers), .language = &language};
     classify_type(result);
     return result;
 }
 
-sql_type type_of_column(dialect language, const column& described) {
-    const std::string& text = described.base_type.empty() ? described.declared_type : described.base_type;
-    sql_type result =
-        language == dialect::sqlite ? sqlite_column_type(described) : parse_type(language, text).value_or(make_type(language, ""));
+sql_type type_of_column(const dialect& language, const column& described) {
+    sql_type result = language.type_of(described);
     if (described.kind == type::json) result.group = family::json;  // MariaDB declares it as text
     return result;
 }
 
-}  // namespace mqb::sqlx::schema
+}  // namespace mqb::sqlx

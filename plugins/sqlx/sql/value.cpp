@@ -16,6 +16,10 @@ std::string lower_case(std::string_view text) {
     return result;
 }
 
+bool has_any_part(std::string_view text, std::initializer_list<std::string_view> parts) {
+    return std::ranges::any_of(parts, [&](std::string_view part) { return text.find(part) != std::string_view::npos; });
+}
+
 bool is_json_number(std::string_view text) noexcept {
     std::size_t at = text.starts_with('-') ? 1 : 0;
     const auto skip_digits = [&] {

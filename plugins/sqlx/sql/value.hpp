@@ -47,6 +47,7 @@ using columns = std::span<const column>;
 
 inline char to_lower(char c) noexcept { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 std::string lower_case(std::string_view text);
+bool has_any_part(std::string_view text, std::initializer_list<std::string_view> parts);
 bool is_json_number(std::string_view text) noexcept;
 // Whether the text has a control character, a backslash or a double quote.
 bool may_need_escapes(std::string_view text) noexcept;

@@ -1,5 +1,5 @@
 // Decodes any bytes as a sequence of replication messages, each with a length byte. A row always has the columns of its table.
-#include "plugins/sqlx/capture/pgoutput.hpp"
+#include "capture/pgoutput.hpp"
 
 #include <mqb/sdk/status.hpp>
 

@@ -1,5 +1,5 @@
 // Parses any bytes as the progress record of a snapshot. What is accepted must survive being saved and loaded.
-#include "plugins/sqlx/snapshot/progress.hpp"
+#include "snapshot/progress.hpp"
 
 #include <cstdlib>
 #include <stdexcept>

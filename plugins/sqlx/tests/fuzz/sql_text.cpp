@@ -1,5 +1,6 @@
 // Reads any bytes as a statement with tokens, as a JSON payload, and as a string to escape.
-#include "plugins/sqlx/output/query_template.hpp"
+#include "dialects/dialects.hpp"
+#include "sql/query_template.hpp"
 
 #include <cstdlib>
 
@@ -13,7 +14,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     mqb_message message{};
     message.payload = mqb::sdk::borrowed(text.substr(query.size()));
     try {
-        query_template parsed("query", query, static_cast<dialect>(size % 3), "t");
+        const std::array languages{&postgres_dialect(), &mariadb_dialect(), &sqlite_dialect()};
+        query_template parsed("query", query, *languages.at(size % 3), "t");
         if (parsed.bind({}, mqb::sdk::message_view(&message)).size() != parsed.parameter_count()) std::abort();
     } catch (const mqb::sdk::failure&) { return 0; }
     return 0;

@@ -1,8 +1,9 @@
 // Reads any bytes as a table's definition, and as three lines with two column types and a value.
-#include "plugins/sqlx/schema/capacity.hpp"
-#include "plugins/sqlx/schema/literals.hpp"
-#include "plugins/sqlx/schema/postgres_text.hpp"
-#include "plugins/sqlx/schema/source_table.hpp"
+#include "dialects/dialects.hpp"
+#include "dialects/postgres_text.hpp"
+#include "schema/source_table.hpp"
+#include "sql/capacity.hpp"
+#include "sql/literals.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
 
@@ -13,7 +14,7 @@ namespace {
 using namespace mqb::sqlx;
 using namespace mqb::sqlx::schema;
 
-void try_types(dialect language, const std::vector<std::string>& lines) {
+void try_types(const dialect& language, const std::vector<std::string>& lines) {
     const auto current = parse_type(language, lines[0]);
     const auto wanted = parse_type(language, lines[1]);
     if (current) postgres_rounds_elements(*current, lines[2]);
@@ -29,8 +30,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     std::vector<std::string> lines = mqb::sdk::broker::split(text, '\n');
     lines.resize(3);
-    try_types(dialect::postgres, lines);
-    try_types(dialect::mariadb, lines);
+    try_types(postgres_dialect(), lines);
+    try_types(mariadb_dialect(), lines);
     if (const auto moment = date_time::parse(lines[2])) moment->utc_text();
     if (const auto date = reordered_date(lines[2], "dmy"); date && !begins_with_year(*date)) std::abort();
     try {

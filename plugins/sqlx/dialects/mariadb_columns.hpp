@@ -1,0 +1,11 @@
+// Alters the type of a MariaDB or MySQL column, and keeps its other attributes.
+#pragma once
+
+#include "sql/connection.hpp"
+
+namespace mqb::sqlx {
+
+// Throws rejected if a foreign key uses the column, or its definition cannot be read.
+std::string mariadb_widening_ddl(connection& database, const table_description& table, const column& current, const sql_type& wider);
+
+}  // namespace mqb::sqlx
