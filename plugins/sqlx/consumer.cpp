@@ -12,7 +12,7 @@ namespace {
 
 // A snapshot that is interrupted reads other rows when it resumes, so they have no stable position.
 bool reads_only_changes(const auto& settings) {
-    return settings.consume == capture_mode::capture_new && settings.schema_change_policy() != "snapshot";
+    return settings.consume == capture_mode::capture_new && settings.schema_change_policy() != schema_change_action::snapshot;
 }
 
 }  // namespace

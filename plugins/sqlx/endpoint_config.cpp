@@ -43,9 +43,9 @@ void check_field_selection(const config& options) {
     require_option(options.columns || options.fields.empty(), "fields: needs columns: auto");
     if (!options.key_from) return;
     require_option(options.columns && !options.mirror, "key_from: needs columns: auto, and cannot be combined with mirror");
-    require_option(options.key || options.key_from == "none", "key_from: needs key");
-    require_option(!options.key || options.key_from != "none", "key_from: none cannot be combined with key");
-    require_option(options.key_from != "kafka_position" || options.key_columns().size() == 3,
+    require_option(options.key || options.key_from == key_source::none, "key_from: needs key");
+    require_option(!options.key || options.key_from != key_source::none, "key_from: none cannot be combined with key");
+    require_option(options.key_from != key_source::kafka_position || options.key_columns().size() == 3,
                    "key: with key_from: kafka_position, name the three columns for the topic, the partition and the offset");
 }
 
@@ -59,10 +59,10 @@ void check_output(const config& with) {
     require_option(with.columns || !with.key, "key: needs columns: auto");
     require_option(!with.key || !with.key_columns().empty(), "key: the list is empty");
     require_option(with.columns || !with.mirror, "mirror: needs columns: auto");
-    require_option(with.columns || with.format == "row", "format: needs columns: auto");
+    require_option(with.columns || with.format == changes::format::row, "format: needs columns: auto");
     require_option(with.columns || !with.date_order, "date_order: needs columns: auto");
     require_option(with.columns || !with.on_rounding, "on_rounding: needs columns: auto");
-    require_option(with.columns || with.on_invalid_value == "reject", "on_invalid_value: needs columns: auto");
+    require_option(with.columns || with.on_invalid_value == invalid_value_policy::reject, "on_invalid_value: needs columns: auto");
     require_option(with.key || !with.version_column, "version_column: needs key");
     require_option(with.table.has_tokens() || !with.schemas, "schemas: applies only to a templated table");
     require_option(with.table.has_tokens() || !with.quote_table,

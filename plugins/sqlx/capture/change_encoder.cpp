@@ -77,7 +77,7 @@ void change_encoder::complete_new_row(const replication_event& event, const even
     }
     if (unchanged_.empty()) return;
     const bool has_new_key = change.what == events::operation::insert || events::changes_key(table, change);
-    if (!table.key.empty() && (has_new_key || config_.unchanged_values == "fetch")) {
+    if (!table.key.empty() && (has_new_key || config_.unchanged_values == unchanged_value_policy::fetch)) {
         await_visibility(event.transaction);
         fetch_unchanged(table);
     }

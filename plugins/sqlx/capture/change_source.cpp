@@ -92,7 +92,7 @@ void change_source::start_engine(const replication_slot::state& slot) {
     if (!is_finite() && !slot.is_created)
         options.past = slot.needs_snapshot ? snapshots::history::unfinished : snapshots::history::finished;
     options.copies_all = config_.consume != capture_mode::capture_new;
-    options.precedes_changes = is_finite() || config_.initial_snapshot == "before_changes";
+    options.precedes_changes = is_finite() || config_.initial_snapshot == snapshot_timing::before_changes;
     options.start = lsn_text(slot.position);
     options.exported_snapshot = slot.exported_snapshot;
     engine_ = snapshots::start_engine(host_, std::move(options), *tables_, *format_, backlog_, snapshot_cancellation_);

@@ -69,22 +69,23 @@ void schema_watch::respond(const table_id& table, const schema_change& change, s
     using effect = schema_change::effect;
     const std::string event = sdk::join("the table ", table.schema, '.', table.name, " has changed: ", change.description);
     if (change.result == effect::leftover) return host_.warning(event, "; a copy of the table keeps its data");
-    const std::string_view policy = settings_.schema_change_policy();
+    const schema_change_action policy = settings_.schema_change_policy();
     if (change.result == effect::unknown) {
-        if (policy != "warn" && can_become_unlogged(database_, table))
+        if (policy != schema_change_action::warn && can_become_unlogged(database_, table))
             host_.warning(event,
                           ". This is harmless after TRUNCATE, VACUUM FULL or CLUSTER. After SET UNLOGGED, changes are missing: "
                           "empty the table's copy and run `mqbridge snapshot`");
         return;
     }
-    if (policy == "snapshot" && change.result == effect::stale_values) {
+    if (policy == schema_change_action::snapshot && change.result == effect::stale_values) {
         host_.info(event, "; its rows are read again");
         return engine.read_again(table);
     }
     const std::string problem = event + ". The server logs no rows for this, so those that were delivered are out of date. ";
     const std::string_view repair =
         change.result == effect::stale_keys ? "recreate the table's copy and run `mqbridge snapshot`" : "run `mqbridge snapshot`";
-    if (policy != "warn") throw sdk::bad_config(problem, "The position is kept: continue once with on_schema_change: warn, then ", repair);
+    if (policy != schema_change_action::warn)
+        throw sdk::bad_config(problem, "The position is kept: continue once with on_schema_change: warn, then ", repair);
     host_.warning(problem, "To deliver them again, ", repair);
 }
 

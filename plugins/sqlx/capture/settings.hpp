@@ -7,13 +7,20 @@
 
 namespace mqb::sqlx {
 
+enum class unchanged_value_policy : std::uint8_t { fetch, omit };
+enum class lost_slot_action : std::uint8_t { fail, recreate };
+
 struct capture_config : server_settings, events::format_settings {
-    std::string publication, slot_name, initial_snapshot = "before_changes", unchanged_values = "fetch", on_slot_lost = "fail";
+    std::string publication, slot_name;
+    snapshot_timing initial_snapshot = snapshot_timing::before_changes;
+    unchanged_value_policy unchanged_values = unchanged_value_policy::fetch;
+    lost_slot_action on_slot_lost = lost_slot_action::fail;
     capture_mode consume = capture_mode::capture_new;
     bool create_slot = true, temporary_slot = false, create_publication = false, failover_slot = true, logical_messages = false;
     bool snapshot_at_start = false;
     std::vector<std::string> publication_tables;
-    std::optional<std::string> cursor_id, on_schema_change;
+    std::optional<std::string> cursor_id;
+    std::optional<schema_change_action> on_schema_change;
     std::optional<sdk::json_value> checkpoint_store;
     int status_interval_ms = 10'000;
     bool has_table_option = false;  // it stands for a sqlx input, whose `table` is in `publication_tables`
@@ -34,8 +41,8 @@ struct capture_config : server_settings, events::format_settings {
                             "`snapshot` reads only those, without a slot, and ends."),
                    option("initial_snapshot", &self::initial_snapshot)
                        .by_default("before_changes")
-                       .value("before_changes")
-                       .value("beside_changes")
+                       .value("before_changes", snapshot_timing::before_changes)
+                       .value("beside_changes", snapshot_timing::beside_changes)
                        .warns(R"([{"without":["consume"],"text":"has no effect without consume: capture_all"}])")
                        .doc("Whether the first snapshot holds back the changes and reads in one transaction, or runs beside them in short "
                             "ones. An interrupted snapshot always resumes beside them."),
@@ -54,8 +61,8 @@ struct capture_config : server_settings, events::format_settings {
                        .doc("On PostgreSQL 17 and later, creates the slot so that standbys can synchronize it."),
                    option("on_slot_lost", &self::on_slot_lost)
                        .by_default("fail")
-                       .value("fail")
-                       .value("recreate")
+                       .value("fail", lost_slot_action::fail)
+                       .value("recreate", lost_slot_action::recreate)
                        .doc("What happens if a slot that the route has used was dropped or invalidated, or the server was replaced. "
                             "`recreate` accepts the gap."),
                    option("create_publication", &self::create_publication)
@@ -83,14 +90,14 @@ struct capture_config : server_settings, events::format_settings {
                        .doc("Also delivers the messages of `pg_logical_emit_message`. It needs PostgreSQL 14."),
                    option("unchanged_values", &self::unchanged_values)
                        .by_default("fetch")
-                       .value("fetch")
-                       .value("omit")
+                       .value("fetch", unchanged_value_policy::fetch)
+                       .value("omit", unchanged_value_policy::omit)
                        .doc("What happens to a large value that an update did not change, which the server does not send. `fetch` reads "
                             "its current value from the table."),
                    option("on_schema_change", &self::on_schema_change)
-                       .value("snapshot")
-                       .value("warn")
-                       .value("fail")
+                       .value("snapshot", schema_change_action::snapshot)
+                       .value("warn", schema_change_action::warn)
+                       .value("fail", schema_change_action::fail)
                        .doc("What happens when `ALTER TABLE` changes existing rows, which the server does not log. `snapshot` reads the "
                             "table again, and is the default with `capture_all` and `column_types`. Otherwise the default is `warn`.")) +
                postgres_format_options() + server_options() + source_options();
@@ -100,9 +107,9 @@ struct capture_config : server_settings, events::format_settings {
     // An element of `publication_tables` may hold several names, separated by commas.
     std::vector<std::string> listed_tables() const;
     bool names_tables() const noexcept { return (create_publication || has_table_option) && !publication_tables.empty(); }
-    std::string_view schema_change_policy() const noexcept {
-        if (on_schema_change) return *on_schema_change;
-        return consume == capture_mode::capture_all && column_types ? "snapshot" : "warn";
+    schema_change_action schema_change_policy() const noexcept {
+        const bool can_reload = consume == capture_mode::capture_all && column_types;
+        return on_schema_change.value_or(can_reload ? schema_change_action::snapshot : schema_change_action::warn);
     }
 };
 

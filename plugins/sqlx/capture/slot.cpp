@@ -115,7 +115,7 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     used_in_ = records_.slot.load();
     const std::string loss = describe_loss(found, place);
     const bool is_invalidated = found && found->is_invalidated;
-    if (!loss.empty() && config_.on_slot_lost == "fail") {
+    if (!loss.empty() && config_.on_slot_lost == lost_slot_action::fail) {
         out.loss = sdk::join(loss, "; set on_slot_lost: recreate to continue with a new slot, or accept this once: ",
                              is_invalidated ? "drop the slot and " : "", "run `mqbridge checkpoint reset ", route_, " ROUTE_FILE`");
         return out;

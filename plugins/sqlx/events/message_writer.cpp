@@ -86,7 +86,7 @@ void message_writer::add_log_position(const log_position& position) {
 }
 
 sdk::message_id message_writer::message_id() const {
-    if (settings_.id_hash != std::string_view("sha256")) return sdk::id_from_text(identity_);
+    if (settings_.id_hash != hash_algorithm::sha256) return sdk::id_from_text(identity_);
     std::uint8_t digest[SHA256_DIGEST_LENGTH];
     SHA256(sdk::bytes_of(identity_).data(), identity_.size(), digest);
     sdk::message_id id;

@@ -1,18 +1,36 @@
 // The options that decide which messages a capture delivers for a change.
 #pragma once
 
+#include "changes/change.hpp"
+#include "options/choices.hpp"
 #include "options/filter_warning.hpp"
 
 #include <mqb/sdk/option.hpp>
 
 namespace mqb::sqlx::events {
 
+enum class hash_algorithm : std::uint8_t { fnv1a, sha256 };
+enum class delete_form : std::uint8_t { event, tombstone, both };
+enum class truncate_form : std::uint8_t { event, skip };
+enum class decimal_mode : std::uint8_t { precise, string, real };
+enum class time_mode : std::uint8_t { adaptive, adaptive_time_microseconds, connect };
+enum class binary_mode : std::uint8_t { bytes, base64, hex };
+enum class interval_mode : std::uint8_t { numeric, string };
+enum class unsigned_bigint_mode : std::uint8_t { int64, precise };
+
 // A base of each capture's configuration.
 struct format_settings {
-    std::string format = "row", id_hash = "fnv1a", timestamps = "text";
-    std::string decimal_handling = "precise", time_precision = "adaptive", binary_handling = "bytes";
-    std::string interval_handling = "numeric", bigint_unsigned_handling = "long";
-    std::optional<std::string> topic_prefix, deletes, truncates;
+    changes::format format = changes::format::row;
+    hash_algorithm id_hash = hash_algorithm::fnv1a;
+    timestamp_format timestamps = timestamp_format::text;
+    decimal_mode decimal_handling = decimal_mode::precise;
+    time_mode time_precision = time_mode::adaptive;
+    binary_mode binary_handling = binary_mode::bytes;
+    interval_mode interval_handling = interval_mode::numeric;
+    unsigned_bigint_mode bigint_unsigned_handling = unsigned_bigint_mode::int64;
+    std::optional<std::string> topic_prefix;
+    std::optional<delete_form> deletes;
+    std::optional<truncate_form> truncates;
     bool split_key_change = false, old_row = false, transaction_id = false, column_types = false, connect_schema = false;
 
     static constexpr std::string_view needs_debezium = R"([{"without":["format"],"text":"has no effect without format: debezium"},)"
@@ -25,27 +43,31 @@ struct format_settings {
         return sdk::options(
             option("format", &self::format)
                 .by_default("row")
-                .value("row")
-                .value("debezium")
+                .value("row", changes::format::row)
+                .value("debezium", changes::format::debezium)
                 .warns(capture_filter_warning)
                 .doc("The payload: the row as a JSON object, or Debezium's change event."),
             option("topic_prefix", &self::topic_prefix)
                 .not_empty()
                 .doc("The first part of the metadata `cdc.topic`, as Debezium's `topic.prefix`. The default is the database's name."),
             option("deletes", &self::deletes)
-                .value("event")
-                .value("tombstone")
-                .value("both")
+                .value("event", delete_form::event)
+                .value("tombstone", delete_form::tombstone)
+                .value("both", delete_form::both)
                 .doc("Whether a delete becomes a message with a payload, a tombstone or both. The default is `event`, or `both` with "
                      "`format: debezium`."),
             option("truncates", &self::truncates)
-                .value("event")
-                .value("skip")
+                .value("event", truncate_form::event)
+                .value("skip", truncate_form::skip)
                 .doc("Whether a truncate becomes a message. By default it does, but `format: debezium` skips it with a warning."),
             option("column_types", &self::column_types)
                 .by_default(false)
                 .doc("Adds the table's definition as the metadata `cdc.columns`, from which an output can create the table."),
-            option("id_hash", &self::id_hash).by_default("fnv1a").value("fnv1a").value("sha256").doc("The hash that makes message ids."));
+            option("id_hash", &self::id_hash)
+                .by_default("fnv1a")
+                .value("fnv1a", hash_algorithm::fnv1a)
+                .value("sha256", hash_algorithm::sha256)
+                .doc("The hash that makes message ids."));
     }
     static constexpr auto row_options() {
         using sdk::option;
@@ -65,8 +87,8 @@ struct format_settings {
                 .doc("Adds the id of each change's transaction to the metadata."),
             option("timestamps", &self::timestamps)
                 .by_default("text")
-                .value("text")
-                .value("rfc3339")
+                .value("text", timestamp_format::text)
+                .value("rfc3339", timestamp_format::rfc3339)
                 .warns(needs_rows)
                 .doc("The format of timestamps: the database's text or RFC 3339, both in UTC."));
     }
@@ -79,23 +101,23 @@ struct format_settings {
                                 .doc("Writes Debezium's keys and events with Kafka Connect's `schema`, which JDBC sinks need."),
                             option("decimal_handling", &self::decimal_handling)
                                 .by_default("precise")
-                                .value("precise")
-                                .value("string")
-                                .value("double")
+                                .value("precise", decimal_mode::precise)
+                                .value("string", decimal_mode::string)
+                                .value("double", decimal_mode::real)
                                 .warns(needs_debezium)
                                 .doc("The encoding of decimal numbers, as Debezium's `decimal.handling.mode`."),
                             option("time_precision", &self::time_precision)
                                 .by_default("adaptive")
-                                .value("adaptive")
-                                .value("adaptive_time_microseconds")
-                                .value("connect")
+                                .value("adaptive", time_mode::adaptive)
+                                .value("adaptive_time_microseconds", time_mode::adaptive_time_microseconds)
+                                .value("connect", time_mode::connect)
                                 .warns(needs_debezium)
                                 .doc("The encoding of dates and times, as Debezium's `time.precision.mode`. `connect` drops microseconds."),
                             option("binary_handling", &self::binary_handling)
                                 .by_default("bytes")
-                                .value("bytes")
-                                .value("base64")
-                                .value("hex")
+                                .value("bytes", binary_mode::bytes)
+                                .value("base64", binary_mode::base64)
+                                .value("hex", binary_mode::hex)
                                 .warns(needs_debezium)
                                 .doc("The encoding of binary data, as Debezium's `binary.handling.mode`."));
     }
@@ -103,8 +125,8 @@ struct format_settings {
         return message_options() + row_options() + debezium_options() +
                sdk::options(sdk::option("interval_handling", &format_settings::interval_handling)
                                 .by_default("numeric")
-                                .value("numeric")
-                                .value("string")
+                                .value("numeric", interval_mode::numeric)
+                                .value("string", interval_mode::string)
                                 .warns(needs_debezium)
                                 .doc("The encoding of intervals, as Debezium's `interval.handling.mode`. Only `string` keeps months and "
                                      "days apart."));
@@ -113,16 +135,16 @@ struct format_settings {
         return message_options() + row_options() + debezium_options() +
                sdk::options(sdk::option("bigint_unsigned_handling", &format_settings::bigint_unsigned_handling)
                                 .by_default("long")
-                                .value("long")
-                                .value("precise")
+                                .value("long", unsigned_bigint_mode::int64)
+                                .value("precise", unsigned_bigint_mode::precise)
                                 .warns(needs_debezium)
                                 .doc("The encoding of `BIGINT UNSIGNED`, as Debezium's `bigint.unsigned.handling.mode`."));
     }
 
-    bool is_debezium() const noexcept { return format == "debezium"; }
-    bool has_delete_events() const noexcept { return deletes != "tombstone"; }
-    bool has_tombstones() const noexcept { return deletes ? deletes != "event" : is_debezium(); }
-    bool has_truncate_events() const noexcept { return truncates ? truncates == "event" : !is_debezium(); }
+    bool is_debezium() const noexcept { return format == changes::format::debezium; }
+    bool has_delete_events() const noexcept { return deletes != delete_form::tombstone; }
+    bool has_tombstones() const noexcept { return deletes ? deletes != delete_form::event : is_debezium(); }
+    bool has_truncate_events() const noexcept { return truncates ? truncates == truncate_form::event : !is_debezium(); }
     // Whether a column_definition needs more than its name.
     bool needs_column_types() const noexcept { return column_types || is_debezium(); }
     // Differs between settings that turn a transaction into different numbers of messages. Checkpoints store it.

@@ -19,20 +19,20 @@ jdbc_type jdbc_integer(std::int64_t bits) {
 }
 
 // The connector maps only JDBC's NUMERIC.
-jdbc_type jdbc_decimal(const sql_type& declared, std::string_view mapping) {
+jdbc_type jdbc_decimal(const sql_type& declared, jdbc_numeric_mapping mapping) {
     const bool is_limited = declared.size != unlimited;
     const std::int64_t digits = is_limited ? declared.size : 0;
     const int scale = is_limited ? static_cast<int>(declared.scale) : 0;
-    if (mapping != "none" && declared.language->traits.has_jdbc_numeric && digits <= 18) {
+    if (mapping != jdbc_numeric_mapping::none && declared.language->traits.has_jdbc_numeric && digits <= 18) {
         if (scale == 0) return jdbc_integer(digits * 10 / 3 + 2);
-        if (mapping == "best_fit") return {jdbc_encoding::real, "double"};
+        if (mapping == jdbc_numeric_mapping::best_fit) return {jdbc_encoding::real, "double"};
     }
     return {jdbc_encoding::decimal, "bytes", "Decimal", scale,
             sdk::join(R"("scale":")", scale, R"(","connect.decimal.precision":")", digits, '"')};
 }
 
 // Empty for a column that the connector leaves out.
-std::optional<jdbc_type> jdbc_type_of(const sql_type& declared, std::string_view numeric_mapping) {
+std::optional<jdbc_type> jdbc_type_of(const sql_type& declared, jdbc_numeric_mapping numeric_mapping) {
     const bool is_untyped = !declared.language->traits.enforces_types;
     if (!declared.language->is_known_to_jdbc(declared)) return {};
     if (is_untyped && declared.name.find("int") != std::string::npos) return jdbc_integer(64);
@@ -92,7 +92,7 @@ void connect_record_encoder::adopt(const dialect& language, const table_descript
                           source.declared_type, "; to keep it, read a view that casts it to text");
     }
     events::append(prefix_, R"(],"optional":false,"name":)", events::json_string(table.location.name), R"(},"payload":)");
-    if (settings_.connect_record != "with_schema") prefix_.clear();
+    if (settings_.connect_record != connect_envelope::with_schema) prefix_.clear();
 }
 
 void connect_record_encoder::append_cell(const std::string& name, const jdbc_type& target, value cell) {

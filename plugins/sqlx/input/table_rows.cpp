@@ -3,7 +3,8 @@
 namespace mqb::sqlx {
 
 table_rows::table_rows(sdk::host_ref host, const config& settings)
-    : host_(host), settings_(settings), payload_encoder_(settings.timestamps == "rfc3339"), identity_encoder_(payload_encoder_) {
+    : host_(host), settings_(settings), payload_encoder_(settings.timestamps == timestamp_format::rfc3339),
+      identity_encoder_(payload_encoder_) {
     if (settings.connect_record) connect_encoder_.emplace(host, settings);
 }
 

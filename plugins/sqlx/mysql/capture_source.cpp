@@ -253,14 +253,14 @@ private:
                                           .has_exact_views = false,
                                           .past = past,
                                           .copies_all = settings_.consume != capture_mode::capture_new,
-                                          .precedes_changes = is_finite() || settings_.initial_snapshot == "before_changes",
+                                          .precedes_changes = is_finite() || settings_.initial_snapshot == snapshot_timing::before_changes,
                                           .start = position_.gtids.text()};
         const events::encoder& encoder = encoder_.emplace(host_, settings_, stream, backlog_);
         snapshot_ = snapshots::start_engine(host_, options, *this, encoder, backlog_, snapshot_cancellation_);
     }
 
     void require_acceptable_loss() const {
-        if (settings_.on_history_lost != "fail") return;
+        if (settings_.on_history_lost != lost_history_action::fail) return;
         throw sdk::bad_config(loss_, "; to accept the gap, set on_history_lost: start_from_now, or run `mqbridge checkpoint reset ",
                               context_.route, " ROUTE_FILE`");
     }

@@ -40,7 +40,7 @@ void schema_changes::follow(const binlog::table_effect& change, stream_context& 
         case rows_removed: return stop_unless_warning("ALTER TABLE has removed or exchanged rows of " + name + " without logging them");
         case rewritten:
             report_former_columns(change, host_);
-            if (policy_ == "snapshot") return snapshot_.read_again({change.name.database, change.name.table});
+            if (policy_ == schema_change_action::snapshot) return snapshot_.read_again({change.name.database, change.name.table});
             return warn_unless_failing("ALTER TABLE may have changed rows of " + name +
                                        " without logging them; `mqbridge snapshot` reads them");
         case dropped:
@@ -55,7 +55,7 @@ void schema_changes::follow(const binlog::table_effect& change, stream_context& 
 
 // The keys come from the catalog, which can be ahead of the log, so a mirror may have cascaded before the source had the key.
 void schema_changes::follow_foreign_keys(const events::table_definition& table) const {
-    if (policy_ == "snapshot" && !table.foreign_keys.empty()) snapshot_.read_again({table.schema, table.name});
+    if (policy_ == schema_change_action::snapshot && !table.foreign_keys.empty()) snapshot_.read_again({table.schema, table.name});
 }
 
 void schema_changes::follow_new_table(const binlog::table_effect& change, stream_context& context) const {
@@ -64,17 +64,18 @@ void schema_changes::follow_new_table(const binlog::table_effect& change, stream
     if (predecessors > 0) stop_unless_warning(change.name.text() + " was replaced by another table; a copy keeps the rows of the old one");
     if (change.what == binlog::effect::created) snapshot_.created(table);
     if (change.what != binlog::effect::moved_in) return;
-    if (copies_all_ || policy_ == "snapshot") return snapshot_.read_again(table);
+    if (copies_all_ || policy_ == schema_change_action::snapshot) return snapshot_.read_again(table);
     warn_unless_failing("a table was renamed to " + change.name.text() + "; `mqbridge snapshot` reads its rows");
 }
 
 void schema_changes::warn_unless_failing(const std::string& description) const {
-    if (policy_ == "fail") return stop_unless_warning(description);
+    if (policy_ == schema_change_action::fail) return stop_unless_warning(description);
     host_.warning(description);
 }
 
 void schema_changes::stop_unless_warning(const std::string& description) const {
-    if (policy_ != "warn") throw binlog::unreadable(description + "; correct the copy, and continue with on_schema_change: warn");
+    if (policy_ != schema_change_action::warn)
+        throw binlog::unreadable(description + "; correct the copy, and continue with on_schema_change: warn");
     broker::report_gap(host_, description);
 }
 

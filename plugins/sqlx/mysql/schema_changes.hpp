@@ -26,7 +26,7 @@ private:
 
     sdk::host_ref host_;
     snapshots::engine& snapshot_;
-    std::string policy_;
+    schema_change_action policy_;
     bool copies_all_, announces_keys_;
 };
 

@@ -26,8 +26,4 @@ void capture_settings::check(std::uint32_t /*side*/) const {
 
 std::vector<std::string> capture_settings::listed_tables() const { return broker::split(tables.empty() ? "*" : joined(tables, ","), ','); }
 
-std::string capture_settings::schema_change_policy() const {
-    return on_schema_change.value_or(consume == capture_mode::capture_all && column_types ? "snapshot" : "warn");
-}
-
 }  // namespace mqb::sqlx::mysql

@@ -7,10 +7,14 @@
 
 namespace mqb::sqlx::mysql {
 
+enum class lost_history_action : std::uint8_t { fail, start_from_now };
+
 struct capture_settings : server_settings, events::format_settings {
     std::vector<std::string> tables;
-    std::string initial_snapshot, on_history_lost;
-    std::optional<std::string> cursor_id, start_gtids, on_schema_change;
+    snapshot_timing initial_snapshot = snapshot_timing::beside_changes;
+    lost_history_action on_history_lost = lost_history_action::fail;
+    std::optional<std::string> cursor_id, start_gtids;
+    std::optional<schema_change_action> on_schema_change;
     std::optional<sdk::json_value> checkpoint_store;
     capture_mode consume = capture_mode::capture_new;
 
@@ -39,8 +43,8 @@ struct capture_settings : server_settings, events::format_settings {
                             "`snapshot` reads only those, without the binary log, and ends."),
                    option("initial_snapshot", &self::initial_snapshot)
                        .by_default("beside_changes")
-                       .value("beside_changes")
-                       .value("before_changes")
+                       .value("beside_changes", snapshot_timing::beside_changes)
+                       .value("before_changes", snapshot_timing::before_changes)
                        .warns(R"([{"without":["consume"],"text":"has no effect without consume: capture_all"},)"
                               R"({"with":{"consume":"capture_new"},"text":"has no effect without consume: capture_all"}])")
                        .doc("Whether changes are delivered while `capture_all` reads the existing rows, or wait for them."),
@@ -50,14 +54,14 @@ struct capture_settings : server_settings, events::format_settings {
                             "saved position takes precedence."),
                    option("on_history_lost", &self::on_history_lost)
                        .by_default("fail")
-                       .value("fail")
-                       .value("start_from_now")
+                       .value("fail", lost_history_action::fail)
+                       .value("start_from_now", lost_history_action::start_from_now)
                        .warns(needs_log)
                        .doc("What happens if the binary log no longer continues the saved position. `start_from_now` accepts the gap."),
                    option("on_schema_change", &self::on_schema_change)
-                       .value("snapshot")
-                       .value("warn")
-                       .value("fail")
+                       .value("snapshot", schema_change_action::snapshot)
+                       .value("warn", schema_change_action::warn)
+                       .value("fail", schema_change_action::fail)
                        .warns(needs_log)
                        .doc("What happens if a statement such as `ALTER TABLE` changes rows without logging them. `snapshot` reads the "
                             "table again, and is the default with `capture_all` and `column_types`. Otherwise the default is `warn`."),
@@ -81,7 +85,10 @@ struct capture_settings : server_settings, events::format_settings {
     void check(std::uint32_t side) const;
     // An element of `tables` may hold several names, separated by commas.
     std::vector<std::string> listed_tables() const;
-    std::string schema_change_policy() const;
+    schema_change_action schema_change_policy() const noexcept {
+        const bool can_reload = consume == capture_mode::capture_all && column_types;
+        return on_schema_change.value_or(can_reload ? schema_change_action::snapshot : schema_change_action::warn);
+    }
 };
 
 }  // namespace mqb::sqlx::mysql

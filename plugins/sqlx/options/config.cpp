@@ -16,8 +16,20 @@ std::vector<std::string> config::key_columns() const {
     return names;
 }
 
-bool config::allows(std::string_view change) const {
-    return auto_create_table && (!table_changes || std::ranges::count(table_changes.value(), change) != 0);
+write_policy config::policy() const {
+    const auto allows = [&](std::string_view change) {
+        return auto_create_table && (!table_changes || std::ranges::count(table_changes.value(), change) != 0);
+    };
+    write_policy result;
+    if (on_delete.text == "delete") result.deletes = delete_policy::apply;
+    if (on_delete.text == "ignore") result.deletes = delete_policy::ignore;
+    if (on_truncate.text.empty() ? mirror : on_truncate.text == "delete") result.truncates = truncate_policy::apply;
+    if (on_truncate.text == "ignore") result.truncates = truncate_policy::ignore;
+    result.rejects_unknown_fields = on_unknown_field.text.empty() ? mirror : on_unknown_field.text == "reject";
+    result.creates_tables = allows("create");
+    result.adds_columns = allows("add_columns");
+    result.widens_columns = allows("widen");
+    return result;
 }
 
 query_template config::query() const {

@@ -1,6 +1,7 @@
 // The options of the sqlx endpoint.
 #pragma once
 
+#include "changes/change.hpp"
 #include "choices.hpp"
 #include "drivers/server_settings.hpp"
 #include "filter_warning.hpp"
@@ -13,6 +14,23 @@ namespace mqb::sqlx {
 
 class query_template;
 
+enum class connect_envelope : std::uint8_t { with_schema, without_schema };
+enum class jdbc_numeric_mapping : std::uint8_t { none, precision_only, best_fit };
+enum class key_source : std::uint8_t { message_key, kafka_position, none };
+enum class rounding_policy : std::uint8_t { warn, reject };
+enum class invalid_value_policy : std::uint8_t { reject, replace };
+// By default, the deletes of an SQL capture are applied, and tombstones are not.
+enum class delete_policy : std::uint8_t { by_default, apply, ignore };
+enum class truncate_policy : std::uint8_t { reject, apply, ignore };
+
+// The options that decide what an output does with a message, with the defaults that other options imply.
+struct write_policy {
+    delete_policy deletes = delete_policy::by_default;
+    truncate_policy truncates = truncate_policy::reject;
+    bool rejects_unknown_fields = false;
+    bool creates_tables = false, adds_columns = false, widens_columns = false;
+};
+
 struct config : server_settings {
     static constexpr int default_stall_timeout_ms = 10'000;
 
@@ -21,14 +39,20 @@ struct config : server_settings {
     sdk::json_value insert_query, lookup_query;
     std::optional<std::string> select_query, cursor_column, cursor_id, columns, extra_column, publication;
     std::optional<sdk::json_value> checkpoint_store, key;
-    std::optional<std::string> version_column, date_order, on_rounding;
-    sdk::json_value on_unknown_field, on_delete, on_truncate;  // the text is empty unless the route sets the option
+    std::optional<std::string> version_column, date_order;
+    std::optional<rounding_policy> on_rounding;
+    sdk::json_value on_unknown_field, on_delete, on_truncate;  // policy() interprets them
     std::optional<std::vector<std::string>> schemas;
-    std::string slot_name, timestamps, format, on_invalid_value;
+    std::string slot_name;
+    timestamp_format timestamps;
+    changes::format format;
+    invalid_value_policy on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
     bool trust_topic_order, quote_table, stop_at_refusal, lowercase_columns;
-    std::optional<std::string> connect_record, key_from, exactly_once_scope;
-    std::string numeric_mapping;
+    std::optional<std::string> exactly_once_scope;
+    std::optional<connect_envelope> connect_record;
+    std::optional<key_source> key_from;
+    jdbc_numeric_mapping numeric_mapping;
     std::vector<std::string> fields;
     std::optional<std::vector<std::string>> table_changes;
     int polling_interval_ms, lease_seconds, stall_timeout_ms;
@@ -100,8 +124,8 @@ struct config : server_settings {
                 .doc("Doubles the polling interval up to this value while there are no new rows."),
             option("timestamps", &config::timestamps)
                 .by_default("text")
-                .value("text")
-                .value("rfc3339")
+                .value("text", timestamp_format::text)
+                .value("rfc3339", timestamp_format::rfc3339)
                 .warns(R"([{"with":{"connect_record":"*"},"text":"has no effect with connect_record"}])")
                 .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
             option("bits", &config::bits)
@@ -110,16 +134,16 @@ struct config : server_settings {
                 .value("number", bit_format::number)
                 .doc("The format of MySQL's `BIT` values in rows that are read. With `number`, `BIT(1)` is a boolean."),
             option("connect_record", &config::connect_record)
-                .value("with_schema")
-                .value("without_schema")
+                .value("with_schema", connect_envelope::with_schema)
+                .value("without_schema", connect_envelope::without_schema)
                 .consumer_only()
                 .doc("Encodes rows as Kafka Connect's JDBC source and JSON converter do, which drops microseconds. Requires "
                      "`cursor_column` or `read_once`."),
             option("numeric_mapping", &config::numeric_mapping)
                 .by_default("none")
-                .value("none")
-                .value("precision_only")
-                .value("best_fit")
+                .value("none", jdbc_numeric_mapping::none)
+                .value("precision_only", jdbc_numeric_mapping::precision_only)
+                .value("best_fit", jdbc_numeric_mapping::best_fit)
                 .consumer_only()
                 .warns(R"([{"without":["connect_record"],"text":"has no effect without connect_record"}])")
                 .doc("The encoding of PostgreSQL's `numeric` with `connect_record`, as the JDBC source's `numeric.mapping`."),
@@ -151,9 +175,9 @@ struct config : server_settings {
                 .doc("The columns of a unique key, as a list or separated by commas, or `auto` for each table's primary key. A row with "
                      "the same key is updated. Requires `columns: auto`."),
             option("key_from", &config::key_from)
-                .value("message_key")
-                .value("kafka_position")
-                .value("none")
+                .value("message_key", key_source::message_key)
+                .value("kafka_position", key_source::kafka_position)
+                .value("none", key_source::none)
                 .publisher_only()
                 .doc("Fills the columns of `key` from the metadata `key`, or with a Kafka record's topic, partition and offset, instead of "
                      "from the payload. `none` inserts each message, also where the table's primary key is the default."),
@@ -191,8 +215,8 @@ struct config : server_settings {
                      "behind a later one is then lost."),
             option("format", &config::format)
                 .by_default("row")
-                .value("row")
-                .value("debezium")
+                .value("row", changes::format::row)
+                .value("debezium", changes::format::debezium)
                 .warns(publication_filter_warning)
                 .publisher_only()
                 .doc("What a payload is: a row, or a change event of Debezium. Requires `columns: auto`."),
@@ -217,15 +241,15 @@ struct config : server_settings {
                 .doc("What happens to a field without a column. `warn` writes the row without it and counts `rows_with_lost_cells`. The "
                      "default is `warn`, or `reject` with `mirror`."),
             option("on_rounding", &config::on_rounding)
-                .value("warn")
-                .value("reject")
+                .value("warn", rounding_policy::warn)
+                .value("reject", rounding_policy::reject)
                 .publisher_only()
                 .doc("What happens to a number or time with more digits than its column keeps. The default is `warn`, or `reject` with "
                      "`mirror` or `auto_create_table` and for integer columns."),
             option("on_invalid_value", &config::on_invalid_value)
                 .by_default("reject")
-                .value("reject")
-                .value("replace")
+                .value("reject", invalid_value_policy::reject)
+                .value("replace", invalid_value_policy::replace)
                 .publisher_only()
                 .doc("What happens to a zero date or a NUL character on PostgreSQL, and to NaN, infinity or a date outside the years "
                      "0 to 9999 on MySQL. `replace` writes NULL, or U+FFFD for the character."),
@@ -324,8 +348,7 @@ struct config : server_settings {
 
     // The names in `key`, which may be just `auto`. Empty without the option.
     std::vector<std::string> key_columns() const;
-    // `change` is a value of `table_changes`.
-    bool allows(std::string_view change) const;
+    write_policy policy() const;
     // Of insert_query or lookup_query. Throws bad_config.
     query_template query() const;
 };

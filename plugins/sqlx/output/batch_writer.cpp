@@ -36,7 +36,7 @@ batch_writer::batch_writer(sdk::host_ref host, const config& options, connection
 // A slow statement can still commit after a crash. For a plain INSERT, that adds only duplicates.
 bool batch_writer::may_commit_early(row_span rows) const {
     if (stamps_ != nullptr) return false;
-    if (!is_distant_ || config_.mirror || config_.key || config_.format == "debezium" || ignores_foreign_keys_) return false;
+    if (!is_distant_ || config_.mirror || config_.key || config_.format == changes::format::debezium || ignores_foreign_keys_) return false;
     return std::ranges::all_of(rows,
                                [](const bulk::row& row) { return row.shape->kind == row_shape::form::multi && row.shape->tail.empty(); });
 }

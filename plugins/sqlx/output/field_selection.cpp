@@ -15,8 +15,8 @@ std::span<const json_field> field_selection::apply(const outgoing& item, std::sp
         const bool is_listed = config_.fields.empty() || std::ranges::count(config_.fields, field.name) != 0;
         if (is_listed || is_key_column(field.name)) selected_.push_back(field);
     }
-    if (config_.key_from == "message_key") add_key(message_key(item, key));
-    if (config_.key_from == "kafka_position") add_key(kafka_position(item));
+    if (config_.key_from == key_source::message_key) add_key(message_key(item, key));
+    if (config_.key_from == key_source::kafka_position) add_key(kafka_position(item));
     return selected_;
 }
 

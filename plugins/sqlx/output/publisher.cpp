@@ -23,8 +23,7 @@ std::string kafka_place_of(sdk::message_view message) {
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
-    : ordered_publisher(made, with), config_(with), reader_(with.format == "debezium" ? changes::format::debezium : changes::format::row,
-                                                            [this](const std::string& text) { host().warn(text); }),
+    : ordered_publisher(made, with), config_(with), reader_(with.format, [this](const std::string& text) { host().warn(text); }),
       retries_refused_(made.input_promises(MQB_REDELIVERS_REFUSED)) {
     if (config_.mirror) positions_ = std::make_unique<mirror_positions>(made, config_.trust_topic_order);
     if (sdk::must_commit_stamps(made))
@@ -148,14 +147,14 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
         return true;
     }
     const changes::change& change = config_.columns ? reader_.read(message) : plain_record;
-    const bool follows_keys =
-        config_.mirror && config_.auto_create_table && config_.format != "debezium" && change.server == changes::origin::mysql;
+    const bool follows_keys = config_.mirror && config_.auto_create_table && config_.format != changes::format::debezium &&
+                              change.server == changes::origin::mysql;
     if ((change.action == changes::operation::none && !follows_keys) || (config_.mirror && change.table.starts_with("mqb_"))) return false;
     if (stamps_ && (change.table == log_table_name || change.table == id_table_name)) return false;
     if (change.action == changes::operation::remove) expects_tombstones_ = true;
     // Such a tombstone follows a delete event, and may lack what the template of `table` needs.
-    if (change.action == changes::operation::tombstone && config_.format == "debezium" && config_.on_delete.text != "delete") {
-        if (config_.on_delete.text.empty() && !std::exchange(expects_tombstones_, true))
+    if (change.action == changes::operation::tombstone && config_.format == changes::format::debezium && deletes_ != delete_policy::apply) {
+        if (deletes_ == delete_policy::by_default && !std::exchange(expects_tombstones_, true))
             host().warn("a tombstone without a delete event was skipped; set on_delete: delete to delete its row");
         return false;
     }
@@ -210,7 +209,7 @@ void publisher::refuse(broker::ticket number, const std::string& reason) {
     if (config_.stop_at_refusal)
         throw sdk::bad_config("the output stops at a message", message ? kafka_place_of(message.value()) : "",
                               ", and resumes there when the route is restarted: ", reason);
-    const bool is_change = (captured && config_.key) || config_.format == "debezium";
+    const bool is_change = (captured && config_.key) || config_.format == changes::format::debezium;
     if (!is_change) return refused(number, reason);
     refused(number, reason + " (a replay of this change would undo later changes of its row; with mirror: true, the route stops instead)");
 }

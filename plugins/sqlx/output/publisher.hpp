@@ -39,6 +39,7 @@ private:
     void look_up(broker::ticket number, sdk::message_view message);
 
     config config_;
+    const delete_policy deletes_ = config_.policy().deletes;
     support::interrupter cancellation_;
     std::unique_ptr<connection> database_;
     std::optional<query_template> query_;
@@ -54,7 +55,7 @@ private:
     broker::destination_cache<std::unique_ptr<table_mapper>> mappers_{config_.max_destinations};
     std::unique_ptr<table_mapper> fixed_mapper_;
     std::uint64_t turns_ = 1;
-    row_encoder encoder_{config_.timestamps == "rfc3339"};
+    row_encoder encoder_{config_.timestamps == timestamp_format::rfc3339};
     broker::pace turn_;
     std::set<std::string_view> durability_remedies_;  // that were logged
     std::string numbered_column_;                     // in which insert_query would replace a 0; empty after the warning

@@ -3,9 +3,7 @@
 namespace mqb::sqlx {
 
 row_builder::row_builder(sdk::host_ref host, const config& options, const dialect& language)
-    : host_(host), converter_(host, options, language),
-      rejects_unknown_(options.on_unknown_field.text.empty() ? options.mirror : options.on_unknown_field.text == "reject"),
-      adds_columns_(options.allows("add_columns")) {}
+    : host_(host), converter_(host, options, language), policy_(options.policy()) {}
 
 void row_builder::adopt(const target_table& table) {
     table_ = &table;
@@ -47,7 +45,7 @@ void row_builder::assign_row(field_span fields, std::span<const std::string> jso
             extra += extra.empty() ? '{' : ',';
             append_json_string(extra, field.name);
             extra.append(":").append(field.raw);
-        } else if (!adds_columns_ || !field.parsed.is_null()) {  // the column is added with its first value
+        } else if (!policy_.adds_columns || !field.parsed.is_null()) {  // the column is added with its first value
             drop_field(field.name);
             has_dropped = true;
         }
@@ -93,7 +91,8 @@ void row_builder::require_version(const table_row& row) const {
 }
 
 void row_builder::drop_field(std::string_view name) {
-    if (rejects_unknown_) throw sdk::rejected("the table ", table_->sql_name, " has no column for the field ", broker::quoted(name));
+    if (policy_.rejects_unknown_fields)
+        throw sdk::rejected("the table ", table_->sql_name, " has no column for the field ", broker::quoted(name));
     if (std::exchange(has_warned_, true)) return;
     host_.warn(sdk::join("the field ", broker::quoted(name), " is dropped because the table ", table_->sql_name,
                          " has no such column; further ones are only counted. Set extra_column to keep them, or on_unknown_field: reject"));

@@ -35,7 +35,8 @@ private:
     const target_table* table_ = nullptr;
     std::set<std::string, std::less<>> unknown_names_;
     broker::pace suggested_;
-    bool rejects_unknown_, adds_columns_, has_warned_ = false;
+    const write_policy policy_;
+    bool has_warned_ = false;
 };
 
 }  // namespace mqb::sqlx

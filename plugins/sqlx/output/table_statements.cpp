@@ -219,8 +219,8 @@ private:
 
 }  // namespace
 
-target_table::target_table(table_description description, const config& options, bool prefers_own_key)
-    : table_description(std::move(description)) {
+target_table::target_table(table_description description, const config& options, bool defaults_to_own_key)
+    : table_description(std::move(description)), prefers_own_key(defaults_to_own_key) {
     if (!options.columns)
         payload = named_column(*this, "payload", "; set `columns: auto` to write JSON fields to the columns of the same names");
     if (options.extra_column) extra = named_column(*this, options.extra_column.value(), ", which extra_column names");

@@ -10,8 +10,8 @@ namespace mqb::sqlx {
 
 // A table and the parts that its columns play for an output. Columns are given by their indexes.
 struct target_table : table_description {
-    // Throws bad_config if the table does not suit the options. With `prefers_own_key`, its primary key is the default of `key`.
-    target_table(table_description description, const config& options, bool prefers_own_key);
+    // Throws bad_config if the table does not suit the options. With `defaults_to_own_key`, its primary key is the default of `key`.
+    target_table(table_description description, const config& options, bool defaults_to_own_key);
 
     // Makes these columns the key if they have a unique index.
     void prefer_key(const std::vector<std::string>& names);
@@ -20,6 +20,7 @@ struct target_table : table_description {
     std::vector<std::size_t> key;
     std::vector<std::size_t> required;  // NOT NULL without a default
     std::optional<std::size_t> extra, payload, version;
+    bool prefers_own_key;         // as constructed
     bool excludes_heirs = false;  // statements leave the tables that inherit from it alone
 };
 

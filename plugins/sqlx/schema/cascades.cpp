@@ -89,7 +89,7 @@ void cascades::prepare_parent(const foreign_key& reference) const {
 // Returns whether it dropped a key that differs from the source. A streamed row can declare the keys of a later time, so the drop waits
 // for the message of the ALTER TABLE. Debezium's format has no such message.
 bool cascades::retire(const table_description& child, const foreign_key& existing, bool has_other_actions) const {
-    if (is_own_foreign_key(existing) && settings.format != "debezium") {
+    if (is_own_foreign_key(existing) && settings.format != changes::format::debezium) {
         if (change.action != changes::operation::none && !change.is_snapshot) return false;
         table_editor(host, database).drop_foreign_key(child, existing);
         return true;

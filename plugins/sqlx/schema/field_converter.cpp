@@ -242,7 +242,7 @@ void field_converter::append_array(std::string& literal, std::string_view json, 
 // Whether a string for this column was text in its source. A CSV cell or a decimal of Debezium can stand for a number.
 bool field_converter::is_source_text(const target& to) const {
     const bool is_from_sql = source_ == changes::origin::postgres || source_ == changes::origin::mysql;
-    return is_from_sql && (config_.format != "debezium" || to.kind == type::integer);
+    return is_from_sql && (config_.format != changes::format::debezium || to.kind == type::integer);
 }
 
 // SQLite converts text that looks like a number, even in a column that is declared as STRING or UUID.
@@ -261,7 +261,7 @@ void field_converter::check_affinity(std::string_view text, const target& to) {
 }
 
 bool field_converter::rejects_rounding(const target& to) const {
-    if (config_.on_rounding) return config_.on_rounding == "reject";
+    if (config_.on_rounding) return config_.on_rounding == rounding_policy::reject;
     return to.declared.group == family::integer || config_.mirror || config_.auto_create_table;
 }
 
@@ -275,7 +275,7 @@ void field_converter::report_rounding(std::string_view text, const target& to) {
 }
 
 void field_converter::report_invalid(std::string_view what, std::string_view replacement, const target& to) {
-    if (config_.on_invalid_value != "replace")
+    if (config_.on_invalid_value != invalid_value_policy::replace)
         throw sdk::rejected(to.title, " cannot store ", what, "; set on_invalid_value: replace to write ", replacement);
     host_.count("replaced_values", 1);
     warn_once(to, sdk::join("receives ", replacement, " in place of ", what, "; further ones are only counted"));

@@ -103,7 +103,7 @@ void table_builder::read_declarations(const sample& row) {
 
 // The key of a plain record need not be unique, so it counts only if the route asks for it.
 std::vector<std::string> table_builder::choose_key(const sample& row) const {
-    if (config_.key_from == "none") return {};
+    if (config_.key_from == key_source::none) return {};
     std::vector<std::string> key = has_explicit_key(config_) ? config_.key_columns() : source_.key;
     const bool is_record = row.change.action == changes::operation::record;
     if (key.empty() && definition_.empty() && !row.key.empty() && (!is_record || config_.key || config_.mirror)) {
@@ -202,9 +202,9 @@ table_builder::plan table_builder::plan_for(const table_description& table, std:
             if (claim == nullptr || field->name == target->name || field->name == claim->name) std::swap(claim, field);
             if (field == nullptr || field->name == claim->name) continue;
         }
-        if (config_.allows("add_columns")) plan_addition(table, *field, steps);
+        if (policy_.adds_columns) plan_addition(table, *field, steps);
     }
-    if (!config_.allows("widen")) return steps;
+    if (!policy_.widens_columns) return steps;
     for (std::size_t i = 0; i < claims_.size(); ++i) {
         if (claims_[i] == nullptr || table.columns[i].is_generated) continue;
         if (auto wider = widening_for(states_[i], claims_[i]->parsed)) steps.widenings.emplace_back(i, std::move(*wider));

@@ -64,6 +64,7 @@ private:
 
     sdk::host_ref host_;
     const config& config_;
+    const write_policy policy_ = config_.policy();
     connection& database_;
     std::string name_;
     std::function<void()> drain_;

@@ -37,15 +37,15 @@ field_type precise_decimal(std::optional<int> precision, int scale) {
 }
 
 field_type decimal_type(const format_settings& settings, std::optional<int> precision, int scale) {
-    if (settings.decimal_handling == "double") return {encoding::real, "double"};
-    if (settings.decimal_handling == "string") return {encoding::decimal_string, "string", {}, scale};
+    if (settings.decimal_handling == decimal_mode::real) return {encoding::real, "double"};
+    if (settings.decimal_handling == decimal_mode::string) return {encoding::decimal_string, "string", {}, scale};
     if (!precision && scale == 0) return {encoding::variable_decimal, "struct", "io.debezium.data.VariableScaleDecimal"};
     return precise_decimal(precision, scale);
 }
 
 field_type binary_type(const format_settings& settings) {
-    if (settings.binary_handling == "hex") return {encoding::hex};
-    return {encoding::base64, settings.binary_handling == "bytes" ? "bytes" : "string"};
+    if (settings.binary_handling == binary_mode::hex) return {encoding::hex};
+    return {encoding::base64, settings.binary_handling == binary_mode::bytes ? "bytes" : "string"};
 }
 
 field_type bit_type(encoding kind, const declaration& declared) {
@@ -56,17 +56,18 @@ field_type bit_type(encoding kind, const declaration& declared) {
 }
 
 field_type date_type(const format_settings& settings) {
-    return {encoding::date, "int32", settings.time_precision == "connect" ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date"};
+    return {encoding::date, "int32",
+            settings.time_precision == time_mode::connect ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date"};
 }
 
 field_type time_type(const format_settings& settings, int precision) {
-    if (settings.time_precision == "connect") return {encoding::time, "int32", "org.apache.kafka.connect.data.Time", 3};
-    if (settings.time_precision == "adaptive" && precision <= 3) return {encoding::time, "int32", "io.debezium.time.Time", 3};
+    if (settings.time_precision == time_mode::connect) return {encoding::time, "int32", "org.apache.kafka.connect.data.Time", 3};
+    if (settings.time_precision == time_mode::adaptive && precision <= 3) return {encoding::time, "int32", "io.debezium.time.Time", 3};
     return {encoding::time, "int64", "io.debezium.time.MicroTime", 6};
 }
 
 field_type timestamp_type(const format_settings& settings, int precision) {
-    if (settings.time_precision == "connect") return {encoding::timestamp, "int64", "org.apache.kafka.connect.data.Timestamp", 3};
+    if (settings.time_precision == time_mode::connect) return {encoding::timestamp, "int64", "org.apache.kafka.connect.data.Timestamp", 3};
     if (precision <= 3) return {encoding::timestamp, "int64", "io.debezium.time.Timestamp", 3};
     return {encoding::timestamp, "int64", "io.debezium.time.MicroTimestamp", 6};
 }
@@ -104,7 +105,8 @@ field_type postgres_element(const declaration& declared, const column_definition
     if (name == "time" && has_zone) return {encoding::zoned_time, "string", "io.debezium.time.ZonedTime"};
     if (name == "time") return time_type(settings, precision);
     if (name == "timestamp") return has_zone ? zoned_timestamp_type(precision) : timestamp_type(settings, precision);
-    if (name == "interval" && settings.interval_handling == "string") return {encoding::interval, "string", "io.debezium.time.Interval"};
+    if (name == "interval" && settings.interval_handling == interval_mode::string)
+        return {encoding::interval, "string", "io.debezium.time.Interval"};
     if (name == "interval") return {encoding::duration, "int64", "io.debezium.time.MicroDuration"};
     if (name == "json" || name == "jsonb") return named_string("io.debezium.data.Json");
     if (name == "xml") return named_string("io.debezium.data.Xml");
@@ -127,7 +129,8 @@ field_type mysql_field(const declaration& declared, const column_definition& col
     if (name == "smallint") return {encoding::integer, is_unsigned ? "int32" : "int16"};
     if (name == "mediumint") return {encoding::integer, "int32"};
     if (name == "int") return {encoding::integer, is_unsigned ? "int64" : "int32"};
-    if (name == "bigint" && is_unsigned && settings.bigint_unsigned_handling == "precise") return precise_decimal(20, 0);
+    if (name == "bigint" && is_unsigned && settings.bigint_unsigned_handling == unsigned_bigint_mode::precise)
+        return precise_decimal(20, 0);
     if (name == "bigint") return {encoding::integer, "int64"};
     if (name == "float") return {encoding::real, "float"};
     if (name == "double") return {encoding::real, "double"};
