@@ -24,7 +24,7 @@ function(mqb_sqlx_library name)
         list(APPEND visible ${directory})
         list(JOIN visible "," allowed)
         list(APPEND sqlx_include_rules "-Dallowed_${directory}=${allowed}")
-        file(GLOB_RECURSE found CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${directory}/*.cpp")
+        file(GLOB_RECURSE found RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "${directory}/*.cpp")
         list(APPEND sources ${found})
     endforeach()
     list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
@@ -48,6 +48,11 @@ mqb_sqlx_library(mysql_capture DIRECTORIES binlog mysql USES events LIBS ZLIB::Z
 
 mqb_add_plugin(sqlx SOURCES consumer.cpp endpoint_config.cpp plugin.cpp store.cpp
     LIBS sqlx_input sqlx_output sqlx_postgres_capture sqlx_mysql_capture)
+
+mqb_add_test(sqlx_unit SINGLE_THREADED LABEL unit LIBS sqlx_output sqlx_postgres_capture sqlx_mysql_capture
+    SOURCES binlog/assembler_test.cpp capture/pgoutput_test.cpp dialects/type_mapping_test.cpp output/change_planner_test.cpp
+        output/table_statements_test.cpp
+    DEFINITIONS MQB_SQLX_RECORDED="${CMAKE_CURRENT_SOURCE_DIR}/tests/recorded")
 
 if(MQB_BUILD_TESTS)
     add_test(NAME sqlx_includes COMMAND "${CMAKE_COMMAND}" ${sqlx_include_rules} -P "${CMAKE_CURRENT_SOURCE_DIR}/tests/includes.cmake")
