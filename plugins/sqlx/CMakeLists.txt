@@ -51,7 +51,7 @@ mqb_add_plugin(sqlx SOURCES consumer.cpp endpoint_config.cpp plugin.cpp store.cp
 
 mqb_add_test(sqlx_unit SINGLE_THREADED LABEL unit LIBS sqlx_output sqlx_postgres_capture sqlx_mysql_capture
     SOURCES binlog/assembler_test.cpp capture/pgoutput_test.cpp dialects/type_mapping_test.cpp output/change_planner_test.cpp
-        output/table_statements_test.cpp
+        output/table_statements_test.cpp schema/field_converter_test.cpp
     DEFINITIONS MQB_SQLX_RECORDED="${CMAKE_CURRENT_SOURCE_DIR}/tests/recorded")
 
 if(MQB_BUILD_TESTS)

@@ -3,6 +3,7 @@
 #include "scalars.hpp"
 #include "table_map.hpp"
 
+#include <mqb/base/hex.hpp>
 #include <mqb/sdk/base64.hpp>
 
 #include <array>
@@ -107,7 +108,7 @@ private:
     }
 
     void print_string(std::string_view utf8) {
-        constexpr std::string_view special = "\"\\\b\f\n\r\t", escapes = "\"\\bfnrt", digits = "0123456789abcdef";
+        constexpr std::string_view special = "\"\\\b\f\n\r\t", escapes = "\"\\bfnrt";
         text_ += '"';
         for (const char character : utf8) {
             const std::size_t code = static_cast<unsigned char>(character);
@@ -116,7 +117,7 @@ private:
             else if (const std::size_t index = special.find(character); index != std::string_view::npos)
                 text_ += {'\\', escapes[index]};
             else
-                text_ += sdk::join("\\u00", digits[code / 16], digits[code % 16]);
+                text_ += sdk::join("\\u00", base::hex_digit(code / 16), base::hex_digit(code));
         }
         text_ += '"';
     }

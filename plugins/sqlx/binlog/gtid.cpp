@@ -1,5 +1,7 @@
 #include "gtid.hpp"
 
+#include <mqb/base/hex.hpp>
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/url.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
@@ -35,13 +37,11 @@ bool is_gtid_tag(std::string_view text) {
 }  // namespace
 
 std::string uuid_text(std::string_view bytes) {
-    constexpr std::string_view digits = "0123456789abcdef";
     std::string text;
     text.reserve(uuid_length);
     for (const char byte : bytes) {
         if (is_uuid_dash(text.size())) text += '-';
-        text += digits[static_cast<std::uint8_t>(byte) / 16U];
-        text += digits[static_cast<std::uint8_t>(byte) % 16U];
+        base::append_hex_number(text, static_cast<std::uint8_t>(byte), 2);
     }
     return text;
 }
@@ -51,7 +51,7 @@ std::string gtid::text() const { return server_id ? sdk::join(origin, '-', *serv
 gtid_set gtid_set::parse(std::string_view text) {
     std::string compact;
     for (const char character : text)
-        if (character != ' ' && character != '\n') compact += static_cast<char>(std::tolower(static_cast<unsigned char>(character)));
+        if (character != ' ' && character != '\n') compact += base::to_lower(character);
     gtid_set set;
     if (compact.empty()) return set;
     const bool is_mysql = compact.find(':') != std::string::npos;

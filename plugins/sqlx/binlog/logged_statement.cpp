@@ -1,5 +1,7 @@
 #include "logged_statement.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <utility>
 
@@ -45,7 +47,7 @@ private:
 
     statement_kind read_name(statement_kind kind) {
         while (!tokens_.at_end()) result_.name += tokens_.take();
-        for (char& letter : result_.name) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+        result_.name = base::lower_case(result_.name);
         return kind;
     }
 

@@ -1,13 +1,16 @@
 #include "scalars.hpp"
 
-#include <chrono>
+#include <mqb/base/time_printer.hpp>
+
 #include <cmath>
 
 namespace mqb::sqlx::binlog {
 
 namespace {
 
-constexpr std::uint64_t powers_of_ten[] = {1, 10, 100, 1000, 10'000, 100'000, 1'000'000};
+std::uint64_t microseconds_per_tick(std::size_t scale) {
+    return static_cast<std::uint64_t>(base::power_of_ten(6 - static_cast<int>(scale)));
+}
 
 // The server uses an exponent for whole numbers from 1e15, and below 1e-15.
 template <class Real>
@@ -33,7 +36,7 @@ void append_shortest(std::string& to, Real number) {
 
 // A fraction has one byte for each two digits.
 std::size_t fraction_size(std::size_t scale) { return (scale + 1) / 2; }
-std::uint64_t fraction_unit_us(std::size_t scale) { return powers_of_ten[6 - 2 * fraction_size(scale)]; }
+std::uint64_t fraction_unit_us(std::size_t scale) { return microseconds_per_tick(2 * fraction_size(scale)); }
 std::uint64_t read_microseconds(byte_reader& input, std::size_t scale) { return input.big(fraction_size(scale)) * fraction_unit_us(scale); }
 
 }  // namespace
@@ -70,11 +73,7 @@ void append_decimal(std::string& to, byte_reader& input, std::size_t precision, 
 }
 
 void append_date(std::string& to, std::uint64_t year, std::uint64_t month, std::uint64_t day) {
-    append_integer(to, year, 4);
-    to += '-';
-    append_integer(to, month, 2);
-    to += '-';
-    append_integer(to, day, 2);
+    base::append_date(to, {static_cast<std::int64_t>(year), static_cast<int>(month), static_cast<int>(day)});
 }
 
 void append_packed_time(std::string& to, std::uint64_t packed, std::size_t scale) {
@@ -85,7 +84,7 @@ void append_packed_time(std::string& to, std::uint64_t packed, std::size_t scale
     append_integer(to, packed >> 24 & 63, 2);
     if (scale == 0) return;
     to += '.';
-    append_integer(to, (packed & 0xffffff) / powers_of_ten[6 - scale], scale);
+    append_integer(to, (packed & 0xffffff) / microseconds_per_tick(scale), scale);
 }
 
 void append_packed_date(std::string& to, std::uint64_t packed) {
@@ -118,8 +117,7 @@ void append_timestamp(std::string& to, byte_reader& input, std::size_t scale) {
     const std::uint64_t seconds = input.big(4);
     const std::uint64_t microseconds = read_microseconds(input, scale);
     if (seconds == 0 && microseconds == 0) return append_packed_datetime(to, 0, scale);
-    const std::chrono::year_month_day date{std::chrono::sys_days{std::chrono::days{static_cast<int>(seconds / 86'400)}}};
-    append_date(to, static_cast<std::uint64_t>(int{date.year()}), unsigned{date.month()}, unsigned{date.day()});
+    base::append_date(to, base::date_of(static_cast<std::int64_t>(seconds) / base::seconds_per_day));
     to += ' ';
     append_packed_time(to, (seconds / 3600 % 24) << 36 | (seconds / 60 % 60) << 30 | (seconds % 60) << 24 | microseconds, scale);
 }

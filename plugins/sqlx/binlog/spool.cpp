@@ -1,6 +1,7 @@
 #include "spool.hpp"
 
-#include <fcntl.h>
+#include <mqb/base/files.hpp>
+
 #include <cstring>
 #include <filesystem>
 
@@ -31,11 +32,10 @@ std::optional<event> spool::next() {
 void spool::write_tail() {
     if (!file_) {
         std::error_code ignored;
-        if (directory_.empty()) directory_ = std::filesystem::temp_directory_path(ignored);
+        if (directory_.empty()) directory_ = base::temporary_directory();
         std::filesystem::create_directories(directory_, ignored);
-        std::string path = directory_ + "/transaction.XXXXXX";
-        file_ = sdk::unique_fd(::mkostemp(path.data(), O_CLOEXEC));
-        require_io(file_ && ::unlink(path.c_str()) == 0);
+        file_ = sdk::unique_fd(base::temporary_file(directory_, "transaction."));
+        require_io(static_cast<bool>(file_));
     }
     for (std::size_t done = 0; done < tail_.size();) {
         const ssize_t written = ::pwrite(file_.get(), tail_.data() + done, tail_.size() - done, static_cast<off_t>(file_size_ + done));

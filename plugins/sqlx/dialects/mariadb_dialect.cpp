@@ -105,7 +105,7 @@ std::optional<std::string_view> overlong_json_number(std::string_view json) {
         } else {
             const std::string_view text = input.take(input.rest.find_first_not_of("+-.0123456789eE"));
             if (broker::number_in<std::int64_t>(text) || broker::number_in<std::uint64_t>(text)) continue;
-            if (const auto number = decimal_number::parse(text); number && !number->survives_as_real(64)) return text;
+            if (const auto number = parse_decimal(text); number && !survives_as_real(*number, 64)) return text;
         }
     }
     return {};
@@ -385,9 +385,9 @@ public:
     }
 
     sql_type type_for_number(std::string_view number) const override {
-        const std::optional<decimal_number> parsed = decimal_number::parse(number);
+        const std::optional<base::decimal_digits> parsed = parse_decimal(number);
         if (!parsed) return text_type(*this);
-        return decimal_type(*this, std::max(parsed->exponent, make_type(*this, "bigint").whole_digits()), parsed->scale());
+        return decimal_type(*this, std::max(parsed->whole_digits(), make_type(*this, "bigint").whole_digits()), -parsed->exponent);
     }
 
     sql_type indexable_type(sql_type wanted, std::size_t key_size) const override {

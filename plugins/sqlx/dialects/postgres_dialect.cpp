@@ -373,9 +373,8 @@ public:
     std::string_view unstorable_date(std::string_view date) const override { return is_zero_date(date) ? "a zero date" : ""; }
 
     bool ignores_zone_name(std::string_view timestamp) const override {
-        const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
         const std::string_view suffix = timestamp.substr(std::min(timestamp.find(':'), timestamp.size()));
-        return std::ranges::any_of(suffix, is_letter) && !suffix.ends_with("BC") && !suffix.ends_with('M');
+        return std::ranges::any_of(suffix, base::is_letter) && !suffix.ends_with("BC") && !suffix.ends_with('M');
     }
 
     bool rounds_text(const sql_type& column_type, std::string_view given) const override {

@@ -4,7 +4,6 @@
 #include "sql/literals.hpp"
 #include "sql/scanner.hpp"
 
-#include <cctype>
 #include <numeric>
 
 namespace mqb::sqlx {
@@ -36,37 +35,36 @@ std::int64_t interval_step_us(const sql_type& column_type) {
 }
 
 // Whether count × unit is a multiple of step.
-bool is_whole_steps(const decimal_number& count, std::int64_t unit, std::int64_t step) {
+bool is_whole_steps(const base::decimal_digits& count, std::int64_t unit, std::int64_t step) {
     const std::int64_t common = std::gcd(unit, step);
     std::int64_t divisor = step / common;
     unit /= common;
-    for (std::int64_t i = 0; i < count.scale(); ++i) {
+    for (std::int64_t i = 0; i < -count.exponent; ++i) {
         if (divisor > INT64_MAX / 200) return false;
         const std::int64_t factor = std::gcd(unit, 10);
         unit /= factor;
         divisor *= 10 / factor;
     }
     std::int64_t remainder = 0;
-    for (const char digit : count.digits) remainder = (remainder * 10 + (digit - '0')) % divisor;
-    for (std::int64_t i = count.scale(); i < 0; ++i) remainder = remainder * 10 % divisor;
+    for (std::int64_t power = count.whole_digits() - 1; power >= std::min<std::int64_t>(count.exponent, 0); --power)
+        remainder = (remainder * 10 + (count.digit_at(power) - '0')) % divisor;
     return remainder == 0;
 }
 
 // Months, days and the time are stored apart. Nothing carries upwards, and a fraction of a year stops at months.
-bool rounds_interval_part(const decimal_number& count, std::int64_t unit, std::int64_t step) {
-    if (count.digits.empty()) return false;
+bool rounds_interval_part(const base::decimal_digits& count, std::int64_t unit, std::int64_t step) {
+    if (count.is_zero()) return false;
     if (step >= day_us && unit < std::min(step, month_us)) return true;
     return !is_whole_steps(count, unit, unit >= year_us ? std::max(step, month_us) : step);
 }
 
-bool rounds_interval(std::int64_t step, std::string text) {
-    for (char& letter : text) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+bool rounds_interval(std::int64_t step, const std::string& text) {
     const bool is_iso = text.starts_with('p');
     const std::size_t iso_time_start = text.find('t');
     std::int64_t implied_unit = 0;  // by the separator before a number, as in 1-2 and 03:04:05
     for (scanner input{text}; !input.rest.empty();) {
         const bool is_in_iso_date = is_iso && text.size() - input.rest.size() < iso_time_start;
-        const auto count = decimal_number::parse(input.take_while([](char c) { return c == '.' || (c >= '0' && c <= '9'); }));
+        const auto count = parse_decimal(input.take_while([](char c) { return c == '.' || base::is_digit(c); }));
         if (!count) {
             input.take(1);
             continue;
@@ -93,8 +91,8 @@ bool rounds_money(std::string text) {
     constexpr std::int64_t cent_digits = 2;
     if (text.find(',', text.find('.')) != std::string::npos) return false;  // the point separates thousands
     std::erase_if(text, [](char c) { return c == '$' || c == ',' || c == '(' || c == ')'; });
-    const std::optional<decimal_number> amount = decimal_number::parse(text);
-    return amount && amount->scale() > cent_digits;
+    const std::optional<base::decimal_digits> amount = parse_decimal(text);
+    return amount && !amount->is_exact_at(cent_digits);
 }
 
 // Empty unless the bounds of such a range can be rounded.
@@ -105,8 +103,8 @@ std::string_view range_bound_type(std::string_view name) {
 }
 
 bool drops_offset(const sql_type& column_type, std::string_view text) {
-    const std::optional<date_time> moment = column_type.name == "timestamp" ? date_time::parse(text) : std::nullopt;
-    return moment && moment->offset.value_or(std::chrono::seconds(0)).count() != 0;
+    const std::optional<base::scanned_time> moment = column_type.name == "timestamp" ? parse_time(text) : std::nullopt;
+    return moment && moment->offset.value_or(0) != 0;
 }
 
 // Also consumes the delimiter after it.
@@ -141,7 +139,7 @@ bool postgres_rounds_value(const sql_type& column_type, std::string_view text) {
         default: break;
     }
     if (column_type.name == "money") return rounds_money(std::string(text));
-    if (column_type.name == "interval") return rounds_interval(interval_step_us(column_type), std::string(text));
+    if (column_type.name == "interval") return rounds_interval(interval_step_us(column_type), lower_case(text));
     const std::string_view bound = range_bound_type(column_type.name);
     return !bound.empty() && postgres_rounds_elements(make_type(*column_type.language, bound), text);
 }

@@ -173,8 +173,8 @@ public:
     }
 
     sql_type type_for_number(std::string_view number) const override {
-        const std::optional<decimal_number> parsed = decimal_number::parse(number);
-        return parsed && parsed->survives_as_real(64) ? make_type(*this, "numeric") : text_type(*this);
+        const std::optional<base::decimal_digits> parsed = parse_decimal(number);
+        return parsed && survives_as_real(*parsed, 64) ? make_type(*this, "numeric") : text_type(*this);
     }
 
     // What the database does with a value

@@ -110,8 +110,7 @@ void row_format::add_json_nulls(values row) {
     json_nulls_.clear();
     for (std::size_t i = 0; i < row.size(); ++i) {
         if (row[i].kind != type::json) continue;
-        const std::size_t start = row[i].data.find_first_not_of(" \t\r\n");
-        if (start != std::string_view::npos && row[i].data[start] == 'n') json_nulls_.push_back(i);
+        if (base::trim(row[i].data).starts_with('n')) json_nulls_.push_back(i);
     }
     writer_->add_column_names(keys::json_nulls, table(), json_nulls_);
 }

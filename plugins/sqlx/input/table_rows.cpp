@@ -32,8 +32,7 @@ void table_rows::use_server_formats() {
 void table_rows::warn_of_json_null(columns names, values row) {
     for (std::size_t i = 0; i < row.size() && !has_warned_of_json_null_; ++i) {
         if (row[i].kind != type::json) continue;
-        const std::size_t start = row[i].data.find_first_not_of(" \t\r\n");
-        if (start == std::string_view::npos || !row[i].data.substr(start).starts_with("null")) continue;
+        if (!base::trim(row[i].data).starts_with("null")) continue;
         has_warned_of_json_null_ = true;
         host_.warning("the column ", broker::quoted(names[i].name),
                       " holds a JSON null, which an SQL output stores as NULL; a capture with `consume: snapshot` keeps the two apart");

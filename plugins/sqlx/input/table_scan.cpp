@@ -2,9 +2,9 @@
 
 #include "checkpoint.hpp"
 
+#include <mqb/base/files.hpp>
 #include <mqb/sdk/broker/headers.hpp>
 
-#include <fcntl.h>
 #include <unistd.h>
 
 namespace mqb::sqlx {
@@ -18,13 +18,8 @@ void require_spool(bool has_succeeded) {
 }
 
 std::FILE* create_spool_file() {
-    std::error_code unusable;
-    std::string path = std::filesystem::temp_directory_path(unusable) / "mqbridge-XXXXXX";
-    errno = unusable.value();
-    require_spool(!unusable);
-    const int descriptor = ::mkostemp(path.data(), O_CLOEXEC);
+    const int descriptor = base::temporary_file(base::temporary_directory());
     require_spool(descriptor >= 0);
-    ::unlink(path.c_str());
     std::FILE* const file = ::fdopen(descriptor, "w+");
     if (file == nullptr) ::close(descriptor);
     require_spool(file != nullptr);

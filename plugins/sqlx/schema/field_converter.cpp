@@ -3,6 +3,8 @@
 #include "sql/capacity.hpp"
 #include "sql/literals.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <bit>
 #include <bitset>
 
@@ -25,11 +27,12 @@ bool is_nonfinite_text(std::string_view text) {
 bool is_respelled(value given, const sql_type& declared) {
     if (given.kind != type::text) return false;
     if (declared.group == family::boolean) return !holds(declared, given);
-    return declared.is_number() && !is_json_number(given.data) && decimal_number::parse(given.data).has_value();
+    return declared.is_number() && !is_json_number(given.data) && parse_decimal(given.data).has_value();
 }
 
 bool is_bytea_hex(std::string_view text) {
-    return text.starts_with("\\x") && text.size() % 2 == 0 && text.find_first_not_of("0123456789abcdefABCDEF", 2) == std::string_view::npos;
+    const auto is_hex_digit = [](char c) { return base::hex_value(c) >= 0; };
+    return text.starts_with("\\x") && text.size() % 2 == 0 && std::ranges::all_of(text.substr(2), is_hex_digit);
 }
 
 void append_array_element(std::string& literal, value element) {
@@ -39,9 +42,8 @@ void append_array_element(std::string& literal, value element) {
     }
     literal += '"';
     if (element.kind == type::binary) {
-        constexpr std::string_view digits = "0123456789abcdef";
         literal += "\\\\x";
-        for (const unsigned byte : sdk::bytes_of(element.data)) literal += {digits[byte >> 4], digits[byte & 15]};
+        base::append_hex(literal, element.data);
     } else {
         for (const char c : element.data) literal.append(c == '"' || c == '\\' ? "\\" : "").push_back(c);
     }
@@ -135,7 +137,7 @@ value field_converter::to_number(value given, const target& to, std::string& scr
         return given;
     }
     if (to.declared.group == family::integer && !broker::number_in<std::int64_t>(given.data)) {
-        scratch = decimal_number::parse(given.data).value().integer_text().value();
+        scratch = integer_text(parse_decimal(given.data).value());
         return {type::integer, scratch};
     }
     return language_.number_parameter(to.declared, given, scratch);
@@ -144,10 +146,12 @@ value field_converter::to_number(value given, const target& to, std::string& scr
 std::string_view field_converter::with_iso_date(std::string_view text, const target& to, std::string& scratch) {
     if (begins_with_year(text) || text.ends_with("infinity")) return text;
     if (config_.date_order) {
-        scratch = reordered_date(text, *config_.date_order).value_or("");
-        if (!scratch.empty()) return scratch;
-        throw sdk::rejected(to.title, " needs a date in ISO 8601 or in the date_order ", *config_.date_order, ", not ",
-                            broker::quoted(text));
+        reordered_date date = reorder_date(text, *config_.date_order);
+        if (date.text.empty())
+            throw sdk::rejected(to.title, " needs a date in ISO 8601 or in the date_order ", *config_.date_order, ", not ",
+                                broker::quoted(text), date.fault.empty() ? "" : ": ", date.fault);
+        scratch = std::move(date.text);
+        return scratch;
     }
     if (language_.traits.enforces_types)
         warn_once(to, "receives a date that is not ISO 8601, so the server guesses the order of day, month and year; set date_order");
@@ -162,13 +166,17 @@ value field_converter::to_time(value given, const target& to, std::string& scrat
         report_invalid(kind, "NULL", to);
         return {};
     }
-    if (fit_of_time(to.declared, text) == fit::rounded) report_rounding(text, to);
+    const fit outcome = fit_of_time(to.declared, text);
+    if (outcome != fit::exact && source_ != changes::origin::mysql)  // MySQL can store such a day, so the target decides
+        if (const std::string fault = calendar_fault(text); !fault.empty())
+            throw sdk::rejected(to.title, " cannot store ", broker::quoted(text), ": ", fault);
+    if (outcome == fit::rounded) report_rounding(text, to);
     if (to.declared.group != family::timestamp || to.declared.name == "timestamptz") return {type::text, text};
 
     // PostgreSQL would ignore an offset, and MariaDB refuse it.
-    const std::optional<date_time> moment = date_time::parse(text);
+    const std::optional<base::scanned_time> moment = parse_time(text);
     if (moment && moment->offset) {
-        scratch = moment->utc_text();
+        scratch = utc_text(*moment);
         return {type::text, scratch};
     }
     if (!moment && language_.ignores_zone_name(text))
@@ -247,7 +255,7 @@ bool field_converter::is_source_text(const target& to) const {
 
 // SQLite converts text that looks like a number, even in a column that is declared as STRING or UUID.
 void field_converter::check_affinity(std::string_view text, const target& to) {
-    if (!decimal_number::parse(text)) return;
+    if (!parse_decimal(text)) return;
     const auto integer = broker::number_in<std::int64_t>(text);
     if (integer && std::to_string(integer.value()) == text && to.declared.group != family::real) return;
     const bool is_for_numbers = to.declared.group == family::real || has_any_part(to.declared.name, {"int", "num", "dec"});

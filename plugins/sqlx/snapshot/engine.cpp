@@ -6,6 +6,8 @@
 
 #include "sql/row_position.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <thread>
 
 namespace mqb::sqlx::snapshots {
@@ -364,8 +366,7 @@ private:
     void push(values row, const stream_point& point, bool ends_table) {
         order_ = point.order;
         const std::uint64_t sequence = schedule_.next_sequence();
-        if (!order_.empty())
-            for (int shift = 60; shift >= 0; shift -= 4) order_ += "0123456789abcdef"[(sequence >> shift) & 15];
+        if (!order_.empty()) base::append_hex_number(order_, sequence, 16);
         events::change change{.what = events::operation::read, .place = place_of_row(ends_table), .after = row};
         change.position = {.text = point.text, .order = order_, .row = table_rows_, .file = point.file};
         if (point.has_stream()) change.position.offset = point.offset;

@@ -1,5 +1,7 @@
 #include "bulk.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <bit>
 #include <set>
 #include <unordered_set>
@@ -14,11 +16,8 @@ void append_copy_value(std::string& to, value cell) {
         return;
     }
     if (cell.kind == type::binary) {
-        constexpr std::string_view digits = "0123456789abcdef";
         to += "\\\\x";
-        std::size_t at = to.size();
-        to.resize(at + 2 * cell.data.size());
-        for (const unsigned byte : sdk::bytes_of(cell.data)) to[at++] = digits[byte >> 4], to[at++] = digits[byte & 15];
+        base::append_hex(to, cell.data);
         return;
     }
     if (!may_need_escapes(cell.data)) {

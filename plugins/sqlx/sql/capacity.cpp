@@ -101,31 +101,30 @@ fit fit_of_number(const sql_type& column_type, std::string_view text) {
     const bool is_untyped = !column_type.language->traits.enforces_types;
     if (column_type.group == family::integer && is_in_integer_range(column_type, text)) return fit::exact;
     if (is_untyped && column_type.group != family::real && broker::number_in<std::int64_t>(text)) return fit::exact;
-    const std::optional<decimal_number> number = decimal_number::parse(text);
+    const std::optional<base::decimal_digits> number = parse_decimal(text);
     if (!number) return fit::malformed;
-    if (number->digits.empty()) return fit::exact;
+    if (number->is_zero()) return fit::exact;
     if (number->is_negative && column_type.is_unsigned) return fit::too_large;
     if (is_untyped || column_type.group == family::real)
-        return number->scale() <= column_type.scale && number->survives_as_real(column_type.size) ? fit::exact : fit::rounded;
-    if (number->exponent > column_type.whole_digits()) return fit::too_large;
-    if (number->scale() > column_type.scale) return fit::rounded;
+        return number->is_exact_at(column_type.scale) && survives_as_real(*number, column_type.size) ? fit::exact : fit::rounded;
+    if (number->whole_digits() > column_type.whole_digits()) return fit::too_large;
+    if (!number->is_exact_at(column_type.scale)) return fit::rounded;
     if (column_type.group == family::decimal) return fit::exact;
-    return is_in_integer_range(column_type, number->integer_text().value_or("")) ? fit::exact : fit::too_large;
+    return is_in_integer_range(column_type, integer_text(*number)) ? fit::exact : fit::too_large;
 }
 
 fit fit_of_time(const sql_type& column_type, std::string_view text) {
-    const std::int64_t digits = fraction_digits(text);
-    if (digits > column_type.scale) return fit::rounded;
+    if (fraction_digits(text) > column_type.scale) return fit::rounded;
     if (column_type.group == family::time) {
         // A date or an offset would be dropped.
         const std::size_t sign = column_type.name == "time" ? text.find_first_of("+-", 1) : std::string_view::npos;
         return text.find_first_of("123456789", sign) == std::string_view::npos ? fit::exact : fit::rounded;
     }
-    const std::optional<date_time> moment = date_time::parse(text);
+    const std::optional<base::scanned_time> moment = parse_time(text);
     if (!moment) return fit::malformed;
-    if (column_type.group == family::date) return moment->time.count() == 0 && digits == 0 ? fit::exact : fit::rounded;
-    const std::int64_t seconds = (moment->day + moment->time).time_since_epoch().count();
-    return column_type.language->holds_instant(column_type, seconds) ? fit::exact : fit::too_large;
+    if (!moment->is_exact_at(static_cast<int>(column_type.scale))) return fit::rounded;
+    if (column_type.group == family::date) return moment->second_of_day == 0 && moment->is_exact_at(0) ? fit::exact : fit::rounded;
+    return column_type.language->holds_instant(column_type, moment->local_seconds()) ? fit::exact : fit::too_large;
 }
 
 bool holds(const sql_type& column_type, value given) {

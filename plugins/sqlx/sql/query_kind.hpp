@@ -9,8 +9,7 @@ namespace mqb::sqlx {
 
 // Such a statement cannot commit on MySQL, nor can its triggers and functions.
 inline bool is_plain_write(std::string_view query) {
-    const std::size_t start = std::min(query.find_first_not_of(" \t\r\n"), query.size());
-    const std::string text = lower_case(query.substr(start));
+    const std::string text = lower_case(base::trim(query));
     return text.starts_with("insert") || text.starts_with("update") || text.starts_with("delete") || text.starts_with("replace");
 }
 

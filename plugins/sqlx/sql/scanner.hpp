@@ -1,6 +1,8 @@
 // Consumes text from its front.
 #pragma once
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <string_view>
 
@@ -27,9 +29,7 @@ struct scanner {
     std::string_view take_while(auto is_wanted) noexcept {
         return take(static_cast<std::size_t>(std::ranges::find_if_not(rest, is_wanted) - rest.begin()));
     }
-    std::string_view digits() noexcept {
-        return take_while([](char c) { return c >= '0' && c <= '9'; });
-    }
+    std::string_view digits() noexcept { return base::take_digits(rest); }
     void skip_spaces() noexcept {
         take_while([](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); });
     }

@@ -65,7 +65,7 @@ void classify_type(sql_type& result) {
     }
 }
 
-bool is_word_character(char c) noexcept { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_'; }
+bool is_word_character(char c) noexcept { return base::is_alphanumeric(c) || c == '_'; }
 
 // A word can be qualified and quoted, as in shop."Order state". Empty if it is malformed.
 std::string take_type_word(scanner& text) {
@@ -76,7 +76,7 @@ std::string take_type_word(scanner& text) {
             is_quoted = !is_quoted;
         else if (c == '\0' || (!is_quoted && !is_word_character(c) && c != '.'))
             break;
-        word += !is_quoted && c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+        word += is_quoted ? c : base::to_lower(c);
     }
     text.take(word.size());
     return is_quoted ? "" : word;

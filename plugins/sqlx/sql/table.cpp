@@ -41,8 +41,7 @@ std::string table_id::text() const { return delimited_name(*this, '"'); }
 const column* table_description::find(std::string_view name) const noexcept {
     auto found = std::ranges::find(columns, name, &column::name);
     if (found == columns.end())
-        found =
-            std::ranges::find_if(columns, [&](const column& one) { return std::ranges::equal(one.name, name, {}, to_lower, to_lower); });
+        found = std::ranges::find_if(columns, [&](const column& one) { return base::equals_ignoring_case(one.name, name); });
     return found == columns.end() ? nullptr : &*found;
 }
 

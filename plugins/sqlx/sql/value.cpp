@@ -10,36 +10,8 @@
 
 namespace mqb::sqlx {
 
-std::string lower_case(std::string_view text) {
-    std::string result(text);
-    for (char& letter : result) letter = to_lower(letter);
-    return result;
-}
-
 bool has_any_part(std::string_view text, std::initializer_list<std::string_view> parts) {
     return std::ranges::any_of(parts, [&](std::string_view part) { return text.find(part) != std::string_view::npos; });
-}
-
-bool is_json_number(std::string_view text) noexcept {
-    std::size_t at = text.starts_with('-') ? 1 : 0;
-    const auto skip_digits = [&] {
-        const std::size_t begin = at;
-        while (at < text.size() && text[at] >= '0' && text[at] <= '9') ++at;
-        return at - begin;
-    };
-    const auto skip_one_of = [&](char first, char second) {
-        const bool is_there = at < text.size() && (text[at] == first || text[at] == second);
-        at += is_there ? 1 : 0;
-        return is_there;
-    };
-    const std::size_t digits = skip_digits();
-    if (digits == 0 || (digits > 1 && text[at - digits] == '0')) return false;
-    if (skip_one_of('.', '.') && skip_digits() == 0) return false;
-    if (skip_one_of('e', 'E')) {
-        skip_one_of('+', '-');
-        if (skip_digits() == 0) return false;
-    }
-    return at == text.size();
 }
 
 // Eight bytes at a time: subtracting from a byte borrows into its top bit only if the byte is smaller.

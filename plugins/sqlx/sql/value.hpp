@@ -1,6 +1,8 @@
 // Values as they pass between SQL and JSON. Numbers stay text, so no digit is lost.
 #pragma once
 
+#include <mqb/base/decimal.hpp>
+
 #include <array>
 #include <cstdint>
 #include <span>
@@ -45,10 +47,10 @@ struct column {
 };
 using columns = std::span<const column>;
 
-inline char to_lower(char c) noexcept { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-std::string lower_case(std::string_view text);
+using base::is_json_number;
+using base::lower_case;
+
 bool has_any_part(std::string_view text, std::initializer_list<std::string_view> parts);
-bool is_json_number(std::string_view text) noexcept;
 // Whether the text has a control character, a backslash or a double quote.
 bool may_need_escapes(std::string_view text) noexcept;
 // A stable 128-bit hash, several times faster than sdk::id_from_text for a whole row. Stored deduplication keys depend on it.

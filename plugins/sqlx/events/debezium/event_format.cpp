@@ -4,6 +4,8 @@
 #include "events/json_text.hpp"
 #include "events/table_metadata.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::sqlx::events::debezium {
 
 namespace {
@@ -11,7 +13,7 @@ namespace {
 void append_code_unit(std::string& to, unsigned unit) {
     if (unit == '\b' || unit == '\f') return append(to, unit == '\b' ? "\\b" : "\\f");
     to += "\\u";
-    for (int shift = 12; shift >= 0; shift -= 4) to += "0123456789ABCDEF"[unit >> shift & 15];
+    base::append_hex_number(to, unit, 4, base::letter_case::upper);
 }
 
 // Kafka partitions and compacts by the bytes of a key, so its escapes must be those of Connect's JSON library.

@@ -3,6 +3,8 @@
 #include "events/json_text.hpp"
 #include "text_scanner.hpp"
 
+#include <mqb/base/twos_complement.hpp>
+
 #include <cmath>
 
 namespace mqb::sqlx::events::debezium {
@@ -12,6 +14,12 @@ namespace {
 std::string_view without_zerofill(std::string_view text) noexcept {
     while (text.size() > 1 && text[0] == '0' && text[1] != '.') text.remove_prefix(1);
     return text;
+}
+
+// Servers print no exponent, and one could stand for any number of digits.
+std::optional<base::scanned_number> scan_plain_number(std::string_view text) noexcept {
+    const std::optional<base::scanned_number> number = base::scan_number(text);
+    return number && !number->has_exponent ? number : std::nullopt;
 }
 
 }  // namespace
@@ -71,79 +79,36 @@ std::string_view plain_amount(std::string_view money, std::string& buffer) {
     if (money[last - 2] != '.' && money[last - 2] != ',') return {};
     buffer = money.find_first_of("-(") == std::string_view::npos ? "" : "-";
     for (const char character : money)
-        if (character >= '0' && character <= '9') buffer += character;
+        if (base::is_digit(character)) buffer += character;
     return buffer.insert(buffer.size() - 2, 1, '.');
 }
 
 fidelity decimal_writer::append_fixed(std::string& to, std::string_view text, int scale) {
-    if (!parse(text)) return fidelity::impossible;
-    trim_zeros(scale);
-    if (scale_ > scale) return fidelity::impossible;
-    digits_.append(static_cast<std::size_t>(scale - scale_), '0');
-    append_unscaled(to);
+    const std::optional<base::scanned_number> written = scan_plain_number(text);
+    if (!written) return fidelity::impossible;
+    const base::decimal_digits number = written->digits();
+    if (!number.is_exact_at(scale)) return fidelity::impossible;
+    append_unscaled(to, number, scale);
     return fidelity::exact;
 }
 
 fidelity decimal_writer::append_variable(std::string& to, std::string_view text) {
-    if (!parse(text)) return fidelity::impossible;
-    const int written_scale = scale_;
-    trim_zeros(0);
-    append(to, "{\"scale\":", scale_, ",\"value\":");
-    append_unscaled(to);
+    const std::optional<base::scanned_number> written = scan_plain_number(text);
+    if (!written) return fidelity::impossible;
+    const base::decimal_digits number = written->digits();
+    const std::int64_t scale = std::max<std::int64_t>(-number.exponent, 0);
+    append(to, "{\"scale\":", scale, ",\"value\":");
+    append_unscaled(to, number, scale);
     to += '}';
-    return scale_ == written_scale ? fidelity::exact : fidelity::equivalent;
+    return scale == std::ssize(written->fraction) ? fidelity::exact : fidelity::equivalent;
 }
 
-bool decimal_writer::parse(std::string_view text) {
-    text_scanner scanner(text);
-    is_negative_ = scanner.skip("-");
-    digits_ = scanner.digits();
-    scanner.skip(".");
-    const std::string_view fraction = scanner.digits();
-    digits_ += fraction;
-    scale_ = static_cast<int>(fraction.size());
-    return scanner.is_complete() && !digits_.empty();
-}
-
-void decimal_writer::trim_zeros(int min_scale) {
-    for (; scale_ > min_scale && digits_.ends_with('0'); --scale_) digits_.pop_back();
-    if (digits_.empty()) scale_ = min_scale;
-}
-
-void decimal_writer::convert_digits() {
-    constexpr std::size_t digits_per_word = 9;
-    words_.clear();
-    for (std::size_t at = 0; at < digits_.size(); at += digits_per_word) {
-        std::uint64_t factor = 1, carry = 0;
-        for (const char digit : std::string_view(digits_).substr(at, digits_per_word)) {
-            factor *= 10;
-            carry = carry * 10 + static_cast<std::uint64_t>(digit - '0');
-        }
-        for (std::uint32_t& word : words_) {
-            carry += word * factor;
-            word = static_cast<std::uint32_t>(carry);
-            carry >>= 32;
-        }
-        if (carry != 0) words_.push_back(static_cast<std::uint32_t>(carry));
-    }
-}
-
-void decimal_writer::append_unscaled(std::string& to) {
-    convert_digits();
-    words_.push_back(0);  // room for the sign
-    if (is_negative_) {
-        bool carries = true;
-        for (std::uint32_t& word : words_) {
-            word = ~word + (carries ? 1 : 0);
-            carries = carries && word == 0;
-        }
-    }
+void decimal_writer::append_unscaled(std::string& to, const base::decimal_digits& number, std::int64_t scale) {
+    digits_.clear();
+    number.append_unscaled(digits_, scale);
     bytes_.clear();
-    for (auto word = words_.rbegin(); word != words_.rend(); ++word)
-        for (int shift = 24; shift >= 0; shift -= 8) bytes_ += static_cast<char>(*word >> shift);
-    std::string_view shortest = bytes_;
-    while (shortest.size() > 1 && shortest[0] == ((shortest[1] & 0x80) != 0 ? '\xff' : '\0')) shortest.remove_prefix(1);
-    append_base64_string(to, shortest);
+    base::append_twos_complement(bytes_, digits_, number.is_negative);
+    append_base64_string(to, bytes_);
 }
 
 }  // namespace mqb::sqlx::events::debezium

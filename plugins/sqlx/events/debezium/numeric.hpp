@@ -3,6 +3,8 @@
 
 #include "field_type.hpp"
 
+#include <mqb/base/decimal.hpp>
+
 namespace mqb::sqlx::events::debezium {
 
 fidelity append_integer(std::string& to, std::string_view text);
@@ -20,15 +22,9 @@ public:
     fidelity append_variable(std::string& to, std::string_view text);
 
 private:
-    bool parse(std::string_view text);
-    void trim_zeros(int min_scale);
-    void convert_digits();
-    void append_unscaled(std::string& to);
+    void append_unscaled(std::string& to, const base::decimal_digits& number, std::int64_t scale);
 
-    std::string digits_, bytes_;
-    std::vector<std::uint32_t> words_;  // the least significant first
-    int scale_ = 0;
-    bool is_negative_ = false;
+    std::string digits_, bytes_;  // scratch
 };
 
 }  // namespace mqb::sqlx::events::debezium

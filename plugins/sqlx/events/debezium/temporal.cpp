@@ -1,20 +1,16 @@
 #include "temporal.hpp"
 
 #include "events/json_text.hpp"
+#include "sql/literals.hpp"
 #include "text_scanner.hpp"
 
-#include <chrono>
+#include <mqb/base/time_printer.hpp>
 
 namespace mqb::sqlx::events::debezium {
 
 namespace {
 
 constexpr std::int64_t second_us = 1'000'000, minute_us = 60 * second_us, hour_us = 60 * minute_us, day_us = 24 * hour_us;
-
-struct calendar_time {
-    std::int64_t year = 0, month = 0, day = 0;  // 1 BC is the year 0
-    std::int64_t epoch_days = 0, clock_us = 0;
-};
 
 struct interval_parts {
     std::int64_t years = 0, months = 0, days = 0, clock_us = 0;
@@ -25,7 +21,7 @@ bool add_product(std::int64_t& sum, std::int64_t count, std::int64_t unit) noexc
     return !__builtin_mul_overflow(count, unit, &product) && !__builtin_add_overflow(sum, product, &sum);
 }
 
-// Reads what follows the hours, and returns microseconds.
+// Reads what follows the hours of a duration, which can be negative or exceed a day. Returns microseconds.
 std::int64_t scan_clock(text_scanner& scanner, std::int64_t hours) {
     scanner.expect(":");
     std::int64_t total = scanner.number(2) * minute_us;
@@ -43,27 +39,10 @@ std::int64_t scan_clock(text_scanner& scanner, std::int64_t hours) {
     return fits ? total : 0;
 }
 
-// Empty for a date that is not in the calendar, such as MySQL's 0000-00-00.
-std::optional<calendar_time> parse_calendar_time(std::string_view text) {
-    text_scanner scanner(text);
-    calendar_time time;
-    time.year = scanner.number(7);
-    scanner.expect("-");
-    time.month = scanner.number(2);
-    scanner.expect("-");
-    time.day = scanner.number(2);
-    if (scanner.skip(" ") && !scanner.is_at('B')) {
-        time.clock_us = scan_clock(scanner, scanner.number(2));
-        scanner.skip("+00");
-        scanner.skip(" ");
-    }
-    if (scanner.skip("BC")) time.year = 1 - time.year;
-    // The calendar repeats every 400 years, and <chrono> ends at the year 32767.
-    constexpr std::int64_t cycle_years = 400, cycle_days = 146'097;
-    const auto date =
-        std::chrono::year(static_cast<int>(time.year % cycle_years)) / static_cast<int>(time.month) / static_cast<int>(time.day);
-    if (!scanner.is_complete() || !date.ok()) return {};
-    time.epoch_days = std::chrono::sys_days(date).time_since_epoch().count() + time.year / cycle_years * cycle_days;
+// Empty for a date that is not in the calendar, such as MySQL's 0000-00-00, and for digits that could be a number.
+std::optional<base::scanned_time> parse_calendar_time(std::string_view text) {
+    const base::scanned_time time = scan_sql_time(text);
+    if (!time || time.is_compact) return {};
     return time;
 }
 
@@ -88,28 +67,6 @@ std::optional<interval_parts> parse_interval(std::string_view text) {
     return parts;
 }
 
-void append_padded(std::string& to, std::int64_t number, std::size_t width) {
-    const std::size_t start = to.size();
-    append(to, number);
-    if (to.size() - start < width) to.insert(start, width - (to.size() - start), '0');
-}
-
-void append_fraction(std::string& to, std::int64_t time_us, int min_digits) {
-    to += '.';
-    append_padded(to, time_us % second_us, 6);
-    for (int digits = 6; digits > std::max(min_digits, 0) && to.back() == '0'; --digits) to.pop_back();
-    if (to.back() == '.') to.pop_back();
-}
-
-void append_clock(std::string& to, std::int64_t time_us, int min_digits) {
-    append_padded(to, time_us / hour_us, 2);
-    to += ':';
-    append_padded(to, time_us / minute_us % 60, 2);
-    to += ':';
-    append_padded(to, time_us / second_us % 60, 2);
-    append_fraction(to, time_us, min_digits);
-}
-
 bool is_infinite(std::string_view text) noexcept { return text == "infinity" || text == "-infinity"; }
 
 }  // namespace
@@ -119,9 +76,9 @@ fidelity append_date(std::string& to, std::string_view text) {
         to += text.starts_with('-') ? "-2147472691" : "2146033979";
         return fidelity::equivalent;
     }
-    const std::optional<calendar_time> time = parse_calendar_time(text);
+    const std::optional<base::scanned_time> time = parse_calendar_time(text);
     if (!time) return fidelity::impossible;
-    append(to, time->epoch_days);
+    append(to, time->days);
     return fidelity::exact;
 }
 
@@ -143,28 +100,22 @@ fidelity append_timestamp(std::string& to, std::string_view text, int scale) {
             append(to, text.starts_with('-') ? INT64_MIN : INT64_MAX);
         return fidelity::equivalent;
     }
-    const std::optional<calendar_time> time = parse_calendar_time(text);
+    const std::optional<base::scanned_time> time = parse_calendar_time(text);
     if (!time) return fidelity::impossible;
-    const std::int64_t unit_us = scale == 3 ? 1000 : 1;
-    std::int64_t ticks = time->clock_us / unit_us;
-    const bool fits = add_product(ticks, time->epoch_days, day_us / unit_us);
-    append(to, fits ? ticks : INT64_MAX);
-    return fits ? fidelity::exact : fidelity::approximate;
+    const std::optional<std::int64_t> ticks = time->utc_ticks(scale == 3 ? 3 : 6);
+    append(to, ticks.value_or(INT64_MAX));
+    return ticks ? fidelity::exact : fidelity::approximate;
 }
 
 fidelity append_zoned_time(std::string& to, std::string_view text) {
-    text_scanner scanner(text);
-    const std::int64_t local_us = scan_clock(scanner, scanner.number(2));
-    const int sign = scanner.sign();
-    std::int64_t offset_us = scanner.number(2) * hour_us;
-    if (scanner.skip(":")) offset_us += scanner.number(2) * minute_us;
-    if (scanner.skip(":")) offset_us += scanner.number(2) * second_us;
-    if (!scanner.is_complete()) return fidelity::impossible;
-    const std::int64_t utc_us = ((local_us - sign * offset_us) % day_us + day_us) % day_us;
+    const base::scanned_time time = base::scan_time_of_day(text);
+    if (!time || !time.offset) return fidelity::impossible;
+    const std::int64_t utc_second = base::floor_divide(time.utc_seconds(), base::seconds_per_day).remainder;
     to += '"';
-    append_clock(to, utc_us, 0);
+    base::append_clock(to, utc_second);
+    base::append_fraction(to, time.fraction_ticks(6), 6);
     to += "Z\"";
-    return utc_us == local_us ? fidelity::exact : fidelity::equivalent;
+    return utc_second == time.second_of_day ? fidelity::exact : fidelity::equivalent;
 }
 
 fidelity append_zoned_timestamp(std::string& to, std::string_view text, int scale) {
@@ -172,18 +123,12 @@ fidelity append_zoned_timestamp(std::string& to, std::string_view text, int scal
         append_json_string(to, text);
         return fidelity::exact;
     }
-    const std::optional<calendar_time> time = parse_calendar_time(text);
+    const std::optional<base::scanned_time> time = parse_calendar_time(text);
     if (!time) return fidelity::impossible;
     to += '"';
-    if (time->year < 0) to += '-';
-    if (time->year > 9999) to += '+';
-    append_padded(to, std::abs(time->year), 4);
-    to += '-';
-    append_padded(to, time->month, 2);
-    to += '-';
-    append_padded(to, time->day, 2);
-    to += 'T';
-    append_clock(to, time->clock_us, scale);
+    if (time->utc_seconds() >= base::days_of({10'000, 1, 1}) * base::seconds_per_day) to += '+';
+    base::append_date_time(to, time->utc_seconds());
+    base::append_fraction(to, time->fraction_ticks(6), 6, scale);
     to += "Z\"";
     return fidelity::exact;
 }
@@ -207,7 +152,7 @@ fidelity append_interval(std::string& to, std::string_view text) {
     append(to, "\"P", parts->years, 'Y', parts->months, 'M', parts->days, "DT");
     append(to, parts->clock_us / hour_us, 'H', parts->clock_us / minute_us % 60, 'M');
     append(to, seconds_us < 0 ? "-" : "", std::abs(seconds_us) / second_us);
-    append_fraction(to, std::abs(seconds_us), 0);
+    base::append_fraction(to, std::abs(seconds_us) % second_us, 6);
     to += "S\"";
     return fidelity::exact;
 }

@@ -1,6 +1,8 @@
 // Reads a value's text from left to right.
 #pragma once
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -29,10 +31,7 @@ public:
     }
     void expect(std::string_view text) noexcept { require(skip(text)); }
     std::string_view until(std::string_view delimiters) noexcept { return take(rest_.find_first_of(delimiters)); }
-    std::string_view digits() noexcept {
-        const auto* const end = std::ranges::find_if(rest_, [](char character) { return character < '0' || character > '9'; });
-        return take(static_cast<std::size_t>(end - rest_.begin()));
-    }
+    std::string_view digits() noexcept { return base::take_digits(rest_); }
     std::int64_t number(std::size_t max_digits) noexcept {
         const std::string_view text = digits();
         require(!text.empty() && text.size() <= max_digits);

@@ -4,6 +4,8 @@
 #include "geometry.hpp"
 #include "temporal.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::sqlx::events::debezium {
 
 namespace {
@@ -106,14 +108,13 @@ fidelity value_writer::append_element(std::string& to, const field_type& field, 
 }
 
 fidelity value_writer::append_binary(std::string& to, encoding kind, value cell) {
-    constexpr std::string_view digits = "0123456789abcdef";
     const std::string_view bytes = cell.kind == type::binary ? cell.data : postgres_value(type::binary, cell.data, scalar_).data;
     if (kind == encoding::base64) {
         append_base64_string(to, bytes);
         return fidelity::exact;
     }
     to += '"';
-    for (const std::uint8_t byte : sdk::bytes_of(bytes)) append(to, digits[byte >> 4], digits[byte & 15]);
+    base::append_hex(to, bytes);
     to += '"';
     return fidelity::exact;
 }

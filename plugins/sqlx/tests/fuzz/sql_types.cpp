@@ -32,8 +32,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     lines.resize(3);
     try_types(postgres_dialect(), lines);
     try_types(mariadb_dialect(), lines);
-    if (const auto moment = date_time::parse(lines[2])) moment->utc_text();
-    if (const auto date = reordered_date(lines[2], "dmy"); date && !begins_with_year(*date)) std::abort();
+    if (const auto moment = parse_time(lines[2])) utc_text(*moment);
+    if (const auto date = reorder_date(lines[2], "dmy"); !date.text.empty() && !begins_with_year(date.text)) std::abort();
     try {
         source_table::parse(text);
     } catch (const mqb::sdk::failure&) { return 0; }
