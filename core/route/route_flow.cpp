@@ -2,6 +2,7 @@
 #include "core/route/running_route.hpp"
 
 #include "core/limits/limit_meter.hpp"
+#include "core/route/route_shutdown.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -15,14 +16,16 @@ constexpr std::chrono::nanoseconds first_pause = std::chrono::milliseconds{50};
 constexpr std::chrono::nanoseconds longest_pause = std::chrono::seconds{5};
 }  // namespace
 
+bool running_route::drains() const noexcept { return definition_.drain || shutdown_->empties_source(); }
+
 bool running_route::has_nothing_unsettled() const noexcept {
     return ready_.empty() && queued_ == 0 && under_way_ == 0 && input_->book->is_empty();
 }
 
 bool running_route::may_read() const noexcept {
-    if (stopping_) {
+    if (shutdown_->is_stopping()) {
         const bool makes_progress = !has_read_last_ || (receive_.batch && !is_in_trouble_);
-        return !receive_.pending && makes_progress && !failing_ && !is_late_ && !is_fenced_ && links_.would_lose();
+        return !receive_.pending && makes_progress && !shutdown_->drops_unsent() && links_.would_lose();
     }
     if (receive_.pending || poll_.pending || (paused_ && links_.batches_read_ahead == 0)) return false;
     // One batch is read ahead of what can be sent at once.
@@ -52,7 +55,7 @@ route_wait running_route::current_wait() const noexcept {
 bool running_route::read() {
     if (!may_read()) return false;
     if (receive_.batch) meter_->on_next_batch();
-    has_read_last_ = stopping_;
+    has_read_last_ = shutdown_->is_stopping();
     links_.reads = paused_ ? chain_links::reading::paused : chain_links::reading::ahead;
     receive_.batch = nullptr;
     receive_.max_messages = definition_.batch_size;
@@ -83,7 +86,7 @@ void running_route::received(status answer) {
     switch (answer) {
         case status::ok: poll_after(definition_.empty_batch_delay); return;
         case status::cancelled:
-            if (stopping_ || paused_ || empties_) return;
+            if (shutdown_->is_stopping() || paused_ || shutdown_->empties_source()) return;
             [[fallthrough]];
         case status::retry:
         case status::pending:
@@ -177,7 +180,7 @@ flight& running_route::take_flight() {
             flight& its = *static_cast<flight::pause&>(m).self;
             its.timer.pending = false;
             if (its.route->keeps_order_) return;  // the loop starts it, in its turn
-            if (its.timer.was_cancelled || its.route->failing_ || its.route->hurries_)
+            if (its.timer.was_cancelled || its.route->shutdown_->has_failed() || its.route->shutdown_->is_hurrying())
                 its.route->let_go(its);
             else
                 its.route->start_send(its);
@@ -241,8 +244,8 @@ flight* running_route::next_for(route_slot& s) {
 
 bool running_route::send_next() {
     bool moved = false;
-    if (hurries_) let_go_of_again();
-    if (failing_ || is_late_ || is_fenced_ || gap_ == order_gap::open) let_go_of_all();
+    if (shutdown_->is_hurrying()) let_go_of_again();
+    if (shutdown_->drops_unsent() || gap_ == order_gap::open) let_go_of_all();
     while (may_send() && !again_.empty()) {
         flight& f = *again_.front();
         again_.pop_front();
@@ -258,7 +261,7 @@ bool running_route::send_next() {
             moved = true;
             begin_send(*f, s);
         }
-    if (under_way_ && may_flush_ && !failing_ && !is_late_ && is_flushing())
+    if (under_way_ && may_flush_ && !shutdown_->has_failed() && !shutdown_->is_late() && is_flushing())
         for (route_slot& s : slots_)
             if (s.busy && s.flush.is_new) flush(s.flush);
     return moved;
@@ -268,7 +271,7 @@ bool running_route::send_next() {
 // as it is of the same lanes, and only then all of it is started again, in order.
 bool running_route::may_send() {
     if (gathers_) gathers_ = sending_ != 0 || std::ranges::any_of(again_, [](const flight* f) { return f->timer.pending; });
-    return !gathers_ && gap_ != order_gap::open && !failing_;
+    return !gathers_ && gap_ != order_gap::open && !shutdown_->has_failed();
 }
 
 void running_route::let_go_of_again() {
@@ -369,7 +372,7 @@ void running_route::sent(flight& f, status answer) {
     const bool adds_no_reason = why_left.empty() ? gathers_ || may_precede_failure : gathers_ && is_in_trouble_;
     if (failed && !(adds_no_reason && std::ranges::all_of(f.outcomes, is_unsent))) tell_comes_again(why_left, failed, "sent again");
     if (keeps_order_ && failed) gathers_ = true;
-    if (hurries_ && failed && gap_ == order_gap::none) gap_ = order_gap::open;
+    if (shutdown_->is_hurrying() && failed && gap_ == order_gap::none) gap_ = order_gap::open;
     if (has_progress) f.tries = 0;
     f.again.clear();
     f.index = std::move(left.index);
@@ -456,7 +459,7 @@ failure_note running_route::note_of(const flight& f, std::uint32_t k) const {
 
 // Not for each message: an output that is down for an hour would fill the log.
 void running_route::tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what) {
-    if (failing_ || is_late_ || is_fenced_) return;
+    if (shutdown_->drops_unsent()) return;
     if (in_.observer) in_.observer->on_retry(how_many);
     const std::uint64_t now = clock_.now_steady();
     set_trouble(definition_.output.path + ": " + (text.empty() ? "sends are failing and being retried" : std::string{text}));
@@ -509,7 +512,7 @@ void running_route::settled(flight& f, status answer) {
 void running_route::after_settle(flight& f) {
     if (keyed_)
         for (const settle_entry& entry : f.entries) keyed_->finish(f.sequence, entry.index);
-    if (f.unsettled == 0 || failing_ || is_late_ || hurries_) return let_go(f);
+    if (f.unsettled == 0 || shutdown_->has_failed() || shutdown_->is_late() || shutdown_->is_hurrying()) return let_go(f);
     send_again(f);
 }
 
@@ -571,7 +574,7 @@ void running_route::set_up_flush(flushing& f, publisher& to, const char* path) {
 
 // Whoever holds messages back ends that now: nothing more comes for the time being.
 bool running_route::is_flushing() const noexcept {
-    return input_ended_ || waits_for_empty_ || stopping_ || paused_ || (input_->book->leaf_is_at_end() && links_.batches_read_ahead == 0);
+    return input_ended_ || waits_for_empty_ || shutdown_->is_stopping() || paused_ || (input_->book->leaf_is_at_end() && links_.batches_read_ahead == 0);
 }
 
 bool running_route::is_flush_pending() const noexcept {
@@ -606,13 +609,13 @@ boost::asio::awaitable<void> running_route::finish(std::vector<flushing*> all) {
     };
     for (flushing* f : all) f->answer = status::pending;
     backoff pauses{first_pause_ns, longest_pause_ns};
-    while (!is_late_ && std::ranges::any_of(all, is_unfinished)) {
+    while (!shutdown_->is_late() && std::ranges::any_of(all, is_unfinished)) {
         for (flushing* f : all)
             if (is_unfinished(f)) flush(*f);
-        while (!is_too_late_ && is_flush_pending()) co_await until_mail();
-        if (is_late_ || std::ranges::none_of(all, is_unfinished)) break;
+        while (!shutdown_->is_too_late() && is_flush_pending()) co_await until_mail();
+        if (shutdown_->is_late() || std::ranges::none_of(all, is_unfinished)) break;
         poll_after(std::chrono::nanoseconds{pauses.next()});
-        while (poll_.pending && !is_late_) co_await until_mail();
+        while (poll_.pending && !shutdown_->is_late()) co_await until_mail();
         if (poll_.pending) clock_.cancel(poll_);
     }
     for (const flushing* f : all) {

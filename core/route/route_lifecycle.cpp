@@ -7,6 +7,9 @@
 #include "core/middlewares/config_fields.hpp"
 #include "core/passing.hpp"
 #include "core/route/nested_chain.hpp"
+#include "core/route/operator_requests.hpp"
+#include "core/route/route_shutdown.hpp"
+#include "core/route/route_status.hpp"
 #include "core/route/stamp_roles.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -53,8 +56,10 @@ std::unique_ptr<limit_meter> limit_meter_for(const route_definition& route) {
 running_route::running_route(route_definition definition, const route_environment& in)
     : uses_stamps_(uses_stamps(definition, in.endpoints)),
       definition_(with_order_warning(effective_definition(std::move(definition), in.endpoints), in.log)), in_(in),
-      log_(definition_.borrows_output ? borrower_log_ : in.log), own_clock_(in.clock_for(box_)), meter_(limit_meter_for(definition_)),
-      since_(std::chrono::system_clock::now()), started_(std::chrono::steady_clock::now()) {
+      log_(definition_.borrows_output ? borrower_log_ : in.log), own_clock_(in.clock_for(box_)),
+      shutdown_(std::make_unique<route_shutdown>(clock_, definition_.shutdown_timeout, [this] { cancel_what_is_in_flight(); })),
+      status_(std::make_unique<route_status>()), requests_(std::make_unique<operator_requests>(box_, *shutdown_)),
+      meter_(limit_meter_for(definition_)) {
     probes_.push_back(std::make_unique<chain_probes>(*meter_, meter_->of_route()));
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {
@@ -62,35 +67,21 @@ running_route::running_route(route_definition definition, const route_environmen
         r.pending = false;
         r.self->received(answer);
     };
-    poll_.self = deadline_.self = startup_.self = dead_letter_timer_.self = this;
+    poll_.self = startup_.self = dead_letter_timer_.self = this;
     startup_.deliver = [](mail& m) noexcept {
         auto& t = static_cast<route_timer&>(m);
         t.pending = false;
         running_route& self = *t.self;
-        if (t.was_cancelled || self.is_connected_ || self.failing_) return;
+        if (t.was_cancelled || self.is_connected_ || self.shutdown_->has_failed()) return;
         self.fail("not connected within " + std::to_string(self.definition_.startup_timeout->count()) + " ms" +
                   (self.lost_cause_.empty() ? "" : ": " + self.lost_cause_));
     };
     poll_.deliver = [](mail& m) noexcept { static_cast<route_timer&>(m).pending = false; };
-    deadline_.deliver = [](mail& m) noexcept {
-        auto& t = static_cast<route_timer&>(m);
-        running_route& self = *t.self;
-        t.pending = false;
-        if (t.was_cancelled) return;
-        if (self.is_late_) {
-            self.is_too_late_ = true;
-            return;
-        }
-        self.is_late_ = true;
-        self.cancel_what_is_in_flight();
-        self.set_deadline();
-    };
     dead_letter_timer_.deliver = [](mail& m) noexcept {
         auto& timer = static_cast<route_timer&>(m);
         timer.pending = false;
-        if (!timer.self->stopping_) timer.self->log_dead_letters();
+        if (!timer.self->shutdown_->is_stopping()) timer.self->log_dead_letters();
     };
-    wake_.deliver = [](mail& m) noexcept { static_cast<wake_up&>(m).posted = false; };
     report_retries_of(links_);
 }
 
@@ -102,23 +93,19 @@ running_route::~running_route() = default;
 
 void running_route::start(std::function<void()> on_ended) {
     on_ended_ = std::move(on_ended);
-    started_ = std::chrono::steady_clock::now();
+    status_->note_start();
     boost::asio::co_spawn(in_.executor, run(shared_from_this()), boost::asio::detached);
 }
 
-void running_route::stop() {
-    stop_requested_ = true;
-    if (!wake_.posted.exchange(true)) box_.put(wake_);
-}
+void running_route::stop() { requests_->stop(); }
+void running_route::pause() { requests_->set_paused(true); }
+void running_route::resume() { requests_->set_paused(false); }
+void running_route::abandon(std::string cause) { status_->abandon(std::move(cause)); }
+void running_route::set_blocked(std::string cause) { status_->set_blocked(std::move(cause)); }
+void running_route::ask_lag(std::function<void()> told) { requests_->ask_lag(std::move(told)); }
 
-void running_route::pause() {
-    pause_requested_ = true;
-    if (!wake_.posted.exchange(true)) box_.put(wake_);
-}
-
-void running_route::resume() {
-    pause_requested_ = false;
-    if (!wake_.posted.exchange(true)) box_.put(wake_);
+void running_route::control_input(std::string name, std::string request, control_callback done) {
+    requests_->control_input(std::move(name), std::move(request), std::move(done));
 }
 
 boost::asio::awaitable<void> running_route::run(std::shared_ptr<running_route> self) {
@@ -144,7 +131,7 @@ boost::asio::awaitable<void> running_route::run(std::shared_ptr<running_route> s
 
 // What could not be made now may be made later, unless its configuration is wrong. False: not any more.
 boost::asio::awaitable<bool> running_route::pause_after(failure why, std::uint64_t pause_ns) {
-    if (why.what == status::bad_config || stop_requested_) {
+    if (why.what == status::bad_config || requests_->wants_stop()) {
         if (why.what == status::bad_config) fail(std::move(why.text));
         co_return false;
     }
@@ -157,9 +144,9 @@ boost::asio::awaitable<bool> running_route::pause_after(failure why, std::uint64
     clock_.wait_until(until, poll_);
     while (poll_.pending) {
         co_await until_mail();
-        if (poll_.pending && (stop_requested_ || failing_)) clock_.cancel(poll_);
+        if (poll_.pending && (requests_->wants_stop() || shutdown_->has_failed())) clock_.cancel(poll_);
     }
-    co_return !stop_requested_ && !failing_;
+    co_return !requests_->wants_stop() && !shutdown_->has_failed();
 }
 
 // The output first: nothing is read before it can be written.
@@ -176,10 +163,7 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(consumer_side);
     is_connected_ = connected;
-    {
-        std::lock_guard lock{mutex_};
-        report_.has_connected = connected;
-    }
+    status_->set_connected(connected);
     borrower_log_.is_connecting = false;
     if (startup_.pending) clock_.cancel(startup_);
     if (connected) lost_cause_.clear();
@@ -190,7 +174,7 @@ boost::asio::awaitable<bool> running_route::connect_all() {
 boost::asio::awaitable<void> running_route::wait_for_other_routes() {
     constexpr std::uint64_t longest_wait_ns = 1'000'000'000, interval_ns = 1'000'000;
     const std::uint64_t until = later(clock_.now_steady(), longest_wait_ns);
-    while (*in_.unconnected_routes != 0 && !stop_requested_ && !failing_ && clock_.now_steady() < until) {
+    while (*in_.unconnected_routes != 0 && !requests_->wants_stop() && !shutdown_->has_failed() && clock_.now_steady() < until) {
         poll_.pending = true;
         clock_.wait_until(later(clock_.now_steady(), interval_ns), poll_);
         while (poll_.pending) co_await until_mail();
@@ -201,9 +185,9 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
     auto connecting = std::make_unique<awaited>();
     connecting->ends_with(c ? c->connect(*connecting) : p->connect(*connecting));
     bool has_cancelled = false;
-    while (!connecting->ended && !is_too_late_) {
-        const bool gives_up = failing_ && !has_cancelled;
-        if ((stop_requested_ && !stopping_) || gives_up) {
+    while (!connecting->ended && !shutdown_->is_too_late()) {
+        const bool gives_up = shutdown_->has_failed() && !has_cancelled;
+        if ((requests_->wants_stop() && !shutdown_->is_stopping()) || gives_up) {
             begin_stopping();
             has_cancelled = true;
             c ? c->cancel(*connecting) : p->cancel(*connecting);
@@ -215,8 +199,8 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
         (void)connecting.release();  // the plugin may still complete it
         co_return false;
     }
-    if (connecting->answer == status::ok || connecting->answer == status::unsupported) co_return !failing_ && !stopping_;
-    if (!stopping_) {
+    if (connecting->answer == status::ok || connecting->answer == status::unsupported) co_return !shutdown_->has_failed() && !shutdown_->is_stopping();
+    if (!shutdown_->is_stopping()) {
         const auto text = connecting->texts.best(whole_call);
         fail(path + ": " + (text.empty() ? "cannot connect: " + std::string{to_text(connecting->answer)} : std::string{text}));
     }
@@ -224,16 +208,13 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
 }
 
 bool running_route::is_over() const noexcept {
-    if (is_too_late_) return true;
+    if (shutdown_->is_too_late()) return true;
     if (receive_.pending || is_flush_pending() || !ready_.empty() || queued_ != 0 || under_way_ != 0) return false;
-    return stopping_ ? !may_read() : (input_ended_ && input_->book->is_empty() && !links_.hold_messages());
+    return shutdown_->is_stopping() ? !may_read() : (input_ended_ && input_->book->is_empty() && !links_.hold_messages());
 }
 
 boost::asio::awaitable<void> running_route::move_messages() {
-    {
-        std::lock_guard lock{mutex_};
-        answers_lag_ = true;
-    }
+    requests_->open();
     meter_->set_wait(route_wait::nothing);
     for (;;) {
         check_fence();
@@ -276,17 +257,13 @@ boost::asio::awaitable<void> running_route::until_mail() {
 
 void running_route::look_at_requests() {
     check_fence();
-    if (stop_requested_ && !stopping_ && !begins_emptying()) begin_stopping();
-    if (lag_requested_.exchange(false)) ask_the_source();
-    if (input_control_.is_due.exchange(false) && !stopping_) send_input_control();
-    const bool wanted = pause_requested_.load(std::memory_order_relaxed);
-    if (wanted == paused_ || stopping_) return;
+    if (requests_->wants_stop() && !shutdown_->is_stopping() && !begins_emptying()) begin_stopping();
+    requests_->serve(*input_->book);
+    const bool wanted = requests_->wants_pause();
+    if (wanted == paused_ || shutdown_->is_stopping()) return;
     if (wanted) return pause_for("paused");
     paused_ = false;
-    {
-        std::lock_guard lock{mutex_};
-        is_quiet_ = false;
-    }
+    status_->set_quiet(false);
     input_->book->resume();
     log_.write_uncollapsed(log_level::info, definition_.name, {}, "resumed");
     update_state();
@@ -294,7 +271,6 @@ void running_route::look_at_requests() {
 
 // What waits to be tried again comes again from the source.
 void running_route::end_pauses() {
-    hurries_ = true;
     flights_.each([this](flight& f) {
         if (f.timer.pending) clock_.cancel(f.timer);
     });
@@ -313,9 +289,10 @@ void running_route::stop_links() {
 
 // What a source keeps in this process only is sent on first, as far as there is time.
 bool running_route::begins_emptying() {
-    if (paused_ || is_late_ || failing_ || !input_->leaf.has(promises::emptied_at_stop)) return false;
+    if (paused_ || shutdown_->is_late() || shutdown_->has_failed() || !input_->leaf.has(promises::emptied_at_stop)) return false;
     if (in_.observer && !in_.observer->drains_at_stop()) return false;
-    if (std::exchange(empties_, true)) return true;
+    if (shutdown_->empties_source()) return true;
+    shutdown_->begin_emptying();
     stop_word_.id = "input.stopping";
     stop_word_.request = "{}";
     stop_word_.done = [](call&, status) noexcept {};
@@ -325,37 +302,29 @@ bool running_route::begins_emptying() {
         if (s.worker) s.worker->end_paces();
     if (receive_.pending) source_->cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
-    set_deadline();
+    shutdown_->start_timer();
     update_state();
     return true;
 }
 
 void running_route::begin_stopping() {
-    stopping_ = true;
+    shutdown_->begin_hurrying();
     end_pauses();
     if (input_) input_->book->stop_presenting();
     if (receive_.pending) source_->cancel(receive_);
     if (poll_.pending) clock_.cancel(poll_);
-    set_deadline();
+    shutdown_->start_timer();
 }
 
 // Messages that have been read but not sent stay unsettled, so the source redelivers them.
 void running_route::check_fence() {
-    if (!in_.observer || is_fenced_ || !is_connected_ || !in_.observer->is_fenced()) return;
-    is_fenced_ = true;
-    stop_requested_ = true;
-    if (!stopping_) begin_stopping();
+    if (!in_.observer || shutdown_->is_fenced() || !is_connected_ || !in_.observer->is_fenced()) return;
+    requests_->note_own_stop();
+    if (!shutdown_->is_stopping()) begin_stopping();
+    shutdown_->note_fence();
     flights_.each([](flight& f) {
         if (f.at == flight::stage::sending) f.slot->top->cancel(f.send);
     });
-}
-
-// The first deadline leaves a fifth of the time for what was cancelled to come back.
-void running_route::set_deadline() {
-    if (deadline_.pending) return;
-    const auto timeout = static_cast<std::uint64_t>(std::chrono::nanoseconds{definition_.shutdown_timeout}.count());
-    deadline_.pending = true;
-    clock_.wait_until(later(clock_.now_steady(), is_late_ ? timeout / 5 : timeout / 5 * 4), deadline_);
 }
 
 void running_route::cancel_what_is_in_flight() {
@@ -606,31 +575,30 @@ boost::asio::awaitable<bool> running_route::make_workers() {
 
 // Waits for the outcome of everything that is in flight. False: something did not come back in time.
 boost::asio::awaitable<bool> running_route::come_to_rest() {
-    if (empties_ && !input_ended_ && is_late_ && !failing_)
+    if (shutdown_->empties_source() && !input_ended_ && shutdown_->is_late() && !shutdown_->has_failed())
         fail(definition_.input.path +
              ": was not drained within the shutdown timeout; its remaining messages are lost when this process exits");
-    set_deadline();
-    stopping_ = true;
+    shutdown_->start_timer();
+    shutdown_->begin_finishing();
     input_->book->stop_presenting();
-    answer_lag(std::nullopt);
-    complete_input_control({});
+    requests_->close();
     if (startup_.pending) clock_.cancel(startup_);
     if (dead_letter_timer_.pending) clock_.cancel(dead_letter_timer_);
-    while (!is_too_late_ && (receive_.pending || under_way_ != 0 || !ready_.empty() || queued_ != 0 || is_flush_pending())) {
+    while (!shutdown_->is_too_late() && (receive_.pending || under_way_ != 0 || !ready_.empty() || queued_ != 0 || is_flush_pending())) {
         send_next();
         if (under_way_ != 0 || receive_.pending || is_flush_pending() || links_.settling() != 0) co_await until_mail();
     }
-    if (!is_too_late_) {
+    if (!shutdown_->is_too_late()) {
         std::vector<flushing*> outputs;
         for (route_slot& s : slots_) outputs.push_back(&s.flush);
         auto finishing = finish(std::move(outputs));
         co_await std::move(finishing);
         input_->give_back(links_);
-        while (!is_too_late_ && links_.settling() != 0) co_await until_mail();
+        while (!shutdown_->is_too_late() && links_.settling() != 0) co_await until_mail();
         input_->book->return_waiting();
     }
-    while (!is_late_ && input_->book->unrecorded() != 0 && !input_->link->has_given_up()) co_await until_mail();
-    if (!is_too_late_) {
+    while (!shutdown_->is_late() && input_->book->unrecorded() != 0 && !input_->link->has_given_up()) co_await until_mail();
+    if (!shutdown_->is_too_late()) {
         auto finishing = finish({&dead_flush_});
         co_await std::move(finishing);
     }
@@ -639,7 +607,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     auto telling = tell_of_end();
     co_await std::move(telling);
     stop_links();
-    while (!is_too_late_ && !is_at_rest()) co_await until_mail();
+    while (!shutdown_->is_too_late() && !is_at_rest()) co_await until_mail();
     update_bytes();
     if (!is_at_rest()) {
         fail("a plugin call did not return within the shutdown timeout");
@@ -650,12 +618,12 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
 
 // An output that leaves a mark where everything has arrived hears whether it has; most do not care.
 boost::asio::awaitable<void> running_route::tell_of_end() {
-    if (!input_ended_ || stop_requested_ || failing_ || is_late_) co_return;
+    if (!input_ended_ || requests_->wants_stop() || shutdown_->has_failed() || shutdown_->is_late()) co_return;
     last_word_.id = "input.ended";
     last_word_.request = "{}";
     last_word_.done = [](call& c, status came) noexcept { static_cast<last_word&>(c).came = came; };
     last_word_.came = output_->link->control(last_word_);
-    while (last_word_.came == status::pending && !is_too_late_) co_await until_mail();
+    while (last_word_.came == status::pending && !shutdown_->is_too_late()) co_await until_mail();
     const status came = last_word_.came;
     if (came != status::pending) {
         const auto response = config_fields::read(last_word_.answer);
@@ -674,17 +642,14 @@ boost::asio::awaitable<bool> running_route::ask_permissions(side which) {
     last_word_.request = "{}";
     last_word_.done = [](call& c, status came) noexcept { static_cast<last_word&>(c).came = came; };
     last_word_.came = which == consumer_side ? input_->book->control(last_word_) : output_->link->control(last_word_);
-    while (last_word_.came == status::pending && !failing_ && !stop_requested_) co_await until_mail();
+    while (last_word_.came == status::pending && !shutdown_->has_failed() && !requests_->wants_stop()) co_await until_mail();
     if (last_word_.came == status::rejected)
         fail((which == consumer_side ? definition_.input : definition_.output).path + ": " +
              std::string{last_word_.texts.best(whole_call)});
     if (last_word_.came == status::ok) {
-        if (const auto response = config_fields::read(last_word_.answer)) {
-            std::lock_guard lock{mutex_};
-            for (std::string& resource : response->texts("created")) report_.created.push_back(std::move(resource));
-        }
+        if (const auto response = config_fields::read(last_word_.answer)) status_->add_created(response->texts("created"));
     }
-    co_return last_word_.came != status::pending && !failing_;
+    co_return last_word_.came != status::pending && !shutdown_->has_failed();
 }
 
 // Outermost first: what a middleware was lent stays valid until its own end.
@@ -706,9 +671,9 @@ boost::asio::awaitable<bool> running_route::close_all() {
         if (closed) closed = co_await close_one(nullptr, output_->link.get(), definition_.output.path);
     }
     if (closed && dead_target_) closed = co_await close_one(nullptr, dead_target_.get(), dead_letters_path);
-    for (route_timer* t : {&deadline_, &startup_})
-        if (t->pending) clock_.cancel(*t);
-    while (deadline_.pending || startup_.pending) co_await until_mail();
+    shutdown_->cancel_timer();
+    if (startup_.pending) clock_.cancel(startup_);
+    while (shutdown_->is_timer_pending() || startup_.pending) co_await until_mail();
     while (box_.deliver_all()) {}
     co_return closed;
 }
@@ -734,8 +699,8 @@ boost::asio::awaitable<bool> running_route::close_worker(route_worker& w, unused
 boost::asio::awaitable<bool> running_route::close_one(consumer* c, publisher* p, const std::string& path, unused is_unused) {
     auto closing = std::make_unique<awaited>();
     closing->ends_with(c ? c->close(*closing) : p->close(*closing));
-    while (!closing->ended && !is_too_late_) {
-        if (is_unused == unused::no || stop_requested_ || failing_) set_deadline();
+    while (!closing->ended && !shutdown_->is_too_late()) {
+        if (is_unused == unused::no || requests_->wants_stop() || shutdown_->has_failed()) shutdown_->start_timer();
         co_await until_mail();
     }
     if (closing->ended) {
@@ -764,52 +729,39 @@ void running_route::leave_behind() {
     static std::atomic<left_behind*> all{nullptr};
     auto* mine = new left_behind{shared_from_this(), all.load()};
     while (!all.compare_exchange_weak(mine->next, mine)) {}
-    std::lock_guard lock{mutex_};
-    abandoned_ = true;
+    status_->note_abandoned_call();
 }
 
 void running_route::finish() {
-    has_finished_ = true;
-    if (!failing_) log_dead_letters();  // a failure has its own line
+    shutdown_->end();
+    if (!shutdown_->has_failed()) log_dead_letters();  // a failure has its own line
     const ledger_totals totals = counters_.totals();
     if (input_ && input_->book->count_held() != totals.in_flight)
         fail_permanently("internal error: the number of messages in the ledger differs from its in-flight counter");
     if (!totals.is_exact())
         fail_permanently("the ledger does not add up: received " + std::to_string(totals.received) + ", accounted " +
                          std::to_string(totals.accounted()));
-    route_state end = stop_requested_ ? route_state::stopped : route_state::completed;
-    if (failing_) end = route_state::failed;
-    set_state(end, {});
-    if (failing_) log_.write_uncollapsed(log_level::error, definition_.name, {}, "failed: " + snapshot().cause);
+    route_state end = requests_->wants_stop() ? route_state::stopped : route_state::completed;
+    if (shutdown_->has_failed()) end = route_state::failed;
+    status_->set_state(end, {});
+    if (shutdown_->has_failed()) log_.write_uncollapsed(log_level::error, definition_.name, {}, "failed: " + snapshot().cause);
     if (on_ended_) on_ended_();
 }
 
 // What a route looks like from outside, and what it hears of its endpoints.
 
-void running_route::fail(std::string cause) {
-    if (failing_) return;
-    failing_ = true;
-    {
-        std::lock_guard lock{mutex_};
-        cause_ = std::move(cause);
-    }
-    if (has_finished_) return;
+void running_route::fail(std::string cause, bool needs_operator) {
+    if (shutdown_->has_failed()) return;
+    shutdown_->fail();
+    status_->set_failure(std::move(cause), needs_operator);
+    if (shutdown_->has_ended()) return;
     if (input_ && receive_.pending) source_->cancel(receive_);
     end_pauses();
-    stopping_ = true;
     if (poll_.pending) clock_.cancel(poll_);
     if (input_) {
         input_->book->stop_presenting();
-        set_deadline();
+        shutdown_->start_timer();
     }
-}
-
-void running_route::fail_permanently(std::string cause) {
-    if (!failing_) {
-        std::lock_guard lock{mutex_};
-        report_.needs_operator = true;
-    }
-    fail(std::move(cause));
 }
 
 // An output that reports an outage by itself may need a send to notice the recovery, so the input stays open while none is in flight.
@@ -821,30 +773,6 @@ void running_route::announce_state() {
     announcer_->update(pause_cause_ == "paused" ? state::paused : state::paused_by_failure);
 }
 
-void running_route::set_state(route_state state, std::string cause) {
-    std::lock_guard lock{mutex_};
-    if (is_final(state_)) return;
-    if (state_ != state) since_ = std::chrono::system_clock::now();
-    state_ = state;
-    if (!failing_) cause_ = std::move(cause);
-    if (is_final(state)) ended_ = std::chrono::steady_clock::now();
-}
-
-void running_route::abandon(std::string cause) {
-    std::lock_guard lock{mutex_};
-    if (is_final(state_)) return;
-    state_ = route_state::failed;
-    since_ = std::chrono::system_clock::now();
-    cause_ = std::move(cause);
-    ended_ = std::chrono::steady_clock::now();
-    abandoned_ = true;
-}
-
-void running_route::set_blocked(std::string cause) {
-    std::lock_guard lock{mutex_};
-    blocked_ = std::move(cause);
-}
-
 void running_route::note_next_try(std::uint64_t making_ns) {
     std::uint64_t next = making_ns;
     const auto take = [&](std::uint64_t at) { next = at != 0 && (next == 0 || at < next) ? at : next; };
@@ -853,15 +781,7 @@ void running_route::note_next_try(std::uint64_t making_ns) {
     take(links_.next_try_ns());
     for (const route_slot& s : slots_)
         if (s.worker) take(s.worker->next_try_ns());
-    std::lock_guard lock{mutex_};
-    next_try_ns_ = next;
-}
-
-// What an operator should hear first.
-const std::string& running_route::cause_now() const {
-    if (is_final(state_)) return cause_;
-    if (!blocked_.empty()) return blocked_;
-    return cause_.empty() ? trouble_ : cause_;
+    status_->set_next_try(next);
 }
 
 void running_route::set_trouble(std::string cause) {
@@ -872,51 +792,30 @@ void running_route::set_trouble(std::string cause) {
         log_.write_recovery(definition_.name, definition_.output.path + '.' + definition_.output.type + " accepts messages again after " +
                                                   std::to_string(seconds) + " s");
     is_in_trouble_ = !cause.empty();
-    std::lock_guard lock{mutex_};
-    trouble_ = std::move(cause);
+    status_->set_trouble(std::move(cause));
 }
 
 route_snapshot running_route::snapshot() const {
-    std::lock_guard lock{mutex_};
-    const auto end = ended_.value_or(std::chrono::steady_clock::now());
-    std::optional<std::chrono::system_clock::time_point> next_try;
-    const std::uint64_t now = clock_.now_steady();
-    if (state_ == route_state::reconnecting && next_try_ns_ > now)
-        next_try = std::chrono::system_clock::now() +
-                   std::chrono::duration_cast<std::chrono::system_clock::duration>(std::chrono::nanoseconds{next_try_ns_ - now});
-    const bool is_moving = state_ == route_state::running || state_ == route_state::draining;
-    return {state_,
-            since_,
-            cause_now(),
-            counters_.totals(),
-            bytes_in_flight_.get(),
-            std::chrono::duration<double>(end - started_).count(),
-            is_quiet_,
-            abandoned_,
-            next_try,
-            lag_,
-            counts_,
-            report_.has_connected,
-            report_.needs_operator,
-            state_ == route_state::paused && cause_.starts_with(unwritable_dead_letters),
-            report_.created,
-            is_moving ? meter_->recent() : std::vector<limiting_part>{}};
+    route_snapshot view = status_->snapshot(counters_, bytes_in_flight_, clock_);
+    view.lag = requests_->lag();
+    if (view.state == route_state::running || view.state == route_state::draining) view.limits = meter_->recent();
+    return view;
 }
 
 void running_route::update_state() {
-    if (failing_) return;
-    if (!lost_cause_.empty()) return set_state(route_state::reconnecting, lost_cause_);
+    if (shutdown_->has_failed()) return;
+    if (!lost_cause_.empty()) return status_->set_state(route_state::reconnecting, lost_cause_);
     if (!is_connected_) return;
-    if (paused_) return set_state(route_state::paused, pause_cause_);
-    set_state(drains() ? route_state::draining : route_state::running, {});
+    if (paused_) return status_->set_state(route_state::paused, pause_cause_);
+    status_->set_state(drains() ? route_state::draining : route_state::running, {});
 }
 
 void running_route::on_link_state(std::string_view endpoint, link_state state, std::string_view cause) {
-    if (!failing_) outages_.record(endpoint, state, cause);
+    if (!shutdown_->has_failed()) outages_.record(endpoint, state, cause);
 }
 
 void running_route::on_state(bool connected, std::string_view cause) {
-    if (failing_) return;
+    if (shutdown_->has_failed()) return;
     if (connected) {
         if (!is_connected_ || !input_->link->is_connected() || !output_->link->is_connected() || !links_.are_connected()) return;
         if (in_.observer && !lost_cause_.empty()) in_.observer->on_reconnect();
@@ -940,15 +839,14 @@ void running_route::pause_for(std::string cause) {
 
 void running_route::look_if_quiet() {
     const bool is_quiet = !receive_.pending && under_way_ == 0 && ready_.empty() && queued_ == 0 && links_.batches_read_ahead == 0;
-    std::lock_guard lock{mutex_};
-    is_quiet_ = is_quiet;
+    status_->set_quiet(is_quiet);
 }
 
 // An outage or a wrong schema must not drain a source into the dead letters.
 void running_route::on_dead_letters_stop(std::string_view why) {
-    if (stopping_ || failing_) return;
+    if (shutdown_->is_stopping() || shutdown_->has_failed()) return;
     if (definition_.drain) return fail(std::string{why});
-    if (pause_requested_.exchange(true) && paused_) return;
+    if (requests_->note_own_pause() && paused_) return;
     pause_for(std::string{why});
 }
 
@@ -958,7 +856,7 @@ void running_route::on_dead_lettered(std::size_t count, const failure_note& last
     last_dead_letter_ = last;
     if (dead_letter_timer_.pending) return;
     if (clock_.now_steady() >= next_dead_letter_warning_ns_) return log_dead_letters();
-    if (stopping_) return;  // finish logs them
+    if (shutdown_->is_stopping()) return;  // finish logs them
     dead_letter_timer_.pending = true;
     clock_.wait_until(next_dead_letter_warning_ns_, dead_letter_timer_);
 }
@@ -984,95 +882,8 @@ void running_route::on_lanes_ending(std::span<const std::uint64_t> lanes, std::u
     for (auto& m : input_->middlewares) m->lanes_ending(lanes, deadline_ns);
 }
 
-void running_route::on_count(std::string_view name, std::int64_t delta) {
-    constexpr std::size_t most_names = 64;
-    if (delta == 0) return;
-    std::lock_guard lock{mutex_};
-    auto at = counts_.find(name);
-    if (at == counts_.end() && counts_.size() < most_names) at = counts_.emplace(name, 0).first;
-    if (at != counts_.end()) at->second += static_cast<std::uint64_t>(delta);
-}
+void running_route::on_count(std::string_view name, std::int64_t delta) { status_->add_count(name, delta); }
 
 void running_route::on_warning(std::string_view text) { log_.write(log_level::warning, definition_.name, {}, text); }
-
-// How a route asks its source how much waits there.
-
-void running_route::ask_lag(std::function<void()> told) {
-    {
-        std::lock_guard lock{mutex_};
-        lag_.reset();
-        if (answers_lag_) lag_askers_.push_back(std::exchange(told, nullptr));
-    }
-    if (told) return told();
-    lag_requested_ = true;
-    if (!wake_.posted.exchange(true)) box_.put(wake_);
-}
-
-// One question at a time: its answer is for all who have asked meanwhile.
-void running_route::ask_the_source() {
-    lag_question& q = lag_question_;
-    if (q.pending) return;
-    q.self = this;
-    q.done = [](call& c, status answer) noexcept {
-        auto& asked = static_cast<lag_question&>(c);
-        asked.pending = false;
-        asked.self->lag_told(answer);
-    };
-    q.id = "lag";
-    q.request = "{}";
-    q.answer.clear();
-    q.texts.clear();
-    q.pending = true;
-    const status answer = input_->book->control(q);
-    if (answer == status::pending) return;
-    q.pending = false;
-    lag_told(answer);
-}
-
-void running_route::lag_told(status answer) { answer_lag(answer == status::ok ? lag_of(lag_question_.answer) : std::nullopt); }
-
-void running_route::answer_lag(std::optional<source_lag> now) {
-    std::vector<std::function<void()>> askers;
-    {
-        std::lock_guard lock{mutex_};
-        lag_ = now;
-        askers.swap(lag_askers_);
-        if (stopping_) answers_lag_ = false;
-    }
-    for (const auto& told : askers) told();
-}
-
-void running_route::control_input(std::string name, std::string request, control_callback done) {
-    {
-        const std::lock_guard lock{mutex_};
-        if (answers_lag_ && !input_control_.requester) {
-            input_control_.id = std::move(name);
-            input_control_.request = std::move(request);
-            input_control_.requester = std::exchange(done, nullptr);
-        }
-    }
-    if (done) return done({});
-    input_control_.is_due = true;
-    if (!wake_.posted.exchange(true)) box_.put(wake_);
-}
-
-void running_route::send_input_control() {
-    input_control_.self = this;
-    input_control_.done = [](call& ended, status answer) noexcept {
-        auto& control = static_cast<input_control&>(ended);
-        control.self->complete_input_control({answer, answer == status::ok ? control.answer : std::string{control.texts.best(whole_call)}});
-    };
-    input_control_.answer.clear();
-    input_control_.texts.clear();
-    const status answer = input_->book->control(input_control_);
-    if (answer != status::pending) input_control_.done(input_control_, answer);
-}
-
-void running_route::complete_input_control(const control_outcome& outcome) {
-    std::unique_lock lock{mutex_};
-    const control_callback requester = std::exchange(input_control_.requester, nullptr);
-    lock.unlock();
-    if (requester) requester(outcome);
-}
 
 }  // namespace mqb::core

@@ -26,6 +26,9 @@
 namespace mqb::core {
 
 class limit_meter;
+class operator_requests;
+class route_shutdown;
+class route_status;
 class running_route;
 enum class route_wait : std::uint8_t;
 
@@ -83,18 +86,6 @@ private:
         bool ended = false;
     };
     struct receiving : receive_call {
-        running_route* self = nullptr;
-        bool pending = false;
-    };
-    struct wake_up : mail {
-        std::atomic<bool> posted{false};
-    };
-    struct input_control : control_call {
-        running_route* self = nullptr;
-        control_callback requester;  // under mutex_; the call is in use while it is set
-        std::atomic<bool> is_due{false};
-    };
-    struct lag_question : control_call {
         running_route* self = nullptr;
         bool pending = false;
     };
@@ -160,8 +151,7 @@ private:
     void check_fence();
     void report_retries_of(chain_links& links) const;
     [[nodiscard]] bool begins_emptying();
-    [[nodiscard]] bool drains() const noexcept { return definition_.drain || empties_; }
-    void set_deadline();
+    [[nodiscard]] bool drains() const noexcept;
     void cancel_what_is_in_flight();
     void leave_behind();
     void finish();
@@ -177,15 +167,6 @@ private:
     [[nodiscard]] route_wait current_wait() const noexcept;
     void update_bytes() noexcept;
     flight& take_flight();
-
-    // Source lag (route_lifecycle.cpp)
-    void ask_the_source();
-    void lag_told(status answer);
-    void answer_lag(std::optional<source_lag> now);
-
-    // An operator's control (route_lifecycle.cpp)
-    void send_input_control();
-    void complete_input_control(const control_outcome& outcome);
 
     // Sending (route_flow.cpp)
     bool send_next();
@@ -219,18 +200,16 @@ private:
     void send_again(flight& f);
     void let_go(flight& f);
 
-    void fail(std::string cause);
+    void fail(std::string cause, bool needs_operator = false);
     // For a failure that a restart would repeat.
-    void fail_permanently(std::string cause);
+    void fail_permanently(std::string cause) { fail(std::move(cause), true); }
     void announce_state();
     void log_dead_letters();
-    void set_state(route_state state, std::string cause);
     // The state that the connections, a pause and a drain make up together.
     void update_state();
     void pause_for(std::string cause);
     void look_if_quiet();
     void set_trouble(std::string cause);
-    [[nodiscard]] const std::string& cause_now() const;
     // `making_ns`: when what could not be made is made again.
     void note_next_try(std::uint64_t making_ns = 0);
 
@@ -260,6 +239,9 @@ private:
     ledger_counters counters_;
     counter bytes_in_flight_;
     std::function<void()> on_ended_;
+    const std::unique_ptr<route_shutdown> shutdown_;
+    const std::unique_ptr<route_status> status_;
+    const std::unique_ptr<operator_requests> requests_;
 
     const std::unique_ptr<limit_meter> meter_;
     std::vector<std::unique_ptr<chain_probes>> probes_;  // the route's, then each worker's
@@ -309,22 +291,7 @@ private:
     bool asked_when_empty_ = false;   // the receive in flight was started with nothing unsettled
     std::uint32_t quiet_errors_ = 0;  // receives in a row that failed
     route_timer poll_;                // until the input is asked again
-    route_timer deadline_;            // of a shutdown: first what is in flight is cancelled, then it is left behind
     route_timer startup_;             // until everything has to be connected
-    bool is_late_ = false;            // past the first deadline
-    bool is_too_late_ = false;        // past the last
-    bool stopping_ = false;           // no more reading
-    bool empties_ = false;            // stops when its source is empty: what is left in it would be lost
-    bool hurries_ = false;            // and nothing is tried again
-    bool is_fenced_ = false;          // nothing is read or sent any more
-    bool failing_ = false;
-    bool has_finished_ = false;  // nothing of it runs any more
-    wake_up wake_;
-    std::atomic<bool> stop_requested_{false};
-    std::atomic<bool> pause_requested_{false};
-    std::atomic<bool> lag_requested_{false};
-    lag_question lag_question_;
-    input_control input_control_;
     last_word last_word_;     // to the output; with connect_only to either end
     control_call stop_word_;  // to an input that is emptied
     bool paused_ = false;
@@ -336,27 +303,6 @@ private:
     std::uint64_t unreported_dead_letters_ = 0;  // since the last warning
     failure_note last_dead_letter_;
     route_timer dead_letter_timer_;  // until the unreported ones may be logged
-
-    mutable std::mutex mutex_;  // guards what follows
-    route_state state_ = route_state::starting;
-    std::chrono::system_clock::time_point since_;
-    std::string cause_;
-    std::string blocked_;
-    std::string trouble_;  // why messages come back from the output, until some are through
-    std::chrono::steady_clock::time_point started_;
-    std::optional<std::chrono::steady_clock::time_point> ended_;
-    bool abandoned_ = false;
-    std::uint64_t next_try_ns_ = 0;  // as in connection
-    bool is_quiet_ = false;
-    bool answers_lag_ = false;  // while messages move
-    std::optional<source_lag> lag_;
-    named_counts counts_;
-    struct {
-        bool has_connected = false;
-        bool needs_operator = false;
-        std::vector<std::string> created;
-    } report_;  // as in route_snapshot; the route never acts on these
-    std::vector<std::function<void()>> lag_askers_;
 };
 
 }  // namespace mqb::core

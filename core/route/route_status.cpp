@@ -1,0 +1,115 @@
+#include "core/route/route_status.hpp"
+
+#include "core/failure_policy.hpp"
+
+#include <utility>
+
+namespace mqb::core {
+
+void route_status::note_start() {
+    const std::lock_guard lock{mutex_};
+    started_ = std::chrono::steady_clock::now();
+}
+
+void route_status::set_state(route_state state, std::string cause) {
+    const std::lock_guard lock{mutex_};
+    if (is_final(state_)) return;
+    if (state_ != state) since_ = std::chrono::system_clock::now();
+    state_ = state;
+    if (!has_failure_) cause_ = std::move(cause);
+    if (is_final(state)) ended_ = std::chrono::steady_clock::now();
+}
+
+void route_status::set_failure(std::string cause, bool needs_operator) {
+    const std::lock_guard lock{mutex_};
+    has_failure_ = true;
+    needs_operator_ = needs_operator;
+    cause_ = std::move(cause);
+}
+
+void route_status::abandon(std::string cause) {
+    const std::lock_guard lock{mutex_};
+    if (is_final(state_)) return;
+    state_ = route_state::failed;
+    since_ = std::chrono::system_clock::now();
+    ended_ = std::chrono::steady_clock::now();
+    cause_ = std::move(cause);
+    is_abandoned_ = true;
+}
+
+void route_status::note_abandoned_call() {
+    const std::lock_guard lock{mutex_};
+    is_abandoned_ = true;
+}
+
+void route_status::set_blocked(std::string cause) {
+    const std::lock_guard lock{mutex_};
+    blocked_ = std::move(cause);
+}
+
+void route_status::set_trouble(std::string cause) {
+    const std::lock_guard lock{mutex_};
+    trouble_ = std::move(cause);
+}
+
+void route_status::set_next_try(std::uint64_t steady_ns) {
+    const std::lock_guard lock{mutex_};
+    next_try_ns_ = steady_ns;
+}
+
+void route_status::set_quiet(bool is_quiet) {
+    const std::lock_guard lock{mutex_};
+    is_quiet_ = is_quiet;
+}
+
+void route_status::set_connected(bool has_connected) {
+    const std::lock_guard lock{mutex_};
+    has_connected_ = has_connected;
+}
+
+void route_status::add_created(std::vector<std::string> resources) {
+    const std::lock_guard lock{mutex_};
+    for (std::string& resource : resources) created_.push_back(std::move(resource));
+}
+
+void route_status::add_count(std::string_view name, std::int64_t delta) {
+    constexpr std::size_t max_names = 64;
+    if (delta == 0) return;
+    const std::lock_guard lock{mutex_};
+    auto count = counts_.find(name);
+    if (count == counts_.end() && counts_.size() < max_names) count = counts_.emplace(name, 0).first;
+    if (count != counts_.end()) count->second += static_cast<std::uint64_t>(delta);
+}
+
+const std::string& route_status::foremost_cause() const {
+    if (is_final(state_)) return cause_;
+    if (!blocked_.empty()) return blocked_;
+    return cause_.empty() ? trouble_ : cause_;
+}
+
+route_snapshot route_status::snapshot(const ledger_counters& counters, const counter& bytes_in_flight, const timers& clock) const {
+    using std::chrono::system_clock;
+    const std::lock_guard lock{mutex_};
+    route_snapshot view;
+    view.state = state_;
+    view.since = since_;
+    view.cause = foremost_cause();
+    view.totals = counters.totals();
+    view.in_flight_bytes = bytes_in_flight.get();
+    view.seconds = std::chrono::duration<double>(ended_.value_or(std::chrono::steady_clock::now()) - started_).count();
+    view.is_quiet = is_quiet_;
+    view.abandoned = is_abandoned_;
+    const std::uint64_t steady_ns = clock.now_steady();
+    if (state_ == route_state::reconnecting && next_try_ns_ > steady_ns) {
+        const std::chrono::nanoseconds backoff{next_try_ns_ - steady_ns};
+        view.next_try = system_clock::now() + std::chrono::duration_cast<system_clock::duration>(backoff);
+    }
+    view.counts = counts_;
+    view.has_connected = has_connected_;
+    view.needs_operator = needs_operator_;
+    view.awaits_dead_letters = state_ == route_state::paused && cause_.starts_with(unwritable_dead_letters);
+    view.created = created_;
+    return view;
+}
+
+}  // namespace mqb::core
