@@ -112,13 +112,12 @@ add_library(mqb_host STATIC
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_state mqb_core PRIVATE CLI11::CLI11 fmt::fmt simdjson::simdjson Boost::json)
-if(TARGET mqb_conformance)
-    target_compile_definitions(mqb_host PRIVATE MQB_HAS_CONFORMANCE)
-    target_link_libraries(mqb_host PRIVATE mqb_conformance)
-endif()
 
 add_executable(mqbridge main.cpp)
 target_link_libraries(mqbridge PRIVATE mqb_host mqb::allocator)
+if(TARGET mqbridge-conformance)
+    add_dependencies(mqbridge mqbridge-conformance)
+endif()
 
 # Man pages and completion scripts: the program writes them from its own options.
 if(NOT CMAKE_CROSSCOMPILING)

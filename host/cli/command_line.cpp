@@ -17,15 +17,16 @@
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
-#ifdef MQB_HAS_CONFORMANCE
-#include <mqb/conformance/run.hpp>
-#endif
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <filesystem>
 #include <iostream>
 #include <optional>
 #include <sstream>
 #include <string>
+#include <system_error>
 #include <vector>
 
 namespace mqb::host {
@@ -154,14 +155,20 @@ std::vector<std::string> arguments_of(int count, char** arguments) {
     return out;
 }
 
+// Replaces this process with the suite's program, which is installed beside this one. Returns only if that fails.
 int run_conformance(int count, char** arguments) {
-#ifdef MQB_HAS_CONFORMANCE
-    return conformance::command(count, arguments);
-#else
-    (void)count, (void)arguments;
-    std::cerr << "conformance: this build does not include the conformance suite\n";
+    std::error_code error;
+    std::string program = std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("mqbridge-conformance");
+    std::vector<char*> command{program.data()};
+    command.insert(command.end(), arguments, arguments + count);
+    command.push_back(nullptr);
+    if (!error) {
+        ::execv(program.c_str(), command.data());
+        error.assign(errno, std::generic_category());
+    }
+    const bool is_missing = error == std::errc::no_such_file_or_directory;
+    std::cerr << fmt::format("conformance: {}cannot start {}: {}\n", is_missing ? "this build does not include the conformance suite; " : "", program, error.message());
     return exit_failed;
-#endif
 }
 
 // Accepts `mqbridge --plugin FILE COMMAND …` by moving the options that several commands share behind the command's own arguments.

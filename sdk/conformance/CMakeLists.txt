@@ -10,6 +10,11 @@ target_include_directories(mqb_conformance PUBLIC include)
 target_compile_features(mqb_conformance PUBLIC cxx_std_20)
 target_link_libraries(mqb_conformance PUBLIC mqb::plugin_api PRIVATE mqb::sdk Boost::json ${CMAKE_DL_LIBS})
 
+# `mqbridge conformance` starts this program from its own directory. Plugins get the same allocator as in the host.
+add_executable(mqbridge-conformance main.cpp)
+target_link_libraries(mqbridge-conformance PRIVATE mqb_conformance mqb::allocator)
+install(TARGETS mqbridge-conformance RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
+
 if(COMMAND mqb_add_test)
     mqb_add_test(conformance_test LABEL conformance SOURCES conformance_test.cpp format_test.cpp reply_test.cpp stamps_test.cpp LIBS mqb_conformance mqb::sdk Boost::json
         DEFINITIONS MQB_CONFORMANCE_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md")
