@@ -7,6 +7,7 @@ namespace mqb::core {
 std::string_view dlq_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-traits": {"keeps_payload": true, "takes_failures": true},
   "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a retry middleware nearer to the output has used up its attempts.",
   "properties": {
     "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`."}

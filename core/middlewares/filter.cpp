@@ -58,6 +58,7 @@ private:
 std::string_view filter_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
+  "x-mqb-traits": {"filters": true},
   "description": "Passes the messages for which an expression is true, and counts the rest as filtered. A plain string is taken as the expression.",
   "properties": {
     "expression": {"type": "string", "description": "The condition that a message must meet. See docs/expressions.md."},

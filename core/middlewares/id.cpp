@@ -64,6 +64,7 @@ private:
 std::string_view id_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
+  "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true},
   "x-mqb-template": true,
   "description": "Sets the metadata `mqb.id`, which deduplication and other programs use to identify a message. A plain string is taken as the template.",
   "properties": {

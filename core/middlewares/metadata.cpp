@@ -97,6 +97,7 @@ private:
 std::string_view metadata_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true},
   "description": "Sets, renames and removes metadata entries.",
   "properties": {
     "set": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "The metadata keys to set, and their values. Each value is a template, evaluated on the unchanged message."},

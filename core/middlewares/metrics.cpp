@@ -7,6 +7,7 @@ namespace mqb::core {
 std::string_view metrics_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
+  "x-mqb-traits": {"keeps_payload": true, "warning": "exports nothing; every route is counted without it, and metrics_addr serves the metrics"},
   "description": "Accepted for compatibility with mq-bridge and has no effect. Every route always collects metrics.",
   "properties": {},
   "additionalProperties": false

@@ -24,6 +24,7 @@ bool takes_several(const promises& inner) noexcept { return inner.has(promises::
 std::string_view timeout_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-traits": {"keeps_payload": true},
   "description": "Cancels a send that does not complete in time, and reports a retryable failure for its messages.",
   "properties": {
     "timeout_ms": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "The time limit for each send, in milliseconds."}

@@ -1,6 +1,7 @@
 #include "core/route/route_chain.hpp"
 
 #include "core/limits/chain_probes.hpp"
+#include "core/route/component_traits.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/route/state_path.hpp"
@@ -17,9 +18,10 @@ namespace {
 
 constexpr std::uint32_t redelivers_refused = 524288;  // MQB_REDELIVERS_REFUSED
 
-bool has_dlq(const endpoint_definition& output) {
-    if (std::ranges::count(output.middlewares, "dlq", &middleware_definition::type) != 0) return true;
-    return std::ranges::any_of(output.nested, [](const nested_definition& branch) { return has_dlq(branch.endpoint); });
+bool has_dlq(const endpoint_definition& output, const CustomMiddlewareFactory& types) {
+    const auto takes_failures = [&](const middleware_definition& step) { return step_traits(step, types).takes_failures; };
+    if (std::ranges::any_of(output.middlewares, takes_failures)) return true;
+    return std::ranges::any_of(output.nested, [&](const nested_definition& branch) { return has_dlq(branch.endpoint, types); });
 }
 
 failure no_such(std::string_view kind, const std::string& type, const std::string& path) {
@@ -82,7 +84,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
         out.input_flags = input->top.flags & ~gives_stamps;
     // The loader asks an instance to take its role if its input gives stamps. Destinations of dead letters have no role.
     if (parts.uses_stamps && handles_stamps(d, nested, parts.middlewares)) out.input_flags |= gives_stamps;
-    if (parts.uses_stamps && d.on_error == error_policy::stop && !has_dlq(d.output)) out.input_flags |= redelivers_refused;
+    if (parts.uses_stamps && d.on_error == error_policy::stop && !has_dlq(d.output, parts.middlewares)) out.input_flags |= redelivers_refused;
     // The counters belong to one running route and outlive its instances, so their address identifies it.
     if (d.requires_exactly_once) out.transaction = reinterpret_cast<std::uintptr_t>(&parts.counters);
     return out;

@@ -180,7 +180,7 @@ flight& running_route::take_flight() {
             flight& its = *static_cast<flight::pause&>(m).self;
             its.timer.pending = false;
             if (its.route->keeps_order_) return;  // the loop starts it, in its turn
-            if (its.timer.was_cancelled || its.route->shutdown_->has_failed() || its.route->shutdown_->is_hurrying())
+            if (its.timer.was_cancelled || its.route->shutdown_->is_hurrying())
                 its.route->let_go(its);
             else
                 its.route->start_send(its);
@@ -512,7 +512,7 @@ void running_route::settled(flight& f, status answer) {
 void running_route::after_settle(flight& f) {
     if (keyed_)
         for (const settle_entry& entry : f.entries) keyed_->finish(f.sequence, entry.index);
-    if (f.unsettled == 0 || shutdown_->has_failed() || shutdown_->is_late() || shutdown_->is_hurrying()) return let_go(f);
+    if (f.unsettled == 0 || shutdown_->is_late() || shutdown_->is_hurrying()) return let_go(f);
     send_again(f);
 }
 

@@ -54,8 +54,8 @@ std::unique_ptr<limit_meter> limit_meter_for(const route_definition& route) {
 }  // namespace
 
 running_route::running_route(route_definition definition, const route_environment& in)
-    : uses_stamps_(uses_stamps(definition, in.endpoints)),
-      definition_(with_order_warning(effective_definition(std::move(definition), in.endpoints), in.log)), in_(in),
+    : uses_stamps_(uses_stamps(definition, in.endpoints, in.middlewares)),
+      definition_(with_order_warning(effective_definition(std::move(definition), in.endpoints, in.middlewares), in.log)), in_(in),
       log_(definition_.borrows_output ? borrower_log_ : in.log), own_clock_(in.clock_for(box_)),
       shutdown_(std::make_unique<route_shutdown>(clock_, definition_.shutdown_timeout, [this] { cancel_what_is_in_flight(); })),
       status_(std::make_unique<route_status>()), requests_(std::make_unique<operator_requests>(box_, *shutdown_)),
@@ -844,7 +844,7 @@ void running_route::look_if_quiet() {
 
 // An outage or a wrong schema must not drain a source into the dead letters.
 void running_route::on_dead_letters_stop(std::string_view why) {
-    if (shutdown_->is_stopping() || shutdown_->has_failed()) return;
+    if (shutdown_->is_stopping()) return;
     if (definition_.drain) return fail(std::string{why});
     if (requests_->note_own_pause() && paused_) return;
     pause_for(std::string{why});

@@ -1,5 +1,7 @@
 #include "core/route/stamp_roles.hpp"
 
+#include "core/route/component_traits.hpp"
+
 #include <algorithm>
 
 namespace mqb::core {
@@ -29,15 +31,16 @@ bool leaf_promises(const endpoint_definition& endpoint, side which, std::uint32_
     return promised && promised->has(flag);
 }
 
-bool uses_stamps(const route_definition& route, const CustomEndpointFactory& endpoints) {
+bool uses_stamps(const route_definition& route, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares) {
     if (!route.requires_exactly_once) return false;
-    if (std::ranges::count(route.input.middlewares, "unique_id", &middleware_definition::type) != 0) return true;
+    const auto declares_ids = [&](const middleware_definition& step) { return !step_traits(step, middlewares).id_option.empty(); };
+    if (std::ranges::any_of(route.input.middlewares, declares_ids)) return true;
     return !leaf_promises(route.input, consumer_side, promises::exactly_once, endpoints) ||
            !joins_transaction(route.output, route.input.type, endpoints);
 }
 
-route_definition effective_definition(route_definition route, const CustomEndpointFactory& endpoints) {
-    if (uses_stamps(route, endpoints)) route.requires_exactly_once = false;
+route_definition effective_definition(route_definition route, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares) {
+    if (uses_stamps(route, endpoints, middlewares)) route.requires_exactly_once = false;
     return route;
 }
 

@@ -59,6 +59,7 @@ std::string_view aggregate_factory::schema() const noexcept {
     "emit": {"type": "string", "enum": ["updated", "previous"], "default": "updated", "description": "Sets whether the result reflects the state after the message (`updated`) or before it (`previous`)."})json";
     static const std::string all = R"({
   "type": "object",
+  "x-mqb-traits": {"enriches": true, "counts": {"unless": {"read_only": true}}, "single_writer": {"if": {"consistency": "single_writer"}, "unless": {"read_only": true}}},
   "description": "Keeps a running state per key, updates it with each message and writes the result into the payload.",
   "properties": {)" + entry + R"(,
     "entries": {"type": "array", "description": "Additional aggregations that each message updates, each with its own `key` and `into`.", "items": {"type": "object", "additionalProperties": false, "properties": {)" +

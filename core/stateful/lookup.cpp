@@ -47,6 +47,7 @@ std::string_view lookup_factory::schema() const noexcept {
     "cache_ttl_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "How long a response is cached for identical requests, in milliseconds. Lookups that find nothing are not cached."})";
     static const std::string all = R"({
   "type": "object",
+  "x-mqb-traits": {"enriches": true},
   "description": "Enriches each message by querying endpoints and writing their responses into the payload.",
   "properties": {)" + entry + R"(,
     "entries": {"type": "array", "description": "Additional lookups, which run concurrently, each with its own `from` and `into`.", "items": {"type": "object", "additionalProperties": false, "properties": {)" +

@@ -79,7 +79,7 @@ result<checked_routes> engine::replay_of(checked_routes checked) {
     const std::string name = planned.definition.name;
     const std::shared_ptr<occupant> original = find(name);
     const bool is_running = original && (!original->has_ended() || original->is_given_up());
-    const auto screen = std::make_shared<state::replay_screen>(planned.definition, is_running);
+    const auto screen = std::make_shared<state::replay_screen>(planned.definition, checked.types->middlewares, is_running);
     const auto admits = [this, screen, name, logged = std::set<std::string_view>{}](const state::letter& record) mutable {
         const std::string_view reason = screen->why_skipped(record);
         if (!reason.empty() && logged.insert(reason).second)
@@ -90,7 +90,7 @@ result<checked_routes> engine::replay_of(checked_routes checked) {
     const auto clean = [this](std::string_view text) { return log_.without_secrets(text); };
     auto source = std::make_shared<state::dead_letter_source_factory>(directory_->letters_file(), clean, admits);
     const auto types = std::make_shared<config::known_types>(*checked.types);
-    planned.definition = state::replay_of(planned.definition, {}, std::move(source), types->endpoints);
+    planned.definition = state::replay_of(planned.definition, {}, std::move(source), types->middlewares, types->endpoints);
     planned.has.reset();
     checked.types = types;
     return checked;

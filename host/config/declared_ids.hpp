@@ -1,4 +1,4 @@
-// Checks the ids that `unique_id` declares against the rest of the route.
+// Checks the ids that a step such as `unique_id` declares against the rest of the route.
 #pragma once
 
 #include "host/config/exactly_once.hpp"
@@ -11,6 +11,6 @@ namespace mqb::config {
 // Not empty if the records of one request or message would all get the same id.
 [[nodiscard]] std::string shared_id_obstacle(const core::endpoint_definition& input, const known_types& types);
 
-void add_declared_id_limits(const core::route_definition& route, std::vector<std::string>& limits);
+void add_declared_id_limits(const core::route_definition& route, const known_types& types, std::vector<std::string>& limits);
 
 }  // namespace mqb::config

@@ -2,6 +2,7 @@
 
 #include "core/call.hpp"
 #include "core/handlers/handler_stage.hpp"
+#include "core/route/component_traits.hpp"
 #include "core/route/route_chain.hpp"
 #include "host/config/content_warnings.hpp"
 #include "host/config/equivalents.hpp"
@@ -105,7 +106,7 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     out_.lacks_output = output.is_omitted && !route.options.handler;
     if (route.options.handler) input.steps.push_back({"handler", {}, nullptr, {}});
     input.steps.insert(input.steps.end(), output.steps.begin(), output.steps.end());
-    if (!wanted_) warn_of_missing_fields(input.steps, to_);
+    if (!wanted_) warn_of_missing_fields(input.steps, types_.middlewares, to_);
     out_.input = std::move(input.definition);
     out_.output = std::move(output.definition);
     out_.has_one_stack = output.middlewares_write_alone || output.one_for_all_workers;
@@ -167,7 +168,7 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     out.definition.type = what.type;
     out.is_omitted = shape.is_omitted;
     out.steps.assign(shape.middlewares.rbegin(), shape.middlewares.rend());
-    if (which == core::publisher_side) warn_of_dlq_below_retry(out.steps, to_);
+    if (which == core::publisher_side) warn_of_dlq_below_retry(out.steps, types_.middlewares, to_);
     const auto factory =
         find(types_.endpoints, what, types_.broken_endpoints, types_.missing_endpoints, "endpoint", &type_names::endpoints);
     if (factory) {
@@ -221,8 +222,8 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
                                    : "must be the last entry of the list, because on an input it must run first");
             out_.is_complete = false;
         }
-        if (what.type == "metrics")
-            to_.warning(what.at, what.path, "exports nothing; every route is counted without it, and metrics_addr serves the metrics");
+        if (const std::string warning = core::step_traits(what.type, types_.middlewares).warning; !warning.empty())
+            to_.warning(what.at, what.path, warning);
         into.one_for_all_workers |= which == core::publisher_side && factory->serves_all_workers();
         made.config = config(what, "", factory->schema(), factory->sides(), which);
         if (!allows_faults_ && to_.error_count() == before && factory->injects_faults(made.config))
@@ -268,7 +269,7 @@ endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value>
         if (shape.what.type.empty()) out_.is_complete = false;
         const core::side which = n.side == 0 ? around : static_cast<core::side>(n.side);
         answered one = plan(std::move(shape), which, open, depth + 1);
-        if (!wanted_) warn_of_missing_fields(one.steps, to_);
+        if (!wanted_) warn_of_missing_fields(one.steps, types_.middlewares, to_);
         out.definitions.push_back({n.where, std::move(one.definition)});
         if (of == owner::asks && !one.chain.empty() && !one.chain.back().has.has(core::promises::responds))
             to_.error(n.at, n.path, "returns no responses; use an endpoint that does");
@@ -286,7 +287,8 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
     typed_config what = read_store(given, to_);
     const auto factory = find(types_.stores, what, types_.broken_stores, types_.missing_stores, "store", &type_names::stores);
     if (!factory) return {};
-    if (what.type == "memory" && !given.why_durable.empty()) to_.error(given.at, given.path, given.why_durable);
+    const bool needs_durable_store = !given.why_durable.empty();
+    if (needs_durable_store && core::store_traits({what.type, "{}", {}, {}, {}}, *factory).in_memory) to_.error(given.at, given.path, given.why_durable);
     std::string table = given.default_table;
     if (table.empty()) {
         const int number = ++stores_[given.store];
@@ -377,7 +379,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return out;
     }
     warn_of_content(what, out, to_);
-    if (what.type == "filter" && what.config && input_) warn_of_filter(*what.config, where, *input_, to_);
+    if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters) warn_of_filter(*what.config, where, *input_, to_);
     warn_of_options(what.config ? *what.config : node{}, **schema, where, {accepts_loss_, is_exclusive_, input_ ? &*input_ : nullptr}, to_);
     if (what.config && is_enabled_ && !route_.empty()) add_process_resources(*what.config, **schema, where, route_, resources_);
     if (what.config && where.side == core::publisher_side)
@@ -430,8 +432,9 @@ void endpoint_planner::note_address(const typed_config& what, std::string_view s
 
 // The second entry would wait for the lease that the first one holds on the same key.
 void endpoint_planner::refuse_shared_keys(const typed_config& what, const core::middleware_definition& made) {
-    if (made.type != "deduplication" || made.nested.empty()) return;
-    const entry* const key = what.config ? what.config->find("key") : nullptr;
+    const std::string option = core::step_traits(made, types_.middlewares).lease_option;
+    if (option.empty() || made.nested.empty()) return;
+    const entry* const key = what.config ? what.config->find(option) : nullptr;
     const core::endpoint_definition& store = made.nested.front().endpoint;
     const auto [first, is_new] = deduplications_.try_emplace(store.type + store.config + (key ? key->value->text : ""), what.path);
     if (!is_new) to_.error(what.at, what.path, "has the same store, table and key as " + first->second + ": give each entry its own table");

@@ -169,7 +169,7 @@ void add_limits_of(const auto& component, std::string_view schema, std::vector<s
 }  // namespace
 
 std::string exactly_once_obstacle(const core::route_definition& route, const known_types& types) {
-    if (core::uses_stamps(route, types.endpoints)) return stamp_check(route, types).of_route();
+    if (core::uses_stamps(route, types.endpoints, types.middlewares)) return stamp_check(route, types).of_route();
     return transaction_check(route, types).of_route();
 }
 
@@ -199,7 +199,7 @@ std::string exactly_once_warning(const core::route_definition& route, const know
 }
 
 std::string scope_owners::claim(const core::route_definition& route, const known_types& types) {
-    if (!core::uses_stamps(route, types.endpoints)) return {};
+    if (!core::uses_stamps(route, types.endpoints, types.middlewares)) return {};
     for (const scope_use& use : scopes_of(route)) {
         const std::string& owner = routes_.try_emplace({use.url, use.scope}, route.name).first->second;
         if (owner != route.name)

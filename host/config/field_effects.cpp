@@ -3,7 +3,6 @@
 #include "core/expressions/code.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace mqb::config {
 
@@ -11,12 +10,6 @@ namespace {
 
 namespace expressions = core::expressions;
 using other_fields = field_effect::others;
-
-bool keeps_payload(std::string_view type) {
-    constexpr std::array types{"buffer",      "deduplication", "delay",    "dlq",     "echo_guard", "hop_limit", "id",
-                               "json_schema", "limiter",       "metadata", "metrics", "otel",       "retry",     "timeout"};
-    return std::ranges::find(types, type) != types.end();
-}
 
 const node* value_at(const node* map, std::string_view key) {
     const entry* found = map ? map->find(key) : nullptr;
@@ -189,13 +182,12 @@ field_effect effect_of_enrichment(const node* options) {
 
 }  // namespace
 
-std::vector<field_effect> field_effects_of(const typed_config& step) {
+std::vector<field_effect> field_effects_of(const typed_config& step, const core::component_traits& traits) {
     const node* options = step.config.get();
-    if (keeps_payload(step.type)) return {};
-    if (step.type == "transform") return effects_of_transform(options);
-    if (step.type == "lookup" || step.type == "aggregate") return {effect_of_enrichment(options)};
-    if (step.type == "cache") return {effect_of_enrichment(value_at(options, "get"))};
-    const node* condition = step.type == "filter" ? expression_in(options) : nullptr;
+    if (traits.keeps_payload) return {};
+    if (traits.transforms) return effects_of_transform(options);
+    if (traits.enriches) return {effect_of_enrichment(traits.enriches->empty() ? options : value_at(options, *traits.enriches))};
+    const node* condition = traits.filters ? expression_in(options) : nullptr;
     if (condition) return {effect_of_expression(*condition, expressions::purpose::filter)};
     return {field_effect{}};
 }

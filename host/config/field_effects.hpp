@@ -1,6 +1,7 @@
 // What a middleware does to the fields of a JSON payload, as far as its options show.
 #pragma once
 
+#include "core/route/component_traits.hpp"
 #include "host/config/endpoint_shape.hpp"
 
 #include <string>
@@ -21,6 +22,6 @@ struct field_effect {
 };
 
 // In the order in which they apply. Empty if the middleware neither reads fields in an expression nor changes the payload.
-[[nodiscard]] std::vector<field_effect> field_effects_of(const typed_config& step);
+[[nodiscard]] std::vector<field_effect> field_effects_of(const typed_config& step, const core::component_traits& traits);
 
 }  // namespace mqb::config

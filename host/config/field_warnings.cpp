@@ -22,16 +22,18 @@ bool overlaps(const std::string& field, const std::vector<std::string>& paths) {
 
 class field_flow {
 public:
-    explicit field_flow(const std::vector<typed_config>& steps) : steps_(steps) {
-        for (const typed_config& step : steps)
-            for (field_effect& effect : field_effects_of(step)) changes_.push_back({&step, std::move(effect)});
+    field_flow(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types) : steps_(steps) {
+        for (const typed_config& step : steps) {
+            const core::component_traits traits = core::step_traits(step.type, types);
+            for (field_effect& effect : field_effects_of(step, traits)) changes_.push_back({&step, std::move(effect), traits.filters});
+        }
     }
 
     void warn(findings& to) const {
         std::size_t budget = max_fields;
         for (std::size_t reader = 0; reader < changes_.size(); ++reader) {
-            const auto& [step, effect] = changes_[reader];
-            if (step->type != "filter") continue;
+            const auto& [step, effect, filters] = changes_[reader];
+            if (!filters) continue;
             for (const std::string& field : effect.read) {
                 if (--budget == 0) return;
                 const std::string problem = problem_with(field, reader);
@@ -50,6 +52,7 @@ private:
     struct change {
         const typed_config* step;
         field_effect effect;
+        bool filters;
     };
 
     [[nodiscard]] std::string problem_with(const std::string& field, std::size_t reader) const {
@@ -81,7 +84,7 @@ private:
     [[nodiscard]] const change* creator_after(const std::string& field, std::size_t reader) const {
         for (std::size_t index = reader + 1; index < changes_.size(); ++index) {
             const change& later = changes_[index];
-            if (later.step->type != "filter" && overlaps(field, later.effect.read)) break;
+            if (!later.filters && overlaps(field, later.effect.read)) break;
             if (is_within(field, later.effect.computed)) return &later;
             if (overlaps(field, later.effect.omitted)) break;
         }
@@ -102,6 +105,6 @@ private:
 
 }  // namespace
 
-void warn_of_missing_fields(const std::vector<typed_config>& steps, findings& to) { field_flow{steps}.warn(to); }
+void warn_of_missing_fields(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types, findings& to) { field_flow{steps, types}.warn(to); }
 
 }  // namespace mqb::config

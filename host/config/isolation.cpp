@@ -1,51 +1,61 @@
 #include "host/config/isolation.hpp"
 
+#include "core/route/component_traits.hpp"
+
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
-#include <algorithm>
+#include <optional>
 
 namespace mqb::config {
 
 namespace {
 
-bool has_shared_cookies(const core::endpoint_definition& endpoint) {
-    const auto inside = [](const core::nested_definition& one) { return has_shared_cookies(one.endpoint); };
-    return std::ranges::any_of(endpoint.nested, inside) || std::ranges::any_of(endpoint.middlewares, [&](const auto& one) {
-               boost::system::error_code ignored;
-               const boost::json::value options = boost::json::parse(one.config, ignored);
-               const boost::json::value* const scope = one.type == "cookie_jar" ? options.find_pointer("/shared_scope", ignored) : nullptr;
-               return (scope != nullptr && scope->is_string()) || std::ranges::any_of(one.nested, inside);
-           });
+std::optional<std::string> string_option(const std::string& config, const std::string& name) {
+    boost::system::error_code ignored;
+    const boost::json::value options = boost::json::parse(config, ignored);
+    const boost::json::value* const option = options.is_object() ? options.get_object().if_contains(name) : nullptr;
+    if (option == nullptr || !option->is_string()) return std::nullopt;
+    return std::string{option->get_string()};
+}
+
+// Not empty if a step shares state with other routes of its process.
+std::string shared_state_obstacle(const core::endpoint_definition& endpoint, const known_types& types) {
+    for (const core::nested_definition& nested : endpoint.nested)
+        if (std::string obstacle = shared_state_obstacle(nested.endpoint, types); !obstacle.empty()) return obstacle;
+    for (const core::middleware_definition& step : endpoint.middlewares) {
+        const std::string option = core::step_traits(step, types.middlewares).process_scope_option;
+        if (!option.empty() && string_option(step.config, option))
+            return "a " + step.type + " with " + option + " cannot be shared with another process; remove " + option;
+        for (const core::nested_definition& nested : step.nested)
+            if (std::string obstacle = shared_state_obstacle(nested.endpoint, types); !obstacle.empty()) return obstacle;
+    }
+    return {};
 }
 
 }  // namespace
 
-void add_channels(const core::endpoint_definition& endpoint, channel_use& to) {
-    for (const core::nested_definition& nested : endpoint.nested) add_channels(nested.endpoint, to);
+void add_channels(const core::endpoint_definition& endpoint, const known_types& types, channel_use& to) {
+    for (const core::nested_definition& nested : endpoint.nested) add_channels(nested.endpoint, types, to);
     for (const core::middleware_definition& middleware : endpoint.middlewares)
-        for (const core::nested_definition& nested : middleware.nested) add_channels(nested.endpoint, to);
-    if (endpoint.type != "memory" && endpoint.type != "stream_buffer") return;
-    boost::system::error_code ignored;
-    const boost::json::value options = boost::json::parse(endpoint.config, ignored);
-    const boost::json::value* const topic = options.find_pointer("/topic", ignored);
-    if (topic == nullptr || !topic->is_string()) return;
-    constexpr std::string_view scheme = "memory://";
-    std::string name{topic->get_string().c_str()};
-    if (name.starts_with(scheme)) name.erase(0, scheme.size());
-    if (name.find("://") != std::string::npos) return;
-    name = endpoint.type + " topic " + name;
+        for (const core::nested_definition& nested : middleware.nested) add_channels(nested.endpoint, types, to);
+    const core::component_traits traits = core::endpoint_traits(endpoint, types.endpoints);
+    std::optional<std::string> topic = traits.channel_option.empty() ? std::nullopt : string_option(endpoint.config, traits.channel_option);
+    if (!topic) return;
+    const std::string scheme = traits.channel_scheme + "://";
+    if (topic->starts_with(scheme)) topic->erase(0, scheme.size());
+    if (topic->find("://") != std::string::npos) return;
+    const std::string name = endpoint.type + ' ' + traits.channel_option + ' ' + *topic;
     to.all.insert(name);
-    if (const boost::json::value* const mode = options.find_pointer("/subscribe_mode", ignored); mode != nullptr && *mode == true)
-        to.broadcast.insert(name);
+    if (traits.broadcasts) to.broadcast.insert(name);
 }
 
-std::string isolation_obstacle(const core::route_definition& route) {
+std::string isolation_obstacle(const core::route_definition& route, const known_types& types) {
     channel_use channels;
     for (const auto* end : {&route.input, &route.output, route.dead_letters.endpoint ? &*route.dead_letters.endpoint : nullptr}) {
         if (end == nullptr) continue;
-        if (has_shared_cookies(*end)) return "a cookie_jar with shared_scope cannot be shared with another process; remove shared_scope";
-        add_channels(*end, channels);
+        if (std::string obstacle = shared_state_obstacle(*end, types); !obstacle.empty()) return obstacle;
+        add_channels(*end, types, channels);
     }
     if (channels.all.empty()) return {};
     return "the " + *channels.all.begin() +

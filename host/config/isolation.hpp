@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/route.hpp"
+#include "host/config/known_types.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -24,9 +25,9 @@ struct channel_use {
     std::set<std::string> all, broadcast;  // such as "memory topic orders"
 };
 // Adds the in-process channels of an endpoint and of those inside it.
-void add_channels(const core::endpoint_definition& endpoint, channel_use& to);
+void add_channels(const core::endpoint_definition& endpoint, const known_types& types, channel_use& to);
 
 // Why the route cannot run in a process of its own, or an empty string.
-[[nodiscard]] std::string isolation_obstacle(const core::route_definition& route);
+[[nodiscard]] std::string isolation_obstacle(const core::route_definition& route, const known_types& types);
 
 }  // namespace mqb::config

@@ -1,10 +1,10 @@
 #include "host/config/json_schema.hpp"
 
+#include "core/route/component_traits.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/settings.hpp"
-#include "host/config/steps.hpp"
 #include "host/config/test_schema.hpp"
 
 #include <boost/json/object.hpp>
@@ -176,7 +176,8 @@ json::object route_step(const known_types& types, const json::object& defs) {
         json::array forms;
         for (const std::string& definition : {"input-middleware-" + name, "output-middleware-" + name})
             if (defs.contains(view(definition))) forms.emplace_back(reference(definition));
-        if (!forms.empty() && !needs_explicit_side(name)) properties[view(name)] = json::object{{"anyOf", std::move(forms)}};
+        const bool fits_either_side = core::step_traits(name, types.middlewares).sides_differ.empty();
+        if (!forms.empty() && fits_either_side) properties[view(name)] = json::object{{"anyOf", std::move(forms)}};
     }
     return {{"type", "object"},
             {"properties", std::move(properties)},

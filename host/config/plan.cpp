@@ -35,8 +35,8 @@ void warn_of_order(const route_options& options, const core::route_definition& d
 
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
-    const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints);
-    const core::route_definition effective = core::effective_definition(route.definition, types.endpoints);
+    const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints, types.middlewares);
+    const core::route_definition effective = core::effective_definition(route.definition, types.endpoints, types.middlewares);
     const auto promised = core::promises_of(effective, types.endpoints, types.middlewares);
     if (!promised) {
         // Only bad_config speaks of the file; anything else says that a plugin is not able to answer.
@@ -61,7 +61,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         if (obstacle.empty()) {
             route.has->how = delivery::exactly_once;
             route.has->weakness.clear();
-            add_declared_id_limits(route.definition, route.limits);
+            add_declared_id_limits(route.definition, types, route.limits);
             if (uses_stamps) add_stamp_limits(route.definition.input, types, route.limits);
         }
     }
@@ -146,7 +146,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.listeners = std::move(ends.listeners);
     if (const auto& isolate = from.options.isolate) {
         out.isolated = from.options.limits;
-        if (const std::string obstacle = isolation_obstacle(out.definition); !obstacle.empty())
+        if (const std::string obstacle = isolation_obstacle(out.definition, types); !obstacle.empty())
             to.error(isolate->at, isolate->path, obstacle);
     }
     if (!ends.input_chain.empty() && !ends.output_chain.empty()) {

@@ -13,10 +13,7 @@ namespace mqb::config {
 void assign_route_steps(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types, endpoint_shape& input,
                         endpoint_shape& output, findings& to);
 
-// Whether the middleware does different things on an input and on an output, so that it cannot be a step of a route.
-[[nodiscard]] bool needs_explicit_side(std::string_view type);
-
-// Warns of a `dlq` step below a `retry` step. `steps` are those of an output, in the order in which a message passes them.
-void warn_of_dlq_below_retry(const std::vector<typed_config>& steps, findings& to);
+// Warns of a step such as `dlq` below one that retries. `steps` are those of an output, in the order in which a message passes them.
+void warn_of_dlq_below_retry(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types, findings& to);
 
 }  // namespace mqb::config

@@ -1,6 +1,7 @@
 #include "host/state/replay_plan.hpp"
 
 #include "core/departed_senders.hpp"
+#include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/state/letter_stamp.hpp"
 
@@ -18,22 +19,17 @@ namespace {
 // The maximum number of deliveries of a record if the route sets no limit, so that a replay ends.
 constexpr std::uint32_t most_presentations = 5;
 
-boost::json::value option_of(const core::middleware_definition& middleware, const char* key) {
+// A replay drains, but its end is not the end of the route's input, so a step such as `window` must keep its stored state open.
+void apply_replay_options(core::middleware_definition& middleware, const core::component_traits& traits) {
+    if (traits.replay_options.empty() || traits.in_memory) return;
     boost::system::error_code invalid;
-    const boost::json::value config = boost::json::parse(middleware.config, invalid);
-    const boost::json::value* found = config.is_object() ? config.get_object().if_contains(key) : nullptr;
-    return found ? *found : nullptr;
-}
-
-bool stores_windows(const core::middleware_definition& middleware) {
-    return middleware.type == "window" && option_of(middleware, "in_memory") != true;
-}
-
-// A replay drains, but its end is not the end of the route's input.
-void keep_windows_open(core::middleware_definition& middleware) {
-    if (option_of(middleware, "on_drain").is_null()) return;
-    boost::json::value config = boost::json::parse(middleware.config);
-    config.as_object()["on_drain"] = "keep";
+    boost::json::value config = boost::json::parse(middleware.config, invalid);
+    if (!config.is_object()) return;
+    const boost::json::value replacements = boost::json::parse(traits.replay_options);
+    for (const boost::json::key_value_pair& replacement : replacements.get_object()) {
+        boost::json::value* const option = config.get_object().if_contains(replacement.key());
+        if (option != nullptr && !option->is_null()) *option = replacement.value();
+    }
     middleware.config = boost::json::serialize(config);
 }
 
@@ -42,14 +38,14 @@ bool is_old_file_error(std::string_view error) { return error.starts_with("file 
 
 }  // namespace
 
-replay_screen::replay_screen(const core::route_definition& route, bool is_route_running)
+replay_screen::replay_screen(const core::route_definition& route, const core::CustomMiddlewareFactory& middlewares, bool is_route_running)
     : has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })) {
     for (const core::middleware_definition& middleware : route.input.middlewares) {
-        const bool counts = middleware.type == "aggregate" && option_of(middleware, "read_only") != true;
-        stages_.push_back({middleware.type + ": ", counts, middleware.type == "split" || middleware.type == "unpack"});
-        if (counts && is_route_running && option_of(middleware, "consistency") == "single_writer") has_other_writer_ = true;
-        if (is_route_running && stores_windows(middleware)) has_running_windows_ = true;
-        if (middleware.type == "window" && !stores_windows(middleware)) has_unstored_windows_ = true;
+        const core::component_traits traits = core::step_traits(middleware, middlewares);
+        stages_.push_back({middleware.type + ": ", traits.counts, traits.splits});
+        if (traits.single_writer && is_route_running) has_other_writer_ = true;
+        if (traits.holds_windows && !traits.in_memory && is_route_running) has_running_windows_ = true;
+        if (traits.holds_windows && traits.in_memory) has_unstored_windows_ = true;
     }
 }
 
@@ -115,7 +111,7 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
 std::string replay_name(const std::string& route) { return route + " (replay)"; }
 
 core::route_definition replay_of(const core::route_definition& route, letter_filter which,
-                                 std::shared_ptr<dead_letter_source_factory> source, core::CustomEndpointFactory& endpoints) {
+                                 std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints) {
     const std::string type = "dead letters of " + route.name;  // cannot collide with a plugin's names, which have no spaces
     endpoints.add(type, std::move(source));
     which.route = route.name;
@@ -124,9 +120,10 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
     replay.replayed_route = route.name;
     replay.input = {type, to_config(which), "input", route.input.middlewares, {}};
     for (core::middleware_definition& middleware : replay.input.middlewares)
-        if (stores_windows(middleware)) keep_windows_open(middleware);
+        apply_replay_options(middleware, core::step_traits(middleware, middlewares));
     replay.drain = true;
-    replay.requires_exactly_once = core::uses_stamps(route, endpoints);  // the store takes no part in a shared transaction
+    // The store takes no part in a shared transaction.
+    replay.requires_exactly_once = core::uses_stamps(route, endpoints, middlewares);
     replay.on_error = core::error_policy::reject;
     replay.dead_letters = {};
     replay.counts_source_deliveries = false;

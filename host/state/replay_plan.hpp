@@ -15,7 +15,7 @@ namespace mqb::state {
 // Decides which records can be replayed safely, and remembers why the others were skipped. Thread-safe.
 class replay_screen {
 public:
-    replay_screen(const core::route_definition& route, bool is_route_running);
+    replay_screen(const core::route_definition& route, const core::CustomMiddlewareFactory& middlewares, bool is_route_running);
 
     bool admits(const letter& record);
     // Empty if the record can be replayed. The text is a constant.
@@ -52,6 +52,6 @@ private:
 // Adds `source` to `endpoints` as the input type of the replay. The replay ends after each record has been read once. A record
 // that fails again stays in the store with one more attempt.
 [[nodiscard]] core::route_definition replay_of(const core::route_definition& route, letter_filter which,
-                                               std::shared_ptr<dead_letter_source_factory> source, core::CustomEndpointFactory& endpoints);
+                                               std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints);
 
 }  // namespace mqb::state

@@ -36,6 +36,7 @@ result<setting> read_for_input(std::string_view config, const promises& inner) {
 std::string_view buffer_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-traits": {"keeps_payload": true},
   "description": "Combines small batches into larger ones. On an output it merges concurrent sends. On an input it merges the batches of an in-process source.",
   "properties": {
     "max_messages": {"type": "integer", "minimum": 1, "maximum": 100000000, "description": "The number of buffered messages at which the batch is released immediately."},

@@ -44,6 +44,7 @@ result<cookie_jar_config> read(std::string_view config) {
 std::string_view cookie_jar_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
+  "x-mqb-traits": {"sides_differ": "keeps the session of one endpoint", "process_scope_option": "shared_scope"},
   "description": "Stores the cookies and other values of a session, and adds them to later messages.",
   "properties": {
     "shared_scope": {"type": "string", "description": "A name under which cookie jars in this process share their contents. By default each configured jar is separate."},

@@ -9,6 +9,7 @@ namespace mqb::core {
 std::string_view limiter_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-traits": {"keeps_payload": true},
   "description": "Limits the message rate. Each batch waits in proportion to its size, and idle time does not allow a later burst.",
   "properties": {
     "messages_per_second": {"type": "number", "minimum": 0.000000001, "description": "The maximum rate, greater than 0. A batch of n messages waits n/messages_per_second seconds, after it is read from an input or before it is sent to an output."}

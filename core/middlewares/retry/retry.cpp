@@ -8,6 +8,7 @@ namespace mqb::core {
 std::string_view retry_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
+  "x-mqb-traits": {"keeps_payload": true, "retries": true},
   "description": "Resends messages after a retryable failure, with exponential backoff. Permanent failures are not retried, and reconnecting uses no attempts.",
   "properties": {
     "max_attempts": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 3, "description": "The maximum number of attempts, including the first. 0 is treated as 1."},

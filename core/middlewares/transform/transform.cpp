@@ -394,6 +394,7 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
 std::string_view transform_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
+  "x-mqb-traits": {"transforms": true},
   "description": "Rewrites the payload and the metadata of each message. The payload passes the mapping, then the expression, then the schema. Without any of them it is not changed. A plain string is taken as the expression.",
   "properties": {
     "mapping": {"type": "object", "default": {}, "description": "Maps each field of the new payload to a source path, such as `$.a.b`, `items[0]` or `$` for the whole payload. Dots in a field name create nested objects. Unmapped fields are removed.",

@@ -77,7 +77,7 @@ boost::json::object topology_of(const supervisor& routes, const scrubber& clean,
     for (const deployed_route* route : routes.deployed()) {
         boost::json::array& stages = out[route->name()].emplace_array();
         if (!route->plan.broken.empty()) continue;
-        const stage_notes notes = has_details ? notes_of_stages(route->plan.definition, clean) : stage_notes{};
+        const stage_notes notes = has_details ? notes_of_stages(route->plan.definition, route->types->middlewares, clean) : stage_notes{};
         stages = stages_json(outline_of(route->plan, *route->types, clean).main, notes, has_details, true);
     }
     return out;

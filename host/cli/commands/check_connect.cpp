@@ -150,8 +150,8 @@ private:
     // transaction shows only when both ends are open.
     void keep_role(const core::route_definition& route, core::route_definition& trial, core::side which) const {
         const bool is_for_dead_letters = which == core::publisher_side && trial.output.path != route.output.path;
-        const bool uses_stamps = core::uses_stamps(route, types_.endpoints);
-        if (is_for_dead_letters || uses_stamps != core::uses_stamps(trial, types_.endpoints))
+        const bool uses_stamps = core::uses_stamps(route, types_.endpoints, types_.middlewares);
+        if (is_for_dead_letters || uses_stamps != core::uses_stamps(trial, types_.endpoints, types_.middlewares))
             trial.requires_exactly_once = false;
         else if (!uses_stamps && config::names_other_servers(route))
             trial.output = route.output;

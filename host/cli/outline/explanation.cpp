@@ -59,8 +59,8 @@ std::string after_a_crash(const promises& source, const promises& output, const 
 }
 
 route_facts facts_of(const route_outline& outline, const config::known_types& types) {
-    const bool uses_stamps = core::uses_stamps(outline.route->definition, types.endpoints);
-    const core::route_definition d = core::effective_definition(outline.route->definition, types.endpoints);
+    const bool uses_stamps = core::uses_stamps(outline.route->definition, types.endpoints, types.middlewares);
+    const core::route_definition d = core::effective_definition(outline.route->definition, types.endpoints, types.middlewares);
     const promises source =
         core::promise_of_chain(d.input, core::consumer_side, types.endpoints, types.middlewares, d.asks_for_order(core::consumer_side))
             .value()

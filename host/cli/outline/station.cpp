@@ -1,6 +1,7 @@
 #include "host/cli/outline/station.hpp"
 
 #include "core/expressions/json_text.hpp"
+#include "core/route/component_traits.hpp"
 #include "core/text/readable.hpp"
 
 #include <boost/json/parse.hpp>
@@ -25,11 +26,9 @@ public:
             const auto factory = m.made_by ? m.made_by : types_.middlewares.find(m.type);
             out.push_back({station::kind::step, m.type, m.path, detail_of(m.config)});
             if (factory) out.back().costs = factory->footprint_of(m.config);
+            const flow side_flow = core::step_traits(m, types_.middlewares).takes_failures ? flow::failure : flow::away;
             for (const core::nested_definition& n : m.nested)
-                out.back().branches.push_back(branch(n, m.config,
-                                                     factory->asks()   ? flow::both
-                                                     : m.type == "dlq" ? flow::failure
-                                                                       : flow::away));
+                out.back().branches.push_back(branch(n, m.config, factory->asks() ? flow::both : side_flow));
         }
         if (!is_input) std::ranges::reverse(out);
         out.push_back({e.nested.empty() ? station::kind::endpoint : station::kind::step, e.type, e.path, detail_of(e.config)});
@@ -78,7 +77,7 @@ private:
             station one{station::kind::store, e.type, e.path, detail_of(e.config)};
             const auto cache = value_at(e.config, "/cache_bytes"), bytes = cache.is_null() ? value_at(e.config, "/max_bytes") : cache;
             one.costs = {bytes.is_int64() ? static_cast<std::uint64_t>(bytes.get_int64()) : 0,
-                         e.type == "memory" ? "its contents are lost" : ""};
+                         core::store_traits(e, *n.store).in_memory ? "its contents are lost" : ""};
             return {"store", flow::both, {std::move(one)}};
         }
         const std::size_t slash = std::min(n.where.rfind('/'), n.where.size());

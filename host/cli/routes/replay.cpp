@@ -14,16 +14,15 @@ bool has_lonely_part(const std::vector<core::nested_definition>& all, const core
 
 }  // namespace
 
-planned_replay plan_replay(const core::route_definition& route, replay_options options, bool is_route_running, const host_state& kept,
-                           core::CustomEndpointFactory& endpoints) {
+planned_replay plan_replay(const core::route_definition& route, replay_options options, bool is_route_running, const host_state& kept, const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints) {
     planned_replay out;
     state::letter_screen admits;
     if (options.mode == replay_mode::checked) {
-        out.screen = std::make_shared<replay_screen>(route, is_route_running);
+        out.screen = std::make_shared<replay_screen>(route, middlewares, is_route_running);
         admits = [screen = out.screen](const state::letter& record) { return screen->admits(record); };
     }
     auto source = std::make_shared<state::dead_letter_source_factory>(kept.directory.letters_file(), kept.clean, std::move(admits));
-    out.definition = state::replay_of(route, std::move(options.which), std::move(source), endpoints);
+    out.definition = state::replay_of(route, std::move(options.which), std::move(source), middlewares, endpoints);
     if (options.mode == replay_mode::unchanged) {
         out.definition.input.middlewares.clear();
         out.definition.requires_exactly_once = false;  // the way to write a message whose id was used for another one

@@ -35,14 +35,14 @@ using config::channel_use;
 
 channel_use channels_read_by(const deployed_route& route) {
     channel_use out;
-    add_channels(route.plan.definition.input, out);
+    add_channels(route.plan.definition.input, *route.types, out);
     return out;
 }
 
 std::set<std::string> channels_written_by(const deployed_route& route) {
     channel_use out;
-    add_channels(route.plan.definition.output, out);
-    if (const auto& dead_letters = route.plan.definition.dead_letters.endpoint) add_channels(*dead_letters, out);
+    add_channels(route.plan.definition.output, *route.types, out);
+    if (const auto& dead_letters = route.plan.definition.dead_letters.endpoint) add_channels(*dead_letters, *route.types, out);
     return std::move(out.all);
 }
 

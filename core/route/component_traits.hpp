@@ -1,0 +1,49 @@
+// What a component does, as it declares in the keyword x-mqb-traits of its schema (docs/abi.md#traits).
+#pragma once
+
+#include "core/route.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace mqb::core {
+
+// The traits for one configuration. Each member is named after its key.
+struct component_traits {
+    // Of a step.
+    std::string sides_differ;  // how; empty if it does the same on an input and on an output
+    std::string warning;
+    bool keeps_payload = false;
+    bool filters = false;
+    bool transforms = false;
+    std::optional<std::string> enriches;  // the option that contains `into`; empty if that is at the top level
+    bool writes_metadata = false;
+    bool splits = false;
+    bool retries = false;
+    bool takes_failures = false;
+    bool counts = false;
+    bool single_writer = false;
+    bool holds_windows = false;
+    std::string replay_options;  // a JSON object, or empty
+    std::string id_option;
+    std::string lease_option;
+    std::string process_scope_option;
+
+    // Of a step or a store.
+    bool in_memory = false;
+
+    // Of an endpoint.
+    std::string channel_option;
+    std::string channel_scheme;
+    bool broadcasts = false;
+};
+
+// A type that is not in the registry, or whose schema lacks the keyword, has the traits of the released plugin of that name, if any.
+// Without a configuration, conditions see no options.
+[[nodiscard]] component_traits step_traits(std::string_view type, const CustomMiddlewareFactory& types);
+[[nodiscard]] component_traits step_traits(const middleware_definition& step, const CustomMiddlewareFactory& types);
+[[nodiscard]] component_traits endpoint_traits(const endpoint_definition& endpoint, const CustomEndpointFactory& types);
+[[nodiscard]] component_traits store_traits(const endpoint_definition& store, const store_factory& factory);
+
+}  // namespace mqb::core
