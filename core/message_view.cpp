@@ -2,6 +2,8 @@
 
 #include "core/metadata_edit.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::core {
 
 std::optional<std::string_view> message_view::metadata(std::string_view key) const noexcept {
@@ -10,14 +12,6 @@ std::optional<std::string_view> message_view::metadata(std::string_view key) con
     return text;
 }
 
-std::string message_view::id_text() const {
-    static constexpr char digits[] = "0123456789abcdef";
-    std::string out;
-    for (const std::uint8_t byte : of_->id) {
-        out += digits[byte >> 4];
-        out += digits[byte & 15];
-    }
-    return out;
-}
+std::string message_view::id_text() const { return base::to_hex(of_->id); }
 
 }  // namespace mqb::core

@@ -1,5 +1,7 @@
 #include "core/random_id.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <pthread.h>
 #include <unistd.h>
 
@@ -42,8 +44,8 @@ uuid_text versioned_uuid(uuid_bytes bytes, unsigned version) noexcept {
     char* next = text.data();
     for (std::size_t i = 0; i < bytes.size(); ++i) {
         if (i == 4 || i == 6 || i == 8 || i == 10) *next++ = '-';
-        *next++ = "0123456789abcdef"[bytes[i] >> 4];
-        *next++ = "0123456789abcdef"[bytes[i] & 15];
+        *next++ = base::hex_digit(bytes[i] / 16U);
+        *next++ = base::hex_digit(bytes[i]);
     }
     return text;
 }

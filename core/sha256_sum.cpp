@@ -1,5 +1,7 @@
 #include "core/sha256_sum.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <openssl/err.h>
 #include <openssl/evp.h>
 
@@ -35,12 +37,7 @@ void sha256_sum::add(const void* bytes, std::size_t n) { require_sha256(EVP_Dige
 std::string sha256_sum::finish() {
     std::array<unsigned char, 32> digest{};
     require_sha256(EVP_DigestFinal_ex(context_.get(), digest.data(), nullptr));
-    std::string digits;
-    for (const unsigned char byte : digest) {
-        digits += "0123456789abcdef"[byte >> 4];
-        digits += "0123456789abcdef"[byte & 15];
-    }
-    return digits;
+    return base::to_hex(digest);
 }
 
 }  // namespace mqb::core

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 
 namespace mqb::core::expressions {
 
 namespace {
 
 constexpr std::string_view format_mismatch = "the text does not match the format";
+constexpr std::string_view no_such_day = "the calendar has no such day";
+constexpr std::string_view upper_case_letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 // What a text says, before it is checked against the calendar.
 struct date_fields {
@@ -21,21 +24,16 @@ struct date_fields {
     std::optional<int> utc_offset;  // seconds
     std::optional<std::int64_t> epoch_second;
     std::string_view abbreviation;
+    std::size_t day_position = 0;  // in the text
 };
 
 // Each function consumes what it reads. One that returns false has set `problem`.
 class date_scanner {
 public:
-    explicit date_scanner(std::string_view text) : rest(text) {}
+    explicit date_scanner(std::string_view text) : rest(text), size_(text.size()) {}
 
     bool read_all(std::string_view format) {
-        bool is_read = false;
-        if (format == "rfc3339" || format == "iso8601")
-            is_read = read_iso8601();
-        else if (format == "rfc2822")
-            is_read = read_rfc2822();
-        else
-            is_read = read(format);
+        const bool is_read = format == "rfc2822" ? read_rfc2822() : read(format);
         return is_read && require(rest.empty(), "unexpected text after the date");
     }
 
@@ -61,10 +59,7 @@ private:
     }
     // Ignores the case of letters.
     bool accept(std::string_view word) {
-        const auto fold = [](char letter) { return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter; };
-        if (rest.size() < word.size()) return false;
-        for (std::size_t i = 0; i < word.size(); ++i)
-            if (fold(rest[i]) != fold(word[i])) return false;
+        if (!base::equals_ignoring_case(rest.substr(0, word.size()), word)) return false;
         rest.remove_prefix(word.size());
         return true;
     }
@@ -130,7 +125,7 @@ private:
             fields.utc_offset = fields.utc_offset.value_or(0);
             return true;
         }
-        fields.abbreviation = rest.substr(0, rest.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ"));
+        fields.abbreviation = rest.substr(0, rest.find_first_not_of(upper_case_letters));
         rest.remove_prefix(fields.abbreviation.size());
         return require(!fields.abbreviation.empty(), "expected an offset or the abbreviation of a time zone");
     }
@@ -144,6 +139,7 @@ private:
     }
 
     bool read_directive(const date_directive& directive) {
+        if (directive.letter == 'd' || directive.letter == 'e' || directive.letter == 'j') fields.day_position = size_ - rest.size();
         switch (directive.letter) {
             case 'Y': return read_padded(fields.year, 4, 9999, "expected a year of four digits");
             case 'y':
@@ -193,21 +189,6 @@ private:
         return true;
     }
 
-    bool read_iso8601() {
-        const bool is_compact = has_digit(4);
-        if (!read(is_compact ? "%Y%m%d" : "%F")) return false;
-        if (!accept("T") && !accept(" ")) return true;
-        if (!read(is_compact ? "%H%M" : "%R")) return false;
-        const bool has_seconds = is_compact ? has_digit(0) : accept(":");
-        if (has_seconds) {
-            if (!read("%S")) return false;
-            const bool has_fraction = accept(".") || accept(",");
-            if (has_fraction && !read("%f")) return false;
-        }
-        accept_spaces();
-        return rest.empty() || read_zone();
-    }
-
     bool read_rfc2822() {
         if (!has_digit(0) && !read("%a, ")) return false;
         if (!read("%d %b %Y %R")) return false;
@@ -217,6 +198,7 @@ private:
         return true;
     }
 
+    std::size_t size_;
     const char* number_end_ = nullptr;
 };
 
@@ -256,7 +238,7 @@ parsed_date resolve_fields(const date_fields& fields, zone z, dst_choice choice)
     if (fields.epoch_second) return date_at_second(*fields.epoch_second, fields, z);
     const std::chrono::year_month_day civil = std::chrono::year{fields.year} / fields.month / fields.day;
     const bool lacks_leap_day = fields.year_day == 366 && !is_leap_year(fields.year);
-    if (!civil.ok() || lacks_leap_day) return {.problem = "the calendar has no such day"};
+    if (!civil.ok() || lacks_leap_day) return {.problem = no_such_day, .offset = fields.day_position, .fits_format = true};
     std::chrono::sys_days midnight = civil;
     if (fields.year_day != 0) midnight = std::chrono::sys_days{civil.year() / 1 / 1} + std::chrono::days{fields.year_day - 1};
     if (fields.weekday >= 0 && std::chrono::weekday{static_cast<unsigned>(fields.weekday)} != std::chrono::weekday{midnight})
@@ -268,7 +250,49 @@ parsed_date resolve_fields(const date_fields& fields, zone z, dst_choice choice)
     return resolve_local_time(local, fields, z, choice);
 }
 
+parsed_date parse_iso8601(std::string_view text, zone z, dst_choice choice) {
+    date_fields fields;
+    base::scanned_time time = scan_date(text);
+    const std::size_t letters = text.find_last_not_of(upper_case_letters) + 1;
+    if (!time && time.position == letters && letters < text.size()) {
+        const base::scanned_time local = scan_date(text.substr(0, letters));
+        if (local && local.has_clock && !local.offset) {
+            time = local;
+            fields.abbreviation = text.substr(letters);
+        }
+    }
+    if (!time) return {.problem = time.problem, .offset = time.position, .fits_format = time.problem == no_such_day};
+    fields.nanosecond = static_cast<int>(time.nanoseconds());
+    const bool is_far_out = std::abs(time.local_seconds()) > 2 * end_of_moments / 1000;  // beyond any time zone's rules
+    if (time.offset || is_far_out) return date_at_second(time.utc_seconds(), fields, z);
+    return resolve_local_time(time.local_seconds(), fields, z, choice);
+}
+
 }  // namespace
+
+base::scanned_time scan_date(std::string_view text) noexcept {
+    base::scanned_time time = base::scan_time(text);
+    if (!time) return time;
+    const auto refuse = [&time](const char* problem, std::size_t position) {
+        time.problem = problem;
+        time.position = position;
+    };
+    if (time.fraction.size() > 9) {
+        refuse("the fraction of a second has more than 9 digits", static_cast<std::size_t>(time.fraction.data() - text.data()));
+    } else if (time.is_leap_second || time.second_of_day == base::seconds_per_day) {
+        const std::size_t clock = text.find_first_of("Tt_ ", text.find_first_of("0123456789")) + 1;
+        if (time.is_leap_second)
+            refuse("expected a second from 00 to 59", text.find("60", clock + 4));
+        else
+            refuse("expected an hour from 00 to 23", clock);
+    }
+    return time;
+}
+
+std::string date_fault_note(std::string_view text) {
+    const base::scanned_time time = scan_date(text);
+    return time || time.position == 0 ? std::string{} : " (" + time.fault() + ')';
+}
 
 date_directive take_directive(std::string_view& format) noexcept {
     const auto take = [&format] {
@@ -322,6 +346,7 @@ std::string parse_format_problem(std::string_view format) {
 }
 
 parsed_date parse_date(std::string_view text, std::string_view format, zone z, dst_choice choice) {
+    if (format == "rfc3339" || format == "iso8601") return parse_iso8601(text, z, choice);
     date_scanner scanner{text};
     if (!scanner.read_all(format)) return {.problem = scanner.problem, .offset = text.size() - scanner.rest.size()};
     return resolve_fields(scanner.fields, z, choice);

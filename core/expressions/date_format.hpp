@@ -3,6 +3,8 @@
 
 #include "core/expressions/date_precision.hpp"
 
+#include <mqb/base/time_scanner.hpp>
+
 #include <array>
 
 namespace mqb::core::expressions {
@@ -26,7 +28,13 @@ struct parsed_date {
     value::moment date{};
     std::string_view problem = {};           // static text; empty on success
     std::optional<std::size_t> offset = {};  // of the problem in the text
+    bool fits_format = false;                // the problem is in what the text means
 };
+
+// Reads ISO 8601 with the limits of expressions: no hour 24, no leap second, and a fraction of at most nine digits.
+[[nodiscard]] base::scanned_time scan_date(std::string_view text) noexcept;
+// For a message: the fault that scan_date finds, in parentheses after a space. Empty if the text does not begin like a date.
+[[nodiscard]] std::string date_fault_note(std::string_view text);
 
 // Why dates cannot be parsed with this format, or an empty string.
 [[nodiscard]] std::string parse_format_problem(std::string_view format);

@@ -1,55 +1,10 @@
 #include "core/expressions/date_format.hpp"
 
-#include <chrono>
 #include <cstdio>
 
 namespace mqb::core::expressions {
 
 namespace {
-
-// Takes what is read off the front of the text.
-struct reader {
-    std::string_view left;
-
-    bool digits(std::size_t count, int& out) noexcept {
-        if (left.size() < count) return false;
-        out = 0;
-        for (const char c : left.substr(0, count)) {
-            if (c < '0' || c > '9') return false;
-            out = out * 10 + (c - '0');
-        }
-        left.remove_prefix(count);
-        return true;
-    }
-    bool sign(char c) noexcept {
-        if (!left.starts_with(c)) return false;
-        left.remove_prefix(1);
-        return true;
-    }
-    // Digits of a second, beyond thousandths without effect.
-    bool fraction(int& out) noexcept {
-        int place = 100;
-        std::size_t count = 0;
-        for (; !left.empty() && left[0] >= '0' && left[0] <= '9'; left.remove_prefix(1), ++count, place /= 10)
-            out += (left[0] - '0') * place;
-        return count > 0 && count <= 9;
-    }
-    bool clock(wall_clock& w) noexcept {
-        if (!digits(2, w.hour) || !sign(':') || !digits(2, w.minute) || w.hour > 23 || w.minute > 59) return false;
-        if (!sign(':')) return true;
-        if (!digits(2, w.second) || w.second > 59) return false;
-        return !sign('.') || fraction(w.millisecond);
-    }
-    bool offset(int& seconds) noexcept {
-        if (sign('Z') || sign('z')) return true;
-        const bool is_west = left.starts_with('-');
-        int hours = 0, minutes = 0;
-        if (!sign('+') && !sign('-')) return false;
-        if (!digits(2, hours) || (sign(':'), !digits(2, minutes)) || hours > 23 || minutes > 59) return false;
-        seconds = (is_west ? -1 : 1) * (hours * 3600 + minutes * 60);
-        return true;
-    }
-};
 
 std::string padded(const char* form, int n) {
     char text[24];
@@ -124,22 +79,10 @@ struct formatter {
 }  // namespace
 
 std::optional<milliseconds_utc> read_date(std::string_view text, zone z) {
-    reader r{text};
-    wall_clock w;
-    int month = 0, day = 0;
-    if (!r.digits(4, w.year) || !r.sign('-') || !r.digits(2, month) || !r.sign('-') || !r.digits(2, day)) return std::nullopt;
-    w.month = static_cast<unsigned>(month);
-    w.day = static_cast<unsigned>(day);
-    if (!std::chrono::year_month_day{std::chrono::year{w.year}, std::chrono::month{w.month}, std::chrono::day{w.day}}.ok())
-        return std::nullopt;
-    if (r.left.empty()) return moment_of(w, z);
-    if ((!r.sign('T') && !r.sign(' ')) || !r.clock(w)) return std::nullopt;
-    if (r.left.empty()) return moment_of(w, z);
-    (void)r.sign(' ');
-    int offset = 0;
-    if (!r.offset(offset) || !r.left.empty()) return std::nullopt;
-    const auto local = moment_of(w, nullptr);
-    return local ? moved(*local, nullptr, -offset, unit::second) : local;
+    const base::scanned_time time = scan_date(text);
+    const std::optional<milliseconds_utc> at = time ? time.utc_ticks(3) : std::nullopt;
+    if (!at || *at < first_moment || *at >= end_of_moments) return std::nullopt;
+    return time.offset || !z ? at : moment_of(wall_of(*at, nullptr), z);
 }
 
 std::optional<std::string> formatted(milliseconds_utc at, zone z, std::string_view pattern) {

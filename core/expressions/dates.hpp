@@ -53,7 +53,7 @@ struct week {
 };
 [[nodiscard]] week week_of(const wall_clock& w) noexcept;  // ISO 8601
 
-// `2026-01-31`, `2026-01-31T10:00[:00[.123]][Z|+01:00]`, a blank in place of T; without an offset it is of `z`.
+// ISO 8601, such as `2026-01-31` or `2026-01-31 10:00:00.123+01`; without an offset it is of `z`.
 [[nodiscard]] std::optional<milliseconds_utc> read_date(std::string_view text, zone z);
 // `1h 30m`, `2 days`: each part is handed over; false: it is none, or the visitor refused one.
 template <class Visit>

@@ -1,5 +1,7 @@
 #include "core/expressions/decimal_digits.hpp"
 
+#include <mqb/base/decimal.hpp>
+
 #include <algorithm>
 #include <cstdio>
 #include <cstring>
@@ -7,8 +9,6 @@
 namespace mqb::core::expressions {
 
 namespace {
-
-bool is_digit(char c) noexcept { return c >= '0' && c <= '9'; }
 
 // The digits read so far. A zero that no longer fits is kept as a power of ten; another digit that does not is an error.
 struct coefficient_reader {
@@ -44,12 +44,12 @@ bool read_short(const char* at, const char* end, decimal& out) noexcept {
     if (is_negative) ++at;
     std::uint64_t n = 0;
     const char* const first = at;
-    for (; at != end && is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
+    for (; at != end && base::is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
     if (at == first) return false;
     std::ptrdiff_t scale = 0;
     if (at != end && *at == '.') {
         const char* const fraction = ++at;
-        for (; at != end && is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
+        for (; at != end && base::is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
         scale = at - fraction;
         if (scale == 0) return false;
     }
@@ -57,8 +57,6 @@ bool read_short(const char* at, const char* end, decimal& out) noexcept {
     out = {n, 0, -static_cast<std::int32_t>(scale), is_negative && n != 0};
     return true;
 }
-
-constexpr std::int64_t far_too_large = 4'000'000'000;
 
 std::size_t put_digits(u128 n, char* to) noexcept {
     char back[40];
@@ -74,36 +72,17 @@ std::size_t put_digits(u128 n, char* to) noexcept {
 }  // namespace
 
 reading read_decimal(std::string_view text, decimal& out) noexcept {
-    const char* at = text.data();
-    const char* const end = at + text.size();
-    if (read_short(at, end, out)) return reading::number;
-    const bool is_negative = at != end && *at == '-';
-    if (at != end && (*at == '-' || *at == '+')) ++at;
+    if (read_short(text.data(), text.data() + text.size(), out)) return reading::number;
+    const std::optional<base::scanned_number> number = base::scan_number(text);
+    if (!number || number->whole.empty() || (number->has_point && number->fraction.empty())) return reading::not_a_number;
     coefficient_reader all;
-    const char* const first = at;
-    for (; at != end && is_digit(*at); ++at) all.add(*at, false);
-    if (at == first) return reading::not_a_number;
-    if (at != end && *at == '.') {
-        const char* const fraction = ++at;
-        for (; at != end && is_digit(*at); ++at) all.add(*at, true);
-        if (at == fraction) return reading::not_a_number;
-    }
-    std::int64_t exponent = 0;
-    if (at != end && (*at == 'e' || *at == 'E')) {
-        ++at;
-        const bool is_down = at != end && *at == '-';
-        if (at != end && (*at == '-' || *at == '+')) ++at;
-        const char* const power = at;
-        for (; at != end && is_digit(*at); ++at) exponent = std::min(exponent * 10 + (*at - '0'), far_too_large);
-        if (at == power) return reading::not_a_number;
-        if (is_down) exponent = -exponent;
-    }
-    if (at != end) return reading::not_a_number;
-    exponent += all.exponent;
+    for (const char digit : number->whole) all.add(digit, false);
+    for (const char digit : number->fraction) all.add(digit, true);
+    std::int64_t exponent = number->exponent + all.exponent;
     const u128 value = all.value();
     if (value == 0) exponent = std::clamp<std::int64_t>(exponent, -decimal::most_digits, 0);
     if (!all.fits || exponent > decimal::largest_exponent || exponent < -decimal::largest_exponent) return reading::too_long;
-    out = decimal::of(value, static_cast<std::int32_t>(exponent), is_negative);
+    out = decimal::of(value, static_cast<std::int32_t>(exponent), number->is_negative);
     return reading::number;
 }
 

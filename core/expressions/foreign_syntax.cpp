@@ -1,5 +1,7 @@
 #include "core/expressions/foreign_syntax.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::core::expressions {
@@ -116,9 +118,9 @@ constexpr foreign_function foreign_functions[] = {
 int take_folded_letter(std::string_view& name) noexcept {
     while (name.starts_with('_')) name.remove_prefix(1);
     if (name.empty()) return 0;
-    const int letter = static_cast<unsigned char>(name.front());
+    const int letter = static_cast<unsigned char>(base::to_lower(name.front()));
     name.remove_prefix(1);
-    return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter;
+    return letter;
 }
 
 }  // namespace

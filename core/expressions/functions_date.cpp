@@ -1,5 +1,6 @@
 // Functions about dates: d, and those that work with seconds: date time duration year dayOfWeek … startOf endOf.
 #include "core/expressions/date_argument.hpp"
+#include "core/expressions/date_format.hpp"
 #include "core/expressions/library/timestamps.hpp"
 #include "core/wall_time.hpp"
 
@@ -47,11 +48,10 @@ std::optional<milliseconds_utc> in_range(std::int64_t count, std::int64_t length
 }
 
 bool has_digits_beyond_milliseconds(std::string_view date_source) {
-    const std::size_t point = date_source.find('.');
+    const std::size_t point = std::min(date_source.find('.'), date_source.find(','));
     if (point == std::string_view::npos) return false;
-    std::string_view fraction = date_source.substr(point + 1);
-    fraction = fraction.substr(0, fraction.find_first_not_of("0123456789"));
-    return fraction.find_first_not_of('0', 3) != std::string_view::npos;
+    date_source.remove_prefix(point + 1);
+    return base::take_digits(date_source).find_first_not_of('0', 3) != std::string_view::npos;
 }
 
 // d(), d(x), d(x, zone): a text, milliseconds, or a date. What cannot be read is a date that is none.
@@ -72,7 +72,12 @@ value d(const call& c) {
     }
     const std::string_view text = text_argument(c, 0);
     const auto at = text == "now" ? std::optional{now()} : read_date(text, z);
-    if (at && has_digits_beyond_milliseconds(text)) c.by.warn_once(c.at, "d(x) cut a time to milliseconds; parseDate(x) keeps nanoseconds");
+    if (!at) {
+        const std::string note = date_fault_note(text);
+        if (!note.empty()) c.by.warn_once(c.at, "d(x) gave an invalid date" + note);
+    } else if (has_digits_beyond_milliseconds(text)) {
+        c.by.warn_once(c.at, "d(x) cut a time to milliseconds; parseDate(x) keeps nanoseconds");
+    }
     return value::of(value::moment{at.value_or(0), z, 0, false}, at.has_value());
 }
 
@@ -89,7 +94,7 @@ value::moment moment_argument(const call& c) {
     }
     if (!at)
         c.by.fail(c.at, "\"" + c.by.described(c.at) +
-                            "\" takes a date such as \"2026-01-31\" or \"2026-01-31T10:00:00Z\", or seconds since 1970");
+                            "\" takes a date such as \"2026-01-31\" or \"2026-01-31T10:00:00Z\", or seconds since 1970" + (c[0].is_text() ? date_fault_note(c.by.text_of(c[0])) : ""));
     return {*at, nullptr, 0, false};
 }
 
@@ -110,8 +115,9 @@ value date(const call& c) { return seconds(moment_argument(c).time); }
 // Seconds since midnight.
 value time(const call& c) {
     if (c[0].is_text()) {
-        const auto at = read_date("1970-01-01T" + std::string{c.by.text_of(c[0]).substr(0, 40)}, nullptr);
-        if (at && *at >= 0 && *at < 86'400'000) return seconds(*at);
+        const base::scanned_time clock = base::scan_time_of_day(c.by.text_of(c[0]).substr(0, 40));
+        const bool is_in_day = clock.utc_seconds() >= 0 && clock.utc_seconds() < base::seconds_per_day;
+        if (clock && !clock.is_leap_second && is_in_day) return number(clock.utc_seconds());
     }
     const wall_clock w = wall_argument(c);
     return number(w.hour * 3600 + w.minute * 60 + w.second);

@@ -1,5 +1,7 @@
 #include "core/expressions/json_text.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <algorithm>
 #include <cstring>
 
@@ -11,7 +13,7 @@ std::optional<char32_t> four_digits(std::string_view text) noexcept {
     if (text.size() < 6 || text[0] != '\\' || text[1] != 'u') return std::nullopt;
     char32_t out = 0;
     for (const char c : text.substr(2, 4)) {
-        const int digit = c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
+        const int digit = base::hex_value(c);
         if (digit < 0) return std::nullopt;
         out = out * 16 + static_cast<char32_t>(digit);
     }
@@ -128,7 +130,6 @@ std::size_t unescape(std::string_view raw, char* to) noexcept {
 }
 
 void append_escaped(std::string& to, std::string_view text) {
-    constexpr char digits[] = "0123456789abcdef";
     for (const char c : text) {
         switch (c) {
             case '"': to += "\\\""; break;
@@ -138,9 +139,8 @@ void append_escaped(std::string& to, std::string_view text) {
             case '\t': to += "\\t"; break;
             default:
                 if (static_cast<unsigned char>(c) < 0x20) {
-                    to += "\\u00";
-                    to += digits[static_cast<unsigned char>(c) >> 4];
-                    to += digits[static_cast<unsigned char>(c) & 15];
+                    to += "\\u";
+                    base::append_hex_number(to, static_cast<unsigned char>(c), 4);
                 } else {
                     to += c;
                 }

@@ -2,6 +2,8 @@
 
 #include "core/expressions/date_format.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::core::expressions {
@@ -14,12 +16,6 @@ bool is_field(op what) noexcept {
 
 // Two strings of characters or two of bytes.
 bool are_strings(const value& a, const value& b) noexcept { return (a.is_text() && b.is_text()) || (a.is_bytes() && b.is_bytes()); }
-
-std::string_view trimmed(std::string_view t) noexcept {
-    constexpr std::string_view blanks = " \t\r\n";
-    const std::size_t from = t.find_first_not_of(blanks);
-    return from == std::string_view::npos ? std::string_view{} : t.substr(from, t.find_last_not_of(blanks) - from + 1);
-}
 
 const char* addition_hint(const value& a, const value& b) noexcept {
     if (a.is_text() || b.is_text()) return "; convert with string(x) or number(x)";
@@ -180,7 +176,7 @@ value machine::cast(const node& n, std::size_t i, const value& v, bool is_equali
     if (!is_field(kid_node(n, i).what) || other.what != op::constant || code_.constants[other.data].what != kind::number) return v;
     decimal d;
     spend(n, v.text.size / 64);
-    const std::string_view text = trimmed(text_of(v));
+    const std::string_view text = base::trim(text_of(v));
     const reading r = read_number(n, text, d);
     if (r == reading::number) return value::of(d);
     if (r == reading::not_a_number && is_equality) return v;

@@ -2,6 +2,8 @@
 #include "core/expressions/functions.hpp"
 #include "core/expressions/json_text.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <re2/re2.h>
 
 namespace mqb::core::expressions {
@@ -46,8 +48,8 @@ std::string in_quotes(std::string_view text) {
     std::string out = "\"";
     for (const char c : text) {
         if (static_cast<unsigned char>(c) < 0x20) {
-            constexpr char digits[] = "0123456789abcdef";
-            out += std::string{"\\u00"} + digits[c >> 4] + digits[c & 15];
+            out += "\\u";
+            base::append_hex_number(out, static_cast<unsigned char>(c), 4);
             continue;
         }
         if (c == '"' || c == '\\') out += '\\';

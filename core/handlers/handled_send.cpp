@@ -1,5 +1,7 @@
 #include "core/handlers/handled_send.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <array>
 #include <span>
 #include <string>
@@ -25,17 +27,6 @@ std::array<std::uint8_t, 16> id_of_answer(const std::array<std::uint8_t, 16>& of
     std::memcpy(out.data(), half, sizeof half);
     out[6] = static_cast<std::uint8_t>((out[6] & 0x0f) | 0x80);  // a UUID of version 8: made as its maker likes
     out[8] = static_cast<std::uint8_t>((out[8] & 0x3f) | 0x80);
-    return out;
-}
-
-std::string hex_of(const std::array<std::uint8_t, 16>& id) {
-    static constexpr char digits[] = "0123456789abcdef";
-    std::string out;
-    out.reserve(2 * id.size());
-    for (const std::uint8_t byte : id) {
-        out += digits[byte >> 4];
-        out += digits[byte & 15];
-    }
     return out;
 }
 
@@ -99,7 +90,7 @@ message handled_send::outgoing(const published& from, std::uint32_t which) {
     out.delivery_count = in.delivery_count;
     if (has_key(out.metadata, "correlation_id")) return out;
     std::string_view asked_with = text_of(in.metadata, "correlation_id");
-    const std::string own = asked_with.empty() ? hex_of(in.id) : std::string{};
+    const std::string own = asked_with.empty() ? base::to_hex(in.id) : std::string{};
     if (asked_with.empty()) asked_with = own;
     const text_edit edit{"correlation_id", asked_with};
     counted_block block = edited(out.metadata, std::span{&edit, 1});

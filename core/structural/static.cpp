@@ -6,6 +6,8 @@
 #include "core/middlewares/stage/stage_log.hpp"
 #include "core/templates/renderer.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
@@ -51,15 +53,10 @@ struct static_batch {
 
 std::string text_in(const boost::json::value& v) { return std::string{v.get_string().data(), v.get_string().size()}; }
 
-std::string lower(std::string text) {
-    std::ranges::transform(text, text.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-    return text;
-}
-
 bool is_json(const std::vector<std::pair<std::string, std::string>>& metadata) {
     return std::ranges::any_of(metadata, [](const auto& entry) {
-        const std::string key = lower(entry.first);
-        return (key == "content-type" || key == "content_type") && lower(entry.second).find("json") != std::string::npos;
+        const std::string key = base::lower_case(entry.first);
+        return (key == "content-type" || key == "content_type") && base::lower_case(entry.second).find("json") != std::string::npos;
     });
 }
 

@@ -6,6 +6,8 @@
 #include "core/templates/text_forms.hpp"
 #include "core/wall_time.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <simdjson.h>
 #include <algorithm>
 
@@ -273,16 +275,8 @@ void renderer::put_url_value(task& t, const template_part& part, std::string_vie
         append_base64(encoded, text);
         text = encoded;
     }
-    for (const char c : text) {
-        const bool is_alphanumeric = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-        if (is_alphanumeric || c == '-' || c == '.' || c == '_' || c == '~' || (c == '/' && part.through == token_filter::raw)) {
-            t.to += c;
-        } else {
-            constexpr std::string_view digits = "0123456789ABCDEF";
-            const auto byte = static_cast<unsigned char>(c);
-            t.to += {'%', digits[byte >> 4], digits[byte & 15]};
-        }
-    }
+    const bool keeps_slashes = part.through == token_filter::raw;
+    base::append_percent_encoded(t.to, text, [keeps_slashes](char c) { return base::is_unreserved(c) || (c == '/' && keeps_slashes); });
 }
 
 // A string with a quote in it always stays a string, so that it cannot add keys, such as query operators, to the document.

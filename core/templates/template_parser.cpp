@@ -4,6 +4,8 @@
 #include "core/templates/text_forms.hpp"
 #include "core/templates/text_template.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <simdjson.h>
 
 #include <algorithm>
@@ -19,13 +21,6 @@ using expressions::mistake;
 
 // What a route file of a person has is far below.
 constexpr std::size_t most_tokens = 10'000;
-
-std::string_view trimmed(std::string_view text) noexcept {
-    constexpr std::string_view blanks = " \t\r\n";
-    const std::size_t first = text.find_first_not_of(blanks);
-    if (first == std::string_view::npos) return text.substr(text.size());
-    return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
 
 bool is_digit(char c) noexcept { return c >= '0' && c <= '9'; }
 
@@ -66,10 +61,10 @@ void template_parser::token(std::size_t from, std::size_t end) {
     const std::string_view inside = source_.substr(from + 2, end - from - 2);
     const bool is_expression = starts_expression_token(source_.substr(from));
     const std::size_t bar = is_expression ? expression_filter_position(inside) : inside.find('|');
-    const std::string_view what = trimmed(inside.substr(0, bar));
+    const std::string_view what = base::trim(inside.substr(0, bar));
     const std::size_t colon = what.find(':');
-    const std::string_view space = trimmed(what.substr(0, colon));
-    const std::string_view selector = trimmed(what.substr(colon == std::string_view::npos ? what.size() : colon + 1));
+    const std::string_view space = base::trim(what.substr(0, colon));
+    const std::string_view selector = base::trim(what.substr(colon == std::string_view::npos ? what.size() : colon + 1));
     const bool is_known = space == "payload" || space == "metadata" || space == "message" || space == "gen" || space == "env";
     if (!is_known && !is_expression) return literal(source_.substr(from, end + 1 - from));
     if (to_.parts.size() >= 2 * most_tokens) fail({}, "the template has more than " + std::to_string(most_tokens) + " tokens");
@@ -77,7 +72,7 @@ void template_parser::token(std::size_t from, std::size_t end) {
     part.offset = static_cast<std::uint32_t>(token_at_);
     part.length = static_cast<std::uint32_t>(token_size_);
     part.is_in_quotes = is_in_quotes_;
-    if (bar != std::string_view::npos) part.through = filter(trimmed(inside.substr(bar + 1)));
+    if (bar != std::string_view::npos) part.through = filter(base::trim(inside.substr(bar + 1)));
     if (space == "env") {
         if (environment(selector, part)) return;
     } else if (is_expression) {
@@ -179,7 +174,7 @@ void template_parser::generated(std::string_view selector, template_part& part) 
             part.from = source;
             return;
         }
-    const std::string_view arguments = selector.starts_with("random") ? trimmed(selector.substr(6)) : std::string_view{};
+    const std::string_view arguments = selector.starts_with("random") ? base::trim(selector.substr(6)) : std::string_view{};
     if (arguments.starts_with('(') && arguments.ends_with(')')) return random(arguments.substr(1, arguments.size() - 2), part);
     if (selector.starts_with("random")) fail(selector, "random needs two integers, such as random(1,6)");
     fail(selector, "unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, counter and random(a,b)");
@@ -187,8 +182,8 @@ void template_parser::generated(std::string_view selector, template_part& part) 
 
 void template_parser::random(std::string_view inside, template_part& part) const {
     const std::size_t comma = inside.find(',');
-    const auto least = whole_number(trimmed(inside.substr(0, comma)));
-    const auto most = comma == std::string_view::npos ? std::nullopt : whole_number(trimmed(inside.substr(comma + 1)));
+    const auto least = whole_number(base::trim(inside.substr(0, comma)));
+    const auto most = comma == std::string_view::npos ? std::nullopt : whole_number(base::trim(inside.substr(comma + 1)));
     if (!least || !most) fail(inside, "random needs two integers, such as random(1,6)");
     if (*most < *least) fail(inside, "the first argument of random is greater than the second");
     part.from = token_source::random;

@@ -1,5 +1,7 @@
 #include "core/text/encoding.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::core {
 
 void encode_base64(std::string& to, std::string_view bytes) {
@@ -15,13 +17,12 @@ void encode_base64(std::string& to, std::string_view bytes) {
 }
 
 void encode_uuid(std::string& to, const std::array<std::uint8_t, 16>& id) {
-    constexpr char digits[] = "0123456789abcdef";
     char text[36];
     char* at = text;
     for (std::size_t i = 0; i < id.size(); ++i) {
         if (i == 4 || i == 6 || i == 8 || i == 10) *at++ = '-';
-        *at++ = digits[id[i] >> 4];
-        *at++ = digits[id[i] & 15];
+        *at++ = base::hex_digit(id[i] / 16U);
+        *at++ = base::hex_digit(id[i]);
     }
     to.append(text, sizeof text);
 }

@@ -12,6 +12,7 @@
 #include "host/loading/describe.hpp"
 #include "host/runtime/scrubber.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/status.h>
 
 #include <fmt/format.h>
@@ -45,7 +46,7 @@ struct words {
 
 bool has_route_variables() {
     return std::ranges::any_of(config::process_environment(), [](const auto& variable) {
-        return config::lower_case(variable.first).starts_with("mqb__routes__") && !variable.second.empty();
+        return base::lower_case(variable.first).starts_with("mqb__routes__") && !variable.second.empty();
     });
 }
 

@@ -2,10 +2,10 @@
 
 #include "host/state/metadata_entry.hpp"
 
+#include <mqb/base/credential_names.hpp>
+
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
-
-#include <algorithm>
 
 namespace mqb::host {
 
@@ -15,37 +15,12 @@ constexpr std::string_view credential_mask = "***";
 // Listeners keep the credentials of their callers under this prefix.
 constexpr std::string_view caller_credential_prefix = "mqb.src.http_";
 
-// In lower case and without separators, so that X-Api-Key, api_key and apiKey end alike.
-std::string folded_name(std::string_view name) {
-    std::string folded;
-    for (const char character : name) {
-        if (character == '-' || character == '_') continue;
-        const bool is_upper = character >= 'A' && character <= 'Z';
-        folded += is_upper ? static_cast<char>(character - 'A' + 'a') : character;
-    }
-    return folded;
-}
-
-bool is_credential_name(std::string_view name) {
-    constexpr std::string_view endings[] = {"authorization", "cookie",      "token",        "secret",         "password", "passwd",
-                                            "credential",    "credentials", "jwt",          "apikey",         "authkey",  "accesskey",
-                                            "secretkey",     "privatekey",  "functionskey", "subscriptionkey"};
-    const std::string folded = folded_name(name);
-    if (folded.ends_with("resumetoken")) return false;  // a position
-    return std::ranges::any_of(endings, [&](std::string_view ending) { return folded.ends_with(ending); });
-}
-
-bool is_credential_parameter(std::string_view name) {
-    const std::string folded = folded_name(name);
-    return is_credential_name(name) || folded == "key" || folded == "auth" || folded == "sig" || folded.ends_with("signature");
-}
-
 std::string masked_query(std::string_view query) {
     std::string masked;
     while (true) {
         const std::string_view parameter = query.substr(0, query.find('&'));
         const std::string_view name = parameter.substr(0, parameter.find('='));
-        if (name.size() < parameter.size() && is_credential_parameter(name))
+        if (name.size() < parameter.size() && base::is_credential_name(name, base::credential_use::shown_parameter))
             masked.append(name).append("=").append(credential_mask);
         else
             masked.append(parameter);
@@ -56,7 +31,7 @@ std::string masked_query(std::string_view query) {
 }
 
 std::string masked_value(std::string_view key, std::string_view value) {
-    if (key.starts_with(caller_credential_prefix) || is_credential_name(key)) return std::string{credential_mask};
+    if (key.starts_with(caller_credential_prefix) || base::is_credential_name(key, base::credential_use::shown)) return std::string{credential_mask};
     if (key.ends_with("query")) return masked_query(value);
     const std::string_view before_query = value.substr(0, value.find('?'));
     const bool is_url = before_query.starts_with('/') || before_query.find("://") != std::string_view::npos;

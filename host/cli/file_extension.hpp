@@ -1,7 +1,8 @@
 // The extension of a file name, for commands that choose a format by it.
 #pragma once
 
-#include <cctype>
+#include <mqb/base/text.hpp>
+
 #include <filesystem>
 #include <string>
 
@@ -9,9 +10,7 @@ namespace mqb::host {
 
 // ".csv" for "a/B.CSV"; empty if there is none.
 [[nodiscard]] inline std::string lower_case_extension(const std::string& path) {
-    std::string out = std::filesystem::path{path}.extension().string();
-    for (char& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return out;
+    return base::lower_case(std::filesystem::path{path}.extension().string());
 }
 
 }  // namespace mqb::host

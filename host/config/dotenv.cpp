@@ -3,6 +3,8 @@
 #include "host/config/secret_file.hpp"
 #include "host/config/text_decoding.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -15,10 +17,7 @@ namespace {
 constexpr std::size_t largest = 1u << 20;
 constexpr std::string_view blanks = " \t\r";
 
-std::string_view trimmed(std::string_view text) {
-    const std::size_t from = text.find_first_not_of(blanks);
-    return from == std::string_view::npos ? std::string_view{} : text.substr(from, text.find_last_not_of(blanks) - from + 1);
-}
+std::string_view trimmed(std::string_view text) { return base::trim(text, blanks); }
 
 bool is_name(std::string_view text) {
     const auto is_part = [](char c) { return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_'; };

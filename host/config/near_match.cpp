@@ -2,6 +2,8 @@
 
 #include "core/text/near_match.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -13,7 +15,7 @@ namespace {
 // What people do not tell apart is one letter.
 std::string folded(std::string_view text) {
     std::string out{text};
-    for (char& c : out) c = c == '-' ? '_' : c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    for (char& c : out) c = c == '-' ? '_' : base::to_lower(c);
     return out;
 }
 

@@ -4,6 +4,8 @@
 #include "host/config/route_options.hpp"
 #include "host/config/settings.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <charconv>
 #include <optional>
 #include <string>
@@ -19,10 +21,7 @@ constexpr std::string_view separator = "__";
 // As a variable would spell it, in lower case.
 std::string folded(std::string_view name) {
     std::string out{name};
-    for (char& c : out) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-        if (!((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'))) c = '_';
-    }
+    for (char& c : out) c = base::is_alphanumeric(c) ? base::to_lower(c) : '_';
     return out;
 }
 

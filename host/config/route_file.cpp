@@ -6,6 +6,8 @@
 #include "host/config/scalar.hpp"
 #include "host/config/settings.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <charconv>
 
@@ -71,8 +73,8 @@ private:
             } else if (e.value->what != shape::map) {
                 to_.error(e.at, joined(path_, e.key),
                           "unknown key" + did_you_mean(e.key, setting_names()) + "; a route is a map with an input and an output");
-            } else if (!e.value->find("input") && std::ranges::count(setting_names(), lower_case(e.key)) != 0) {
-                to_.error(e.at, joined(path_, e.key), "unknown key (did you mean \"" + lower_case(e.key) + "\"?)");
+            } else if (!e.value->find("input") && std::ranges::count(setting_names(), base::lower_case(e.key)) != 0) {
+                to_.error(e.at, joined(path_, e.key), "unknown key (did you mean \"" + base::lower_case(e.key) + "\"?)");
             } else {
                 route(e.key, *e.value, e.at, joined(path_, e.key));
             }

@@ -2,6 +2,8 @@
 
 #include "host/config/scalar.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
@@ -22,7 +24,7 @@ void list_directory(const std::string& name, std::vector<std::string>& into, fin
     std::error_code failed;
     for (fs::directory_iterator at{name, failed}, end; !failed && at != end; at.increment(failed)) {
         std::error_code unknown;
-        const std::string extension = at->path().extension().string(), wanted = lower_case(extension);
+        const std::string extension = at->path().extension().string(), wanted = base::lower_case(extension);
         if (!is_route_file(at->path(), wanted) || at->is_directory(unknown)) continue;
         if (extension == wanted)
             found.push_back(at->path().string());

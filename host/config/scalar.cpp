@@ -72,13 +72,6 @@ std::optional<std::uint64_t> read_size(std::string_view text) noexcept {
     return std::nullopt;
 }
 
-std::string lower_case(std::string_view text) {
-    std::string out{text};
-    for (char& c : out)
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    return out;
-}
-
 std::string fault_in_name(std::string_view text) {
     return text.find('\0') == std::string_view::npos ? "" : "contains U+0000, which would truncate the name";
 }

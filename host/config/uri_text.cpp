@@ -2,6 +2,8 @@
 
 #include "core/templates/expression_token.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::host {
 
 namespace {
@@ -35,12 +37,6 @@ std::vector<std::string_view> split(std::string_view text, char at) {
     }
     out.push_back(text);
     return out;
-}
-
-int hex(char c) noexcept {
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
 }
 
 bool is_word(std::string_view text) noexcept {
@@ -117,8 +113,8 @@ core::result<std::string> resolved(std::string_view text, bool is_for_variables)
         char c = text[i];
         std::size_t length = 1;
         if (c == '%') {
-            const int high = i + 1 < text.size() ? hex(text[i + 1]) : -1;
-            const int low = i + 2 < text.size() ? hex(text[i + 2]) : -1;
+            const int high = i + 1 < text.size() ? base::hex_value(text[i + 1]) : -1;
+            const int low = i + 2 < text.size() ? base::hex_value(text[i + 2]) : -1;
             if (high < 0 || low < 0)
                 return bad(in_quotes(text.substr(i, 3)) +
                            " is not a valid escape; expected % and two hexadecimal digits, or %25 for a literal %");

@@ -7,6 +7,8 @@
 #include "host/config/scalar.hpp"
 #include "host/config/secret_file.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -124,7 +126,7 @@ std::string foreign_key_hint(std::string_view key, const schema& against) {
                                       "servers",
                                       "uri",
                                       "urls"};
-    std::string word = lower_case(key);
+    std::string word = base::lower_case(key);
     std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == '.'; });
     if (against.find("url") && std::ranges::find(address_keys, word) != address_keys.end()) return " (the server address goes in \"url\")";
     std::vector<std::string> lists;

@@ -2,6 +2,8 @@
 
 #include "host/unique_fd.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <elf.h>
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -11,6 +13,7 @@
 #include <cerrno>
 #include <cstring>
 #include <string_view>
+#include <span>
 #include <vector>
 
 namespace mqb::loading {
@@ -83,16 +86,6 @@ std::string cut_text(std::uint64_t needed, std::uint64_t size) {
     return "is truncated: it should have " + std::to_string(needed) + " bytes and has " + std::to_string(size);
 }
 
-std::string hex(const unsigned char* bytes, std::size_t n) {
-    static constexpr char digits[] = "0123456789abcdef";
-    std::string out;
-    for (std::size_t i = 0; i < n; ++i) {
-        out += digits[bytes[i] >> 4];
-        out += digits[bytes[i] & 15];
-    }
-    return out;
-}
-
 // The GNU build id among the notes of one segment.
 std::string build_id_in(const std::vector<unsigned char>& notes) {
     std::size_t at = 0;
@@ -104,7 +97,7 @@ std::string build_id_in(const std::vector<unsigned char>& notes) {
         const std::size_t end = text + ((std::size_t{note.n_descsz} + 3) & ~std::size_t{3});
         if (text > notes.size() || text + note.n_descsz > notes.size() || end <= at) break;
         if (note.n_type == NT_GNU_BUILD_ID && note.n_namesz == 4 && std::memcmp(notes.data() + name, "GNU", 4) == 0)
-            return hex(notes.data() + text, note.n_descsz);
+            return base::to_hex(std::span{notes}.subspan(text, note.n_descsz));
         at = end;
     }
     return {};

@@ -3,6 +3,8 @@
 #include "core/text/encoding.hpp"
 #include "host/config/rotated_secrets.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <algorithm>
 #include <cstdint>
 
@@ -11,22 +13,6 @@ namespace mqb::host {
 namespace {
 
 constexpr std::size_t shortest = 6;
-
-int hex(char c) noexcept {
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
-}
-
-std::string url_decoded(std::string_view text) {
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const bool is_escape = text[i] == '%' && i + 2 < text.size() && hex(text[i + 1]) >= 0 && hex(text[i + 2]) >= 0;
-        out += is_escape ? static_cast<char>(hex(text[i + 1]) * 16 + hex(text[i + 2])) : text[i];
-        if (is_escape) i += 2;
-    }
-    return out;
-}
 
 // Without the padding and the last group, so that it is found where more text follows the secret.
 std::string base64(std::string_view text) {
@@ -49,7 +35,7 @@ void hide_users(std::string& text) {
 std::shared_ptr<const std::vector<std::string>> with_forms_of(std::span<const std::string> secrets, std::vector<std::string> forms) {
     for (const std::string& secret : secrets) {
         if (secret.size() < shortest) continue;
-        for (std::string form : {secret, url_decoded(secret), base64(secret)})
+        for (std::string form : {secret, base::percent_decoded(secret), base64(secret)})
             if (form.size() >= shortest) forms.push_back(std::move(form));
     }
     std::sort(forms.begin(), forms.end(),

@@ -5,6 +5,8 @@
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -47,12 +49,9 @@ bool needs_handler(const letter& record) { return source_flag(record, "needs_han
 std::string source_json(const core::message& m) { return source_json(m, {}); }
 
 std::string source_json(const core::message& m, const core::failure_note& note, bool needs_handler) {
-    constexpr std::string_view digits = "0123456789abcdef";
     constexpr std::string_view prefix = "mqb.src.";
-    std::string id;
-    for (const std::uint8_t byte : m.id) id.append({digits[byte >> 4], digits[byte & 15]});
     boost::json::object out;
-    out["message_id"] = id;
+    out["message_id"] = base::to_hex(m.id);
     out["lane"] = m.lane;
     out["delivery_count"] = m.delivery_count;
     if (note.endpoint == "input") out["unreadable"] = note.is_unreadable;

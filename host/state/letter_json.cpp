@@ -4,6 +4,8 @@
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
+#include <mqb/base/time_printer.hpp>
+
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -89,24 +91,12 @@ std::string base64(std::string_view bytes) {
 }
 
 std::string rfc3339(std::int64_t seconds, std::uint32_t nanoseconds) {
-    using namespace std::chrono;
-    constexpr std::int64_t day_seconds = 86400;
-    const std::int64_t day = seconds / day_seconds - (seconds % day_seconds < 0 ? 1 : 0);
-    const std::int64_t in_day = (seconds % day_seconds + day_seconds) % day_seconds;
+    const std::int64_t day = base::floor_divide(seconds, base::seconds_per_day).quotient;
     constexpr std::int64_t most_days = 2'932'896;                                             // of 9999-12-31
     if (day < -719'162 || day > most_days) return std::to_string(seconds) + " s since 1970";  // no year of four digits
-    const year_month_day date{sys_days{days{static_cast<int>(day)}}};
-    std::array<char, 64> text{};
-    std::snprintf(text.data(), text.size(), "%04d-%02u-%02uT%02d:%02d:%02d", static_cast<int>(date.year()),
-                  static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), static_cast<int>(in_day / 3600),
-                  static_cast<int>(in_day / 60 % 60), static_cast<int>(in_day % 60));
-    std::string out{text.data()};
-    if (nanoseconds != 0) {
-        std::snprintf(text.data(), text.size(), ".%09u", static_cast<unsigned>(nanoseconds));
-        out += text.data();
-        out.erase(out.find_last_not_of('0') + 1);
-    }
-    return out + 'Z';
+    std::string text;
+    base::append_utc_time(text, seconds, nanoseconds);
+    return text;
 }
 
 std::string rfc3339(std::uint64_t ns) {

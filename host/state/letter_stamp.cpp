@@ -3,6 +3,8 @@
 #include "core/expressions/library/digests.hpp"
 #include "host/state/metadata_entry.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <algorithm>
 #include <chrono>
 
@@ -39,13 +41,7 @@ std::string hash_of(std::string_view bytes) {
 }
 
 std::string identity_text(std::string_view prefix, std::string_view stable_fields) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string text{prefix};
-    for (const char character : hash_of(stable_fields)) {
-        const auto byte = static_cast<std::uint8_t>(character);
-        text.append({digits[byte >> 4U], digits[byte & 15U]});
-    }
-    return text;
+    return std::string{prefix} + base::to_hex(hash_of(stable_fields));
 }
 
 void append_number(std::string& to, std::uint64_t value, std::size_t size) {

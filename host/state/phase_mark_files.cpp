@@ -2,6 +2,8 @@
 
 #include "host/unique_fd.hpp"
 
+#include <mqb/base/files.hpp>
+
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -29,8 +31,8 @@ constexpr std::size_t largest = 1u << 20;
 
 fs::path path_of(const std::string& store) { return store.substr(scheme.size()); }
 
-failure system_fault(const fs::path& path, std::string_view what) {
-    return {core::status::retry, path.string() + ": " + std::string{what} + ": " + std::strerror(errno)};
+failure system_fault(const fs::path& path, std::string_view what, int error = errno) {
+    return {core::status::retry, path.string() + ": " + std::string{what} + ": " + std::strerror(error)};
 }
 
 failure damaged(const fs::path& path, std::string_view why) {
@@ -64,19 +66,8 @@ result<json::object> read(const fs::path& path) {
 
 // Either the whole file is there after a crash or the one of before.
 result<void> write(const fs::path& path, const std::string& text) {
-    const fs::path fresh = path.string() + ".new";
-    const host::unique_fd file{::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600)};
-    if (file.get() < 0) return system_fault(fresh, "cannot be created");
-    for (std::size_t done = 0; done < text.size();) {
-        const ssize_t count = ::write(file.get(), text.data() + done, text.size() - done);
-        if (count < 0 && errno == EINTR) continue;
-        if (count < 0) return system_fault(fresh, "cannot be written");
-        done += static_cast<std::size_t>(count);
-    }
-    if (::fsync(file.get()) != 0) return system_fault(fresh, "cannot be written");
-    if (::rename(fresh.c_str(), path.c_str()) != 0) return system_fault(path, "cannot be replaced");
-    const host::unique_fd folder{::open(path.has_parent_path() ? path.parent_path().c_str() : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (folder.get() < 0 || ::fsync(folder.get()) != 0) return system_fault(path, "its directory cannot be synced");
+    const int error = base::replace_file(path, text, {.mode = 0600, .sync = base::durability::full});
+    if (error != 0) return system_fault(path, "cannot be written", error);
     return {};
 }
 

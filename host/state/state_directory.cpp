@@ -2,6 +2,10 @@
 
 #include "host/state/file_fault.hpp"
 
+#include <mqb/base/files.hpp>
+#include <mqb/base/hex.hpp>
+#include <mqb/base/text.hpp>
+
 #include <fcntl.h>
 #include <pwd.h>
 #include <sys/file.h>
@@ -59,18 +63,16 @@ bool write_whole(int fd, std::string_view text) {
 // A file name that says what it stands for and cannot leave its folder.
 std::string folder_name(std::string_view text) {
     constexpr std::size_t longest = 200;
-    constexpr std::string_view digits = "0123456789ABCDEF";
     std::string out;
     std::uint64_t hash = 14695981039346656037u;  // FNV-1a
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto c = static_cast<unsigned char>(text[i]);
         hash = (hash ^ c) * 1099511628211u;
-        const bool is_plain =
-            (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-' || (c == '.' && i > 0);
+        const bool is_plain = base::is_alphanumeric(text[i]) || c == '_' || c == '-' || (c == '.' && i > 0);
         if (is_plain)
             out += text[i];
         else
-            out.append({'%', digits[c >> 4], digits[c & 15]});
+            base::append_hex_number(out.append("%"), c, 2, base::letter_case::upper);
     }
     if (out.empty()) return "%";
     if (out.size() > longest) out = out.substr(0, longest) + "%%" + std::to_string(hash);
@@ -173,14 +175,9 @@ result<unsigned> state_directory::read_format() const {
 
 // Either the whole file is there after a crash or none.
 result<void> state_directory::write_format() const {
-    const fs::path fresh = path_ / "format.new";
-    const open_file file{::open(fresh.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)};
     const std::string text = std::string{format_word} + std::to_string(state_format) + '\n';
-    if (file.get() < 0 || !write_whole(file.get(), text) || ::fsync(file.get()) != 0 ||
-        ::rename(fresh.c_str(), (path_ / "format").c_str()) != 0)
-        return system_fault(path_, "its format cannot be written");
-    const open_file folder{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (folder.get() < 0 || ::fsync(folder.get()) != 0) return system_fault(path_, "its format cannot be written");
+    const int error = base::replace_file(path_ / "format", text, {.mode = 0600, .sync = base::durability::full});
+    if (error != 0) return system_fault(path_, "its format cannot be written", error);
     return {};
 }
 

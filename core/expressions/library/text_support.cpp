@@ -4,6 +4,8 @@
 #include "core/expressions/json_text.hpp"
 #include "core/text/utf8.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <bit>
 
 namespace mqb::core::expressions::text_library {
@@ -256,8 +258,8 @@ value hex_value(const call& c, std::string_view bytes) {
     const auto digits = c.by.memory().array<char>(bytes.size() * 2);
     for (std::size_t i = 0; i < bytes.size(); ++i) {
         const auto byte = static_cast<unsigned char>(bytes[i]);
-        digits[2 * i] = "0123456789abcdef"[byte >> 4];
-        digits[2 * i + 1] = "0123456789abcdef"[byte & 15];
+        digits[2 * i] = base::hex_digit(byte / 16U);
+        digits[2 * i + 1] = base::hex_digit(byte);
     }
     return value::of(std::string_view{digits.data(), digits.size()});
 }

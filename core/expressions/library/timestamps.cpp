@@ -99,6 +99,9 @@ std::string explanation(const parsed_date& failed) {
     return report;
 }
 
+// How far the text fitted the format.
+std::size_t progress(const parsed_date& failed) { return failed.fits_format ? SIZE_MAX : failed.offset.value_or(SIZE_MAX); }
+
 value::moment date_subject(const call& c) {
     if (c[0].what == kind::date && c[0].flag) return c[0].date;
     if (c[0].is_number()) reject_subject(c, R"(is a number; fromEpoch(x, "ms") converts one to a date)");
@@ -139,15 +142,20 @@ value date_from_text(const call& c) {
     const dst_choice choice = c.size() > 3 ? choice_named(checked_text(c, 3, choice_problem)).value() : dst_choice::compatible;
     const std::span<const value> formats = c[1].is_list() ? c.by.elements_of(c.at, c[1]) : c.arguments.subspan(1, 1);
     parsed_date furthest{.problem = "the list of formats is empty", .offset = 0};
+    std::optional<value::moment> guess;
     for (const value& candidate : formats) {
         const std::string_view pattern = candidate.is_text() ? c.by.text_of(candidate) : "";
         c.by.spend(c.at, steps_per_date + source.size() + pattern.size());
         const std::string problem = parse_format_problem(pattern);
         if (!problem.empty()) c.by.fail(c.at, problem);
         const parsed_date result = parse_date(source, pattern, z, choice);
-        if (result.problem.empty()) return value::of(result.date);
-        if (result.offset.value_or(SIZE_MAX) >= furthest.offset.value_or(SIZE_MAX)) furthest = result;
+        // With slashes, the order of month and day varies, so a format with directives takes precedence.
+        const bool is_guess = pattern.find('%') == std::string_view::npos && pattern != "rfc2822" && source.find('/') != std::string_view::npos;
+        if (result.problem.empty() && !is_guess) return value::of(result.date);
+        if (result.problem.empty()) guess = result.date;
+        if (progress(result) >= progress(furthest)) furthest = result;
     }
+    if (guess) return value::of(*guess);
     reject_subject(c, "is not a date: " + explanation(furthest));
 }
 
@@ -212,7 +220,7 @@ std::shared_ptr<const void> warn_of_bad_date(const call_site& site) {
     if (zone_text && !zone_named(*zone_text))
         site.warn(1, R"(the second argument of d must be a known time zone; parseDate(x, "%d.%m.%Y", "Europe/Berlin") takes a format)");
     else if (source && *source != "now" && !read_date(*source, nullptr))
-        site.warn(0, R"(d gives an invalid date for this string; parseDate(x, "%d/%m/%Y") takes a format)");
+        site.warn(0, "d gives an invalid date for this string" + date_fault_note(*source) + R"(; parseDate(x, "%d/%m/%Y") takes a format)");
     return nullptr;
 }
 

@@ -2,19 +2,21 @@
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
 
+#include <mqb/base/url.hpp>
+
 namespace mqb::core::expressions::text_library {
 
 namespace {
 
 void append_percent_encoded(text_builder& out, std::string_view bytes) {
     for (const char byte : bytes) {
-        if (digit_value(byte) != no_digit || byte == '-' || byte == '.' || byte == '_' || byte == '~') {
+        if (base::is_unreserved(byte)) {
             out.push(byte);
             continue;
         }
         out.push('%');
-        out.push("0123456789ABCDEF"[static_cast<unsigned char>(byte) >> 4]);
-        out.push("0123456789ABCDEF"[byte & 15]);
+        out.push(base::hex_digit(static_cast<unsigned char>(byte) / 16U, base::letter_case::upper));
+        out.push(base::hex_digit(static_cast<unsigned char>(byte), base::letter_case::upper));
     }
 }
 
@@ -26,9 +28,9 @@ std::string_view percent_decoded(const call& c, std::string_view text, char plus
             out.push(text[at] == '+' ? plus : text[at]);
             continue;
         }
-        const auto byte = parse_count(text.substr(at + 1, 2), 255, 16);
-        if (!byte || at + 2 >= text.size()) reject(c, 0, "has a \"%\" that is not followed by two hex digits");
-        out.push(static_cast<char>(*byte));
+        const int byte = base::hex_byte(text.substr(at + 1));
+        if (byte < 0) reject(c, 0, "has a \"%\" that is not followed by two hex digits");
+        out.push(static_cast<char>(byte));
         at += 2;
     }
     if (!is_valid_utf8(out.view())) reject(c, 0, "does not decode to UTF-8 text");
@@ -77,7 +79,7 @@ value write_query(const call& c) {
 value lower_case_name(const call& c, std::string_view name) {
     if (name.empty()) return {};
     text_builder out{c, name.size()};
-    for (const char byte : name) out.push(byte >= 'A' && byte <= 'Z' ? static_cast<char>(byte - 'A' + 'a') : byte);
+    for (const char byte : name) out.push(base::to_lower(byte));
     return out.finish();
 }
 

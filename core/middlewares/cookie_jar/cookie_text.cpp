@@ -1,5 +1,7 @@
 #include "core/middlewares/cookie_jar/cookie_text.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::core {
@@ -8,37 +10,26 @@ namespace {
 
 constexpr std::size_t longest_cookie = 4096;  // which is what browsers keep
 
-std::string_view trimmed(std::string_view text) noexcept {
-    constexpr std::string_view white = " \t\r\n";
-    const std::size_t first = text.find_first_not_of(white);
-    return first == text.npos ? text.substr(text.size()) : text.substr(first, text.find_last_not_of(white) - first + 1);
-}
-
 bool is_control(char c) noexcept { return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f; }
 
-bool is_digit(char c) noexcept { return c >= '0' && c <= '9'; }
-
-bool is_max_age(std::string_view name) noexcept {
-    constexpr std::string_view lower = "max-age";
-    return std::ranges::equal(name, lower, {}, [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-}
+bool is_max_age(std::string_view name) noexcept { return base::equals_ignoring_case(name, "max-age"); }
 
 // The seconds of a Max-Age, as far as their sign goes.
 enum class seconds { none, some, no_number };
 seconds read_seconds(std::string_view text) noexcept {
     const bool is_negative = text.starts_with('-');
     const std::string_view digits = text.substr(is_negative ? 1 : 0);
-    if (digits.empty() || !std::ranges::all_of(digits, is_digit)) return seconds::no_number;
+    if (digits.empty() || !std::ranges::all_of(digits, base::is_digit)) return seconds::no_number;
     return is_negative || digits.find_first_not_of('0') == digits.npos ? seconds::none : seconds::some;
 }
 
 }  // namespace
 
 std::optional<cookie> read_cookie(std::string_view pair) noexcept {
-    pair = trimmed(pair);
+    pair = base::trim(pair);
     const std::size_t equals = pair.find('=');
     if (equals == pair.npos || pair.size() > longest_cookie || std::ranges::any_of(pair, is_control)) return std::nullopt;
-    const cookie read{trimmed(pair.substr(0, equals)), trimmed(pair.substr(equals + 1))};
+    const cookie read{base::trim(pair.substr(0, equals)), base::trim(pair.substr(equals + 1))};
     return read.name.empty() ? std::nullopt : std::optional{read};
 }
 
@@ -50,8 +41,8 @@ std::optional<set_cookie> read_set_cookie(std::string_view line) noexcept {
         line = line.substr(end + 1);
         const std::string_view attribute = line.substr(0, line.find(';'));
         const std::size_t equals = attribute.find('=');
-        if (equals == attribute.npos || !is_max_age(trimmed(attribute.substr(0, equals)))) continue;
-        if (const seconds age = read_seconds(trimmed(attribute.substr(equals + 1))); age != seconds::no_number)
+        if (equals == attribute.npos || !is_max_age(base::trim(attribute.substr(0, equals)))) continue;
+        if (const seconds age = read_seconds(base::trim(attribute.substr(equals + 1))); age != seconds::no_number)
             read.is_deletion = age == seconds::none;
     }
     return read;
@@ -61,7 +52,7 @@ std::vector<std::string_view> parts_of(std::string_view text, char separator) {
     std::vector<std::string_view> parts;
     while (!text.empty()) {
         const std::size_t end = std::min(text.find(separator), text.size());
-        if (const std::string_view part = trimmed(text.substr(0, end)); !part.empty()) parts.push_back(part);
+        if (const std::string_view part = base::trim(text.substr(0, end)); !part.empty()) parts.push_back(part);
         text.remove_prefix(std::min(end + 1, text.size()));
     }
     return parts;

@@ -3,6 +3,8 @@
 #include "core/expressions/decimal.hpp"
 #include "core/expressions/json_text.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::core {
@@ -14,18 +16,11 @@ using expressions::kind;
 using expressions::value;
 
 // Plain loops: find_first_of and its relatives call memchr for each character.
-bool is_blank(char c) noexcept { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
 bool is_all_digits(std::string_view t) noexcept {
     return std::ranges::all_of(t, [](char c) { return c >= '0' && c <= '9'; });
 }
 bool has_exponent(std::string_view t) noexcept {
     return std::ranges::any_of(t, [](char c) { return c == 'e' || c == 'E'; });
-}
-
-std::string_view trimmed(std::string_view t) {
-    while (!t.empty() && is_blank(t.front())) t.remove_prefix(1);
-    while (!t.empty() && is_blank(t.back())) t.remove_suffix(1);
-    return t;
 }
 
 bool is_whole(std::string_view number) {
@@ -63,7 +58,7 @@ std::uint32_t types_of(const value& v, std::uint32_t wanted) {
 }
 
 bool append_integer(std::string& to, std::string_view text) {
-    text = trimmed(text);
+    text = base::trim(text);
     const bool is_negative = text.starts_with('-');
     if (is_negative || text.starts_with('+')) text.remove_prefix(1);
     if (text.empty() || !is_all_digits(text)) return false;
@@ -74,7 +69,7 @@ bool append_integer(std::string& to, std::string_view text) {
 }
 
 bool append_number(std::string& to, std::string_view text) {
-    text = trimmed(text);
+    text = base::trim(text);
     if (text.starts_with('+')) {
         text.remove_prefix(1);
         if (text.starts_with('-')) return false;

@@ -3,6 +3,8 @@
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/transform/transform_failure.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <simdjson.h>
 
 #include <algorithm>
@@ -14,10 +16,7 @@ namespace {
 constexpr std::size_t max_kept_value = 64u << 10;
 constexpr std::size_t max_computed_bytes = 16u << 20;
 
-char header_letter(char c) noexcept {
-    if (c == '_') return '-';
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
+char header_letter(char c) noexcept { return c == '_' ? '-' : base::to_lower(c); }
 
 bool is_content_type_key(std::string_view key) { return std::ranges::equal(key, std::string_view{"content-type"}, {}, header_letter); }
 

@@ -4,6 +4,8 @@
 #include "host/state/letter_json.hpp"
 #include "host/state/utf8.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <boost/json/object.hpp>
@@ -39,15 +41,9 @@ std::string error_pattern(std::string error) {
     return pattern;
 }
 
-std::string case_folded(std::string text) {
-    for (char& character : text)
-        if (character >= 'A' && character <= 'Z') character = static_cast<char>(character - 'A' + 'a');
-    return text;
-}
-
-bool contains_folded(std::string text, const std::string& part) {
-    const std::string haystack = case_folded(std::move(text));
-    const std::string needle = case_folded(part);
+bool contains_folded(std::string_view text, const std::string& part) {
+    const std::string haystack = base::lower_case(text);
+    const std::string needle = base::lower_case(part);
     return ::memmem(haystack.data(), haystack.size(), needle.data(), needle.size()) != nullptr;
 }
 

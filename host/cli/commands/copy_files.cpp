@@ -3,6 +3,8 @@
 #include "host/cli/commands/legacy_formats.hpp"
 #include "host/cli/file_extension.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -180,7 +182,7 @@ copy_argument read_copy_argument(const std::string& text) {
     const std::size_t length = plain_path_length(text);
     if (length == 0 || starts_with_name_and(text, ':')) return {text, std::nullopt, false};
     copy_argument out{"file:", text.substr(0, length), false};
-    for (const char c : *out.path) out.uri += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    base::append_percent_encoded(out.uri, *out.path, [](char) { return false; });
     out.uri += text.substr(length);
     return out;
 }

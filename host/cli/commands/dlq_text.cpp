@@ -4,6 +4,8 @@
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <sys/ioctl.h>
 #include <unistd.h>
 #include <array>
@@ -71,7 +73,6 @@ std::string size_in_words(std::uint64_t bytes) {
 }
 
 std::string harmless(std::string_view text, bool keep_lines) {
-    constexpr std::string_view digits = "0123456789abcdef";
     std::string out;
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto c = static_cast<unsigned char>(text[i]);
@@ -81,10 +82,9 @@ std::string harmless(std::string_view text, bool keep_lines) {
         else if (c == '\n')
             out += "\\n";
         else if (c < 0x20 || c == 0x7f)
-            out.append({'\\', 'x', digits[c >> 4], digits[c & 15]});
+            base::append_hex(out.append("\\x"), text.substr(i, 1));
         else if (is_c1)
-            out += "\\x", out += digits[static_cast<unsigned char>(text[i + 1]) >> 4],
-                out += digits[static_cast<unsigned char>(text[i + 1]) & 15], ++i;
+            base::append_hex(out.append("\\x"), text.substr(++i, 1));
         else
             out += text[i];
     }

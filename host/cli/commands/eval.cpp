@@ -7,6 +7,8 @@
 #include "core/wall_time.hpp"
 #include "host/cli/commands/commands.hpp"
 
+#include <mqb/base/hex.hpp>
+
 #include <charconv>
 #include <fstream>
 #include <iostream>
@@ -76,11 +78,12 @@ std::optional<message_id> id_of(std::string uuid) {
         return id;
     }
     std::erase(uuid, '-');
-    if (uuid.size() != 2 * id.size() || uuid.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
+    const std::optional<std::string> bytes = base::from_hex(uuid);
+    if (!bytes || bytes->size() != id.size()) {
         std::cerr << "mqbridge eval: --id takes a UUID, such as 01890000-0000-7000-8000-000000000001\n";
         return std::nullopt;
     }
-    for (std::size_t i = 0; i < id.size(); ++i) std::from_chars(uuid.data() + 2 * i, uuid.data() + 2 * i + 2, id[i], 16);
+    std::ranges::copy(*bytes, id.begin());
     return id;
 }
 

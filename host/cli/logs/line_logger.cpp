@@ -4,6 +4,8 @@
 #include "host/cli/logs/patient_write.hpp"
 #include "host/config/scalar.hpp"
 
+#include <mqb/base/time_printer.hpp>
+
 #include <fmt/format.h>
 
 #include <ctime>
@@ -17,14 +19,10 @@ constexpr std::size_t longest_text = 4096;
 
 std::string time_text(std::chrono::system_clock::time_point at) {
     const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(at.time_since_epoch()).count();
-    const std::time_t seconds = static_cast<std::time_t>(ms / 1000);
-    std::tm parts{};
-    ::gmtime_r(&seconds, &parts);
-    char day[32];
-    char all[48];
-    std::strftime(day, sizeof day, "%Y-%m-%dT%H:%M:%S", &parts);
-    std::snprintf(all, sizeof all, "%s.%03dZ", day, static_cast<int>(ms % 1000));
-    return all;
+    const auto [seconds, millisecond] = base::floor_divide(ms, 1000);
+    std::string text;
+    base::append_utc_time(text, seconds, static_cast<std::uint32_t>(millisecond * 1'000'000), 3);
+    return text;
 }
 
 std::string_view level_text(core::log_level level) {

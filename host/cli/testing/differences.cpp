@@ -5,6 +5,8 @@
 #include "core/templates/text_forms.hpp"
 #include "host/config/validation.hpp"
 
+#include <mqb/base/hex.hpp>
+
 namespace mqb::host {
 
 namespace {
@@ -22,7 +24,7 @@ std::string visible(std::string_view text, std::size_t from) {
     constexpr std::size_t longest = 400;
     std::string out = from == 0 ? "" : "…";
     for (const char c : text.substr(from, longest))
-        out += c == '\n' ? "\\n" : (c & ~0x1f) == 0 ? std::string{'\\', 'x', "01"[c >> 4], "0123456789abcdef"[c & 15]} : std::string{c};
+        out += c == '\n' ? "\\n" : (c & ~0x1f) == 0 ? "\\x" + base::to_hex(std::string_view{&c, 1}) : std::string{c};
     return text.size() > from + longest ? out + "…" : out;
 }
 
