@@ -3,7 +3,9 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
 MQB_PLUGIN("cache", MQB_SDK_VERSION, "Apache-2.0",
-           mqb::sdk::offer_middleware<"cache", mqb::cache::config, mqb::cache::consumer, mqb::cache::publisher>);
+           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"cache", mqb::cache::config, mqb::cache::consumer, mqb::cache::publisher>,
+                                 R"({"enriches":"get"})">);

@@ -7,10 +7,16 @@
 #include "stream/endpoints.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
 using namespace mqb::memory;
 
-MQB_PLUGIN("memory", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>,
-           mqb::sdk::offer_endpoint<"stream_buffer", stream_config, stream_consumer, stream_publisher>,
-           mqb::sdk::offer_store<"memory", store_config, store>);
+constexpr mqb::sdk::fixed_text channel_traits =
+    R"({"channel_option":"topic","channel_scheme":"memory","broadcasts":{"if":{"subscribe_mode":true}}})";
+
+MQB_PLUGIN(
+    "memory", MQB_SDK_VERSION, "Apache-2.0",
+    mqb::sdk::with_traits<mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>, channel_traits>,
+    mqb::sdk::with_traits<mqb::sdk::offer_endpoint<"stream_buffer", stream_config, stream_consumer, stream_publisher>, channel_traits>,
+    mqb::sdk::with_traits<mqb::sdk::offer_store<"memory", store_config, store>, R"({"in_memory":true})">);

@@ -7,6 +7,7 @@
 #include <mqb/support.h>
 #include <mqb/sdk.hpp>
 #include <mqb/sdk/stamp_verdict.hpp>
+#include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
 namespace mqb::unique_id {
@@ -82,5 +83,6 @@ constexpr mqb_support support{sizeof(mqb_support), MQB_GIVES_STAMPS, 0, 0};
 }  // namespace mqb::unique_id
 
 MQB_PLUGIN("unique_id", MQB_SDK_VERSION, "Apache-2.0",
-           mqb::sdk::offer_middleware<"unique_id", mqb::unique_id::config, mqb::unique_id::consumer, mqb::sdk::none>,
+           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"unique_id", mqb::unique_id::config, mqb::unique_id::consumer, mqb::sdk::none>,
+                                 R"({"id_option":"id"})">,
            mqb::sdk::offer_table<"mqb.support.unique_id", mqb::unique_id::support>);

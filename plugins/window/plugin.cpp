@@ -2,6 +2,7 @@
 #include "consumer.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
 // The ABI lets a middleware implement connect, but the SDK's table for middlewares leaves it out.
@@ -14,4 +15,8 @@ struct mqb::sdk::detail::edge_of<mqb::windowing::consumer> : consumer_middleware
     }();
 };
 
-MQB_PLUGIN("window", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>);
+constexpr mqb::sdk::fixed_text step_traits =
+    R"({"holds_windows":true,"in_memory":{"if":{"in_memory":true}},"replay_options":{"on_drain":"keep"}})";
+
+MQB_PLUGIN("window", MQB_SDK_VERSION, "Apache-2.0",
+           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>, step_traits>);

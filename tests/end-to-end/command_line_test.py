@@ -1,5 +1,6 @@
 """The words of the command line: exit codes, helps, and what check says of bad files."""
 import json
+import shutil
 import subprocess
 
 import bridge
@@ -32,6 +33,17 @@ class CommandLine(bridge.Case):
                 done = self.bridge(*words, "--help")
                 self.assertEqual(done.returncode, 0, done.stderr)
                 self.assertRegex(done.stdout, "(?i)example")
+
+    def test_a_host_without_the_conformance_program_names_it(self):
+        host = shutil.copy(bridge.BINARY, self.folder)
+        done = subprocess.run([host, "conformance", "--list"], capture_output=True, text=True, check=False)
+        self.assertEqual((done.returncode, done.stdout, done.stderr.count("\n")), (1, "", 1))
+        self.assertIn(f"does not include the conformance suite; cannot start {self.folder}/mqbridge-conformance", done.stderr)
+
+    def test_describe_shows_the_traits_that_a_plugin_declares(self):
+        schema = json.loads(self.bridge("describe", "stream_buffer", "--json").stdout)["schema"]
+        self.assertEqual(schema["x-mqb-traits"]["channel_option"], "topic")
+        self.assertIn("topic", schema["properties"])
 
     def test_version(self):
         self.assertRegex(self.bridge("--version").stdout, r"^mqbridge \d+\.\d+\.\d+ ")

@@ -40,8 +40,8 @@ constexpr mqb_factory with_schema(mqb_factory factory, mqb_text schema) {
 // An argument of MQB_PLUGIN in place of `Offer`. `Traits` is a JSON object.
 template <class Offer, fixed_text Traits>
 struct with_traits {
-    static constexpr mqb_factory factory =
-        detail::with_schema(Offer::factory, {detail::schema_with_traits<Offer, Traits>.data(), detail::schema_with_traits<Offer, Traits>.size()});
+    static constexpr mqb_factory factory = detail::with_schema(
+        Offer::factory, {detail::schema_with_traits<Offer, Traits>.data(), detail::schema_with_traits<Offer, Traits>.size()});
 };
 
 }  // namespace mqb::sdk
