@@ -1,6 +1,7 @@
 #include "core/expressions/date_format.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <cstdlib>
 
@@ -279,20 +280,28 @@ base::scanned_time scan_date(std::string_view text) noexcept {
     };
     if (time.fraction.size() > 9) {
         refuse("the fraction of a second has more than 9 digits", static_cast<std::size_t>(time.fraction.data() - text.data()));
-    } else if (time.is_leap_second || time.second_of_day == base::seconds_per_day) {
-        const std::size_t clock = text.find_first_of("Tt_ ", text.find_first_of("0123456789")) + 1;
-        if (time.is_leap_second)
-            refuse("expected a second from 00 to 59", text.find("60", clock + 4));
-        else
-            refuse("expected an hour from 00 to 23", clock);
+    } else if (time.second_of_day == base::seconds_per_day && !time.is_leap_second) {
+        refuse("expected an hour from 00 to 23", text.find_first_of("Tt_ ", text.find_first_of("0123456789")) + 1);
     }
     return time;
 }
 
-std::string date_fault_note(std::string_view text) {
+value invalid_date_of(std::string_view text, zone z) noexcept {
     const base::scanned_time time = scan_date(text);
-    return time || time.position == 0 ? std::string{} : " (" + time.fault() + ')';
+    const bool has_note = !time && time.position != 0 && time.position <= INT32_MAX;
+    if (!has_note) return value::of(value::moment{0, z, 0, false}, false);
+    return value::of(value::moment{std::bit_cast<std::int64_t>(time.problem), z, static_cast<std::int32_t>(time.position), false}, false);
 }
+
+std::string date_fault_note(const value::moment& invalid) {
+    if (invalid.nanoseconds == 0) return {};
+    base::scanned_time time;
+    time.problem = std::bit_cast<const char*>(invalid.time);
+    time.position = static_cast<std::size_t>(invalid.nanoseconds);
+    return " (" + time.fault() + ')';
+}
+
+std::string date_fault_note(std::string_view text) { return date_fault_note(invalid_date_of(text, nullptr).date); }
 
 date_directive take_directive(std::string_view& format) noexcept {
     const auto take = [&format] {

@@ -31,10 +31,13 @@ struct parsed_date {
     bool fits_format = false;                // the problem is in what the text means
 };
 
-// Reads ISO 8601 with the limits of expressions: no hour 24, no leap second, and a fraction of at most nine digits.
+// Reads ISO 8601 with the limits of expressions: no hour 24, and a fraction of at most nine digits.
 [[nodiscard]] base::scanned_time scan_date(std::string_view text) noexcept;
 // For a message: the fault that scan_date finds, in parentheses after a space. Empty if the text does not begin like a date.
 [[nodiscard]] std::string date_fault_note(std::string_view text);
+// The invalid date that `d` gives for such a text. It has no time, so its fields hold the fault for the error of whatever uses it.
+[[nodiscard]] value invalid_date_of(std::string_view text, zone z) noexcept;
+[[nodiscard]] std::string date_fault_note(const value::moment& invalid);
 
 // Why dates cannot be parsed with this format, or an empty string.
 [[nodiscard]] std::string parse_format_problem(std::string_view format);

@@ -1,5 +1,6 @@
 // Methods of dates: d(x).add(1, "month") and the like.
 #include "core/expressions/date_argument.hpp"
+#include "core/expressions/date_format.hpp"
 #include "core/expressions/date_precision.hpp"
 #include "core/expressions/library/timestamps.hpp"
 
@@ -14,7 +15,9 @@ value::moment moment_of_call(const call& c, std::size_t i) {
     if (c[i].what != kind::date)
         c.by.fail(c.at,
                   "the type " + std::string{type_name(c[i].what)} + " is not a date; d(x) converts a string or milliseconds to a date");
-    if (!c[i].flag) c.by.fail(c.at, "the date is invalid: the argument of d(x) could not be parsed; see parseDate and fromEpoch");
+    if (!c[i].flag)
+        c.by.fail(c.at, "the date is invalid: the argument of d(x) could not be parsed" + date_fault_note(c[i].date) +
+                            "; see parseDate and fromEpoch");
     return c[i].date;
 }
 value::moment self(const call& c) { return moment_of_call(c, 0); }

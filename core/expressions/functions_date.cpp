@@ -72,13 +72,9 @@ value d(const call& c) {
     }
     const std::string_view text = text_argument(c, 0);
     const auto at = text == "now" ? std::optional{now()} : read_date(text, z);
-    if (!at) {
-        const std::string note = date_fault_note(text);
-        if (!note.empty()) c.by.warn_once(c.at, "d(x) gave an invalid date" + note);
-    } else if (has_digits_beyond_milliseconds(text)) {
-        c.by.warn_once(c.at, "d(x) cut a time to milliseconds; parseDate(x) keeps nanoseconds");
-    }
-    return value::of(value::moment{at.value_or(0), z, 0, false}, at.has_value());
+    if (!at) return invalid_date_of(text, z);
+    if (has_digits_beyond_milliseconds(text)) c.by.warn_once(c.at, "d(x) cut a time to milliseconds; parseDate(x) keeps nanoseconds");
+    return value::of(value::moment{*at, z, 0, false});
 }
 
 // What the functions without `d` work with: a text, seconds since 1970, or a date.
@@ -94,7 +90,8 @@ value::moment moment_argument(const call& c) {
     }
     if (!at)
         c.by.fail(c.at, "\"" + c.by.described(c.at) +
-                            "\" takes a date such as \"2026-01-31\" or \"2026-01-31T10:00:00Z\", or seconds since 1970" + (c[0].is_text() ? date_fault_note(c.by.text_of(c[0])) : ""));
+                            "\" takes a date such as \"2026-01-31\" or \"2026-01-31T10:00:00Z\", or seconds since 1970" +
+                            (c[0].is_text() ? date_fault_note(c.by.text_of(c[0])) : ""));
     return {*at, nullptr, 0, false};
 }
 

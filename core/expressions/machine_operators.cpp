@@ -155,7 +155,7 @@ bool machine::are_equal(const node& at, const value& a, const value& b) {
 int machine::order(const node& at, const value& a, const value& b) {
     if (a.is_number() && b.is_number()) return expressions::compare(number_of(at, a), number_of(at, b));
     if (a.what == kind::date && b.what == kind::date) {
-        if (!a.flag || !b.flag) fail(at, "an invalid date cannot be compared");
+        if (!a.flag || !b.flag) fail(at, "an invalid date cannot be compared" + date_fault_note(a.flag ? b.date : a.date));
         if (a.date.time == b.date.time) return (a.date.nanoseconds > b.date.nanoseconds) - (a.date.nanoseconds < b.date.nanoseconds);
         return (a.date.time > b.date.time) - (a.date.time < b.date.time);
     }

@@ -1,3 +1,4 @@
+#include "core/expressions/date_format.hpp"
 #include "core/expressions/date_precision.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/machine.hpp"
@@ -75,7 +76,8 @@ void machine::cannot_be_written(std::string why) const { fail(code_.nodes[code_.
 
 std::string machine::date_form(const value& date) const {
     if (!date.flag)
-        cannot_be_written("a date in the result is invalid: the argument of d(x) could not be parsed; see parseDate and fromEpoch");
+        cannot_be_written("a date in the result is invalid: the argument of d(x) could not be parsed" + date_fault_note(date.date) +
+                          "; see parseDate and fromEpoch");
     return date_text(date.date);
 }
 

@@ -102,6 +102,20 @@ class Cases(OracleTest):
         self.gives('parseDate("2026-10-25 02:30 CET", "%F %R %Z", "Europe/Berlin")', '"2026-10-25T02:30:00+01:00"')
         self.gives('parseDate("1880-01-01", "%F", "Europe/Berlin")', '"1879-12-31T23:06:32Z"')
 
+    def test_d_and_parse_date_read_the_same_forms(self):
+        forms = ["2026-03-01T10:00:00Z", "2026-03-01 10:00:00+00", "2026-03-01T10:00Z", "2026-03-01 10:00:00 +0000", "2026-03-01t10:00:00z"]
+        for text in [*forms, "2026-03-01T09:59:60Z", "20260301T100000Z", "2026-3-1 11:00:00,000 +01"]:
+            for function in ("d", "parseDate"):
+                self.gives(f"{function}(x)", '"2026-03-01T10:00:00Z"', f'{{"x":"{text}"}}')
+        for text in ("2026-03-01T24:00:00Z", "10000-01-01"):
+            self.gives("[d(x).isValid(), try(parseDate(x), null)]", "[false,null]", f'{{"x":"{text}"}}')
+        self.gives('parseDate("2026-10-25 02:30 CET", "rfc3339", "Europe/Berlin")', '"2026-10-25T02:30:00+01:00"')
+        self.gives('parseDate("2026/03/01", ["rfc3339", "%Y/%d/%m"])', '"2026-01-03T00:00:00Z"')
+
+    def test_an_impossible_day_is_refused_with_its_position(self):
+        for expression in ("parseDate(x)", 'parseDate(x, ["%FT%TZ", "%F %T"])', "date(x)", "d(x)", "d(x).year()", "d(x) < now()"):
+            self.fails(expression, "no such day at character 9", '{"x":"2026-02-30T10:00:00Z"}')
+
     def test_wrong_literals_fail_at_load(self):
         for expression, reason in {
             'parseDate(x, "Europe/Berlin")': "third argument",

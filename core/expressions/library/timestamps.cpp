@@ -150,7 +150,8 @@ value date_from_text(const call& c) {
         if (!problem.empty()) c.by.fail(c.at, problem);
         const parsed_date result = parse_date(source, pattern, z, choice);
         // With slashes, the order of month and day varies, so a format with directives takes precedence.
-        const bool is_guess = pattern.find('%') == std::string_view::npos && pattern != "rfc2822" && source.find('/') != std::string_view::npos;
+        const bool is_guess =
+            pattern.find('%') == std::string_view::npos && pattern != "rfc2822" && source.find('/') != std::string_view::npos;
         if (result.problem.empty() && !is_guess) return value::of(result.date);
         if (result.problem.empty()) guess = result.date;
         if (progress(result) >= progress(furthest)) furthest = result;
