@@ -1,13 +1,15 @@
-# The target `product`: what a user runs, which is the program and every plugin, without tests.
+# The target `product`: what a user runs, which is the programs and every plugin, without tests.
 include_guard(GLOBAL)
 
 add_custom_target(product)
-if(TARGET mqbridge)
-    add_dependencies(product mqbridge)
-endif()
+foreach(target IN ITEMS mqbridge mqbridge-conformance)
+    if(TARGET ${target})
+        add_dependencies(product ${target})
+    endif()
+endforeach()
 # Everything that `cmake --install` needs.
 add_custom_target(installable)
-foreach(target IN ITEMS product manual mqb_embedding)
+foreach(target IN ITEMS product manual mqb_engine mqb_expressions mqb_builtins mqb_embedding)
     if(TARGET ${target})
         add_dependencies(installable ${target})
     endif()

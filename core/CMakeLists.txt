@@ -1,5 +1,7 @@
 # core: the rules of delivery over two interfaces, consumer and publisher. Knows no plugin interface, no file, no protocol.
-add_library(mqb_core STATIC
+
+# engine: messages, the ledger, reconnection and routes. A route joins sends with the publisher of `buffer`.
+add_library(mqb_engine STATIC
     call.cpp
     departed_senders.cpp
     mailbox.cpp
@@ -12,6 +14,44 @@ add_library(mqb_core STATIC
     source_lag.cpp
     status.cpp
     timers.cpp
+    ledger/endpoint_dead_letters.cpp
+    ledger/ledger.cpp
+    ledger/ledger_accept.cpp
+    ledger/ledger_again.cpp
+    ledger/ledger_batch.cpp
+    ledger/ledger_dead.cpp
+    ledger/ledger_departures.cpp
+    ledger/ledger_lanes.cpp
+    ledger/ledger_settle.cpp
+    limits/chain_probes.cpp
+    limits/limit_meter.cpp
+    middlewares/buffer/buffer_publisher.cpp
+    reconnect/connection.cpp
+    reconnect/reconnecting_consumer.cpp
+    reconnect/reconnecting_publisher.cpp
+    reconnect/reconnecting_store.cpp
+    route/component_traits.cpp
+    route/crossing_publisher.cpp
+    route/keyed_queue.cpp
+    route/leaf_gate.cpp
+    route/nested_chain.cpp
+    route/operator_requests.cpp
+    route/outage_log.cpp
+    route/route_chain.cpp
+    route/route_flow.cpp
+    route/route_lifecycle.cpp
+    route/route_shutdown.cpp
+    route/route_status.cpp
+    route/route_worker.cpp
+    route/stamp_roles.cpp
+    route/state_path.cpp
+    text/encoding.cpp
+    text/near_match.cpp
+    text/readable.cpp)
+target_link_libraries(mqb_engine PRIVATE Boost::json OpenSSL::Crypto)
+
+# expressions: the expression language and templates.
+add_library(mqb_expressions STATIC
     expressions/date_format.cpp
     expressions/date_methods.cpp
     expressions/date_precision.cpp
@@ -68,6 +108,15 @@ add_library(mqb_core STATIC
     expressions/repeated_keys.cpp
     expressions/text_case.cpp
     expressions/time_zones.cpp
+    templates/expression_token.cpp
+    templates/renderer.cpp
+    templates/template_parser.cpp
+    templates/text_forms.cpp
+    templates/text_template.cpp)
+target_link_libraries(mqb_expressions PUBLIC mqb_engine PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz OpenSSL::Crypto)
+
+# builtins: the middlewares, handlers and structural endpoints that need no plugin.
+add_library(mqb_builtins STATIC
     handlers/function_errand.cpp
     handlers/function_publisher.cpp
     handlers/handled_send.cpp
@@ -78,23 +127,11 @@ add_library(mqb_core STATIC
     handlers/kind_dispatch.cpp
     handlers/typed_handlers.cpp
     handlers/whole_answers.cpp
-    ledger/endpoint_dead_letters.cpp
-    ledger/ledger.cpp
-    ledger/ledger_accept.cpp
-    ledger/ledger_again.cpp
-    ledger/ledger_batch.cpp
-    ledger/ledger_dead.cpp
-    ledger/ledger_departures.cpp
-    ledger/ledger_lanes.cpp
-    ledger/ledger_settle.cpp
-    limits/chain_probes.cpp
-    limits/limit_meter.cpp
     middlewares/absent_fields/absent_field_watch.cpp
     middlewares/absent_fields/field_search.cpp
     middlewares/absent_fields/watched_fields.cpp
     middlewares/buffer/buffer.cpp
     middlewares/buffer/buffer_consumer.cpp
-    middlewares/buffer/buffer_publisher.cpp
     middlewares/buffer/merged_batch.cpp
     middlewares/builtin.cpp
     middlewares/cookie_jar/cookie_jar.cpp
@@ -138,21 +175,6 @@ add_library(mqb_core STATIC
     middlewares/transform/transform_mapping.cpp
     middlewares/transform/transform_metadata.cpp
     middlewares/transform/transform_schema.cpp
-    reconnect/connection.cpp
-    reconnect/reconnecting_consumer.cpp
-    reconnect/reconnecting_publisher.cpp
-    reconnect/reconnecting_store.cpp
-    route/crossing_publisher.cpp
-    route/keyed_queue.cpp
-    route/leaf_gate.cpp
-    route/nested_chain.cpp
-    route/outage_log.cpp
-    route/route_chain.cpp
-    route/route_flow.cpp
-    route/route_lifecycle.cpp
-    route/route_worker.cpp
-    route/stamp_roles.cpp
-    route/state_path.cpp
     stateful/aggregate.cpp
     stateful/aggregate_fields.cpp
     stateful/aggregate_stage.cpp
@@ -188,23 +210,24 @@ add_library(mqb_core STATIC
     structural/static.cpp
     structural/switch.cpp
     structural/switch_choice.cpp
-    structural/switch_publisher.cpp
-    templates/expression_token.cpp
-    templates/renderer.cpp
-    templates/template_parser.cpp
-    templates/text_forms.cpp
-    templates/text_template.cpp
-    text/encoding.cpp
-    text/near_match.cpp
-    text/readable.cpp)
-add_library(mqb::core ALIAS mqb_core)
-target_compile_features(mqb_core PUBLIC cxx_std_20)
-target_include_directories(mqb_core PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/mqbridge>)
-target_link_libraries(mqb_core PUBLIC mqb::asio PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz OpenSSL::Crypto)
-set_target_properties(mqb_core PROPERTIES EXPORT_NAME core)
+    structural/switch_publisher.cpp)
+target_link_libraries(mqb_builtins PUBLIC mqb_expressions PRIVATE Boost::json simdjson::simdjson)
+
+# One archive with the objects of all three, as every release has installed it.
+add_library(mqb_core STATIC $<TARGET_OBJECTS:mqb_engine> $<TARGET_OBJECTS:mqb_expressions> $<TARGET_OBJECTS:mqb_builtins>)
+set_target_properties(mqb_core PROPERTIES LINKER_LANGUAGE CXX)
+target_link_libraries(mqb_core PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz OpenSSL::Crypto)
+
+foreach(name IN ITEMS engine expressions builtins core)
+    add_library(mqb::${name} ALIAS mqb_${name})
+    target_compile_features(mqb_${name} PUBLIC cxx_std_20)
+    target_include_directories(mqb_${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/mqbridge>)
+    target_link_libraries(mqb_${name} PUBLIC mqb::asio mqb::base)
+endforeach()
 # tests/chaos links an object of its own in the place of this one.
 set_source_files_properties(ledger/ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+mqb_add_test(core_engine LABEL unit SOURCES engine_test.cpp route/route_shutdown_test.cpp LIBS "$<LINK_LIBRARY:WHOLE_ARCHIVE,mqb::engine>" TIMEOUT 30)
 mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/keyed_queue_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_test.cpp LIBS mqb::core TIMEOUT 30)
