@@ -28,8 +28,15 @@ function(mqb_share_pch name)
     endforeach()
 endfunction()
 
-mqb_share_pch(mqb_pch_host HEADERS ${mqb_standard_headers} ${mqb_boost_headers} LIBS mqb::asio Boost::json
-    TARGETS mqb_core mqb_loading mqb_state mqb_config mqb_running mqb_host mqb_embedding)
+set(mqb_host_headers ${mqb_standard_headers} ${mqb_boost_headers})
+set(mqb_host_libraries mqb::asio Boost::json)
+# Half of the units parse simdjson. In other builds it stays out, so that nothing hides a use of it in the engine.
+if(MQB_QUICK_START)
+    list(APPEND mqb_host_headers <simdjson.h>)
+    list(APPEND mqb_host_libraries simdjson::simdjson)
+endif()
+mqb_share_pch(mqb_pch_host HEADERS ${mqb_host_headers} LIBS ${mqb_host_libraries}
+    TARGETS mqb_engine mqb_expressions mqb_builtins mqb_loading mqb_state mqb_config mqb_running mqb_host mqb_embedding)
 
 # The targets in and below a directory that compile C++ against the SDK for a plugin, which is why they hide their symbols.
 function(mqb_plugin_side_targets directory result)
@@ -71,7 +78,7 @@ if(MQB_BUILD_TESTS)
     set(plugin_side "")
     foreach(program IN LISTS programs)
         get_target_property(libraries ${program} LINK_LIBRARIES)
-        if(libraries MATCHES "mqb(::|_)(core|loading|state|config|host|embedding|shapes|scripted)")
+        if(libraries MATCHES "mqb(::|_)(core|engine|loading|state|config|host|embedding|shapes|scripted)")
             list(APPEND host_side ${program})
         else()
             list(APPEND plugin_side ${program})

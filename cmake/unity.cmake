@@ -21,7 +21,13 @@ function(mqb_unite_target target folder)
     if(count LESS 2)
         return()
     endif()
-    execute_process(COMMAND "${mqb_python}" -IS "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/unity.py" "${PROJECT_BINARY_DIR}/unity/${target}" ${united}
+    # Renaming shows in symbols, so it is kept to where a further unit costs most: the libraries of core and the host, and the quick start.
+    set(conflicts keep)
+    if(MQB_QUICK_START OR target MATCHES "^mqb_(engine|expressions|builtins|loading|state|config|host)$")
+        set(conflicts rename)
+    endif()
+    execute_process(COMMAND "${mqb_python}" -IS "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/unity.py" ${mqb_unit_lines} ${conflicts}
+        "${PROJECT_BINARY_DIR}/unity/${target}" ${united}
         OUTPUT_VARIABLE units COMMAND_ERROR_IS_FATAL ANY)
     set_property(TARGET ${target} PROPERTY SOURCES ${units} ${others})
     # GCC takes a source that is included for a header, in which an unnamed namespace would be a mistake.

@@ -35,12 +35,14 @@ void add_builtin(CustomMiddlewareFactory& middlewares) {
     middlewares.add("buffer", std::make_shared<buffer_factory>());
     middlewares.add("metrics", std::make_shared<metrics_factory>());
     middlewares.add("random_panic", std::make_shared<random_panic_factory>());
-    middlewares.add("cookie_jar", std::make_shared<cookie_jar_factory>());
     middlewares.add("timeout", std::make_shared<timeout_factory>());
+#ifndef MQB_QUICK_START
+    middlewares.add("cookie_jar", std::make_shared<cookie_jar_factory>());
     middlewares.add("aggregate", std::make_shared<aggregate_factory>());
     middlewares.add("deduplication", std::make_shared<deduplication_factory>());
     middlewares.add("lookup", std::make_shared<lookup_factory>());
     middlewares.add("weak_join", std::make_shared<weak_join_factory>());
+#endif
 }
 
 }  // namespace mqb::core

@@ -84,7 +84,8 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
         out.input_flags = input->top.flags & ~gives_stamps;
     // The loader asks an instance to take its role if its input gives stamps. Destinations of dead letters have no role.
     if (parts.uses_stamps && handles_stamps(d, nested, parts.middlewares)) out.input_flags |= gives_stamps;
-    if (parts.uses_stamps && d.on_error == error_policy::stop && !has_dlq(d.output, parts.middlewares)) out.input_flags |= redelivers_refused;
+    if (parts.uses_stamps && d.on_error == error_policy::stop && !has_dlq(d.output, parts.middlewares))
+        out.input_flags |= redelivers_refused;
     // The counters belong to one running route and outlive its instances, so their address identifies it.
     if (d.requires_exactly_once) out.transaction = reinterpret_cast<std::uintptr_t>(&parts.counters);
     return out;

@@ -559,7 +559,7 @@ void running_route::let_go(flight& f) {
 // cannot be finished, it may be lost, and the route says so.
 
 namespace {
-constexpr std::uint64_t first_pause_ns = 50'000'000, longest_pause_ns = 1'000'000'000;
+constexpr std::uint64_t first_flush_pause_ns = 50'000'000, longest_flush_pause_ns = 1'000'000'000;
 }
 
 void running_route::set_up_flush(flushing& f, publisher& to, const char* path) {
@@ -574,7 +574,8 @@ void running_route::set_up_flush(flushing& f, publisher& to, const char* path) {
 
 // Whoever holds messages back ends that now: nothing more comes for the time being.
 bool running_route::is_flushing() const noexcept {
-    return input_ended_ || waits_for_empty_ || shutdown_->is_stopping() || paused_ || (input_->book->leaf_is_at_end() && links_.batches_read_ahead == 0);
+    return input_ended_ || waits_for_empty_ || shutdown_->is_stopping() || paused_ ||
+           (input_->book->leaf_is_at_end() && links_.batches_read_ahead == 0);
 }
 
 bool running_route::is_flush_pending() const noexcept {
@@ -608,7 +609,7 @@ boost::asio::awaitable<void> running_route::finish(std::vector<flushing*> all) {
         return f->holds && f->answer != status::bad_config && f->answer != status::rejected && can_answer(*f);
     };
     for (flushing* f : all) f->answer = status::pending;
-    backoff pauses{first_pause_ns, longest_pause_ns};
+    backoff pauses{first_flush_pause_ns, longest_flush_pause_ns};
     while (!shutdown_->is_late() && std::ranges::any_of(all, is_unfinished)) {
         for (flushing* f : all)
             if (is_unfinished(f)) flush(*f);

@@ -199,7 +199,8 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
         (void)connecting.release();  // the plugin may still complete it
         co_return false;
     }
-    if (connecting->answer == status::ok || connecting->answer == status::unsupported) co_return !shutdown_->has_failed() && !shutdown_->is_stopping();
+    if (connecting->answer == status::ok || connecting->answer == status::unsupported)
+        co_return !shutdown_->has_failed() && !shutdown_->is_stopping();
     if (!shutdown_->is_stopping()) {
         const auto text = connecting->texts.best(whole_call);
         fail(path + ": " + (text.empty() ? "cannot connect: " + std::string{to_text(connecting->answer)} : std::string{text}));
@@ -354,7 +355,7 @@ namespace {
 
 constexpr std::uint64_t first_making_pause_ns = 100'000'000;
 
-std::uint64_t nanoseconds(std::chrono::milliseconds time) {
+std::uint64_t in_nanoseconds(std::chrono::milliseconds time) {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
 }
 
@@ -374,7 +375,7 @@ chain_parts running_route::parts(const route_definition& of) {
 boost::asio::awaitable<bool> running_route::make_chains() {
     if (definition_.startup_timeout) {
         startup_.pending = true;
-        clock_.wait_until(later(clock_.now_steady(), nanoseconds(*definition_.startup_timeout)), startup_);
+        clock_.wait_until(later(clock_.now_steady(), in_nanoseconds(*definition_.startup_timeout)), startup_);
     }
     bool made = co_await make_the_output();
     if (made) made = co_await make_dead_letters();
@@ -414,7 +415,7 @@ boost::asio::awaitable<bool> running_route::close_half_made(Chain chain) {
 // Again and again, with growing pauses, unless the configuration is wrong or the route is to stop.
 template <class Chain, class Make>
 boost::asio::awaitable<bool> running_route::make_until_it_works(std::optional<Chain>& into, Make make) {
-    backoff pauses{first_making_pause_ns, nanoseconds(definition_.reconnect_interval)};
+    backoff pauses{first_making_pause_ns, in_nanoseconds(definition_.reconnect_interval)};
     while (!into) {
         auto making = make();
         auto made = co_await std::move(making);
@@ -460,7 +461,7 @@ boost::asio::awaitable<bool> running_route::make_dead_letters() {
         co_return true;
     }
     dead_definition_ = {{"", *wanted.endpoint}};
-    backoff pauses{first_making_pause_ns, nanoseconds(definition_.reconnect_interval)};
+    backoff pauses{first_making_pause_ns, in_nanoseconds(definition_.reconnect_interval)};
     const auto nested = nested_of(parts(definition_), "dead_letters", dead_definition_);
     while (!dead_target_) {
         auto making = nested->make_publisher("");
@@ -532,7 +533,7 @@ void running_route::set_up() {
 boost::asio::awaitable<bool> running_route::make_workers() {
     if (!definition_.has_workers()) co_return true;
     gate_.emplace(probes_.front()->output(), output_->leaf_promises, box_);
-    backoff pauses{first_making_pause_ns, nanoseconds(definition_.reconnect_interval)};
+    backoff pauses{first_making_pause_ns, in_nanoseconds(definition_.reconnect_interval)};
     for (route_slot& s : slots_) {
         publisher& door = gate_->add_door();
         chain_probes& probes = *probes_.emplace_back(std::make_unique<chain_probes>(*meter_, meter_->add_worker()));

@@ -292,8 +292,8 @@ private:
     std::uint32_t quiet_errors_ = 0;  // receives in a row that failed
     route_timer poll_;                // until the input is asked again
     route_timer startup_;             // until everything has to be connected
-    last_word last_word_;     // to the output; with connect_only to either end
-    control_call stop_word_;  // to an input that is emptied
+    last_word last_word_;             // to the output; with connect_only to either end
+    control_call stop_word_;          // to an input that is emptied
     bool paused_ = false;
     std::string pause_cause_;
     std::string lost_cause_;  // of a connection

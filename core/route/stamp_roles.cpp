@@ -39,7 +39,8 @@ bool uses_stamps(const route_definition& route, const CustomEndpointFactory& end
            !joins_transaction(route.output, route.input.type, endpoints);
 }
 
-route_definition effective_definition(route_definition route, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares) {
+route_definition effective_definition(route_definition route, const CustomEndpointFactory& endpoints,
+                                      const CustomMiddlewareFactory& middlewares) {
     if (uses_stamps(route, endpoints, middlewares)) route.requires_exactly_once = false;
     return route;
 }

@@ -17,10 +17,12 @@ inline constexpr std::uint32_t commits_stamps = 262144;
                                  const CustomEndpointFactory& endpoints);
 
 // Whether the route requires exactly-once delivery and either declares ids or has endpoints that cannot share a transaction.
-[[nodiscard]] bool uses_stamps(const route_definition& route, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares);
+[[nodiscard]] bool uses_stamps(const route_definition& route, const CustomEndpointFactory& endpoints,
+                               const CustomMiddlewareFactory& middlewares);
 
 // The definition by which a route orders and retries its sends. With stamps, it is that of an at-least-once route.
-[[nodiscard]] route_definition effective_definition(route_definition route, const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& middlewares);
+[[nodiscard]] route_definition effective_definition(route_definition route, const CustomEndpointFactory& endpoints,
+                                                    const CustomMiddlewareFactory& middlewares);
 
 // The outermost middleware that makes stamps of its own. Null: they come from the endpoint.
 [[nodiscard]] const middleware_definition* stamping_middleware(const endpoint_definition& input,

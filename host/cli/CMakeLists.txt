@@ -47,6 +47,7 @@ add_library(mqb_host STATIC
     commands/mistyped.cpp
     commands/new_plugin.cpp
     commands/new_route.cpp
+    commands/omitted_commands.cpp
     commands/outline.cpp
     commands/pause.cpp
     commands/plugins.cpp
@@ -120,7 +121,7 @@ if(TARGET mqbridge-conformance)
 endif()
 
 # Man pages and completion scripts: the program writes them from its own options.
-if(NOT CMAKE_CROSSCOMPILING)
+if(NOT CMAKE_CROSSCOMPILING AND NOT MQB_QUICK_START)
     set(manual "${PROJECT_BINARY_DIR}/manual")
     add_custom_command(OUTPUT "${manual}/made"
         COMMAND "${CMAKE_COMMAND}" -E rm -rf "${manual}"
@@ -139,4 +140,4 @@ mqb_add_test(host_copy_test LABEL unit LIBS mqb_host SOURCES commands/copy_progr
 mqb_add_test(host_admin_test LABEL unit LIBS mqb_host SOURCES admin/server_test.cpp ../state/state_test.cpp)
 mqb_add_test(host_dlq_test LABEL unit LIBS mqb_host SOURCES commands/dlq_test.cpp ../state/state_test.cpp)
 mqb_add_test(host_logs_test LABEL unit LIBS mqb_host SOURCES logs/line_logger_test.cpp ../runtime/scrubber_test.cpp)
-mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES routes/report_test.cpp routes/supervisor_test.cpp ../runtime/thread_pool_test.cpp)
+mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES routes/replay_test.cpp routes/report_test.cpp routes/supervisor_test.cpp ../runtime/thread_pool_test.cpp)

@@ -12,8 +12,8 @@
 #include "host/loading/describe.hpp"
 #include "host/runtime/scrubber.hpp"
 
-#include <mqb/base/text.hpp>
 #include <mqb/status.h>
+#include <mqb/base/text.hpp>
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -168,7 +168,8 @@ int run_conformance(int count, char** arguments) {
         error.assign(errno, std::generic_category());
     }
     const bool is_missing = error == std::errc::no_such_file_or_directory;
-    std::cerr << fmt::format("conformance: {}cannot start {}: {}\n", is_missing ? "this build does not include the conformance suite; " : "", program, error.message());
+    std::cerr << fmt::format("conformance: {}cannot start {}: {}\n",
+                             is_missing ? "this build does not include the conformance suite; " : "", program, error.message());
     return exit_failed;
 }
 

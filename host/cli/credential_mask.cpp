@@ -31,7 +31,8 @@ std::string masked_query(std::string_view query) {
 }
 
 std::string masked_value(std::string_view key, std::string_view value) {
-    if (key.starts_with(caller_credential_prefix) || base::is_credential_name(key, base::credential_use::shown)) return std::string{credential_mask};
+    if (key.starts_with(caller_credential_prefix) || base::is_credential_name(key, base::credential_use::shown))
+        return std::string{credential_mask};
     if (key.ends_with("query")) return masked_query(value);
     const std::string_view before_query = value.substr(0, value.find('?'));
     const bool is_url = before_query.starts_with('/') || before_query.find("://") != std::string_view::npos;

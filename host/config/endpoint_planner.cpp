@@ -288,7 +288,8 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
     const auto factory = find(types_.stores, what, types_.broken_stores, types_.missing_stores, "store", &type_names::stores);
     if (!factory) return {};
     const bool needs_durable_store = !given.why_durable.empty();
-    if (needs_durable_store && core::store_traits({what.type, "{}", {}, {}, {}}, *factory).in_memory) to_.error(given.at, given.path, given.why_durable);
+    if (needs_durable_store && core::store_traits({what.type, "{}", {}, {}, {}}, *factory).in_memory)
+        to_.error(given.at, given.path, given.why_durable);
     std::string table = given.default_table;
     if (table.empty()) {
         const int number = ++stores_[given.store];
@@ -379,7 +380,8 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return out;
     }
     warn_of_content(what, out, to_);
-    if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters) warn_of_filter(*what.config, where, *input_, to_);
+    if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters)
+        warn_of_filter(*what.config, where, *input_, to_);
     warn_of_options(what.config ? *what.config : node{}, **schema, where, {accepts_loss_, is_exclusive_, input_ ? &*input_ : nullptr}, to_);
     if (what.config && is_enabled_ && !route_.empty()) add_process_resources(*what.config, **schema, where, route_, resources_);
     if (what.config && where.side == core::publisher_side)

@@ -105,6 +105,8 @@ private:
 
 }  // namespace
 
-void warn_of_missing_fields(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types, findings& to) { field_flow{steps, types}.warn(to); }
+void warn_of_missing_fields(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types, findings& to) {
+    field_flow{steps, types}.warn(to);
+}
 
 }  // namespace mqb::config

@@ -21,5 +21,4 @@ namespace mqb::config {
 // Why a text is no name of a file or of another thing outside: a U+0000 in it would cut it short there. Empty: it is one.
 [[nodiscard]] std::string fault_in_name(std::string_view text);
 
-
 }  // namespace mqb::config

@@ -26,9 +26,7 @@ void assign_route_steps(const std::vector<typed_config>& steps, const core::Cust
         const std::uint32_t sides = sides_in_route(types.find(step->type).get());
         const std::string difference = core::step_traits(step->type, types).sides_differ;
         if (!difference.empty()) {
-            to.error(step->at, step->path,
-                     '"' + step->type + "\" " + difference +
-                         "; move it to the steps of the input or of the output");
+            to.error(step->at, step->path, '"' + step->type + "\" " + difference + "; move it to the steps of the input or of the output");
         } else if (on_output.empty() && (sides & core::consumer_side) != 0) {
             on_input.push_back(*step);
         } else if (on_output.empty() || (sides & core::publisher_side) != 0) {
@@ -53,7 +51,8 @@ void warn_of_dlq_below_retry(const std::vector<typed_config>& steps, const core:
     if (has_own_retry || (!dlq->is_step && !retry->is_step)) return;
     to.warning(dlq->at, dlq->path,
                "does not get the messages for which " + retry->path +
-                   " has used up its attempts, because a step handles only the failures of the steps below it; move " + dlq->type + " above " + retry->type);
+                   " has used up its attempts, because a step handles only the failures of the steps below it; move " + dlq->type +
+                   " above " + retry->type);
 }
 
 }  // namespace mqb::config

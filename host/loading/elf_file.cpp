@@ -12,8 +12,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <string_view>
 #include <span>
+#include <string_view>
 #include <vector>
 
 namespace mqb::loading {

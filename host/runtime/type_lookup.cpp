@@ -21,6 +21,12 @@ namespace {
 
 using reasons = std::map<std::string, std::string>;
 
+#ifdef MQB_QUICK_START
+constexpr const char* build_note = "; the quick start's build has few components, and ./dev run FILE builds those that a file uses";
+#else
+constexpr const char* build_note = "";
+#endif
+
 // A name that nothing offers is an error of the file; one that something offers and cannot give fails its routes alone.
 template <class Factory, class Find>
 void look_up_one(const std::string& name, core::factory_registry<Factory>& known, reasons& missing, reasons& broken, Find find) {
@@ -29,7 +35,7 @@ void look_up_one(const std::string& name, core::factory_registry<Factory>& known
         known.add(name, *found);
     } else {
         const loading::lookup_failure& failed = found.error();
-        (failed.why == loading::lookup_failure::reason::not_offered ? missing : broken).emplace(name, failed.text);
+        (failed.why == loading::lookup_failure::reason::not_offered ? missing : broken).emplace(name, failed.text + build_note);
     }
 }
 
@@ -70,6 +76,7 @@ loading::plugin_catalogue open_catalogue(const plugin_options& options) {
 
 void add_built_in(config::known_types& to) {
     to.endpoints.add("null", std::make_shared<core::null_factory>());
+#ifndef MQB_QUICK_START
     to.endpoints.add("static", std::make_shared<core::static_factory>());
     to.endpoints.add("fanout", std::make_shared<core::fanout_factory>());
     to.endpoints.add("reader", std::make_shared<core::reader_factory>());
@@ -77,6 +84,7 @@ void add_built_in(config::known_types& to) {
     to.endpoints.add("response", std::make_shared<core::response_factory>());
     to.endpoints.add("sequence", std::make_shared<core::sequence_factory>(std::make_shared<state::phase_mark_files>()));
     to.endpoints.add("switch", std::make_shared<core::switch_factory>());
+#endif
     core::add_builtin(to.middlewares);
 }
 

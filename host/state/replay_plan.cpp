@@ -111,7 +111,8 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
 std::string replay_name(const std::string& route) { return route + " (replay)"; }
 
 core::route_definition replay_of(const core::route_definition& route, letter_filter which,
-                                 std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints) {
+                                 std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares,
+                                 core::CustomEndpointFactory& endpoints) {
     const std::string type = "dead letters of " + route.name;  // cannot collide with a plugin's names, which have no spaces
     endpoints.add(type, std::move(source));
     which.route = route.name;

@@ -52,6 +52,7 @@ private:
 // Adds `source` to `endpoints` as the input type of the replay. The replay ends after each record has been read once. A record
 // that fails again stays in the store with one more attempt.
 [[nodiscard]] core::route_definition replay_of(const core::route_definition& route, letter_filter which,
-                                               std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints);
+                                               std::shared_ptr<dead_letter_source_factory> source,
+                                               const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints);
 
 }  // namespace mqb::state

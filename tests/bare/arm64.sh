@@ -23,7 +23,7 @@ for requirement in $(wanted_packages run file | grep -e '-dev$'); do
   packages+=("$(available_choice "$name:arm64" || echo "$name")") # some header-only libraries have no architecture
 done
 apt-get install -yqq --no-install-recommends "${packages[@]}" >/dev/null
-cmake --preset quick -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CROSSCOMPILING_EMULATOR=qemu-aarch64-static \
+cmake --preset quick -DMQB_QUICK_START=OFF -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CROSSCOMPILING_EMULATOR=qemu-aarch64-static \
   -DCMAKE_C_COMPILER=aarch64-linux-gnu-gcc -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ >/dev/null
 cmake --build --preset quick
 cmake --install build/quick/plugins/file --prefix /tmp/installed >/dev/null # runs the indexer under qemu

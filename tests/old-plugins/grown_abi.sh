@@ -17,7 +17,7 @@ appended=$(cat plugin-api/include/mqb/*.h | grep -c 'uint64_t appended;')
 ((appended == ${#growable[@]})) || { echo "grown-abi: $appended of ${#growable[@]} structs were extended" >&2 && exit 1; }
 
 # Initialisers that do not name the new field are expected here, so warnings are off.
-cmake --preset quick -DMQB_PLUGINS= -DCMAKE_C_FLAGS=-w -DCMAKE_CXX_FLAGS=-w >/dev/null
+cmake --preset quick -DMQB_QUICK_START=OFF -DMQB_PLUGINS= -DCMAKE_C_FLAGS=-w -DCMAKE_CXX_FLAGS=-w >/dev/null
 cmake --build --preset quick >build.log || { cat build.log && exit 1; }
 
 MQB_BINARY=$work/build/quick/bin/mqbridge MQB_TEST_BUILD=$work/build/quick MQB_TEST_PLUGINS=$tree/build/release/plugins \

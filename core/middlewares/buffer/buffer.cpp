@@ -13,7 +13,7 @@ struct setting {
     std::uint64_t max_delay_ns = 0;
 };
 
-result<setting> read(std::string_view config) {
+result<setting> read_buffer_setting(std::string_view config) {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
     const auto count = fields->number("max_messages"), ms = fields->number("max_delay_ms");
@@ -23,7 +23,7 @@ result<setting> read(std::string_view config) {
 }
 
 result<setting> read_for_input(std::string_view config, const promises& inner) {
-    const auto all = read(config);
+    const auto all = read_buffer_setting(config);
     if (!all) return all;
     if (all->max_delay_ns == 0) return failure{status::bad_config, "max_delay_ms: must be greater than 0 on an input"};
     if (!inner.has(promises::emptied_at_stop))
@@ -49,7 +49,7 @@ std::string_view buffer_factory::schema() const noexcept {
 
 // One send at a time is below, in order; as many as one likes are above.
 result<promises> buffer_factory::promise(std::string_view config, side which, promises inner) const {
-    const auto all = which == consumer_side ? read_for_input(config, inner) : read(config);
+    const auto all = which == consumer_side ? read_for_input(config, inner) : read_buffer_setting(config);
     if (!all) return all.error();
     if (which == consumer_side) return inner;
     inner.flags |= promises::concurrent;
@@ -67,7 +67,7 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> buffer_factory::wrap(i
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> buffer_factory::wrap(instance_context context, std::string config,
                                                                                 publisher& inner) {
-    const auto all = read(config);
+    const auto all = read_buffer_setting(config);
     if (!all) co_return all.error();
     const buffer_publisher::limits most{all->max_messages, all->max_delay_ns};
     const bool keeps_retry_order = context.inner.has(promises::ordered_retry);

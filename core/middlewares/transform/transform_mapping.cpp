@@ -14,7 +14,7 @@ namespace {
 
 using expressions::json_document;
 
-failure mistake(std::string text) { return {status::bad_config, std::move(text)}; }
+failure mapping_error(std::string text) { return {status::bad_config, std::move(text)}; }
 
 constexpr std::size_t deepest = json_document::deepest;
 // Of a document that is made; the one that it is made of is not bounded here.
@@ -38,13 +38,13 @@ std::optional<std::vector<std::string>> names_of(std::string_view key) {
 result<transform_mapping::field> transform_mapping::read_field(const json_view& what) {
     field out;
     const auto path = what.is_object() ? what.find("path") : std::optional<json_view>{what};
-    if (!path || !path->is_text()) return mistake("needs a path");
+    if (!path || !path->is_text()) return mapping_error("needs a path");
     if (const auto standard = what.find("default")) out.standard = standard->json();
     const auto required = what.find("required");
     out.is_required = required && required->is_true();
     out.path = path->text();
     std::string_view rest = out.path;
-    const auto broken = [&](const std::string& why) { return mistake('"' + out.path + "\" is not a valid path: " + why); };
+    const auto broken = [&](const std::string& why) { return mapping_error('"' + out.path + "\" is not a valid path: " + why); };
     if (rest == "$") return out;
     if (rest.starts_with("$."))
         rest.remove_prefix(2);
@@ -83,16 +83,17 @@ result<transform_mapping> transform_mapping::read(const json_view& fields) {
     branch top;
     for (const auto& [key, what] : fields.members()) {
         auto made = read_field(what);
-        if (!made) return mistake("mapping: \"" + key + "\": " + made.error().text);
+        if (!made) return mapping_error("mapping: \"" + key + "\": " + made.error().text);
         const auto names = names_of(key);
-        if (!names || names->size() > deepest) return mistake("mapping: \"" + key + "\" is not a valid key: use names separated by dots");
+        if (!names || names->size() > deepest)
+            return mapping_error("mapping: \"" + key + "\" is not a valid key: use names separated by dots");
         branch* at = &top;
         for (const std::string& name : *names) {
-            if (at->field >= 0) return mistake("mapping: \"" + key + "\" is nested in another key that already has a value");
+            if (at->field >= 0) return mapping_error("mapping: \"" + key + "\" is nested in another key that already has a value");
             at = &at->members[name];
         }
         if (at->field >= 0 || !at->members.empty())
-            return mistake("mapping: \"" + key + "\" is already an object, because another key is nested in it");
+            return mapping_error("mapping: \"" + key + "\" is already an object, because another key is nested in it");
         at->field = static_cast<int>(out.fields_.size());
         out.fields_.push_back(std::move(*made));
     }

@@ -17,7 +17,7 @@ using expressions::json_document;
 using expressions::kind;
 using expressions::value;
 
-failure mistake(const std::string& where, const std::string& why) { return {status::bad_config, where + ": " + why}; }
+failure schema_error(const std::string& where, const std::string& why) { return {status::bad_config, where + ": " + why}; }
 
 constexpr std::array<std::pair<const char*, std::uint32_t>, 7> type_names{
     {{"null", 1}, {"boolean", 2}, {"integer", 4}, {"number", 8}, {"string", 16}, {"array", 32}, {"object", 64}}};
@@ -65,7 +65,7 @@ result<std::uint32_t> transform_schema::read_types(const json_view& all, const s
     };
     const auto names = type->is_list() ? type->elements() : std::vector<json_view>{*type};
     if (names.empty() || !std::ranges::all_of(names, add))
-        return mistake(where + ".type", "must be one of null, boolean, integer, number, string, array and object, or a list of them");
+        return schema_error(where + ".type", "must be one of null, boolean, integer, number, string, array and object, or a list of them");
     const auto nullable = all.find("nullable");
     if (nullable && nullable->is_true()) types |= is_null;
     return types;
@@ -75,13 +75,13 @@ result<std::shared_ptr<const transform_schema::rule>> transform_schema::read_rul
                                                                                   options how) {
     if (all.is_true()) return std::shared_ptr<const rule>{};  // takes anything, as {} does
     if (!all.is_object() && how.is_validated) return std::shared_ptr<const rule>{};
-    if (!all.is_object()) return mistake(where, "must be a JSON object; other forms of a schema need validate: true");
+    if (!all.is_object()) return schema_error(where, "must be a JSON object; other forms of a schema need validate: true");
     auto out = std::make_shared<rule>();
     const auto types = read_types(all, where);
     if (!types) return types.error();
     out->types = *types;
     if (const auto properties = all.find("properties")) {
-        if (!properties->is_object()) return mistake(where + ".properties", "must be a JSON object");
+        if (!properties->is_object()) return schema_error(where + ".properties", "must be a JSON object");
         for (const auto& [name, what] : properties->members()) {
             auto inner = read_rule(what, where + ".properties." + name, how);
             if (!inner) return inner.error();
@@ -91,9 +91,9 @@ result<std::shared_ptr<const transform_schema::rule>> transform_schema::read_rul
         }
     }
     if (const auto required = all.find("required")) {
-        if (!required->is_list()) return mistake(where + ".required", "must be a list of names");
+        if (!required->is_list()) return schema_error(where + ".required", "must be a list of names");
         for (const json_view& name : required->elements()) {
-            if (!name.is_text()) return mistake(where + ".required", "must be a list of names");
+            if (!name.is_text()) return schema_error(where + ".required", "must be a list of names");
             const std::string wanted = name.text();
             auto at = std::ranges::find(out->properties, wanted, &property::name);
             if (at == out->properties.end()) at = out->properties.insert(at, property{wanted, nullptr, {}, false});
@@ -109,12 +109,13 @@ result<std::shared_ptr<const transform_schema::rule>> transform_schema::read_rul
         out->items = std::move(*inner);
     }
     if (const auto choices = all.find("enum")) {
-        if (!choices->is_list() || choices->elements().empty()) return mistake(where + ".enum", "must be a list of one or more values");
+        if (!choices->is_list() || choices->elements().empty())
+            return schema_error(where + ".enum", "must be a list of one or more values");
         out->choices_text = choices->json();
         for (const json_view& v : choices->elements()) {
             auto& made = out->choices.emplace_back(std::make_unique<choice>());
             made->text = v.json();
-            if (!made->document.read(made->text).empty()) return mistake(where + ".enum", "contains a value that cannot be parsed");
+            if (!made->document.read(made->text).empty()) return schema_error(where + ".enum", "contains a value that cannot be parsed");
         }
     }
     const auto media = all.find("contentMediaType");

@@ -16,7 +16,8 @@ config::node_ptr stage_options(const std::string& text) {
     return config::read_document("options.json", text, ignored);
 }
 
-void note_dropped_fields(const core::middleware_definition& middleware, const core::CustomMiddlewareFactory& types, std::vector<std::string>& notes) {
+void note_dropped_fields(const core::middleware_definition& middleware, const core::CustomMiddlewareFactory& types,
+                         std::vector<std::string>& notes) {
     const config::typed_config step{middleware.type, {}, stage_options(middleware.config), middleware.path};
     for (const config::field_effect& effect : config::field_effects_of(step, core::step_traits(middleware, types))) {
         if (effect.rest == config::field_effect::others::removed)

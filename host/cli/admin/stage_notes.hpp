@@ -12,6 +12,7 @@ namespace mqb::host::admin {
 
 using stage_notes = std::map<std::string, std::vector<std::string>>;  // by the path of the stage
 
-[[nodiscard]] stage_notes notes_of_stages(const core::route_definition& route, const core::CustomMiddlewareFactory& types, const scrubber& clean);
+[[nodiscard]] stage_notes notes_of_stages(const core::route_definition& route, const core::CustomMiddlewareFactory& types,
+                                          const scrubber& clean);
 
 }  // namespace mqb::host::admin

@@ -112,7 +112,8 @@ std::vector<config::planned_route> plan_of(loaded_routes& loaded, const replay_o
         } else if (!at->broken.empty()) {
             one.cause = at->broken;
         } else {
-            planned_replay planned = plan_replay(at->definition, options_for(one, how), false, kept, loaded.types.middlewares, loaded.types.endpoints);
+            planned_replay planned =
+                plan_replay(at->definition, options_for(one, how), false, kept, loaded.types.middlewares, loaded.types.endpoints);
             one.screen = std::move(planned.screen);
             out.push_back({std::move(planned.definition), true, {}, {}});
         }

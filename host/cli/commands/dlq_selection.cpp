@@ -50,7 +50,8 @@ core::result<state::letter_filter> read_selection(const letter_selection& which,
     const auto moment = [&](const char* option, const std::string& text, std::optional<std::uint64_t>& to) {
         return text.empty() || (to = read_moment(text, now_ns))
                    ? std::string{}
-                   : std::string{option} + ' ' + text + ": must be an age or a time, such as 2h, 7d or 2026-01-31T12:00:00Z" + base::time_fault_note(text);
+                   : std::string{option} + ' ' + text + ": must be an age or a time, such as 2h, 7d or 2026-01-31T12:00:00Z" +
+                         base::time_fault_note(text);
     };
     std::string wrong = moment("--since", which.since, out.since);
     if (wrong.empty()) wrong = moment("--until", which.until, out.until);

@@ -115,8 +115,8 @@ public:
           watchdog_({[this] { pool_.add_thread(); }, [this] { pool_.retire_thread(); },
                      [this](std::string_view, std::string_view cause) { update([&] { status_.blocked = cause; }); }}) {
         if (order.replay) {
-            planned_replay planned =
-                plan_replay(order.route, order.replay->options, order.replay->is_route_running, kept_, types_.middlewares, types_.endpoints);
+            planned_replay planned = plan_replay(order.route, order.replay->options, order.replay->is_route_running, kept_,
+                                                 types_.middlewares, types_.endpoints);
             order.route = std::move(planned.definition);
             order.route.borrows_output = order.replay->borrows_output;
             screen_ = std::move(planned.screen);

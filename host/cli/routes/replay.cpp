@@ -14,7 +14,8 @@ bool has_lonely_part(const std::vector<core::nested_definition>& all, const core
 
 }  // namespace
 
-planned_replay plan_replay(const core::route_definition& route, replay_options options, bool is_route_running, const host_state& kept, const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints) {
+planned_replay plan_replay(const core::route_definition& route, replay_options options, bool is_route_running, const host_state& kept,
+                           const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints) {
     planned_replay out;
     state::letter_screen admits;
     if (options.mode == replay_mode::checked) {

@@ -41,7 +41,8 @@ struct planned_replay {
 
 // Adds the replay's input type to `endpoints`. `is_route_running`: the original route runs in this process.
 [[nodiscard]] planned_replay plan_replay(const core::route_definition& route, replay_options options, bool is_route_running,
-                                         const host_state& kept, const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints);
+                                         const host_state& kept, const core::CustomMiddlewareFactory& middlewares,
+                                         core::CustomEndpointFactory& endpoints);
 // Adds the number of skipped records to the report, and the reasons to its cause. `screen` may be null.
 void add_skipped(const replay_screen* screen, route_report& report);
 

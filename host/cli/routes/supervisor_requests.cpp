@@ -164,8 +164,8 @@ result<void> supervisor::replay(const std::string& route, replay_options options
     made.endpoints = of.types->endpoints;
     const bool is_running = of.route && !of.has_ended;
     if (of.plan.isolated) made.order = replay_order{options, is_running || of.leases != nullptr};
-    planned_replay planned =
-        plan_replay(of.plan.definition, std::move(options), is_running || of.leases != nullptr, *kept_, of.types->middlewares, made.endpoints);
+    planned_replay planned = plan_replay(of.plan.definition, std::move(options), is_running || of.leases != nullptr, *kept_,
+                                         of.types->middlewares, made.endpoints);
     made.plan.definition = std::move(planned.definition);
     made.screen = std::move(planned.screen);
     made.replays = &of;

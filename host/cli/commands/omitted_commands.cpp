@@ -1,0 +1,37 @@
+// Takes the place of the commands that the quick start's build leaves out (cmake/quick_start.cmake).
+#ifdef MQB_QUICK_START
+
+#include "host/cli/commands/checkpoint.hpp"
+#include "host/cli/commands/commands.hpp"
+#include "host/cli/commands/completion.hpp"
+#include "host/cli/commands/live_commands.hpp"
+#include "host/cli/commands/route_tools.hpp"
+#include "host/cli/commands/schema.hpp"
+
+#include <iostream>
+
+namespace mqb::host {
+
+namespace {
+
+int refuse_omitted_command() {
+    std::cerr << "mqbridge: the quick start's build does not include this command; ./dev install builds the whole program\n";
+    return exit_failed;
+}
+
+}  // namespace
+
+int explain(const outline_options& /*options*/) { return refuse_omitted_command(); }
+int graph(const outline_options& /*options*/) { return refuse_omitted_command(); }
+int new_route(const new_route_options& /*options*/) { return refuse_omitted_command(); }
+int print_completion(const completion_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
+int print_schema(const schema_options& /*options*/) { return refuse_omitted_command(); }
+int run_checkpoint_command(const checkpoint_options& /*options*/) { return refuse_omitted_command(); }
+int run_tests(const test_options& /*options*/) { return refuse_omitted_command(); }
+int tap(const tap_options& /*options*/) { return refuse_omitted_command(); }
+int top(const top_options& /*options*/) { return refuse_omitted_command(); }
+int write_manual(const manual_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
+
+}  // namespace mqb::host
+
+#endif
