@@ -77,7 +77,7 @@ class Sequence(bridge.Case):
         self.files(a=["a"], b=["b"])
         self.write("routes.yaml", ROUTE % ("", ", ".join(FILE % f"{n}.txt" for n in "ab"), MARKED % (self.folder / "later" / "marks.json")))
         running = self.start("run", "routes.yaml")
-        running.wait_for("cannot save the checkpoint before switching to the next endpoint: .*marks.json.new: cannot be created: No such file or directory")
+        running.wait_for("cannot save the checkpoint before switching to the next endpoint: .*marks.json: cannot be written: No such file or directory")
         self.assertEqual(self.out(), ["a"])
         (self.folder / "later").mkdir()
         self.assertEqual(running.end(), 0, running.text)
