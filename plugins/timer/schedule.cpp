@@ -1,5 +1,7 @@
 #include "schedule.hpp"
 
+#include <mqb/base/time_scanner.hpp>
+
 #include <date/tz.h>
 
 #include <charconv>
@@ -28,14 +30,12 @@ std::string instant_text(instant time) {
 }
 
 instant parse_instant(const std::string& text) {
-    std::tm fields{};
-    if (const char* const rest = strptime(text.c_str(), whole_seconds_format, &fields)) {
-        unsigned milliseconds = 0;
-        if (*rest == '.') (void)std::from_chars(rest + 1, text.data() + text.size(), milliseconds);
-        const instant time{timegm(&fields) * 1s + milliseconds * 1ms};
-        if (time >= instant{} && instant_text(time) == text) return time;
+    const base::scanned_time scanned = base::scan_time(text);
+    if (scanned && scanned.days >= 0 && scanned.days <= base::days_of({9999, 12, 31})) {
+        const instant time{scanned.utc_seconds() * 1s + scanned.fraction_ticks(3) * 1ms};
+        if (instant_text(time) == text) return time;
     }
-    throw std::runtime_error("expected a time in UTC, such as 2026-01-31T10:00:00Z");
+    throw std::runtime_error("expected a time in UTC, such as 2026-01-31T10:00:00Z" + base::time_fault_note(text));
 }
 
 schedule::schedule(const cron& expression, const std::string& zone) : cron_(expression) {
