@@ -251,6 +251,15 @@ parsed_date resolve_fields(const date_fields& fields, zone z, dst_choice choice)
     return resolve_local_time(local, fields, z, choice);
 }
 
+// Whether the last hyphen follows a date or a bare hour, as in 2026-03-01-10:30 and 2026-03-01 10-15.
+bool has_ambiguous_offset(std::string_view text) {
+    const std::string_view local = text.substr(0, text.rfind('-'));
+    const base::scanned_time time = base::scan_time(local);
+    if (local.size() == text.size() || !time) return false;
+    return !time.has_clock || local.find_last_of("Tt_ ") == local.size() - 3;
+}
+
+// It refuses what another format could read differently, because a list of formats or `try` takes the first that fits.
 parsed_date parse_iso8601(std::string_view text, zone z, dst_choice choice) {
     date_fields fields;
     base::scanned_time time = scan_date(text);
@@ -263,6 +272,10 @@ parsed_date parse_iso8601(std::string_view text, zone z, dst_choice choice) {
         }
     }
     if (!time) return {.problem = time.problem, .offset = time.position, .fits_format = time.problem == no_such_day};
+    if (const std::size_t slash = text.find('/'); slash != std::string_view::npos)
+        return {.problem = "a date with slashes needs a format such as %Y/%m/%d", .offset = slash};
+    if (time.offset.value_or(0) < 0 && has_ambiguous_offset(text))
+        return {.problem = "an offset needs a time with minutes before it", .offset = text.rfind('-')};
     fields.nanosecond = static_cast<int>(time.nanoseconds());
     const bool is_far_out = std::abs(time.local_seconds()) > 2 * end_of_moments / 1000;  // beyond any time zone's rules
     if (time.offset || is_far_out) return date_at_second(time.utc_seconds(), fields, z);

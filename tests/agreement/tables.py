@@ -66,7 +66,7 @@ TIMESTAMPS = [
     time("2024-03-01T15:30:00+05:30", TEN),
     time("2024-02-29T23:00:00-1100", TEN),
     time("2024-03-01 10:53:28+00:53:28", TEN),
-    time("2024/03/01 10:00:00Z", TEN),
+    time("2024/03/01 10:00:00Z", TEN, Difference("parseDate", Refused(), "Its caller can give a format with the day before the month.")),
     time("2024-3-1T10:0:0Z", TEN),
     time("20240301T100000Z", TEN),
     time("2024-02-29T24:00:00-10:00", TEN, Difference("d parseDate", Refused(), "isValid is released, and is false for the hour 24.")),

@@ -111,6 +111,9 @@ class Cases(OracleTest):
             self.gives("[d(x).isValid(), try(parseDate(x), null)]", "[false,null]", f'{{"x":"{text}"}}')
         self.gives('parseDate("2026-10-25 02:30 CET", "rfc3339", "Europe/Berlin")', '"2026-10-25T02:30:00+01:00"')
         self.gives('parseDate("2026/03/01", ["rfc3339", "%Y/%d/%m"])', '"2026-01-03T00:00:00Z"')
+        self.gives('try(parseDate("2026/03/01"), parseDate("2026/03/01", "%Y/%d/%m"))', '"2026-01-03T00:00:00Z"')
+        self.gives('parseDate("2026-03-01 10-15", ["rfc3339", "%F %H-%M"])', '"2026-03-01T10:15:00Z"')
+        self.gives('parseDate("2026-03-01-10:30", ["rfc3339", "%F-%H:%M"])', '"2026-03-01T10:30:00Z"')
 
     def test_an_impossible_day_is_refused_with_its_position(self):
         for expression in ("parseDate(x)", 'parseDate(x, ["%FT%TZ", "%F %T"])', "date(x)", "d(x)", "d(x).year()", "d(x) < now()"):

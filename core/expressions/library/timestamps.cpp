@@ -142,21 +142,15 @@ value date_from_text(const call& c) {
     const dst_choice choice = c.size() > 3 ? choice_named(checked_text(c, 3, choice_problem)).value() : dst_choice::compatible;
     const std::span<const value> formats = c[1].is_list() ? c.by.elements_of(c.at, c[1]) : c.arguments.subspan(1, 1);
     parsed_date furthest{.problem = "the list of formats is empty", .offset = 0};
-    std::optional<value::moment> guess;
     for (const value& candidate : formats) {
         const std::string_view pattern = candidate.is_text() ? c.by.text_of(candidate) : "";
         c.by.spend(c.at, steps_per_date + source.size() + pattern.size());
         const std::string problem = parse_format_problem(pattern);
         if (!problem.empty()) c.by.fail(c.at, problem);
         const parsed_date result = parse_date(source, pattern, z, choice);
-        // With slashes, the order of month and day varies, so a format with directives takes precedence.
-        const bool is_guess =
-            pattern.find('%') == std::string_view::npos && pattern != "rfc2822" && source.find('/') != std::string_view::npos;
-        if (result.problem.empty() && !is_guess) return value::of(result.date);
-        if (result.problem.empty()) guess = result.date;
+        if (result.problem.empty()) return value::of(result.date);
         if (progress(result) >= progress(furthest)) furthest = result;
     }
-    if (guess) return value::of(*guess);
     reject_subject(c, "is not a date: " + explanation(furthest));
 }
 

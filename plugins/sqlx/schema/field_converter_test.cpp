@@ -66,6 +66,7 @@ TEST_CASE("30 February is refused with its position") {
                                      conversion{mariadb_dialect(), "date"}, conversion{mariadb_dialect(), "datetime"}}) {
         CHECK(column.of("2026-02-30") == " cannot store \"2026-02-30\": the calendar has no such day at character 9");
         CHECK(column.of("2100-02-29T10:00:00.5Z").ends_with(": the calendar has no such day at character 9"));
+        CHECK(calendar_fault("0005-02-29 10:00:00 CET BC").empty());
     }
     const conversion american{.language = sqlite_dialect(), .column_type = "date", .date_order = "mdy"};
     CHECK(american.of("2/29/24") == "2024-02-29");

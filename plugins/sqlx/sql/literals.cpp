@@ -33,6 +33,11 @@ bool survives_as(const base::decimal_digits& number) {
     return prints_the_same() || prints_the_same(static_cast<int>(number.size() - 1));
 }
 
+bool is_before_common_era(std::string_view text) noexcept {
+    const std::string_view trimmed = base::trim(text, literal_blanks);
+    return trimmed.size() > 2 && base::equals_ignoring_case(trimmed.substr(trimmed.size() - 2), "BC");
+}
+
 }  // namespace
 
 std::optional<base::decimal_digits> parse_decimal(std::string_view text) {
@@ -64,8 +69,7 @@ std::optional<base::scanned_time> parse_time(std::string_view text) {
     constexpr std::int64_t first_day = base::days_of({0, 1, 1}), last_day = base::days_of({9999, 12, 31});
     const base::scanned_time time = scan_sql_time(text);
     if (!time || time.days < first_day || time.days > last_day || (time.offset && !time.has_clock)) return {};
-    const std::string_view trimmed = base::trim(text, literal_blanks);
-    if (base::equals_ignoring_case(trimmed.substr(trimmed.size() - 2), "BC")) return {};
+    if (is_before_common_era(text)) return {};
     return time;
 }
 
@@ -78,7 +82,8 @@ std::string utc_text(const base::scanned_time& time) {
 
 std::string calendar_fault(std::string_view text) {
     const base::scanned_time time = base::scan_time(text);
-    return !time && time.problem == missing_day ? time.fault() : "";
+    // The scanner stops at the name of a zone, and would look up the day in the wrong era.
+    return !time && time.problem == missing_day && !is_before_common_era(text) ? time.fault() : "";
 }
 
 std::int64_t fraction_digits(std::string_view text) noexcept {
