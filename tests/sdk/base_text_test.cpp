@@ -65,6 +65,7 @@ TEST_CASE("each use of credential names has its own set") {
     CHECK(uses_of("sig") == "y-y-");
     CHECK(uses_of("key") == "--y-");
     CHECK(uses_of("sslPasswordFile") == "---y");
+    CHECK(uses_of("group_assignment") == "----");
     CHECK(uses_of("routing_key") == "----");
     CHECK(uses_of("") == "----");
 }
@@ -93,4 +94,14 @@ TEST_CASE("temporary and replaced files leave nothing else in their directory") 
     CHECK(base::replace_file(directory + "/taken", "x") == EISDIR);
     CHECK(base::replace_file(directory + "/absent/file", "x") == ENOENT);
     CHECK(fs::remove_all(directory) == 3);
+}
+
+TEST_CASE("a fallback variable for the temporary directory counts only if it names one") {
+    const std::string before = base::temporary_directory();
+    ::unsetenv("TMPDIR");
+    ::setenv("TMP", "/does/not/exist", 1);
+    ::setenv("TEMP", "/", 1);
+    CHECK(base::temporary_directory() == "/");
+    ::setenv("TMPDIR", before.c_str(), 1);
+    CHECK(base::temporary_directory() == before);
 }

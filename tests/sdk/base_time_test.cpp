@@ -54,6 +54,7 @@ TEST_CASE("a fault is reported with its position") {
     CHECK(in_utc("2026-03-01T10:00:00.Z") == "expected the digits of a fraction at character 21");
     CHECK(in_utc("2026-03-01T10:00:00+24:00") == "expected an offset such as Z or +01:00 at character 21");
     CHECK(in_utc("2026-03-01-10") == "expected an offset such as Z or +01:00 at character 14");
+    CHECK(in_utc("2026-03-01_10-15") == "expected a colon and the minutes at character 14");
     CHECK(in_utc("2026-03-01T10:00:00 CET") == "unexpected text at character 21");
     CHECK(in_utc(std::string("2026-03-01\0", 11)) == "unexpected text at character 11");
     CHECK(base::time_fault_note("2026-02-30") == " (the calendar has no such day at character 9)");

@@ -10,7 +10,7 @@ enum class credential_use : unsigned {
     // Headers and query parameters that HTTP endpoints keep from messages. A false match loses data such as `page_token`, and the
     // identities of saved positions depend on the result, so this set is narrow and fixed. `_` counts as `-`.
     forwarded = 1,
-    // Metadata that is shown to an operator. A false match only hides a value. Here and below, `-` and `_` are ignored.
+    // Metadata that is shown to an operator. A false match only hides a value. Here and in the next use, `-` and `_` are ignored.
     shown = 2,
     // Query parameters in such metadata, where short names such as `key` are credentials too.
     shown_parameter = 4,
@@ -74,9 +74,10 @@ inline constexpr credential_word credential_words[] = {
     {"pwd", part, imported},
     {"secret", part, imported},
     {"token", part, imported},
-    {"api-key", part, imported},
+    {"apikey", part, imported},
+    {"api_key", part, imported},
     {"credential", part, imported},
-    {"auth-mechanism-properties", part, imported},
+    {"authmechanismproperties", part, imported},
 };
 
 // It runs for each header of each request, so it compares in place.
@@ -108,11 +109,12 @@ inline std::string without_separators(std::string_view name) {
 inline bool is_credential_name(std::string_view name, credential_use use) {
     using namespace credential_table;
     if (use == credential_use::forwarded) return is_forwarded_credential(name);
-    const std::string letters = without_separators(name);
+    const auto fold = use == credential_use::imported ? lower_case : without_separators;
+    const std::string letters = fold(name);
     if (use != credential_use::imported && letters.ends_with("resumetoken")) return false;  // a position, which an operator needs
     for (const credential_word& word : credential_words) {
         if ((word.uses & static_cast<unsigned>(use)) == 0) continue;
-        const std::string wanted = without_separators(word.text);
+        const std::string wanted = fold(word.text);
         if (word.match == whole && letters == wanted) return true;
         if (word.match == ending && letters.ends_with(wanted)) return true;
         if (word.match == part && letters.find(wanted) != std::string::npos) return true;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -12,11 +13,14 @@
 
 namespace mqb::base {
 
-// From the environment, or /tmp.
+// TMPDIR, or else the first of TMP, TEMP and TEMPDIR that names a directory, or /tmp.
 inline std::string temporary_directory() {
-    for (const char* const variable : {"TMPDIR", "TMP", "TEMP", "TEMPDIR"}) {
+    const char* const chosen = std::getenv("TMPDIR");
+    if (chosen != nullptr && *chosen != '\0') return chosen;
+    for (const char* const variable : {"TMP", "TEMP", "TEMPDIR"}) {
         const char* const directory = std::getenv(variable);
-        if (directory != nullptr && *directory != '\0') return directory;
+        struct stat status {};
+        if (directory != nullptr && ::stat(directory, &status) == 0 && S_ISDIR(status.st_mode)) return directory;
     }
     return "/tmp";
 }

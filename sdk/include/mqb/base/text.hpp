@@ -39,9 +39,15 @@ constexpr bool equals_ignoring_case(std::string_view first, std::string_view sec
 
 // Removes `blanks` from both ends. The result borrows from the text.
 constexpr std::string_view trim(std::string_view text, std::string_view blanks = " \t\r\n") noexcept {
-    const std::size_t first = text.find_first_not_of(blanks);
-    if (first == std::string_view::npos) return text.substr(text.size());
-    return text.substr(first, text.find_last_not_of(blanks) + 1 - first);
+    // find_first_not_of would call memchr for each character.
+    const auto is_blank = [blanks](char character) {
+        for (const char blank : blanks)
+            if (character == blank) return true;
+        return false;
+    };
+    while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
+    while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
+    return text;
 }
 
 // Removes the digits at the front of the text and returns them.

@@ -8,7 +8,8 @@
 //
 // Letters can have either case. Blanks can surround the text and precede the zone and BC. Between separators, a month, day, hour,
 // minute or second can have one digit. A year before a - can have a sign and up to nine digits. An offset after a date without a
-// clock needs its colon. Each caller has its own rules for the range, the precision, a leap second and a missing offset.
+// clock needs its colon, and one after "_" needs a clock with minutes.
+// Each caller has its own rules for the range, the precision, a leap second and a missing offset.
 #pragma once
 
 #include <mqb/base/calendar.hpp>
@@ -70,7 +71,10 @@ public:
         skip_blanks();
         civil_date date;
         if (!read_date(date)) return false;
+        const std::string_view after_date(next_, end_);
         if (take_clock_separator() && !read_clock()) return false;
+        const bool is_hour_in_name = after_date.starts_with('_') && next_ - after_date.data() == 3;  // as in 2026-03-01_10-15
+        if (is_hour_in_name && (peek() == '-' || peek() == '+')) return fail(next_, "expected a colon and the minutes");
         if (!read_zone()) return false;
         skip_blanks();
         if (next_ != end_ && date.year > 0 && take_word("BC")) date.year = 1 - date.year;
