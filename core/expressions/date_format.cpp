@@ -10,7 +10,6 @@ namespace mqb::core::expressions {
 namespace {
 
 constexpr std::string_view format_mismatch = "the text does not match the format";
-constexpr std::string_view no_such_day = "the calendar has no such day";
 constexpr std::string_view upper_case_letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 // What a text says, before it is checked against the calendar.
@@ -239,7 +238,7 @@ parsed_date resolve_fields(const date_fields& fields, zone z, dst_choice choice)
     if (fields.epoch_second) return date_at_second(*fields.epoch_second, fields, z);
     const std::chrono::year_month_day civil = std::chrono::year{fields.year} / fields.month / fields.day;
     const bool lacks_leap_day = fields.year_day == 366 && !is_leap_year(fields.year);
-    if (!civil.ok() || lacks_leap_day) return {.problem = no_such_day, .offset = fields.day_position, .fits_format = true};
+    if (!civil.ok() || lacks_leap_day) return {.problem = base::no_such_day, .offset = fields.day_position, .fits_format = true};
     std::chrono::sys_days midnight = civil;
     if (fields.year_day != 0) midnight = std::chrono::sys_days{civil.year() / 1 / 1} + std::chrono::days{fields.year_day - 1};
     if (fields.weekday >= 0 && std::chrono::weekday{static_cast<unsigned>(fields.weekday)} != std::chrono::weekday{midnight})
@@ -271,7 +270,7 @@ parsed_date parse_iso8601(std::string_view text, zone z, dst_choice choice) {
             fields.abbreviation = text.substr(letters);
         }
     }
-    if (!time) return {.problem = time.problem, .offset = time.position, .fits_format = time.problem == no_such_day};
+    if (!time) return {.problem = time.problem, .offset = time.position, .fits_format = time.problem == base::no_such_day};
     if (const std::size_t slash = text.find('/'); slash != std::string_view::npos)
         return {.problem = "a date with slashes needs a format such as %Y/%m/%d", .offset = slash};
     if (time.offset.value_or(0) < 0 && has_ambiguous_offset(text))

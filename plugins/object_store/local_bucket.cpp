@@ -80,7 +80,8 @@ public:
         const std::string suffix = sdk::join('#', sdk::detail::random_bits() >> 16);
         const base::durability sync = syncs_ ? base::durability::content : base::durability::none;
         create_directory(path.parent_path());
-        if (const int error = base::replace_file(path, *content, {.suffix = suffix, .sync = sync})) fail("write", path, error);
+        if (const int error = base::replace_file(path, *content, {.suffix = suffix, .sync = sync, .is_exclusive = true}))
+            fail("write", path, error);
         sync_directory(path.parent_path());
     }
 

@@ -1,6 +1,7 @@
 #include "field_converter.hpp"
 
 #include "dialects/dialects.hpp"
+#include "sql/literals.hpp"
 
 #include <mqb/sdk/testing/host.hpp>
 

@@ -16,7 +16,6 @@ namespace mqb::sqlx {
 namespace {
 
 constexpr std::string_view literal_blanks = " \t\n\v\f\r";
-constexpr std::string_view missing_day = "the calendar has no such day";
 
 template <class Real>
 bool survives_as(const base::decimal_digits& number) {
@@ -83,7 +82,7 @@ std::string utc_text(const base::scanned_time& time) {
 std::string calendar_fault(std::string_view text) {
     const base::scanned_time time = base::scan_time(text);
     // The scanner stops at the name of a zone, and would look up the day in the wrong era.
-    return !time && time.problem == missing_day && !is_before_common_era(text) ? time.fault() : "";
+    return !time && time.problem == base::no_such_day && !is_before_common_era(text) ? time.fault() : "";
 }
 
 std::int64_t fraction_digits(std::string_view text) noexcept {
@@ -118,7 +117,7 @@ reordered_date reorder_date(std::string_view text, std::string_view order) {
     base::civil_date date{number_of('y'), number_of('m'), number_of('d')};
     if (digits_of('y').size() <= 2) date.year += date.year < 70 ? 2000 : 1900;  // as both servers do
     if (date.month < 1 || date.month > 12) return {};
-    if (!base::is_in_calendar(date)) return {{}, sdk::join(missing_day, " at character ", digits_of('d').data() - text.data() + 1)};
+    if (!base::is_in_calendar(date)) return {{}, sdk::join(base::no_such_day, " at character ", digits_of('d').data() - text.data() + 1)};
     reordered_date result;
     base::append_date(result.text, date);
     result.text += input.rest;

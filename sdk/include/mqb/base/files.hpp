@@ -68,12 +68,14 @@ struct replace_options {
     std::string_view suffix = ".new";  // of the staged file, which only one writer at a time may use
     mode_t mode = 0666;
     durability sync = durability::content;
+    bool is_exclusive = false;  // fails if the staged file exists, instead of replacing what a crash has left
 };
 
 // Writes a staged file and renames it, so that a reader sees the old content or the new one. An error leaves no staged file.
 [[nodiscard]] inline int replace_file(const std::string& path, std::string_view content, const replace_options& options = {}) {
     const std::string staged = std::string(path).append(options.suffix);
-    const int file = ::open(staged.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, options.mode);
+    const int creation = O_CREAT | (options.is_exclusive ? O_EXCL : O_TRUNC);
+    const int file = ::open(staged.c_str(), O_WRONLY | creation | O_CLOEXEC | O_NOFOLLOW, options.mode);
     if (file < 0) return errno;
     int error = write_all(file, content);
     if (error == 0 && options.sync != durability::none && ::fdatasync(file) != 0) error = errno;

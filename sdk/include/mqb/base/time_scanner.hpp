@@ -17,6 +17,9 @@
 
 namespace mqb::base {
 
+// The problem of a text that has the form of a date, such as 2026-02-30.
+inline constexpr std::string_view no_such_day = "the calendar has no such day";
+
 // It borrows from the text. After a fault, only `problem` and `position` have a meaning.
 struct scanned_time {
     std::int64_t days = 0;               // since 1970, as written
@@ -78,7 +81,7 @@ public:
         if (!read_zone()) return false;
         skip_blanks();
         if (next_ != end_ && date.year > 0 && take_word("BC")) date.year = 1 - date.year;
-        if (!is_in_calendar(date)) return fail(day_, "the calendar has no such day");
+        if (!is_in_calendar(date)) return fail(day_, no_such_day.data());
         result_.days = days_of(date);
         return read_end();
     }
