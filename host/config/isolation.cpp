@@ -26,7 +26,7 @@ std::string shared_state_obstacle(const core::endpoint_definition& endpoint, con
     for (const core::middleware_definition& step : endpoint.middlewares) {
         const std::string option = core::step_traits(step, types.middlewares).process_scope_option;
         if (!option.empty() && string_option(step.config, option))
-            return "a " + step.type + " with " + option + " cannot be shared with another process; remove " + option;
+            return ("a " + step.type + " with ").append(option).append(" cannot be shared with another process; remove ").append(option);
         for (const core::nested_definition& nested : step.nested)
             if (std::string obstacle = shared_state_obstacle(nested.endpoint, types); !obstacle.empty()) return obstacle;
     }

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import struct
 import subprocess
 import urllib.parse
@@ -240,6 +241,9 @@ class ObjectStore(samples.Case):
             self.assertEqual(self.finish(source), ["1", "2"])
 
         self.restore(write)
+        # The position holds the time at which the file's inode last changed, which no archive can restore.
+        (saved,) = re.findall(r" (\d{13}) ", (self.folder / "state/instances/orders/input/positions.json").read_text())
+        self.replace_in_state("positions.json", saved, str((self.folder / "bucket/é a").stat().st_ctime_ns // 10**6))
         self.feed(3, name="bucket/é b")
         self.assert_continues(source, "3")
 
