@@ -392,12 +392,6 @@ class Import(bridge.Case):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertRegex(done.stderr, "is a placeholder.*--header")
 
-    def test_every_kind_of_store_gets_one_table(self):
-        for url in ("index", "sqlite://a.db?durable=true", "redis://127.0.0.1:1", "postgres://127.0.0.1:1/d", "mongodb://127.0.0.1:1/d"):
-            text = self.write("routes.yaml", imported(LISTING_2_4, "--store", url).stdout.decode()).read_text()
-            done = self.bridge("check", "routes.yaml")
-            self.assertEqual((done.returncode, text.count("table=qmb") + text.count("table: qmb")), (0, 2), done.stderr)
-
     def test_encodings_and_line_endings_give_the_same_routes(self):
         text = LISTING_2_3 + LISTING_2_4
         for data in (
@@ -435,6 +429,14 @@ class Import(bridge.Case):
         ):
             done = imported(data, *options)
             self.assertEqual((done.returncode, text in done.stderr.decode()), (2, True), done.stderr)
+
+
+class Stores(bridge.Case):
+    def test_every_kind_of_store_gets_one_table(self):
+        for url in ("index", "sqlite://a.db?durable=true", "redis://127.0.0.1:1", "postgres://127.0.0.1:1/d", "mongodb://127.0.0.1:1/d"):
+            text = self.write("routes.yaml", imported(LISTING_2_4, "--store", url).stdout.decode()).read_text()
+            done = self.bridge("check", "routes.yaml")
+            self.assertEqual((done.returncode, text.count("table=qmb") + text.count("table: qmb")), (0, 2), done.stderr)
 
 
 if __name__ == "__main__":
