@@ -2,6 +2,8 @@
 
 #include "core/templates/template_parser.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <algorithm>
 #include <utility>
 
@@ -16,8 +18,8 @@ bool text_template::generates() const noexcept { return code_->generates; }
 namespace {
 
 bool has_whole_origin(std::string_view url) noexcept {
-    const std::size_t scheme_end = url.find("://");
-    return scheme_end != std::string_view::npos && url.find_first_of("/?", scheme_end + 3) != std::string_view::npos;
+    const base::url_parts parts = base::split_url(url);
+    return parts.has_scheme && !parts.target.empty();
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "host/state/metadata_entry.hpp"
 
 #include <mqb/base/credential_names.hpp>
+#include <mqb/base/url.hpp>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -35,7 +36,7 @@ std::string masked_value(std::string_view key, std::string_view value) {
         return std::string{credential_mask};
     if (key.ends_with("query")) return masked_query(value);
     const std::string_view before_query = value.substr(0, value.find('?'));
-    const bool is_url = before_query.starts_with('/') || before_query.find("://") != std::string_view::npos;
+    const bool is_url = before_query.starts_with('/') || base::has_scheme(before_query);
     if (!is_url || before_query.size() == value.size()) return std::string{value};
     return std::string{before_query} + '?' + masked_query(value.substr(before_query.size() + 1));
 }

@@ -1,5 +1,7 @@
 #include "host/config/cycles.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
@@ -23,7 +25,7 @@ std::vector<std::string> split_at(std::string_view text, char separator) {
 // Without scheme, credentials and parameters, and with one name for this machine.
 std::string plain_server(std::string url) {
     url.erase(0, url.find_first_not_of(' '));
-    if (const std::size_t scheme = url.find("://"); scheme != url.npos) url.erase(0, scheme + 3);
+    url = std::string{base::split_url(url).after_scheme};
     url.erase(std::min(url.find('?'), url.size()));
     url.erase(0, url.rfind('@') + 1);
     if (url.ends_with('/')) url.pop_back();

@@ -2,6 +2,8 @@
 
 #include "core/route/component_traits.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
@@ -44,7 +46,7 @@ void add_channels(const core::endpoint_definition& endpoint, const known_types& 
     if (!topic) return;
     const std::string scheme = traits.channel_scheme + "://";
     if (topic->starts_with(scheme)) topic->erase(0, scheme.size());
-    if (topic->find("://") != std::string::npos) return;
+    if (base::has_scheme(*topic)) return;
     const std::string name = endpoint.type + ' ' + traits.channel_option + ' ' + *topic;
     to.all.insert(name);
     if (traits.broadcasts) to.broadcast.insert(name);

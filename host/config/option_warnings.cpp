@@ -3,6 +3,8 @@
 #include "core/expressions/program.hpp"
 #include "host/config/scalar.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <fnmatch.h>
 
 #include <algorithm>
@@ -90,7 +92,7 @@ std::string warning_text(const warning_rule& rule) {
 std::string resource_name(std::string value, const schema& of) {
     std::error_code ignored;
     if (of.address == "path") return std::filesystem::weakly_canonical(std::filesystem::absolute(value, ignored), ignored);
-    if (const std::size_t scheme = value.find("://"); scheme != std::string::npos) value.erase(0, scheme + 3);
+    value = std::string{base::split_url(value).after_scheme};
     const std::size_t slash = value.find('/');
     return slash == 0 || slash == std::string::npos || value[slash - 1] == ':' ? value : value.substr(0, slash);
 }

@@ -2,6 +2,8 @@
 
 #include "host/config/uri_text.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <algorithm>
 #include <utility>
 
@@ -29,7 +31,7 @@ core::result<void> put_url(node& into, const std::string& url, const schema& aga
         put_field(into, whole, url, std::exchange(into.files, {}));
         return {};
     }
-    const auto parts = host::split_uri(url.find("://") == url.npos ? "path://" + url : url);
+    const auto parts = host::split_uri(base::has_scheme(url) ? url : "path://" + url);
     if (!parts) return parts.error();
     if (!parts->middlewares.empty()) return core::failure{core::status::bad_config, "write \"|\" as %7C in a store URL"};
     host::uri_parameters all = parts->endpoint.parameters;
@@ -51,9 +53,9 @@ typed_config read_store(const nested_value& given, findings& to) {
         const entry& only = value.entries.front();
         return {only.key, only.at, only.value, joined(given.path, only.key)};
     }
-    const std::size_t scheme = value.text.find("://");
-    const std::string type = scheme == std::string::npos ? "embedded" : value.text.substr(0, std::min(scheme, value.text.find('+')));
-    const bool is_mistyped = scheme == std::string::npos && (value.text.find(':') < value.text.find('/') || value.text.starts_with('~'));
+    const base::url_parts url = base::split_url(value.text);
+    const std::string type{url.has_scheme ? url.scheme.substr(0, url.scheme.find('+')) : "embedded"};
+    const bool is_mistyped = !url.has_scheme && (value.text.find(':') < value.text.find('/') || value.text.starts_with('~'));
     if (value.what == shape::scalar && !value.text.empty() && !type.empty() && !is_mistyped)
         return {type, given.at, given.value, given.path};
     to.error(

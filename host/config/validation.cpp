@@ -8,6 +8,7 @@
 #include "host/config/secret_file.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/base/url.hpp>
 
 #include <algorithm>
 #include <array>
@@ -158,8 +159,8 @@ std::string free_json(const node& value) {
 static bool is_opened_by_plugin(const node& value, const schema& against) {
     if (against.own_schemes.empty()) return (against.types & is_string) != 0 && value.text.starts_with("file:");
     if (value.what != shape::scalar) return false;
-    const std::size_t end = value.text.find("://");
-    return end == std::string::npos || std::ranges::count(against.own_schemes, value.text.substr(0, end)) != 0;
+    const base::url_parts url = base::split_url(value.text);
+    return !url.has_scheme || std::ranges::count(against.own_schemes, url.scheme) != 0;
 }
 
 std::string validation::check(const node& value, const schema& against, const place& where) {

@@ -1,5 +1,6 @@
 #include "sqs.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
 namespace mqb::aws {
@@ -23,7 +24,7 @@ std::unique_ptr<service> connect_service(sdk::host_ref host, const config& with,
     // The URL of a queue at AWS names the ordinary endpoint.
     const bool needs_variant = endpoints.has_variant() && !region_in_address(with).empty();
     if (!endpoint && with.queue_url && !needs_variant)
-        endpoint = with.queue_url->substr(0, with.queue_url->find("://") + 3) + authority_of(*with.queue_url);
+        endpoint = sdk::join(base::split_url(*with.queue_url).scheme, "://", authority_of(*with.queue_url));
     if (!endpoint && region.empty()) throw sdk::bad_config("the AWS region is unknown; set region or AWS_REGION");
     auto made = std::make_unique<service>(host, with, name, endpoint.value_or("https://" + endpoints.public_host(name, region)),
                                           region.empty() ? "us-east-1" : region, state);

@@ -1,6 +1,7 @@
 // Reads the URL of a bucket, a container or a directory.
 #include "bucket.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
 namespace mqb::object_store {
@@ -44,9 +45,9 @@ void read_container(std::string_view option, std::string_view authority, locatio
 }  // namespace
 
 location::location(std::string_view option, std::string_view url) {
-    const std::size_t end = url.find("://");
-    const std::string_view scheme = url.substr(0, end);
-    const std::string_view address = end == std::string_view::npos ? "" : url.substr(end + 3);
+    const base::url_parts parts = base::split_url(url);
+    const std::string_view scheme = parts.has_scheme ? parts.scheme : url;
+    const std::string_view address = parts.has_scheme ? parts.after_scheme : "";
     if (scheme == "gs" || scheme == "gcs")
         throw sdk::bad_config(option, ": ", scheme,
                               ":// is not supported yet; use s3:// with an HMAC key and endpoint_url: https://storage.googleapis.com");

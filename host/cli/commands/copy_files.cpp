@@ -72,8 +72,8 @@ file_type file_type_of(std::string path) {
 // The path of SCHEME://HOST/PATH, without parameters.
 std::string path_in_url(const std::string& uri) {
     const std::string url = uri.substr(0, plain_path_length(uri));
-    const std::size_t host = url.find("://");
-    const std::size_t path = host == std::string::npos ? host : url.find('/', host + 3);
+    const base::url_parts parts = base::split_url(url);
+    const std::size_t path = parts.has_scheme ? url.find('/', parts.origin.size()) : std::string::npos;
     return path == std::string::npos ? std::string{} : url.substr(path);
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/route/stamp_roles.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/service.h>
 
 #include <boost/json/parse.hpp>
@@ -181,7 +182,8 @@ int describe(const describe_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     config::known_types types;
     add_built_in(types);
-    const std::string scheme = options.name.substr(0, options.name.find("://"));  // tells a store from the endpoint of its name
+    const base::url_parts url = base::split_url(options.name);  // NAME:// tells a store from the endpoint of its name
+    const std::string scheme = url.has_scheme ? std::string{url.scheme} : options.name;
     look_up({{options.name}, {options.name}, {options.name}, {scheme}}, catalogue, types);
     subject found;
     std::string file;

@@ -2,6 +2,7 @@
 #include "connector.hpp"
 
 #include <mqb/base/credential_names.hpp>
+#include <mqb/base/url.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -69,8 +70,7 @@ std::string connector::url_without_secrets(std::string_view key, std::string_vie
         if (is_secret_parameter(parameter)) hide(equals + 1, std::min(end, result.size()), parameter);
     }
     // An unescaped password can contain any character, so it ends at the last `@` before the query.
-    const auto scheme_end = result.find("://");
-    const auto authority = scheme_end == std::string::npos ? 0 : scheme_end + 3;
+    const auto authority = result.size() - base::split_url(result).after_scheme.size();
     const auto query = result.find('=', result.find('?', result.find('/', authority)));
     const auto at = result.rfind('@', query);
     const auto colon = result.find(':', authority);

@@ -2,6 +2,7 @@
 
 #include "postgres.hpp"
 
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/failover.hpp>
 
 namespace mqb::sqlx {
@@ -14,9 +15,8 @@ void server_settings::check_server() const {
         return check_sqlite_url(url);
     }
     for (const std::string& one : broker::split_servers(url)) {
-        const std::string_view address = std::string_view(one).substr(0, one.find('?'));
-        if (address.find('@', address.find('/', address.find("://") + 3)) != std::string_view::npos)
-            throw sdk::bad_config("url: in a password, write / as %2F");
+        const std::string_view path = base::split_url(one).path;
+        if (path.find('@') != std::string_view::npos) throw sdk::bad_config("url: in a password, write / as %2F");
         if (dialect_of(one) != language) throw sdk::bad_config("url: all servers in a list must be of the same kind");
         language == postgres_dialect() ? check_postgres_url(one) : check_mariadb_url(one);
     }

@@ -2,13 +2,15 @@
 
 #include "catalog.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <openssl/x509.h>
 
 namespace mqb::sqlx {
 
 namespace {
 
-std::string with_libpq_scheme(const std::string& url) { return "postgresql" + url.substr(url.find("://")); }
+std::string with_libpq_scheme(const std::string& url) { return sdk::join("postgresql://", base::split_url(url).after_scheme); }
 
 // Appendix A of the PostgreSQL manual.
 sdk::status class_of_sqlstate(std::string_view code, std::string_view message) {

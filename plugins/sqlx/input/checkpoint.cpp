@@ -1,5 +1,7 @@
 #include "checkpoint.hpp"
 
+#include <mqb/base/url.hpp>
+
 namespace mqb::sqlx {
 
 namespace {
@@ -22,7 +24,7 @@ std::optional<cursor_table_address> cursor_table_of(const config& settings) {
     const std::string& text = settings.checkpoint_store->text;
     if (support::is_host_store(settings.checkpoint_store) || support::checkpoint_path_unless_name(text)) return {};
     cursor_table_address address;
-    if (text.find("://") == std::string::npos)
+    if (!base::has_scheme(text))
         address.table = text.substr(text.starts_with('/') ? 1 : 0);
     else if (text.starts_with("postgres") || text.starts_with("mysql:") || text.starts_with("mariadb:"))
         std::tie(address.url, address.table) = split_table_url(text);

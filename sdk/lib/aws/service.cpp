@@ -100,7 +100,7 @@ service::service(sdk::host_ref host, const settings& with, std::string name, con
       transport_(client_options_of(with), state.is_interrupted) {
     if (!endpoint.starts_with("https://") && (with.tls.is_on() || !endpoint.starts_with("http://")))
         throw sdk::bad_config("the URL of the service must begin with https://", with.tls.is_on() ? ", because tls is set" : " or http://");
-    origin_ = endpoint.substr(0, endpoint.find("://") + 3) + authority_of(endpoint);
+    origin_ = sdk::join(base::split_url(endpoint).scheme, "://", authority_of(endpoint));
     base_path_ = endpoint.substr(origin_.size());
     base_path_.erase(base_path_.find_last_not_of('/') + 1);
 }

@@ -134,8 +134,8 @@ node take_jdbc_connection(connector& subject) {
     const auto query_start = url.find('?');
     const auto address = url.substr(0, query_start);
     const auto query = query_start == std::string::npos ? "" : url.substr(query_start + 1);
-    const auto scheme = address.substr(0, address.find("://"));
-    const bool is_plain = address.find_first_of("@;,(=&") == std::string::npos && scheme != address;
+    const auto scheme = base::split_url(address).scheme;
+    const bool is_plain = address.find_first_of("@;,(=&") == std::string::npos;
     if (is_plain && is_any(scheme, {"jdbc:postgresql", "jdbc:mysql", "jdbc:mariadb"}))
         return server_connection(subject, address.substr(address.find(':') + 1), query);
     if (url.starts_with("${") && url.find('}') == url.size() - 1)
