@@ -51,6 +51,16 @@ TEST_CASE("W01: each Avro branch survives, also inside maps and arrays") {
     CHECK(avro_again(events, "\2\2x", R"({"id":"y"})") == "\2\2y");
 }
 
+TEST_CASE("a string with a plus sign takes the decimal branch of an Avro union only if no other fits") {
+    const std::string decimal = R"({"type":"bytes","logicalType":"decimal","precision":15})";
+    const std::string decimal_or_string = '[' + decimal + R"(,"string"])";
+    const std::string decimal_or_null = '[' + decimal + R"(,"null"])";
+    CHECK(avro_of(decimal_or_string, R"("+4930123")") == "\2\x10+4930123");
+    CHECK(avro_of(decimal_or_string, R"("49")") == "\0\2\x31"s);
+    CHECK(avro_of(decimal_or_string, R"("-49")") == "\0\2\xcf"s);
+    CHECK(avro_of(decimal_or_null, R"("+49")") == "\0\2\x31"s);
+}
+
 TEST_CASE("a nullable Avro value needs no hint") {
     std::string json;
     CHECK(avro::decode(avro::schema(schema_set{{"", R"(["null","string","long"])"}}).root(), "\4\2", json).types.empty());
