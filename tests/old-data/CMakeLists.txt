@@ -28,6 +28,11 @@ mqb_add_sample_test(amqp brokers Amqp PLUGINS amqp SHARED amqp)
 mqb_add_sample_test(mqtt brokers Mqtt PLUGINS mqtt)
 mqb_add_sample_test(nats brokers Nats PLUGINS nats)
 mqb_add_sample_test(kafka kafka Kafka PLUGINS kafka unique_id COST 30)
+mqb_add_sample_test(amqp1 sources Amqp1 PLUGINS amqp1 SHARED amqp1)
+mqb_add_sample_test(http_bulk sources HttpBulk PLUGINS http_bulk)
+mqb_add_sample_test(mongodb_tokens sources MongoDb PLUGINS mongodb)
+mqb_add_sample_test(nats_stamps sources Nats PLUGINS nats sqlx)
+mqb_add_sample_test(redis_stamps sources Redis PLUGINS redis_streams sqlx)
 
 mqb_add_python_test(e2e.old_options_host old-data/old_options_test.py ENVIRONMENT MQB_DESCRIBED=host)
 foreach(plugin IN ITEMS admin amqp amqp1 association avro aws cache clickhouse compression connect copybook dir_spool encryption etcd file grpc

@@ -4,7 +4,6 @@ import contextlib
 import json
 import re
 import shutil
-import sqlite3
 
 import binlog_servers
 import bridge
@@ -18,16 +17,7 @@ from samples import BY_ID, HERE, ONCE, through
 KEEP_IDS = "UPDATE mqb_exactly_once_ids SET expires_ms = expires_ms + 2000000000000"  # by 63 years
 
 
-class Sql(samples.Case):
-    def sqlite(self, script):
-        """Runs statements in data.db, and returns the rows of the last."""
-        *changes, query = script.split(";")
-        with contextlib.closing(sqlite3.connect(self.folder / "data.db", isolation_level=None)) as database:
-            database.executescript(";".join(changes))
-            return database.execute(query).fetchall()
-
-
-class Sqlite(Sql):
+class Sqlite(samples.Case):
     target = {"sqlx": {"url": "sqlite://data.db", "table": "t", "columns": "auto"}}  # noqa: RUF012
 
     def test_cursors(self):
@@ -118,7 +108,7 @@ class SqlServer:
         self.assertIn(ids[1], range(1, result["delivered"] + 1))
 
 
-class Postgres(SqlServer, Sql):
+class Postgres(SqlServer, samples.Case):
     kind = databases.Postgres
 
     def setUp(self):
@@ -154,7 +144,7 @@ class Postgres(SqlServer, Sql):
             path.write_text(re.sub(r"(?<!int:)\b\d+", lambda number: today.get(number[0], number[0]), path.read_text()))
 
 
-class MariaDb(SqlServer, Sql):
+class MariaDb(SqlServer, samples.Case):
     kind = binlog_servers.LoggingServer
 
     def setUp(self):

@@ -12,18 +12,11 @@ import bridge
 import samples
 import web
 from routes import file
-from samples import HERE, fnv1a, through
+from samples import HERE, fnv1a, fnv1a_64, through
 
 
 def group(path, **options):
     return file(path, mode="group_subscribe", group_id="g", **options)
-
-
-def fnv1a_64(data):
-    value = 0xCBF29CE484222325
-    for byte in data:
-        value = (value ^ byte) * 0x100000001B3 % 2**64
-    return value
 
 
 def round_time(path):

@@ -7,13 +7,13 @@ import json
 import os
 import pathlib
 import shutil
+import sqlite3
 import subprocess
 from unittest import mock
 
 import bridge
 import routes
 
-ARCHIVE = pathlib.Path(__file__).with_name("02685801.tar.gz")
 # The scratch directory as the program sees it, under a name that is the same on every machine.
 HERE = "/proc/self/cwd"
 BY_ID = {"unique_id": {"id": "${payload:id}"}}
@@ -32,7 +32,16 @@ def fnv1a(text):
     return f"{value:032x}"
 
 
+def fnv1a_64(data):
+    value = 0xCBF29CE484222325
+    for byte in data:
+        value = (value ^ byte) * 0x100000001B3 % 2**64
+    return value
+
+
 class Case(routes.Case):
+    archive = pathlib.Path(__file__).with_name("02685801.tar.gz")
+
     def restore(self, write):
         """Unpacks the files that `write` left in the scratch directory, and returns its result."""
         name = f"{type(self).__name__}.{self._testMethodName.removeprefix('test_')}"
@@ -42,7 +51,7 @@ class Case(routes.Case):
             shutil.copytree(self.folder, pathlib.Path(staging, name), ignore=transient)
             self.skipTest("wrote the sample")
         subprocess.run(
-            ["tar", "--extract", "--no-same-owner", "--strip-components=1", "--file", ARCHIVE, name], cwd=self.folder, check=True
+            ["tar", "--extract", "--no-same-owner", "--strip-components=1", "--file", self.archive, name], cwd=self.folder, check=True
         )
         return json.loads((self.folder / "result.json").read_text())
 
@@ -80,6 +89,13 @@ class Case(routes.Case):
         """Appends JSON rows, and returns an input that reads the whole file."""
         self.append((json.dumps(row, separators=(",", ":")) for row in rows), name)
         return routes.file(name)
+
+    def sqlite(self, script):
+        """Runs statements in data.db, and returns the rows of the last."""
+        *changes, query = script.split(";")
+        with contextlib.closing(sqlite3.connect(self.folder / "data.db", isolation_level=None)) as database:
+            database.executescript(";".join(changes))
+            return database.execute(query).fetchall()
 
     def query(self, *arguments):
         done = self.bridge(*arguments, "--json")

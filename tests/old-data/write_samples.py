@@ -1,6 +1,8 @@
 """Writes COMMIT.tar.gz and describe-COMMIT.json.gz with the build of a release that has all plugins and the tests' helpers. Run it once:
 
-/usr/bin/python3 tests/old-data/write_samples.py BUILD COMMIT"""
+/usr/bin/python3 tests/old-data/write_samples.py BUILD COMMIT [SUITE]
+
+An archive is never rewritten. With SUITE, the script writes only COMMIT-SUITE.tar.gz, with the samples of old_SUITE_test.py."""
 
 import gzip
 import json
@@ -13,7 +15,7 @@ import tarfile
 import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
-SUITES = ("old_files_test.py", "old_databases_test.py", "old_brokers_test.py", "old_kafka_test.py")
+SUITES = ("files", "databases", "brokers", "kafka", "sources")
 
 
 def descriptions(build):
@@ -32,7 +34,7 @@ def descriptions(build):
     return {plugin: {name: query("describe", name, "--json") | {"file": None} for name in sorted(types)} for plugin, types in names.items()}
 
 
-def run_suites(build, staging):
+def run_suites(build, suites, staging):
     environment = os.environ | {
         "MQB_BINARY": str(build / "bin/mqbridge"),
         "MQB_TEST_PLUGINS": str(build / "plugins"),
@@ -40,8 +42,8 @@ def run_suites(build, staging):
         "MQB_WRITE_SAMPLES": str(staging),
         "PYTHONPATH": ":".join(str(HERE.parent / name) for name in ("end-to-end", "brokers", "web")),
     }
-    for suite in SUITES:
-        subprocess.run([sys.executable, "-B", HERE / suite], env=environment, check=True)
+    for suite in suites:
+        subprocess.run([sys.executable, "-B", HERE / f"old_{suite}_test.py"], env=environment, check=True)
 
 
 def pack(staging, target):
@@ -58,13 +60,20 @@ def pack(staging, target):
             archive.add(sample, sample.name, filter=anonymous)
 
 
-def main(build, commit):
+def write_archive(build, suites, name):
     with tempfile.TemporaryDirectory() as scratch:
-        run_suites(build, pathlib.Path(scratch))
-        pack(pathlib.Path(scratch), HERE / f"{commit}.tar.gz")
+        run_suites(build, suites, pathlib.Path(scratch))
+        pack(pathlib.Path(scratch), HERE / f"{name}.tar.gz")
+
+
+def main(build, commit, suite=None):
+    if suite:
+        write_archive(build, [suite], f"{commit}-{suite}")
+        return
+    write_archive(build, SUITES, commit)
     with gzip.open(HERE / f"describe-{commit}.json.gz", "xt") as target:
         json.dump(descriptions(build), target)
 
 
 if __name__ == "__main__":
-    main(pathlib.Path(sys.argv[1]).resolve(), sys.argv[2])
+    main(pathlib.Path(sys.argv[1]).resolve(), *sys.argv[2:])
