@@ -7,8 +7,8 @@
 
 #include "core/route/stamp_roles.hpp"
 
-#include <mqb/base/url.hpp>
 #include <mqb/service.h>
+#include <mqb/base/url.hpp>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
