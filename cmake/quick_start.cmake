@@ -18,6 +18,7 @@ endfunction()
 mqb_omit_sources(mqb_builtins stateful/ structural/ middlewares/cookie_jar/ "handlers/(function_|handler_function|json_|kind_|typed_)")
 # An isolated route holds messages back with the first two, and a route without an output needs the third.
 set_property(TARGET mqb_builtins APPEND PROPERTY SOURCES stateful/attachments.cpp stateful/holding_consumer.cpp structural/null.cpp)
+mqb_omit_sources(mqb_json document path tree)
 mqb_omit_sources(mqb_config json_schema test_schema)
 mqb_omit_sources(mqb_host checkpoints/ testing/ "completion/(bash|fish|man_page|markdown|zsh)" "outline/(drawing|explanation|svg)"
     "commands/(checkpoint|completion|new_route|outline|run_tests|schema|tap|top)\\.")

@@ -3,6 +3,8 @@
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/repeated_keys.hpp"
 
+#include <mqb/base/json_scanner.hpp>
+
 #include <simdjson.h>
 
 #include <algorithm>
@@ -15,7 +17,7 @@ namespace mqb::core::expressions {
 
 namespace {
 
-constexpr std::string_view broken = "syntax error", ends_early = "unexpected end of input";
+static_assert(json_document::deepest == base::max_json_depth);
 constexpr std::size_t usual_size = 1u << 20;
 constexpr std::size_t longest_text = 0xffff'fff0u;
 
@@ -45,15 +47,8 @@ bool has_escape(std::string_view t) noexcept { return t.find('\\') != std::strin
     return at == next;
 }
 
-std::string_view text_of(simdjson::error_code e) noexcept {
-    switch (e) {
-        case simdjson::EMPTY: return "it is empty";
-        case simdjson::UTF8_ERROR: return "it is not UTF-8";
-        case simdjson::UNCLOSED_STRING: return "unterminated string";
-        case simdjson::UNESCAPED_CHARS: return "unescaped control character in a string";
-        default: return "it cannot be parsed";
-    }
-}
+// Room to grow is of no use to a text whose index is not kept.
+std::size_t with_reserve(std::size_t size) noexcept { return size > usual_size ? size : size + size / 4; }
 
 }  // namespace
 
@@ -64,47 +59,63 @@ std::string_view json_document::read(std::string_view text) {
     const bool is_pinned = text.data() == pinned_.data() && text.size() == pinned_.size();
     if (is_pinned && has_pinned_) return {};
     has_pinned_ = false;
-    const std::string_view wrong = parse(text);
+    const std::string_view wrong = parse(text) ? std::string_view{} : diagnose(text);
     has_pinned_ = is_pinned && wrong.empty();
     return wrong;
 }
 
-inline std::string_view json_document::parse(std::string_view text) {
+// The index only gives the verdict. The scanner that plugins use names the problem, so that all steps report it alike.
+[[gnu::cold]] std::string_view json_document::diagnose(std::string_view text) {
+    if (base::has_byte_order_mark(text) && parse(base::without_byte_order_mark(text))) return {};
+    const base::scanned_json scanned = base::scan_json(text);
+    problem_ = scanned ? "it exceeds the size limit" : scanned.problem;
+    fault_offset_ = scanned ? longest_text : scanned.offset;
+    return problem_;
+}
+
+std::string json_document::fault() const { return base::json_fault(problem_, fault_offset_); }
+
+void json_document::reserve_text(std::size_t size) {
+    const std::size_t capacity = std::max<std::size_t>(with_reserve(size), 4096);
+    parser_.reset();
+    capacity_ = 0;
+    if (simdjson::get_active_implementation()->create_dom_parser_implementation(capacity, 1, parser_) != simdjson::SUCCESS) {
+        parser_.reset();
+        throw std::bad_alloc{};
+    }
+    capacity_ = capacity;
+}
+
+void json_document::reserve_places() try {
+    const std::size_t size = with_reserve(count_);
+    const std::size_t max_keys = size / 4 + 2;  // a member takes four places, and `check` writes one key ahead
+    ends_size_ = 0;
+    ends_.reset(new std::uint32_t[size]);
+    top_keys_.reset(new std::uint32_t[max_keys]);
+    top_letters_.reset(new std::uint64_t[max_keys / 8 + 1]);
+    ends_size_ = size;
+} catch (const std::bad_alloc&) {
+    shrink();
+    throw;
+}
+
+[[gnu::always_inline]] inline bool json_document::parse(std::string_view text) {
     text_ = {text.data(), text.size()};  // GCC 12 copies a whole view through the stack, which stalls the processor
     count_ = 0;
-    if (text.empty()) return "it is empty";
-    if (text.size() > longest_text) return "it is too long";
-    if (!parser_ || capacity_ < text.size()) {
-        const std::size_t capacity = std::max<std::size_t>(text.size() + text.size() / 4, 4096);
-        parser_.reset();
-        capacity_ = 0;
-        const auto made = simdjson::get_active_implementation()->create_dom_parser_implementation(capacity, deepest, parser_);
-        if (made != simdjson::SUCCESS) {
-            parser_.reset();
-            return "out of memory";
-        }
-        capacity_ = capacity;
-    }
+    if (text.empty() || text.size() > longest_text) return false;
+    if (capacity_ < text.size()) reserve_text(text.size());
     const auto* bytes = reinterpret_cast<const std::uint8_t*>(text.data());
-    const auto found = parser_->stage1(bytes, text.size(), simdjson::stage1_mode::regular);
-    if (found != simdjson::SUCCESS) return text_of(found);
+    if (parser_->stage1(bytes, text.size(), simdjson::stage1_mode::regular) != simdjson::SUCCESS) return false;
     places_ = parser_->structural_indexes.get();
     count_ = parser_->n_structural_indexes;
-    if (ends_size_ < count_) {
-        const std::size_t size = std::size_t{count_} + count_ / 4;
-        ends_size_ = 0;
-        ends_.reset(new std::uint32_t[size]);
-        top_keys_.reset(new std::uint32_t[size]);
-        top_letters_.reset(new std::uint64_t[size / 8 + 1]);
-        ends_size_ = size;
-    }
+    if (ends_size_ < count_) reserve_places();
     const std::size_t first_escape = text.find('\\');
     has_escapes_ = first_escape != std::string_view::npos;
     has_escaped_keys_ = false;
     top_count_ = 0;
     // One that stands in no text is part of what is no scalar.
     if (!has_escapes_) return check<false>(first_escape);
-    return has_good_escapes(text.substr(first_escape)) ? check<true>(first_escape) : broken;
+    return has_good_escapes(text.substr(first_escape)) && check<true>(first_escape);
 }
 
 void json_document::shrink() noexcept {
@@ -120,7 +131,7 @@ void json_document::shrink() noexcept {
 
 // escape: the first one in the text; none: npos.
 template <bool has_escapes>
-std::string_view json_document::check(std::size_t escape) noexcept {
+bool json_document::check(std::size_t escape) noexcept {
     const char* const text = text_.data();
     const std::uint32_t *const first = places_, *const end = first + count_;
     std::uint32_t *const ends = ends_.get(), *const top_keys = top_keys_.get();
@@ -132,7 +143,7 @@ std::string_view json_document::check(std::size_t escape) noexcept {
     for (const std::uint32_t* at = first;;) {
         // At a value, in an object at the key before it.
         if (in_object) {
-            if (end - at < 3 || ((text[at[0]] ^ '"') | (text[at[1]] ^ ':')) != 0) return broken;
+            if (end - at < 3 || ((text[at[0]] ^ '"') | (text[at[1]] ^ ':')) != 0) return false;
             if constexpr (has_escapes) {
                 if (escape < at[0]) escape = text_.find('\\', at[0]);
                 if (escape < at[1]) has_escaped_keys_ = true;
@@ -144,18 +155,18 @@ std::string_view json_document::check(std::size_t escape) noexcept {
             }
             at += 2;
         } else if (at == end) {
-            return ends_early;
+            return false;
         }
         const char c = text[*at];
         if (c == '{' || c == '[') {
-            if (depth == deepest) return "it is nested deeper than 128 levels";
+            if (depth == deepest) return false;
             open[depth++] = place_of(at++);
             in_object = c == '{';
-            if (at == end) return ends_early;
+            if (at == end) return false;
             if (text[*at] != (in_object ? '}' : ']')) continue;
         } else {
             const bool is_checked = c == '"' || (at + 1 != end && is_simple_number(text + at[0], text + at[1]));
-            if (!is_checked && !is_scalar_good(c, scalar(place_of(at)))) return broken;
+            if (!is_checked && !is_scalar_good(c, scalar(place_of(at)))) return false;
             ++at;
         }
         // Behind a value, or before the end of what is empty.
@@ -163,12 +174,12 @@ std::string_view json_document::check(std::size_t escape) noexcept {
             if (depth == 0) {
                 top_count_ = top_count;
                 if (top_count % 8 != 0) top_letters[top_count / 8] = letters;
-                return at == end ? std::string_view{} : "unexpected data after the value";
+                return at == end;
             }
-            if (at == end) return ends_early;
+            if (at == end) return false;
             const char sign = text[*at++];
             if (sign == ',') break;
-            if (sign != (in_object ? '}' : ']')) return broken;
+            if (sign != (in_object ? '}' : ']')) return false;
             ends[open[--depth]] = place_of(at - 1);
             in_object = depth != 0 && text[first[open[depth - 1]]] == '{';
         }
@@ -261,7 +272,10 @@ std::uint32_t json_document::depth(std::uint32_t container) const noexcept {
 }
 
 bool json_document::has_repeated_keys(std::uint32_t place, arena& memory) const {
-    if (letter(place) != '{' && letter(place) != '[') return false;
+    return (is_object(place) || is_list(place)) && find_repeating(place, memory) != no_place;
+}
+
+std::uint32_t json_document::find_repeating(std::uint32_t place, arena& memory) const {
     if (place == 0 && ends_[0] == 4 * top_count_ && !has_escaped_keys_) {
         // An object of scalars. Its keys usually differ in their first two bytes; an empty key has only its quote.
         std::array<std::uint64_t, 64> seen;  // a word is cleared on first use, which is cheaper than clearing all
@@ -276,7 +290,7 @@ bool json_document::has_repeated_keys(std::uint32_t place, arena& memory) const 
             repeated |= word & bit;
             word |= bit;
         }
-        if (repeated == 0) return false;
+        if (repeated == 0) return no_place;
     }
     std::vector<std::string_view> keys;
     for (std::uint32_t i = place; i < ends_[place]; ++i) {
@@ -285,9 +299,9 @@ bool json_document::has_repeated_keys(std::uint32_t place, arena& memory) const 
         each(i, [&](std::uint32_t key) { return keys.push_back(key_text(key, memory)), true; });
         if (keys.size() < 2) continue;
         std::ranges::sort(keys);
-        if (std::ranges::adjacent_find(keys) != keys.end()) return true;
+        if (std::ranges::adjacent_find(keys) != keys.end()) return i;
     }
-    return false;
+    return no_place;
 }
 
 // False: no two keys of the object are the same, by a few of their bytes. Most objects are small, and end here.
@@ -320,7 +334,9 @@ std::string_view json_document::without_repeated_keys(std::uint32_t place, arena
     return memory.copy(made);
 }
 
-void json_document::append(std::string& to, const value& v, arena& memory) const {
+void json_document::append(std::string& to, const value& v, arena& memory) const { append_value(to, v, memory, no_place); }
+
+void json_document::append_value(std::string& to, const value& v, arena& memory, std::uint32_t repeating) const {
     const auto write_all = [&to](char open, char close, const auto& all, auto one) {
         to += open;
         for (std::size_t i = 0; i < all.size(); ++i) {
@@ -334,15 +350,16 @@ void json_document::append(std::string& to, const value& v, arena& memory) const
         case kind::boolean: to += v.flag ? "true" : "false"; break;
         case kind::raw_list:
         case kind::raw_object:
-            if (!has_repeated_keys(v.at, memory)) {
+            if (repeating < v.at || repeating > ends_[v.at]) repeating = find_repeating(v.at, memory);
+            if (repeating == no_place) {
                 to += raw(v.at);
             } else if (v.what == kind::raw_list) {
-                write_all('[', ']', elements_of(v.at, memory), [&](const value& e) { append(to, e, memory); });
+                write_all('[', ']', elements_of(v.at, memory), [&](const value& e) { append_value(to, e, memory, repeating); });
             } else {
                 write_all('{', '}', members_of(v.at, memory), [&](const member& m) {
                     append_json(to, m.key);
                     to += ':';
-                    append(to, m.what, memory);
+                    append_value(to, m.what, memory, repeating);
                 });
             }
             break;

@@ -22,15 +22,18 @@ namespace mqb::core::expressions {
 
 class json_document {
 public:
-    static constexpr std::uint32_t deepest = 128;
+    static constexpr std::uint32_t deepest = 1000;
 
     json_document();
     ~json_document();
     json_document(const json_document&) = delete;
     json_document& operator=(const json_document&) = delete;
 
-    // Empty, or what is wrong with it. The text outlives what is read from it.
+    // Empty, or what is wrong with it. The text outlives what is read from it, and can start with a byte order mark. Throws bad_alloc.
     [[nodiscard]] std::string_view read(std::string_view text);
+    // After a failed read: where the problem is, and the problem with that position.
+    [[nodiscard]] std::size_t fault_offset() const noexcept { return fault_offset_; }
+    [[nodiscard]] std::string fault() const;
     // Until the next call, this text does not change, so `read` does not parse it twice in a row.
     void pin(std::string_view text) noexcept { pinned_ = text, has_pinned_ = false; }
     // What a very long text needed is not kept.
@@ -126,12 +129,20 @@ private:
         if (size >= 2) return !differ(0, std::uint16_t{}) && a[size - 1] == b[size - 1];
         return size == 0 || *a == *b;
     }
-    [[nodiscard]] std::string_view parse(std::string_view text);
+    [[nodiscard]] bool parse(std::string_view text);
+    [[nodiscard]] std::string_view diagnose(std::string_view text);
+    void reserve_text(std::size_t size);
+    void reserve_places();
     template <bool has_escapes>
-    [[nodiscard]] std::string_view check(std::size_t escape) noexcept;
+    [[nodiscard]] bool check(std::size_t escape) noexcept;
     // A member of the whole value.
     [[nodiscard]] std::uint32_t place_at_top(std::string_view key) const noexcept;
     [[nodiscard]] std::string_view without_repeated_keys(std::uint32_t place, arena& memory) const;
+    static constexpr std::uint32_t no_place = UINT32_MAX;
+    // The first object in the container that has a key twice, or no_place.
+    [[nodiscard]] std::uint32_t find_repeating(std::uint32_t place, arena& memory) const;
+    // `repeating` is such an object that was found before. Its ancestors need no further search, which keeps the time linear.
+    void append_value(std::string& to, const value& v, arena& memory, std::uint32_t repeating) const;
     [[nodiscard]] bool may_repeat_keys(std::uint32_t object) const noexcept;
     // From where a scalar begins to the blanks before the next place.
     [[nodiscard]] std::string_view scalar(std::uint32_t place) const noexcept {
@@ -173,9 +184,11 @@ private:
     // Of these keys what stands behind the first quote, eight in a word, the last one lowest.
     std::unique_ptr<std::uint64_t[]> top_letters_;
     std::uint32_t top_count_ = 0;
-    std::size_t ends_size_ = 0;  // of the three, the letters eight in one
+    std::size_t ends_size_ = 0;  // the places for which the three have room
     bool has_escapes_ = false;
     bool has_escaped_keys_ = false;
+    std::string_view problem_;
+    std::size_t fault_offset_ = 0;
 };
 
 }  // namespace mqb::core::expressions

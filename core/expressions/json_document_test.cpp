@@ -14,11 +14,11 @@ using namespace mqb::core::expressions;
 namespace {
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::size_t small_stack = 2u << 20;  // its frames are many times as large
+constexpr std::size_t small_stack = 8u << 20;  // its frames are many times as large
 #elif !defined(__OPTIMIZE__)
-constexpr std::size_t small_stack = 512u << 10;  // without optimisation, each temporary has its own stack slot
+constexpr std::size_t small_stack = 4u << 20;  // without optimisation, each temporary has its own stack slot
 #else
-constexpr std::size_t small_stack = 256u << 10;
+constexpr std::size_t small_stack = 1u << 20;
 #endif
 
 std::string wrong(std::string_view text) {
@@ -160,10 +160,11 @@ TEST_CASE("C095: deep nesting is an error with its name, on a small stack too") 
         for (const std::string& payload :
              {lists, objects, "{\"b\":" + objects + ",\"a\":1}", nested("[", "", "]", 1'100), nested("{\"a\":", "1", "}", 1'100)})
             for (const char* expression : {"a == 1", "$root == $root"}) {
-                CHECK(filtered(expression, payload) == "error: the payload is not structured JSON: it is nested deeper than 128 levels");
+                CHECK(filtered(expression, payload)
+                          .starts_with("error: the payload is not structured JSON: it is nested deeper than 1000 levels at byte "));
                 CHECK(filtered(expression, "{\"a\":1}") == "keep");
             }
-        for (const std::size_t fine : {63u, 127u}) {
+        for (const std::size_t fine : {63u, 999u}) {
             const std::string payload = "{\"x\":" + nested("[", "", "]", fine) + ",\"a\":1}";
             CHECK(filtered("a == 1 and x == x", payload) == "keep");
             CHECK(transformed("x", payload) == nested("[", "", "]", fine));
@@ -181,18 +182,18 @@ TEST_CASE("what an expression makes is no deeper than what it reads, on a small 
             for (std::size_t i = 0; i < times; ++i) out += step;
             return out + std::string{then};
         };
-        const std::string deep = "error: the nesting of a value is deeper than 128";
+        const std::string deep = "error: the nesting of a value is deeper than 1000";
         for (const auto& [first, step] : {std::pair{"a=[1];", "a=[a];"}, std::pair{"a={k:1};", "a={k:a};"}}) {
             for (const char* then : {"a", "string(a)", "[a == a]", "`${a}`", "[a] == [a]", "1 in [a] ? 1 : a"}) {
                 CHECK_MESSAGE(transformed(made(first, step, 7'000, then), "{}") == deep, std::string{then});
-                CHECK_MESSAGE(transformed(made(first, step, 128, then), "{}") == deep, std::string{then});
-                CHECK_MESSAGE(!transformed(made(first, step, 126, then), "{}").starts_with("error"), std::string{then});
+                CHECK_MESSAGE(transformed(made(first, step, 1000, then), "{}") == deep, std::string{then});
+                CHECK_MESSAGE(!transformed(made(first, step, 998, then), "{}").starts_with("error"), std::string{then});
             }
         }
         CHECK(transformed(made("a={k:1};", "a={k:a};", 7'000, "len(mergeDeep(a, a))"), "{}") == deep);
-        CHECK(transformed(made("a={k:1};", "a={k:a};", 127, "len(mergeDeep(a, a))"), "{}") == "1");
+        CHECK(transformed(made("a={k:1};", "a={k:a};", 999, "len(mergeDeep(a, a))"), "{}") == "1");
         // A part of the payload that is written as it came counts, too.
-        const std::string whole = nested("[", "", "]", 128), plain = "[[" + nested("[", "", "]", 126) + ",{\"a\":[]}],[]]";
+        const std::string whole = nested("[", "", "]", 1000), plain = "[[" + nested("[", "", "]", 998) + ",{\"a\":[]}],[]]";
         CHECK(transformed("$root", whole) == whole);
         CHECK(transformed("[$root[0]]", whole) == whole);
         CHECK(transformed("[$root]", whole) == deep);

@@ -15,7 +15,7 @@ void machine::read_payload(const node& n) {
     const std::string_view wrong = work_.document.read(of_->payload.text());
     if (!wrong.empty()) {
         spend(n, of_->payload.size / 64);  // `try` can repeat the attempt
-        fail(n, "the payload is not structured JSON: " + std::string{wrong});
+        fail(n, "the payload is not structured JSON: " + work_.document.fault());
     }
     has_payload_ = true;
 }

@@ -169,8 +169,7 @@ void write_json(std::string& to, const T& from) {
 template <bindable T>
 [[nodiscard]] T from_json(std::string_view text) {
     expressions::json_document document;
-    if (const std::string_view wrong = document.read(text); !wrong.empty())
-        throw json_mistake{"the payload is not valid JSON: " + std::string{wrong}};
+    if (!document.read(text).empty()) throw json_mistake{"the payload is not valid JSON: " + document.fault()};
     T out{};
     read_json(json_place{document}, out);
     return out;

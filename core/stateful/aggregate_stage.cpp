@@ -58,11 +58,11 @@ errand aggregate_stage::work(std::span<stage_item* const> items, const attachmen
 }
 
 void aggregate_stage::read(const message& m, std::span<share> to, double now_ms) {
-    const bool is_json = m.payload.size != 0 && document_.read(m.payload.text()).empty();
+    const std::string fault = why_unreadable(m.payload.text(), document_);
     for (std::size_t e = 0; e < to.size(); ++e) {
         to[e].state = nullptr;
         to[e].is_late = false;
-        if (std::string why = is_json ? read(m, rules_.entries[e], to[e], now_ms) : "the payload is not valid JSON"; !why.empty())
+        if (std::string why = fault.empty() ? read(m, rules_.entries[e], to[e], now_ms) : fault; !why.empty())
             to[e].result = std::move(why);
     }
 }

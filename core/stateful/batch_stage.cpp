@@ -17,8 +17,9 @@ std::size_t metadata_hash(const message& m) { return std::hash<std::string_view>
 
 bool stage_item::put(const payload_path& into, std::string_view json, expressions::json_document& reader) {
     const std::string_view now = change.payload ? *change.payload : given.payload.text();
-    const auto gap = reader.read(now).empty() ? into.gap_in(reader, now) : std::nullopt;
-    if (!gap) return what = verdict::refused, why = into.why_no_gap(), false;
+    const std::string fault = why_unreadable(now, reader);
+    const auto gap = fault.empty() ? into.gap_in(reader, now) : std::nullopt;
+    if (!gap) return what = verdict::refused, why = fault.empty() ? into.why_no_gap() : fault, false;
     std::string next;
     into.fill(*gap, now, json, next);
     change.payload = std::move(next);

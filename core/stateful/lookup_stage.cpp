@@ -55,10 +55,10 @@ std::size_t lookup_stage::window() const noexcept {
 bool lookup_stage::has_room(stage_item& item) {
     if (rules_.entries.front().into.is_whole()) return true;
     const std::string_view payload = item.given.payload.text();
-    const bool is_json = !payload.empty() && document_.read(payload).empty();
+    const std::string fault = why_unreadable(payload, document_);
     for (const lookup_entry& entry : rules_.entries)
-        if (!is_json || !entry.into.gap_in(document_, payload))
-            return item.what = verdict::refused, item.why = entry.into.why_no_gap(), false;
+        if (!fault.empty() || !entry.into.gap_in(document_, payload))
+            return item.what = verdict::refused, item.why = entry.into.why_no_gap() + (fault.empty() ? "" : "; " + fault), false;
     return true;
 }
 

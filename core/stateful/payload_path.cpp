@@ -3,6 +3,8 @@
 #include "core/expressions/json_text.hpp"
 #include "core/templates/text_forms.hpp"
 
+#include <mqb/base/json_scanner.hpp>
+
 #include <algorithm>
 #include <charconv>
 
@@ -67,10 +69,17 @@ void payload_path::fill(const gap& where, std::string_view text, std::string_vie
     out.append(json).append(names_.size() - where.known - where.is_member, '}').append(text.substr(where.to));
 }
 
-std::string as_json(const buffer& payload, expressions::json_document& reader) {
+std::string why_unreadable(std::string_view payload, expressions::json_document& reader) try {
+    return reader.read(payload).empty() ? std::string{} : "the payload is not valid JSON: " + reader.fault();
+} catch (const std::bad_alloc&) {
+    constexpr std::size_t max_blameless_bytes = 1 << 20;
+    if (payload.size() <= max_blameless_bytes) throw;
+    return "there is not enough memory to read the payload as JSON";
+}
+
+std::string as_json(const buffer& payload, expressions::json_document&) {
     if (payload.is_null()) return "null";
-    reader.shrink();
-    if (payload.size != 0 && reader.read(payload.text()).empty()) return std::string{reader.raw(0)};
+    if (const base::scanned_json scanned = base::scan_json(payload.text())) return std::string{scanned.value};
     std::string out, readable;
     templates::append_lossy(readable, payload.text());
     if (readable == payload.text()) return expressions::append_json(out, readable), out;

@@ -43,4 +43,7 @@ private:
 // A payload as a value inside another one: JSON as it is, other text as a string, other bytes as {"payload_base64": …}.
 [[nodiscard]] std::string as_json(const buffer& payload, expressions::json_document& reader);
 
+// Reads the payload. Empty, or why that has failed.
+[[nodiscard]] std::string why_unreadable(std::string_view payload, expressions::json_document& reader);
+
 }  // namespace mqb::core

@@ -6,6 +6,7 @@
 #include "core/templates/text_forms.hpp"
 #include "core/wall_time.hpp"
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/base/url.hpp>
 
 #include <simdjson.h>
@@ -177,7 +178,11 @@ void renderer::fail_evaluation(task& t, std::string_view reason) {
 }
 
 void renderer::write_field(task& t, const template_part& part) {
-    if (!read_payload(t)) return t.lacks(t.of.payload.is_null() ? lack::value : lack::json, t.payload_fault);
+    if (!read_payload(t)) {
+        t.lacks(t.of.payload.is_null() ? lack::value : lack::json, t.payload_fault);
+        t.result.json_offset = document_.fault_offset();
+        return;
+    }
     const expressions::value v = field_of(part);
     const bool escapes = t.code.escapes_json && part.through == token_filter::none;
     switch (v.what) {
@@ -228,7 +233,7 @@ void renderer::write_metadata(task& t, const template_part& part) {
     scratch_.clear();
     append_metadata(scratch_, entry);
     const bool is_json = entry.type == type_json && is_json_value(t.code, part) && value_.read(scratch_).empty();
-    put(t, part, scratch_, is_json);
+    put(t, part, is_json ? base::without_byte_order_mark(scratch_) : std::string_view{scratch_}, is_json);
     if (entry.type == type_json) value_.shrink();
 }
 
@@ -282,7 +287,8 @@ void renderer::put_url_value(task& t, const template_part& part, std::string_vie
 // A string with a quote in it always stays a string, so that it cannot add keys, such as query operators, to the document.
 void renderer::put_json_value(task& t, std::string_view text) {
     const std::size_t size = escaped_size(text);
-    const bool is_value = size == text.size() && (expressions::is_json_number(text) || value_.read(text).empty());
+    const bool is_value =
+        size == text.size() && !base::has_byte_order_mark(text) && (expressions::is_json_number(text) || value_.read(text).empty());
     value_.shrink();
     if (!t.has_room(is_value ? size : size + 2)) return;
     if (is_value)
@@ -332,7 +338,8 @@ std::string why_not(const text_template& from, const rendering& what) {
     if (what.of == lack::evaluation) return out + " cannot be evaluated: " + std::string{what.reason};
     out += what.of == lack::file_name ? " cannot be used in a file path" : " has no value";
     if (what.reason.empty()) return out;
-    return out + ": " + (what.of == lack::json ? "the payload is not structured JSON: " : "") + std::string{what.reason};
+    if (what.of == lack::json) return out + ": the payload is not structured JSON: " + base::json_fault(what.reason, what.json_offset);
+    return out + ": " + std::string{what.reason};
 }
 
 }  // namespace mqb::core::templates

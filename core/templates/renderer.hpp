@@ -26,6 +26,7 @@ struct rendering {
     lack of = lack::value;
     std::uint32_t part = 0;        // partial: the first such token
     std::string_view reason = {};  // static, or for an evaluation valid until the next rendering; empty: there is nothing of that name
+    std::size_t json_offset = 0;   // lack::json: where the payload has its problem
 
     [[nodiscard]] bool is_whole() const noexcept { return what == rendered::whole; }
     // The text must not be used, even where a missing value is acceptable.

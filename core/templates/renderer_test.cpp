@@ -46,12 +46,12 @@ TEST_CASE("the whole payload") {
 
 TEST_CASE("a payload that is no JSON has no fields") {
     CHECK(trial{"text"}("<${payload:a}${payload:b}>") ==
-          "<> (${payload:a} has no value: the payload is not structured JSON: syntax error)");
+          "<> (${payload:a} has no value: the payload is not structured JSON: it has a syntax error at byte 0)");
     CHECK(trial{""}("${payload:}") == " (${payload:} has no value: the payload is not structured JSON: it is empty)");
     CHECK(trial{}("${payload:a}") == " (${payload:a} has no value: the message has no payload)");
-    const std::string deep = std::string(129, '[') + std::string(129, ']');
+    const std::string deep = std::string(1001, '[') + std::string(1001, ']');
     CHECK(trial{deep}("${payload:0}") ==
-          " (${payload:0} has no value: the payload is not structured JSON: it is nested deeper than 128 levels)");
+          " (${payload:0} has no value: the payload is not structured JSON: it is nested deeper than 1000 levels at byte 1000)");
 }
 
 TEST_CASE("where a key repeats the last one counts, on the way and in what is written") {

@@ -116,6 +116,10 @@ target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_sta
 
 add_executable(mqbridge main.cpp)
 target_link_libraries(mqbridge PRIVATE mqb_host mqb::allocator)
+if(MQB_MIMALLOC)
+    target_sources(mqbridge PRIVATE allocation.cpp)
+    set_source_files_properties(allocation.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endif()
 if(TARGET mqbridge-conformance)
     add_dependencies(mqbridge mqbridge-conformance)
 endif()

@@ -1,7 +1,6 @@
 # avro: writes Avro object container files.
 find_package(Snappy CONFIG QUIET)
 mqb_plugin_needs(avro Snappy_FOUND "Snappy (Debian: libsnappy-dev)")
-find_package(simdjson REQUIRED)
 find_package(ZLIB REQUIRED)
 mqb_add_room(sdk/lib/record_codec)
 

@@ -21,11 +21,8 @@ struct record_schema {
 namespace {
 
 schema_registry::connect_envelope envelope_of(std::string_view payload) {
-    try {
-        return schema_registry::split_envelope(payload);
-    } catch (const invalid&) {
-        throw invalid("an Avro file needs JSON with only `schema` and `payload`; set connect_schema on the input or its schema_registry");
-    }
+    return schema_registry::split_envelope(
+        payload, "an Avro file needs JSON with only `schema` and `payload`; set connect_schema on the input or its schema_registry");
 }
 
 }  // namespace

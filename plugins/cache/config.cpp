@@ -1,7 +1,7 @@
 #include "config.hpp"
 
+#include "json/path.hpp"
 #include "stateful/duration.hpp"
-#include "stateful/json_index.hpp"
 
 namespace mqb::cache {
 
@@ -16,7 +16,7 @@ void check_operation(std::string_view name, const operation_config& operation, c
 }
 
 void check_get(const get_config& get) {
-    if (get.writes_field()) stateful::check_path("get.into", *get.into);
+    if (get.writes_field()) json::check_path("get.into", *get.into);
     if (!get.writes_field() && get.format != value_format::automatic) throw sdk::bad_config("get.as: applies only if `into` names a field");
     if (get.default_value.is(sdk::json_kind::null)) return;
     if (get.on_miss != miss_policy::use_default) throw sdk::bad_config("get.default: applies only with on_miss: default");
@@ -25,7 +25,7 @@ void check_get(const get_config& get) {
 
 void check_set(const set_config& set) {
     if (set.field && set.value) throw sdk::bad_config("set: takes either `field` or `value`");
-    if (set.field) stateful::check_path("set.field", *set.field);
+    if (set.field) json::check_path("set.field", *set.field);
     if (set.ttl && !set.ttl->has_tokens()) stateful::parse_duration("set.ttl", *set.ttl, 1);
 }
 

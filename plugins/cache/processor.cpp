@@ -135,10 +135,6 @@ std::string processor::key_of(const operation_config& operation, const mqb_messa
     return key;
 }
 
-void processor::read_payload(const mqb_message& message) {
-    if (!json_.read(sdk::view(message.payload))) throw sdk::rejected("the payload is not valid JSON");
-}
-
 store_request processor::set_request(const mqb_message& message) {
     const set_config& set = *config_.set;
     if (is_tombstone(message)) return {MQB_DELETE, key_of(set, message)};
@@ -149,8 +145,7 @@ store_request processor::set_request(const mqb_message& message) {
     }
     store_request request{MQB_PUT, key_of(set, message)};
     if (set.field) {
-        read_payload(message);
-        request.value = json_.find(*set.field);
+        request.value = json::field_at(json_.read(sdk::view(message.payload)), *set.field);
         if (request.value.empty()) throw sdk::rejected("set.field: ", *set.field, " is missing or null; skip such messages with `when`");
     } else if (set.value) {
         request.value = render("set.value", *set.value, message);
@@ -251,8 +246,9 @@ void processor::evaluate() {
 
 std::string processor::as_json(const std::string& value) {
     const value_format format = config_.get->format;
-    if (format != value_format::text && json_.read(value)) return value.substr(value.starts_with("\xEF\xBB\xBF") ? 3 : 0);
-    if (format == value_format::json) throw sdk::rejected("the stored value is not valid JSON");
+    const base::scanned_json scanned = base::scan_json(value);
+    if (format != value_format::text && scanned) return std::string(base::without_byte_order_mark(value));
+    if (format == value_format::json) throw sdk::rejected("the stored value is not valid JSON: ", scanned.fault());
     if (!sdk::is_utf8(value)) throw sdk::rejected("the stored value is not UTF-8; read it with `into: $` or `into_metadata`");
     std::string json;
     sdk::append_json_text(json, value);
@@ -283,14 +279,13 @@ void processor::insert_value(item& current) {
         current.metadata.put_entry(sdk::is_utf8(*text) ? MQB_META_TEXT : MQB_META_BYTES, *get.into_metadata, *text);
     if (get.into == "$") {
         current.payload = text;
-        const bool is_json = text && get.format != value_format::text && json_.read(text.value());
+        const bool is_json = text && get.format != value_format::text && base::scan_json(text.value());
         for (const auto entry : sdk::metadata_view(current.original.metadata))
             if (is_json && is_content_type_key(entry.key())) current.metadata.text(entry.key(), "application/json");
     }
     if (!get.writes_field()) return;
     const std::string json = current.value ? as_json(*current.value) : default_json_;
-    read_payload(current.original);
-    current.payload = json_.with_field(*get.into, json);
+    current.payload = json::with_field(json_.read(sdk::view(current.original.payload)), *get.into, json);
     if (!current.payload) throw sdk::rejected("get.into: cannot set ", *get.into, " inside a value that is not an object");
 }
 

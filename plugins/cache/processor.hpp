@@ -3,7 +3,7 @@
 
 #include "config.hpp"
 
-#include "stateful/json_index.hpp"
+#include "json/path.hpp"
 #include "stateful/store_client.hpp"
 
 #include <mqb/sdk/metadata_writer.hpp>
@@ -58,7 +58,6 @@ private:
     bool applies(const operation_config& operation, const mqb_message& message);
     bool applies_set(mqb_message message);
     std::string key_of(const operation_config& operation, const mqb_message& message);
-    void read_payload(const mqb_message& message);
     stateful::store_request set_request(const mqb_message& message);
     void plan(item& current);
     std::string as_json(const std::string& value);
@@ -72,7 +71,7 @@ private:
     std::string default_json_ = "null";
     std::optional<std::string> default_text_;
     stateful::store_client store_;
-    stateful::json_index json_;
+    json::document json_;
     std::string rendered_;
 
     phase phase_ = phase::idle;

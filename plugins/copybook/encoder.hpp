@@ -4,7 +4,7 @@
 #include "variant_selector.hpp"
 
 #include "conversion/converter.hpp"
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 
 namespace mqb::copybook {
 
@@ -34,7 +34,7 @@ private:
     layout layout_;
     variant_selector variants_;
     record_cursor cursor_;
-    conversion::json_reader reader_;
+    json::tree_reader reader_;
 
     struct item_state {
         std::map<std::string_view, std::size_t> members;  // of a JSON object: the index of the item for each key

@@ -5,8 +5,7 @@ find_package(boost_url ${Boost_VERSION} CONFIG QUIET)
 mqb_plugin_needs(http_bulk boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-dev)")
 find_package(pugixml QUIET)
 mqb_plugin_needs(http_bulk pugixml_FOUND "pugixml (Debian: libpugixml-dev)")
-find_package(simdjson REQUIRED)
-foreach(library IN ITEMS aws changes http_auth http_pages http_sink stateful)
+foreach(library IN ITEMS aws changes http_auth http_pages http_sink)
     mqb_add_room(sdk/lib/${library})
 endforeach()
 
@@ -14,10 +13,10 @@ endforeach()
 add_library(mqb_http_bulk_results STATIC json.cpp query/answers.cpp write/results.cpp
     elasticsearch/document_id.cpp elasticsearch/document_scanner.cpp elasticsearch/responses.cpp)
 target_include_directories(mqb_http_bulk_results PUBLIC .)
-target_link_libraries(mqb_http_bulk_results PUBLIC mqb::changes simdjson::simdjson mqb::stateful)
+target_link_libraries(mqb_http_bulk_results PUBLIC mqb::changes mqb::json)
 set_target_properties(mqb_http_bulk_results PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink simdjson::simdjson
+mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink mqb::json
     SOURCES config.cpp late_writes.cpp list_batch.cpp plugin.cpp request_settings.cpp
     elasticsearch/bulk_request.cpp elasticsearch/config.cpp elasticsearch/journal.cpp elasticsearch/mapping_check.cpp
     elasticsearch/sink.cpp elasticsearch/write_mapper.cpp

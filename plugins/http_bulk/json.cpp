@@ -1,20 +1,12 @@
 #include "json.hpp"
 
+#include "json/text.hpp"
+
 #include <algorithm>
 
 namespace mqb::http_bulk {
 
 namespace {
-
-std::string unescape_pointer_token(std::string_view token) {
-    std::string name;
-    while (!token.empty()) {
-        const bool is_slash = token.starts_with("~1");
-        name += is_slash ? '/' : token.front();
-        token.remove_prefix(is_slash || token.starts_with("~0") ? 2 : 1);
-    }
-    return name;
-}
 
 // The first offset outside strings that `matches`, which is called in order.
 std::size_t scan_outside_strings(std::string_view json, const auto& matches) {
@@ -32,32 +24,24 @@ std::size_t scan_outside_strings(std::string_view json, const auto& matches) {
 
 }  // namespace
 
-json_cursor value_at(json_cursor root, std::string_view pointer) {
-    while (!pointer.empty() && root.exists()) {
-        pointer.remove_prefix(1);
-        const std::string_view token = pointer.substr(0, pointer.find('/'));
-        pointer.remove_prefix(token.size());
-        root = token.find('~') == token.npos ? root.child(token) : root.child(unescape_pointer_token(token));
-    }
+json::node parse_result(json::document& parser, std::string_view body) {
+    const json::node root = parser.try_read(body);
+    if (!root.exists()) throw sdk::retry_later("the response is not complete JSON: ", excerpt(body), " (", parser.fault(), ')');
     return root;
 }
 
-json_cursor optional_value_at(json_cursor root, const optional_text& pointer) {
-    return pointer ? value_at(root, pointer.value()) : json_cursor();
+json::node optional_value_at(const json::node& root, const optional_text& pointer) {
+    return pointer ? value_at(root, pointer.value()) : json::node();
 }
 
-bool has_value(json_cursor value) { return value.exists() && value.json() != "null"; }
+bool has_value(const json::node& value) { return !value.is_null(); }
 
-bool is_error(json_cursor value) {
+bool is_error(const json::node& value) {
     if (!has_value(value)) return false;
-    const std::string_view json = value.json();
+    const std::string_view json = value.raw;
     if (json.starts_with('[') || json.starts_with('{')) return value.first_child().exists();
     return json != "false" && json != R"("")";
 }
-
-std::string unquoted(std::string_view json) try {
-    return json.starts_with('"') ? sdk::parse_json(json, {.bytes = json.size()}).text : std::string(json);
-} catch (const sdk::json_error&) { return std::string(json); }
 
 std::string excerpt(std::string_view text) {
     constexpr std::size_t max_shown = 500;
@@ -94,9 +78,10 @@ void render_json(sdk::host_ref host, std::string_view option, const sdk::json_va
     throw sdk::rejected(option, ": the message has no valid value for the template: ", host.why_not_rendered(number, message));
 }
 
-void append_valid_json(json_index& parser, std::string_view option, std::string_view json, std::string& output) {
-    if (!parser.read(json)) throw sdk::rejected(option, ": the template does not give one JSON value for this message");
-    stateful::append_on_one_line(output, parser.top().json());
+void append_valid_json(std::string_view option, std::string_view json, std::string& output) {
+    const base::scanned_json scanned = base::scan_json(json);
+    if (!scanned) throw sdk::rejected(option, ": the template does not give one JSON value for this message: ", scanned.fault());
+    json::append_on_one_line(output, scanned.value);
 }
 
 }  // namespace mqb::http_bulk

@@ -1,27 +1,25 @@
 // Reads JSON by pointer, and checks the JSON that templates produce. No number is converted.
 #pragma once
 
-#include "stateful/json_index.hpp"
+#include "json/path.hpp"
+#include "json/text.hpp"
 
 #include <mqb/sdk/host.hpp>
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::http_bulk {
 
-using stateful::json_index;
-using json_cursor = json_index::cursor;
+using json::unquoted;
 using optional_text = std::optional<std::string>;
 
-// The value at a JSON pointer (RFC 6901).
-json_cursor value_at(json_cursor root, std::string_view pointer);
+// Throws retry_later unless the body is JSON.
+json::node parse_result(json::document& parser, std::string_view body);
 // Absent if the pointer is not set.
-json_cursor optional_value_at(json_cursor root, const optional_text& pointer);
+json::node optional_value_at(const json::node& root, const optional_text& pointer);
 // Neither absent nor null.
-bool has_value(json_cursor value);
+bool has_value(const json::node& value);
 // Has a value that is neither false nor empty.
-bool is_error(json_cursor value);
-// The content of a string, and any other valid JSON as it is.
-std::string unquoted(std::string_view json);
+bool is_error(const json::node& value);
 // The start of a text, on one line, for an error.
 std::string excerpt(std::string_view text);
 
@@ -32,7 +30,7 @@ std::string_view take_json_line(std::string_view& text);
 // These throw rejected, naming `option`. `field` is an option with json_template_schema.
 void render_json(sdk::host_ref host, std::string_view option, const sdk::json_value& field, const mqb_message& message,
                  std::string& output);
-void append_valid_json(json_index& parser, std::string_view option, std::string_view json, std::string& output);
+void append_valid_json(std::string_view option, std::string_view json, std::string& output);
 
 inline constexpr std::string_view json_template_schema = R"("type":"string","x-mqb-template":"json")";
 

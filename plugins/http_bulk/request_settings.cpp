@@ -15,7 +15,7 @@ std::pair<std::string, std::string> split_at(std::string_view option, std::strin
 
 list_layout array_layout(std::string_view block, const optional_text& envelope, std::string_view placeholder) {
     const auto [before, after] = split_at(sdk::join(block, "/envelope"), envelope.value_or(std::string(placeholder)), placeholder);
-    if (!json_index().read(before + R"(["item"])" + after))
+    if (!base::scan_json(before + R"(["item"])" + after))
         throw sdk::bad_config(block, "/envelope: must be JSON with ", placeholder, " in place of an array, without quotes");
     return {before + '[', ",", ']' + after, "application/json"};
 }

@@ -1,5 +1,6 @@
 // Converts line protocol to JSON: one line for each point, or one array.
 #include "config.hpp"
+#include "json/text.hpp"
 #include "line_reader.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -10,15 +11,9 @@ namespace mqb::line_protocol {
 
 namespace {
 
-void begin_member(std::string& json, std::string_view key) {
-    if (json.back() != '{') json += ',';
-    sdk::append_json_text(json, key);
-    json += ':';
-}
-
 void append_entries(std::string& json, const std::vector<point_entry>& entries) {
     for (const point_entry& entry : entries) {
-        begin_member(json, entry.key);
+        json::begin_member(json, entry.key);
         if (entry.type == field_type::string)
             sdk::append_json_text(json, entry.value);
         else
@@ -32,7 +27,7 @@ void append_unsigned_types(std::string& json, const std::vector<point_entry>& fi
     json += R"(,"types":{)";
     for (const point_entry& field : fields) {
         if (field.type != field_type::unsigned_integer) continue;
-        begin_member(json, field.key);
+        json::begin_member(json, field.key);
         json += R"("unsigned")";
     }
     json += '}';
@@ -73,7 +68,7 @@ private:
 
     void append_point(std::string& json) {
         json += '{';
-        begin_member(json, measurement_key_);
+        json::begin_member(json, measurement_key_);
         sdk::append_json_text(json, point_.measurement);
         if (options_.is_flat()) {
             append_entries(json, point_.tags);
@@ -87,7 +82,7 @@ private:
             append_unsigned_types(json, point_.fields);
         }
         if (point_.nanoseconds) {
-            begin_member(json, time_key_);
+            json::begin_member(json, time_key_);
             const bool is_exact = append_time(json, *point_.nanoseconds, options_.time_format.value_or(options_.precision));
             if (!is_exact && !std::exchange(has_reported_rounding_, true)) warn("a timestamp is rounded down to `time_format`");
         }

@@ -2,7 +2,7 @@
 #include "config.hpp"
 #include "line_writer.hpp"
 
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 
 #include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/broker/destination.hpp>
@@ -191,7 +191,7 @@ private:
     const bool is_flat_;
     const std::string measurement_key_;
     const std::string time_key_;
-    conversion::json_reader reader_;
+    json::tree_reader reader_;
     std::uint64_t name_bytes_ = 0;  // of the payload
     bool has_reported_unit_ = false;
     bool has_reported_rounding_ = false;

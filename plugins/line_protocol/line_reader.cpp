@@ -2,8 +2,6 @@
 
 #include "line_writer.hpp"
 
-#include "conversion/json_reader.hpp"
-
 #include <mqb/base/decimal.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>

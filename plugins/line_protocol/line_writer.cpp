@@ -1,7 +1,5 @@
 #include "line_writer.hpp"
 
-#include "conversion/json_reader.hpp"
-
 #include <mqb/base/decimal.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>

@@ -4,7 +4,6 @@ if(NOT TARGET mqb::sdk)
     project(mqb_mongodb LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()
-find_package(simdjson REQUIRED)
 find_package(PkgConfig QUIET)
 pkg_check_modules(mongodb_client QUIET IMPORTED_TARGET libmongoc-1.0)
 mqb_plugin_needs(mongodb mongodb_client_FOUND "libmongoc 1.x (Debian: libmongoc-dev)")
@@ -16,10 +15,11 @@ if(COMMAND mqb_add_room)
     mqb_add_room(sdk/lib/changes)
 else()
     set(MQB_SDK_LIB "${CMAKE_CURRENT_SOURCE_DIR}/../../sdk/lib" CACHE PATH "The directory sdk/lib of mqbridge's sources")
+    add_subdirectory("${MQB_SDK_LIB}/json" json)
     add_subdirectory("${MQB_SDK_LIB}/changes" changes)
 endif()
 
-mqb_add_plugin(mongodb LIBS mqb::changes mqb::support PkgConfig::mongodb_client simdjson::simdjson
+mqb_add_plugin(mongodb LIBS mqb::changes mqb::support PkgConfig::mongodb_client mqb::json
     SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp extended_json.cpp joint_query.cpp oplog_mark.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp store.cpp stored_form.cpp upsert.cpp
     change_event_format.cpp change_mapper.cpp change_write.cpp connect_document.cpp connect_mapper.cpp debezium_format.cpp java_json.cpp key_change_journal.cpp row_document.cpp)
 

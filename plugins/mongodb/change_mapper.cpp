@@ -150,7 +150,7 @@ document change_mapper::deletion_filter(sdk::message_view message, const changes
     if (!is_single_value || config_.id_field.is(sdk::json_kind::number)) return filter_by_id(id_of(message, row, values.key));
     if (key.is(BSON_TYPE_UTF8)) return filter_by_id({{"_id", key}});
     // The key 7 does not say whether the id is a number or a string.
-    const std::string_view digits = json_.children(json_.parse(values.row)).front().raw;
+    const std::string_view digits = json_.read(values.row).first_child().raw;
     return {{"_id", document{{"$in", document::array({key, digits})}}}};
 }
 
@@ -166,12 +166,12 @@ document change_mapper::previous_version(const document& id, const document& old
 document change_mapper::journal_id_of(sdk::message_view message, value old_id) {
     const bool is_from_debezium = config_.format == form::debezium && change_.source.empty();
     if (!is_from_debezium || change_.server != changes::origin::postgres || !old_id.exists() || message.is_null()) return {};
-    changes::json_nodes fields = json_.children(json_.parse(message.text()));
-    if (const changes::json_node payload = changes::member(fields, "payload"); payload.is_object()) fields = json_.children(payload);
-    const changes::json_nodes source = json_.children(changes::member(fields, "source"));
-    const changes::json_node position = changes::member(source, "lsn");
+    json::nodes fields = children_of(json_.try_read(message.text()));
+    if (const json::node payload = json::member(fields, "payload"); payload.is_object()) fields = children_of(payload);
+    const json::nodes source = children_of(json::member(fields, "source"));
+    const json::node position = json::member(source, "lsn");
     if (position.is_null()) return {};
-    return {{"collection", collection_}, {"source", changes::member(source, "name").string()}, {"lsn", position.text}, {"old_id", old_id}};
+    return {{"collection", collection_}, {"source", json::member(source, "name").string()}, {"lsn", position.text}, {"old_id", old_id}};
 }
 
 // The document that has the values which a change omits. The new row of a key change saves it too, because it can overtake the delete.

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "change_write.hpp"
-#include "changes/json_nodes.hpp"
 #include "changes/reader.hpp"
 #include "config.hpp"
+#include "json/document.hpp"
 #include "key_change_journal.hpp"
 
 #include <map>
@@ -49,7 +49,7 @@ private:
     const config& config_;
     key_change_journal& journal_;
     changes::reader reader_;
-    changes::json_parser json_;
+    json::document_pool json_;
     changes::change change_;
     std::string collection_;  // of that change
     // What the delete of the last key change removed, for the values that the new row may lack.

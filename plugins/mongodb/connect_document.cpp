@@ -14,16 +14,13 @@ namespace mqb::mongodb {
 
 namespace {
 
-using changes::json_node;
-using changes::json_nodes;
-
-[[noreturn]] void reject_field(const json_node& field, std::string_view expectation) {
+[[noreturn]] void reject_field(const json::node& field, std::string_view expectation) {
     throw sdk::rejected("the field ", sdk::broker::quoted(field.name), " is not ", expectation);
 }
 
 // Infinity and NaN are strings.
 template <class Number>
-Number number_of_field(const json_node& field) {
+Number number_of_field(const json::node& field) {
     Number number = 0;
     const char* const end = field.text.data() + field.text.size();
     const auto result = std::from_chars(field.text.data(), end, number);
@@ -36,20 +33,20 @@ value double_value(double number) { return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v
 // A schema is given as its members, of which a missing schema has none.
 class connect_converter {
 public:
-    connect_converter(changes::json_parser& json, bool is_key) : json_(json), is_key_(is_key) {}
+    explicit connect_converter(bool is_key) : is_key_(is_key) {}
 
-    document container(const json_node& parent, const json_nodes& schema, int depth) {
+    document container(const json::node& parent, const json::nodes& schema, int depth) {
         constexpr int max_depth = 180;
         if (depth > max_depth) throw sdk::rejected("the record is nested more than ", max_depth, " levels deep");
-        if (changes::member(schema, "type").string() == "struct") return structure(parent, schema, depth);
-        const json_nodes child_schema = json_.children(changes::member(schema, parent.is_array() ? "items" : "values"));
+        if (json::member(schema, "type").string() == "struct") return structure(parent, schema, depth);
+        const json::nodes child_schema = children_of(json::member(schema, parent.is_array() ? "items" : "values"));
         if (child_schema.empty() && !schema.empty()) reject_field(parent, "of its declared type, or is a map whose keys are not strings");
         document result = parent.is_array() ? document::array() : document();
-        json_nodes children = json_.children(parent);
+        json::nodes children = children_of(parent);
         // MongoDB compares embedded documents, such as an _id, in order. The connect middleware has already ordered a key.
         if (parent.is_object() && depth > 0 && !is_key_) connect::order_by_hash(children);
         std::size_t index = 0;
-        for (const json_node& child : children) {
+        for (const json::node& child : children) {
             const std::string name = parent.is_array() ? std::to_string(index) : std::string(child.name);
             add(result, name, child, child_schema, depth);
             ++index;
@@ -58,25 +55,25 @@ public:
     }
 
 private:
-    document structure(const json_node& parent, const json_nodes& schema, int depth) {
+    document structure(const json::node& parent, const json::nodes& schema, int depth) {
         if (!parent.is_object()) reject_field(parent, "an object");
-        std::map<std::string_view, json_node> members;
-        for (const json_node& child : json_.children(parent)) members[child.name] = child;
+        std::map<std::string_view, json::node> members;
+        for (const json::node& child : parent) members[child.name] = child;
         document result;
-        for (const json_node& field : json_.children(changes::member(schema, "fields"))) {
-            const json_nodes field_schema = json_.children(field);
-            const std::string name(changes::member(field_schema, "field").string());
+        for (const json::node& field : json::member(schema, "fields")) {
+            const json::nodes field_schema = children_of(field);
+            const std::string name(json::member(field_schema, "field").string());
             const auto entry = members.extract(name);
             const bool has_value = entry && !entry.mapped().is_null();
-            add(result, name, has_value ? entry.mapped() : changes::member(field_schema, "default"), field_schema, depth);
+            add(result, name, has_value ? entry.mapped() : json::member(field_schema, "default"), field_schema, depth);
         }
         if (!members.empty()) reject_field(members.begin()->second, "in the record's schema");
         return result;
     }
 
-    void add(document& target, const std::string& name, const json_node& field, const json_nodes& schema, int depth) {
+    void add(document& target, const std::string& name, const json::node& field, const json::nodes& schema, int depth) {
         constexpr std::size_t max_work = 256 << 20;  // an array repeats the schema and the defaults of its items
-        for (const json_node& part : schema) work_ += part.raw.size();
+        for (const json::node& part : schema) work_ += part.raw.size();
         if (work_ > max_work) throw sdk::rejected("the record's schema is too large for its number of values");
         if (name.find('\0') != std::string::npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
         if (field.is_object() || field.is_array())
@@ -85,15 +82,15 @@ private:
             target.add(name, scalar(field, schema));
     }
 
-    value scalar(const json_node& field, const json_nodes& schema) {
+    value scalar(const json::node& field, const json::nodes& schema) {
         constexpr std::int64_t day_ms = 86'400'000;
         if (field.is_null()) return nullptr;
-        const std::string_view name = changes::member(schema, "name").string();
+        const std::string_view name = json::member(schema, "name").string();
         if (name == "org.apache.kafka.connect.data.Decimal") return decimal(field, schema);
         if (name == "org.apache.kafka.connect.data.Date") return value::date(number_of_field<std::int32_t>(field) * day_ms);
         if (name == "org.apache.kafka.connect.data.Time" || name == "org.apache.kafka.connect.data.Timestamp")
             return value::date(number_of_field<std::int64_t>(field));
-        const std::string_view type = changes::member(schema, "type").string();
+        const std::string_view type = json::member(schema, "type").string();
         if (type == "int64") return number_of_field<std::int64_t>(field);
         if (type.starts_with("int")) return number_of_field<std::int32_t>(field);
         if (type == "float") return double_value(static_cast<double>(number_of_field<float>(field)));
@@ -105,13 +102,13 @@ private:
         return double_value(number_of_field<double>(field));
     }
 
-    value decimal(const json_node& field, const json_nodes& schema) {
+    value decimal(const json::node& field, const json::nodes& schema) {
         constexpr std::size_t max_text = 100;
         constexpr std::string_view expectation = "a decimal of at most 34 digits";
         if (field.text.size() > max_text) reject_field(field, expectation);
         std::string text(field.text);
         if (field.is_string()) {
-            const json_node scale = changes::member(json_.children(changes::member(schema, "parameters")), "scale");
+            const json::node scale = json::member(children_of(json::member(schema, "parameters")), "scale");
             text = sdk::join(changes::decimal_text(decoded(field), 0), 'E', -number_of_field<std::int16_t>(scale));
         }
         bson_value_t result{BSON_TYPE_DECIMAL128, 0, {}};
@@ -120,13 +117,12 @@ private:
     }
 
     // Valid until the next call.
-    std::string_view decoded(const json_node& field) {
+    std::string_view decoded(const json::node& field) {
         bytes_.clear();
         if (!field.is_string() || !sdk::broker::decode_base64(field.text, bytes_)) reject_field(field, "base64");
         return bytes_;
     }
 
-    changes::json_parser& json_;
     bool is_key_;
     std::string bytes_;
     std::size_t work_ = 0;
@@ -134,15 +130,15 @@ private:
 
 }  // namespace
 
-document document_of_connect_data(changes::json_parser& json, std::string_view text, bool is_key) {
+document document_of_connect_data(json::document_pool& json, std::string_view text, bool is_key) {
     json.clear();
-    const json_nodes envelope = json.children(json.parse(text));
-    const json_node schema = changes::member(envelope, "schema");
-    const json_node payload = changes::member(envelope, "payload");
+    const json::nodes envelope = children_of(json.read(text, "format: connect: the key or value"));
+    const json::node schema = json::member(envelope, "schema");
+    const json::node payload = json::member(envelope, "payload");
     if (!schema.exists() || !payload.exists()) throw sdk::rejected("format: connect needs a JSON object with `schema` and `payload`");
     if (payload.is_string()) return document_of_legacy_json(changes::json_of_document(payload.text));
     if (!payload.is_object()) throw sdk::rejected("the record's key or value is neither an object nor a string that contains one");
-    return connect_converter(json, is_key).container(payload, json.children(schema), 0);
+    return connect_converter(is_key).container(payload, children_of(schema), 0);
 }
 
 }  // namespace mqb::mongodb

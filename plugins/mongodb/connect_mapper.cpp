@@ -60,8 +60,8 @@ std::vector<change_write> connect_mapper::writes(sdk::message_view message) {
 
 std::vector<change_write> connect_mapper::event_writes(sdk::message_view message) {
     json_.clear();
-    const bool is_quoted = message.text().starts_with('"');
-    const std::string_view text = is_quoted ? json_.parse(message.text()).text : message.text();
+    const std::string_view payload = base::without_byte_order_mark(message.text());
+    const std::string_view text = payload.starts_with('"') ? json_.read(payload).text : payload;
     const document event = document_of_legacy_json(changes::json_of_document(text));
     const std::string_view operation = event["operationType"].bytes();
     const value key = event["documentKey"];

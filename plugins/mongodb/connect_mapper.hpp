@@ -2,8 +2,8 @@
 #pragma once
 
 #include "change_write.hpp"
-#include "changes/json_nodes.hpp"
 #include "config.hpp"
+#include "json/document.hpp"
 
 namespace mqb::mongodb {
 
@@ -22,7 +22,7 @@ private:
 
     const sdk::host_ref host_;
     const config& config_;
-    changes::json_parser json_;
+    json::document_pool json_;
     bool has_warned_of_events_ = false;
 };
 

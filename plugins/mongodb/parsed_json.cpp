@@ -1,21 +1,23 @@
 // parsed_json: Extended JSON v2 into BSON. Not by the reader of libbson 1.23, which crashes on some objects and makes 1 of 2^64 + 1.
 #include "extended_json.hpp"
 
+#include "json/document.hpp"
+
 #include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/broker/values.hpp>
-
-#include <simdjson.h>
 
 namespace mqb::mongodb {
 
 namespace {
 
-using element = simdjson::dom::element;
+using element = const json::node&;
+
+struct wrong_form {};
 
 void add_element(document& to, std::string_view key, element from, int depth);
 
 void require_form(bool holds) {
-    if (!holds) throw simdjson::simdjson_error(simdjson::INCORRECT_TYPE);
+    if (!holds) throw wrong_form();
 }
 
 std::string c_text(std::string_view text) { return require_form(text.find('\0') == text.npos), std::string(text); }
@@ -27,8 +29,14 @@ Number whole(std::string_view text, auto... base) {
     return require_form(error == std::errc{} && end == text.data() + text.size()), number;
 }
 
-simdjson::dom::object object_of(element from, std::size_t members) {
-    return require_form(simdjson::dom::object(from).size() == members), from;
+json::node object_of(element from, std::size_t members) {
+    require_form(from.is_object() && from.size() == members);
+    return from;
+}
+
+std::string_view string_in(element from) {
+    require_form(from.is_string());
+    return from.text;
 }
 
 std::int64_t milliseconds_of(std::string_view text) {
@@ -51,31 +59,40 @@ value decimal(const std::string& text) {
 
 value real(double number) { return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}}; }
 
+value number_in_json(element from) {
+    const json::machine_number number = machine_number_of(from);
+    if (const auto* const integer = std::get_if<std::int64_t>(&number))
+        return std::in_range<std::int32_t>(*integer) ? value(static_cast<std::int32_t>(*integer)) : value(*integer);
+    if (std::holds_alternative<std::uint64_t>(number)) return decimal(std::string(from.raw));
+    if (std::holds_alternative<double>(number)) return real(std::get<double>(number));
+    throw sdk::rejected("it is not valid Extended JSON: a number has more than 64 bits");
+}
+
 // What {name: inside} stands for, in the memory of `texts`. None: it is an object like any other, such as an operator of a query.
 value wrapped(std::string_view name, element inside, std::string (&texts)[2]) {
-    const auto kept = [&](int at, std::string_view text) { return (texts[at] = c_text(text)).data(); };
+    const auto kept = [&](int at, element text) { return (texts[at] = c_text(string_in(text))).data(); };
     const auto size = [&] { return static_cast<std::uint32_t>(texts[0].size()); };
-    if (name == "$oid") return bson_value_t{BSON_TYPE_OID, 0, {.v_oid = object_id(inside)}};
-    if (name == "$numberInt") return whole<std::int32_t>(inside);
-    if (name == "$numberLong") return whole<std::int64_t>(inside);
-    if (name == "$numberDouble") return real(whole<double>(inside));
-    if (name == "$numberDecimal") return decimal(c_text(inside));
+    if (name == "$oid") return bson_value_t{BSON_TYPE_OID, 0, {.v_oid = object_id(string_in(inside))}};
+    if (name == "$numberInt") return whole<std::int32_t>(string_in(inside));
+    if (name == "$numberLong") return whole<std::int64_t>(string_in(inside));
+    if (name == "$numberDouble") return real(whole<double>(string_in(inside)));
+    if (name == "$numberDecimal") return decimal(c_text(string_in(inside)));
     if (name == "$date")
-        return value::date(inside.is_string()  ? milliseconds_of(inside)
-                           : inside.is_int64() ? std::int64_t(inside)
-                                               : whole<std::int64_t>(object_of(inside, 1)["$numberLong"]));
+        return value::date(inside.is_string()   ? milliseconds_of(inside.text)
+                           : inside.is_number() ? whole<std::int64_t>(inside.raw)
+                                                : whole<std::int64_t>(string_in(object_of(inside, 1)["$numberLong"])));
     if (name == "$binary") {
-        require_form(broker::decode_base64(object_of(inside, 2)["base64"], texts[0]));
-        return value::binary(sdk::bytes_of(texts[0]), static_cast<bson_subtype_t>(whole<std::uint8_t>(inside["subType"], 16)));
+        require_form(broker::decode_base64(string_in(object_of(inside, 2)["base64"]), texts[0]));
+        return value::binary(sdk::bytes_of(texts[0]), static_cast<bson_subtype_t>(whole<std::uint8_t>(string_in(inside["subType"]), 16)));
     }
     if (name == "$uuid") {
-        std::erase(texts[1] = c_text(inside), '-');
+        std::erase(texts[1] = c_text(string_in(inside)), '-');
         const auto id = sdk::id_from_digits(texts[1], 16);
         require_form(id && texts[1].size() == 32);
         return value::binary(sdk::bytes_of(texts[0] = sdk::view(*id)), BSON_SUBTYPE_UUID);
     }
     if (name == "$timestamp") {
-        const std::uint64_t time = object_of(inside, 2)["t"], increment = inside["i"];
+        const std::uint64_t time = whole<std::uint64_t>(object_of(inside, 2)["t"].raw), increment = whole<std::uint64_t>(inside["i"].raw);
         require_form((time | increment) <= UINT32_MAX);
         return bson_value_t{
             BSON_TYPE_TIMESTAMP, 0, {.v_timestamp = {static_cast<std::uint32_t>(time), static_cast<std::uint32_t>(increment)}}};
@@ -85,29 +102,29 @@ value wrapped(std::string_view name, element inside, std::string (&texts)[2]) {
     if (name == "$code") return bson_value_t{BSON_TYPE_CODE, 0, {.v_code = {kept(0, inside), size()}}};
     if (name == "$symbol") return bson_value_t{BSON_TYPE_SYMBOL, 0, {.v_symbol = {kept(0, inside), size()}}};
     if (name == "$dbPointer")
-        return bson_value_t{
-            BSON_TYPE_DBPOINTER, 0, {.v_dbpointer = {kept(0, object_of(inside, 2)["$ref"]), size(), object_id(inside["$id"]["$oid"])}}};
-    if (name == "$undefined") return require_form(inside), bson_value_t{BSON_TYPE_UNDEFINED, 0, {}};
+        return bson_value_t{BSON_TYPE_DBPOINTER,
+                            0,
+                            {.v_dbpointer = {kept(0, object_of(inside, 2)["$ref"]), size(), object_id(string_in(inside["$id"]["$oid"]))}}};
+    if (name == "$undefined") return require_form(inside.raw == "true"), bson_value_t{BSON_TYPE_UNDEFINED, 0, {}};
     if (name != "$minKey" && name != "$maxKey") return {};
-    return require_form(std::int64_t(inside) == 1), bson_value_t{name == "$minKey" ? BSON_TYPE_MINKEY : BSON_TYPE_MAXKEY, 0, {}};
+    return require_form(inside.raw == "1"), bson_value_t{name == "$minKey" ? BSON_TYPE_MINKEY : BSON_TYPE_MAXKEY, 0, {}};
 }
 
-void add_object(document& to, std::string_view key, simdjson::dom::object from, int depth) {
-    const std::string_view first = from.size() == 0 ? "" : from.begin().key();
+void add_object(document& to, std::string_view key, element from, int depth) {
+    const json::node inside = from.first_child();
+    const std::string_view first = inside.name;
     try {
         std::string texts[2];
-        if (const value one = from.size() == 1 && first.starts_with('$') ? wrapped(first, from.begin().value(), texts) : value();
-            one.exists())
+        if (const value one = first.starts_with('$') && from.size() == 1 ? wrapped(first, inside, texts) : value(); one.exists())
             return (void)to.add(key, one);
-    } catch (const simdjson::simdjson_error&) {
-        const element inside = from.begin().value();
-        const std::string note = first == "$date" && inside.is_string() ? base::time_fault_note(inside) : "";
+    } catch (const wrong_form&) {
+        const std::string note = first == "$date" && inside.is_string() ? base::time_fault_note(inside.text) : "";
         throw sdk::rejected("it is not valid Extended JSON: the ", first, " at \"", key.substr(0, 80), "\" is malformed", note);
     }
     document inner;
-    for (const auto member : from) {
-        if (member.key.find('\0') != member.key.npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
-        add_element(inner, member.key, member.value, depth + 1);
+    for (element member : from) {
+        if (member.name.find('\0') != member.name.npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
+        add_element(inner, member.name, member, depth + 1);
     }
     if (first != "$code" || from.size() != 2 || !inner["$code"].is(BSON_TYPE_UTF8) || !inner["$scope"].is(BSON_TYPE_DOCUMENT))
         return (void)to.add(key, inner);
@@ -118,23 +135,16 @@ void add_object(document& to, std::string_view key, simdjson::dom::object from, 
 void add_element(document& to, std::string_view key, element from, int depth) {
     constexpr int deepest_stored = 180;  // the server refuses a whole command for more than 200
     if (depth > deepest_stored) throw sdk::rejected("it is nested more than ", deepest_stored, " levels deep");
-    using type = simdjson::dom::element_type;
-    switch (from.type()) {
-        case type::OBJECT: return add_object(to, key, from, depth);
-        case type::ARRAY: {
+    switch (from.kind) {
+        case sdk::json_kind::object: return add_object(to, key, from, depth);
+        case sdk::json_kind::array: {
             document items = document::array();
-            for (std::size_t i = 0; const element item : simdjson::dom::array(from))
-                add_element(items, std::to_string(i++), item, depth + 1);
+            for (std::size_t i = 0; element item : from) add_element(items, std::to_string(i++), item, depth + 1);
             return (void)to.add(key, items);
         }
-        case type::INT64: {
-            const std::int64_t number = from;
-            return (void)to.add(key, std::in_range<std::int32_t>(number) ? value(static_cast<std::int32_t>(number)) : value(number));
-        }
-        case type::UINT64: return (void)to.add(key, decimal(std::to_string(std::uint64_t(from))));
-        case type::DOUBLE: return (void)to.add(key, real(from));
-        case type::STRING: return (void)to.add(key, from.get_string().value());
-        case type::BOOL: return (void)to.add(key, bool(from));
+        case sdk::json_kind::number: return (void)to.add(key, number_in_json(from));
+        case sdk::json_kind::text: return (void)to.add(key, from.text);
+        case sdk::json_kind::boolean: return (void)to.add(key, from.raw == "true");
         default: to.add(key, nullptr);
     }
 }
@@ -142,13 +152,12 @@ void add_element(document& to, std::string_view key, element from, int depth) {
 }  // namespace
 
 parsed_json::parsed_json(std::string_view text) {
-    simdjson::dom::parser parser;
-    element root;
-    if (const auto error = parser.parse(text.empty() ? "" : text.data(), text.size()).get(root))
-        throw sdk::rejected("it is not valid Extended JSON: ", error == simdjson::NUMBER_ERROR
-                                                                   ? "a number is malformed or has more than 64 bits"
-                                                                   : simdjson::error_message(error));
+    // A document of 16 MiB has fewer values, at three bytes each. libbson aborts if it lacks memory.
+    thread_local json::document parser({.max_values = (16 << 20) / 3});
+    const json::node root = parser.try_read(text);
+    if (!root.exists()) throw sdk::rejected("it is not valid Extended JSON: ", parser.fault());
     add_element(around_, "v", root, 0);
+    parser.clear();
 }
 
 value parsed_json::object() const {

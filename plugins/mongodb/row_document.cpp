@@ -30,22 +30,22 @@ value exact_number(std::string_view text) {
     return text;
 }
 
-value scalar_of_node(const changes::json_node& node) {
+value scalar_of_node(const json::node& node) {
     if (node.is_null()) return nullptr;
     if (node.is_string()) return node.text;
     return node.is_number() ? exact_number(node.raw) : value(node.raw == "true");
 }
 
-document document_of_node(changes::json_parser& json, const changes::json_node& parent, int depth) {
+document document_of_node(const json::node& parent, int depth) {
     constexpr int max_depth = 180;
     if (depth > max_depth) throw sdk::rejected("the row is nested more than ", max_depth, " levels deep");
     document result = parent.is_array() ? document::array() : document();
     std::size_t index = 0;
-    for (const changes::json_node& child : json.children(parent)) {
+    for (const json::node& child : parent) {
         const std::string name = parent.is_array() ? std::to_string(index++) : std::string(child.name);
         if (name.find('\0') != std::string::npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
         if (child.is_object() || child.is_array())
-            result.add(name, document_of_node(json, child, depth + 1));
+            result.add(name, document_of_node(child, depth + 1));
         else
             result.add(name, scalar_of_node(child));
     }
@@ -77,11 +77,11 @@ document without_legacy_forms(value parent) {
 
 }  // namespace
 
-document document_of_row(changes::json_parser& json, std::string_view row) {
+document document_of_row(json::document_pool& json, std::string_view row) {
     json.clear();
-    const changes::json_node root = json.parse(row);
+    const json::node root = json.read(row, "the row or its key");
     if (!root.is_object()) throw sdk::rejected("the row or its key is not a JSON object");
-    return document_of_node(json, root, 0);
+    return document_of_node(root, 0);
 }
 
 document document_of_legacy_json(std::string_view text) { return without_legacy_forms(parsed_json(text).object()); }

@@ -35,7 +35,7 @@ void add_columns(const hive::columns& columns, sdk::batch& records, std::uint32_
         const sdk::added_message replacement = records.add(hive::with_columns(record.text(), columns));
         std::swap(message.raw().payload, replacement.raw().payload);
         records.pop();
-    } catch (const sdk::json_error& error) { message.text(MQB_META_BROKEN_KEY, sdk::join("partition_columns: ", error.what())); }
+    } catch (const sdk::failure& error) { message.text(MQB_META_BROKEN_KEY, sdk::join("partition_columns: ", error.what())); }
 }
 
 }  // namespace
@@ -179,7 +179,7 @@ void consumer::report_partitions(const object_info& object, std::string_view rec
         host().warning("the records of ", objects_->store().url_of(object.key), " lack the partition column ", broker::quoted(name),
                        "; set partition_columns: true to add such columns, or false to leave them out");
     }
-} catch (const sdk::json_error&) { return; }
+} catch (const sdk::failure&) { return; }
 
 bool consumer::record(const std::uint64_t& of, const sdk::settle_entry& /*entry*/) {
     if (of >= first_current_) settled_end_ = of + 1;

@@ -1,6 +1,8 @@
 #include "hive.hpp"
 
 #include "azure/account.hpp"
+#include "json/document.hpp"
+#include "json/text.hpp"
 
 #include <mqb/base/url.hpp>
 #include <mqb/sdk/json.hpp>
@@ -18,12 +20,6 @@ std::string decoded(std::string_view text) {
     return result;
 }
 
-std::string json_string(std::string_view text) {
-    std::string result;
-    sdk::append_json_text(result, text);
-    return result;
-}
-
 }  // namespace
 
 columns columns_of(std::string_view key) {
@@ -34,7 +30,7 @@ columns columns_of(std::string_view key) {
         const std::size_t separator = directory.find('=');
         if (separator == 0 || separator == std::string_view::npos) continue;
         const std::string value = decoded(directory.substr(separator + 1));
-        found[decoded(directory.substr(0, separator))] = value == "__HIVE_DEFAULT_PARTITION__" ? "null" : json_string(value);
+        found[decoded(directory.substr(0, separator))] = value == "__HIVE_DEFAULT_PARTITION__" ? "null" : json::string_of(value);
     }
     return found;
 }
@@ -52,19 +48,20 @@ std::string escaped(std::string_view directories) {
 }
 
 bool has_field(std::string_view record, std::string_view name) {
-    const bool may_have_it = record.find(json_string(name)) != std::string_view::npos || record.find("\\u") != std::string_view::npos;
-    return may_have_it && sdk::parse_json(record, {.bytes = record.size()}).find(name) != nullptr;
+    const bool may_have_it = record.find(json::string_of(name)) != std::string_view::npos || record.find("\\u") != std::string_view::npos;
+    return may_have_it && json::document({.levels = 1}).read(record, "the record")[name].exists();
 }
 
 std::string with_columns(std::string_view record, const columns& added) {
     std::string result(record.substr(0, record.rfind('}')));
     result.erase(result.find_last_not_of(white_space) + 1);
     for (const auto& [name, value] : added)
-        if (!has_field(record, name)) result += sdk::join(result.ends_with('{') ? "" : ",", json_string(name), ':', value);
+        if (!has_field(record, name)) result += sdk::join(result.ends_with('{') ? "" : ",", json::string_of(name), ':', value);
     return result + '}';
 }
 
 bool looks_like_object(std::string_view record) noexcept {
+    record = base::without_byte_order_mark(record);
     const std::size_t first = record.find_first_not_of(white_space);
     return first != std::string_view::npos && record[first] == '{' && record[record.find_last_not_of(white_space)] == '}';
 }

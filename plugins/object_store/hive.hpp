@@ -12,7 +12,7 @@ columns columns_of(std::string_view key);
 // Percent-encodes the characters of each VALUE that a reader would misread.
 std::string escaped(std::string_view directories);
 
-// These take a record that should be a JSON object, and throw json_error if they find that it is not.
+// These take a record that should be a JSON object, and throw rejected if they find that it is not.
 bool has_field(std::string_view record, std::string_view name);
 // The record's own fields take precedence.
 std::string with_columns(std::string_view record, const columns& added);

@@ -95,7 +95,7 @@ void publisher::report_date_fields(std::string_view record) try {
                                   "` with the date directory of that name; rename the field, or use date_partition_style: nested"));
         if (name == config_.date_partition_unit) break;
     }
-} catch (const sdk::json_error&) { return; }
+} catch (const sdk::failure&) { return; }
 
 std::int64_t publisher::event_time_of(sdk::message_view message) {
     if (!host().render(config_.date_partition_time, message.raw(), event_time_)) {

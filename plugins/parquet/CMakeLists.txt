@@ -17,9 +17,6 @@ else()
 endif()
 add_library(arrow_parquet INTERFACE)
 target_include_directories(arrow_parquet SYSTEM INTERFACE ${arrow_includes})
-# libparquet exports an incompatible simdjson of its own, so the one that this plugin is compiled against must be found first.
-find_package(simdjson REQUIRED)
-target_link_options(arrow_parquet INTERFACE "LINKER:--push-state,--no-as-needed,$<TARGET_FILE:simdjson::simdjson>,--pop-state")
 target_link_libraries(arrow_parquet INTERFACE ${arrow_libraries})
 mqb_add_room(sdk/lib/formats)
 

@@ -113,7 +113,8 @@ std::string publisher::record_of(const registered_schema& schema, std::string_vi
 
 std::optional<std::string> publisher::encode(record_parts part, std::string_view json, encoding_hints hints) {
     if (config_.connect_schema) {
-        connect_envelope envelope = split_envelope(json);
+        connect_envelope envelope = split_envelope(
+            json, "connect_schema needs a JSON object with only `schema` and `payload`; set connect_schema on the input too");
         if (envelope.payload == "null") return {};
         return record_of(schemas_.get(derivation{topic_, part, std::move(envelope.schema)}), envelope.payload, {});
     }

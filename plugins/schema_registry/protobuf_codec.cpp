@@ -14,6 +14,7 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/util/json_util.h>
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/base64.hpp>
 
 #include <algorithm>
@@ -145,13 +146,15 @@ private:
         return printer_.print(message, protobuf_json::json_style::complete);
     } catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
-    std::string binary_of(const pb::Descriptor& type, std::string_view json) {
+    std::string binary_of(const pb::Descriptor& type, std::string_view payload) {
         constexpr std::size_t max_shown = 200;
+        const std::string_view json = base::without_byte_order_mark(payload);
         std::string bytes;
         const auto result =
             pb::util::JsonToBinaryString(printer_.resolver(), protobuf_json::printer::url_of(type), {json.data(), json.size()}, &bytes);
         if (!result.ok()) {
-            const std::string text(result.message());
+            const base::scanned_json scanned = base::scan_json(payload);
+            const std::string text = scanned ? std::string(result.message()) : scanned.fault();
             throw invalid("the payload is not a valid " + full_name_of(type) + ": " + text.substr(0, std::min(text.find('\n'), max_shown)));
         }
         refuse_changed_values(type, json);

@@ -1,7 +1,8 @@
 // Finds the elements of a JSON array, or the lines of a text, as views into the payload.
 #pragma once
 
-#include <memory>
+#include "json/document.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,16 +16,13 @@ std::vector<std::string_view> lines_of(std::string_view text);
 class array_reader {
 public:
     explicit array_reader(std::string path);
-    array_reader(const array_reader&) = delete;
-    ~array_reader();
 
     // Each element exactly as it is written. Returns why the payload has no array at the path, or nothing.
     std::string read(std::string_view json, std::vector<std::string_view>& elements);
 
 private:
-    struct parsers;
     std::string path_, pointer_;
-    std::unique_ptr<parsers> parsers_;
+    json::document document_;
 };
 
 }  // namespace mqb::splitting

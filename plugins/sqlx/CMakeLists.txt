@@ -39,7 +39,7 @@ function(mqb_sqlx_library name)
 endfunction()
 
 mqb_sqlx_library(database DIRECTORIES sql dialects drivers options
-    LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 simdjson::simdjson OpenSSL::Crypto)
+    LIBS mqb::changes mqb::support PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 mqb::json OpenSSL::Crypto)
 mqb_sqlx_library(output DIRECTORIES schema exactly_once output USES database)
 mqb_sqlx_library(events DIRECTORIES source events snapshot USES database)
 mqb_sqlx_library(input DIRECTORIES input USES events)
@@ -61,7 +61,7 @@ endif()
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(binlog LIBS sqlx_mysql_capture)
-    mqb_add_fuzz(debezium_values RUNS 30000 LIBS sqlx_events)
+    mqb_add_fuzz(debezium_values RUNS 30000 LIBS sqlx_events simdjson::simdjson)
     mqb_add_fuzz(pgoutput LIBS sqlx_postgres_capture)
     mqb_add_fuzz(snapshot_progress LIBS sqlx_events)
     mqb_add_fuzz(sql_text LIBS sqlx_database)

@@ -1,7 +1,7 @@
 #include "config.hpp"
 
+#include "json/path.hpp"
 #include "stateful/duration.hpp"
-#include "stateful/json_index.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -28,7 +28,7 @@ field parse_field(const std::string& name, std::string_view call) {
         if (function_name != call) continue;
         field result{name, kind, std::string(path == "$" || path == "$root" ? "" : path)};
         if (path.empty() && result.is_numeric()) throw sdk::bad_config(option, ": needs a field, as in ", call, "(amount)");
-        if (!result.path.empty()) stateful::check_path(option, path);
+        if (!result.path.empty()) json::check_path(option, path);
         return result;
     }
     throw sdk::bad_config(option, ": \"", call, "\" is not one of count, sum, avg, min, max, first, last and collect");
@@ -47,7 +47,7 @@ layout config::parse_layout() const {
     result.end_field = end_field;
     result.signature = sdk::join(result.size, key.is_set() ? " key" : "");
     for (const std::string& path : group_by) {
-        stateful::check_path("group_by", path);
+        json::check_path("group_by", path);
         result.groups.push_back({path.substr(path.rfind('.') + 1), function::first, path});
         result.signature += sdk::join(" (", path, ")");
     }
@@ -66,7 +66,7 @@ layout config::parse_layout() const {
 void config::check(std::uint32_t /*side*/) const {
     const layout parsed = parse_layout();
     if (parsed.fields.empty()) throw sdk::bad_config("fields: needs an entry, such as n: count");
-    if (time && !time->has_tokens()) stateful::check_path("time", *time);
+    if (time && !time->has_tokens()) json::check_path("time", *time);
     if (!time && unit != time_unit::automatic) throw sdk::bad_config("time_unit: applies only with `time`");
     if (!key.empty())
         throw sdk::bad_config("key: is a template without a token; to group by a field, write group_by: [", std::string_view(key), "]");

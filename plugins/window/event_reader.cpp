@@ -1,5 +1,7 @@
 #include "event_reader.hpp"
 
+#include "json/text.hpp"
+
 #include <mqb/base/time_scanner.hpp>
 #include <mqb/sdk/message.hpp>
 
@@ -11,9 +13,7 @@ namespace {
 std::string_view unquote(std::string_view json, std::string& buffer) {
     if (!json.starts_with('"')) return json;
     if (json.find('\\') == json.npos) return json.substr(1, json.size() - 2);
-    try {
-        buffer = sdk::parse_json(json).text;
-    } catch (const sdk::json_error& error) { throw sdk::rejected("a string cannot be read: ", std::string_view(error.what())); }
+    buffer = json::unquoted(json);
     return buffer;
 }
 
@@ -41,7 +41,7 @@ bool is_compact_date(std::string_view text) {
 }  // namespace
 
 const event& event_reader::read(const mqb_message& message, std::int64_t wall_ms) {
-    is_parsed_ = false;
+    root_ = {};
     event_.time = read_time(message, wall_ms);
     event_.window.first = layout_.start_of(event_.time.ms);
     read_group(message);
@@ -59,9 +59,8 @@ const event& event_reader::read(const mqb_message& message, std::int64_t wall_ms
 }
 
 std::string_view event_reader::find(const mqb_message& message, std::string_view path) {
-    if (!is_parsed_ && !json_.read(sdk::view(message.payload))) throw sdk::rejected("the payload is not valid JSON");
-    is_parsed_ = true;
-    return json_.find(path);
+    if (!root_.exists()) root_ = json_.read(sdk::view(message.payload));
+    return json::field_at(root_, path);
 }
 
 std::string_view event_reader::render(std::string_view option, const sdk::name_field& text, const mqb_message& message) {

@@ -4,7 +4,7 @@
 #include "config.hpp"
 #include "window_table.hpp"
 
-#include "stateful/json_index.hpp"
+#include "json/path.hpp"
 
 namespace mqb::windowing {
 
@@ -26,8 +26,8 @@ private:
     const sdk::host_ref host_;
     const config& config_;
     const layout& layout_;
-    stateful::json_index json_;
-    bool is_parsed_ = false;
+    json::document json_;
+    json::node root_;  // absent until a field of this message is needed
     std::string rendered_;
     event event_;
 };

@@ -1,6 +1,6 @@
 #include "window_table.hpp"
 
-#include "stateful/json_index.hpp"
+#include "json/text.hpp"
 
 #include <mqb/sdk/json.hpp>
 
@@ -133,7 +133,7 @@ std::string window_table::result_of(const entry& closed) const {
     const auto add_member = [&](const std::string& name, const std::string& json) {
         sdk::append_json_text(result, name);
         result += ':';
-        stateful::append_on_one_line(result, json);
+        json::append_on_one_line(result, json);
         result += ',';
     };
     if (!layout_.start_field.empty()) add_member(layout_.start_field, sdk::join("\"", format_time(start), "\""));

@@ -3,7 +3,7 @@
 #include "encoding.hpp"
 #include "parser.hpp"
 
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 #include "xml/json_mapper.hpp"
 #include "xml/writer.hpp"
 
@@ -68,6 +68,11 @@ public:
         if (is_empty_list) result = "{}";
         if (std::exchange(is_first_, false)) report_missing_prefix(root);
         report_lost_order(mapper_.reordered_element());
+    }
+
+    void release_memory() override {
+        parser_.clear();
+        mapper_.release_memory();
     }
 
 private:
@@ -139,7 +144,7 @@ private:
     const write_options options_;
     transcoder transcoder_;
     std::string declaration_;
-    conversion::json_reader reader_;
+    json::tree_reader reader_;
     bool has_reported_prefix_ = false;
 };
 

@@ -14,6 +14,8 @@ public:
 
     // Takes UTF-8, and returns the root element, which is valid until the next call. Throws sdk::rejected.
     pugi::xml_node parse(std::string_view text);
+    // Frees the document, which can take many times the size of its text.
+    void clear() { document_.reset(); }
 
 private:
     pugi::xml_node find_root();

@@ -169,6 +169,10 @@ test("N10 large integers are exact on request, and a BigInt is written as a numb
   assert.throws(() => new Message("1").json({ largeIntegers: true }), /must be "bigint" or "number"/);
 });
 
+test("Y11 JSON can start with a byte order mark", () => {
+  assert.deepEqual(new Message("\uFEFF[1]").json(), [1]);
+});
+
 test("N10 rounding is reported once, unless largeIntegers is set", () => {
   for (const [largeIntegers, digit, warnings] of [[undefined, 2, 1], ["number", 2, 0], ["bigint", 3, 0]]) {
     const script = `const { configure, Message } = require("mqbridge");

@@ -189,6 +189,7 @@ class Json(unittest.TestCase):
             self.assertEqual(repr(Message(text).json()), repr(json.loads(text)))
         for text in (' {"a": 1, "a": 2} ', '"\\ud800"', "1e400", "NaN", "-0"):
             self.assertEqual(repr(Message(text).json()), repr(json.loads(text)))
+        self.assertEqual(Message("\ufeff[1]").json(), [1])
 
     def test_invalid_values_raise_value_error(self):
         cycle = []

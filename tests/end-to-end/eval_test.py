@@ -45,7 +45,7 @@ class Eval(bridge.Case):
                 (["1 + lenn(a)", "{}"], 2, 'there is no function "lenn" (did you mean "len"?)\n  1 + lenn(a)\n      ^^^^\n'),
                 (["--filter", "a = 1", "{}"], 2, '"=" is an assignment, which a filter does not allow (did you mean "=="?)\n  a = 1\n    ^\n'),
                 (["2 * (a + 1)", "{}"], 1, '"a" is missing or null\n  2 * (a + 1)\n       ^\n'),
-                (["a", "{"], 1, "the payload is not structured JSON: unexpected end of input\n  a\n  ^\n"),
+                (["a", "{"], 1, "the payload is not structured JSON: it ends before its value is complete at byte 1\n  a\n  ^\n"),
                 (["a"], 1, "the message has no payload\n  a\n  ^\n"),
                 (["--filter", "a", '{"a": 1}'], 1, "the result must be a boolean, but is of type number\n  a\n  ^\n"),
                 (["a", "@nowhere.json"], 2, "nowhere.json: cannot be read\n"),
@@ -67,7 +67,7 @@ class Eval(bridge.Case):
         for payload in ("[" * 100_000 + "]" * 100_000, '{"a":' * 100_000 + "1" + "}" * 100_000):
             done = self.evaluated("$root", "-", stdin=payload)
             self.assertEqual(done.returncode, 1)
-            self.assertIn("nested deeper than 128 levels", done.stderr)
+            self.assertIn("nested deeper than 1000 levels", done.stderr)
 
     def test_decimals_agree_with_those_of_python(self):
         dice = random.Random(20261130)

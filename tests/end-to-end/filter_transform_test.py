@@ -54,14 +54,14 @@ class FilterTransform(dead_letters.Letters):
         self.assertEqual(out, [b'{"a":1}', b'{"a":2}'])
         letters = self.dlq("list")
         self.assertEqual(self.payloads(), [b"text", b'{"a":"x"}'])
-        self.assertEqual(letters[0]["error"], "filter: the payload is not structured JSON: syntax error")
+        self.assertEqual(letters[0]["error"], "filter: the payload is not structured JSON: it has a syntax error at byte 0")
         self.assertTrue(letters[1]["error"].startswith("filter: "), letters[1])
         self.assertEqual([letter["endpoint"] for letter in letters], ["input", "input"])
 
     def test_on_an_output_such_a_message_is_refused(self):
         counts, out = self.run_through([b'{"a":1}', b"text", b'{"a":0}'], output='filter: "a > 0"')
         self.assertEqual(counts, {"delivered": 1, "filtered": 1, "dead_lettered": 1})
-        self.assertEqual(self.dlq("list")[0]["error"], "filter: the payload is not structured JSON: syntax error")
+        self.assertEqual(self.dlq("list")[0]["error"], "filter: the payload is not structured JSON: it has a syntax error at byte 0")
         counts, out = self.run_through([b"text", b'{"a":3}'], output='{filter: "a > 0"}, {dlq: {endpoint: {file: {path: dead.jsonl, format: raw}}}}')
         self.assertEqual(counts, {"delivered": 1, "dead_lettered": 1})
         self.assertEqual((self.folder / "dead.jsonl").read_bytes(), b"text\n")
@@ -110,7 +110,7 @@ class FilterTransform(dead_letters.Letters):
                 counts, out = self.run_through(lines, input=name)
                 self.assertEqual(counts, {"delivered": 8, "dead_lettered": 4})
                 self.assertEqual(len(out), 8)
-                self.assertEqual([letter["error"].endswith("it is nested deeper than 128 levels") for letter in self.dlq("list")], [True] * 4)
+                self.assertEqual(["it is nested deeper than 1000 levels at byte" in letter["error"] for letter in self.dlq("list")], [True] * 4)
 
     def test_C097_filter_and_output_agree_where_a_key_repeats(self):
         counts, out = self.run_through([b'{"role":"user","role":"admin"}', b'{"role":"admin","role":"user"}'],

@@ -488,7 +488,7 @@ class Json(Files):
             '{"id":1} // x': "a comment",
             "[1]": "it is an array",
             '{"id":1}\r{"id":2}': "CR line ending",
-            "[" * 600: "512 levels",
+            "[" * 1100: "1000 levels",
             '{"id":': "ends before",
         }
         text = '{"id":1}\n' + "".join(line + "\n" for line in causes)

@@ -219,7 +219,7 @@ class Validation(Case):
                 "failed at $.rows[1].id: failed to validate against any schemas allowed by anyOf constraint",
                 "failed at $.rows[0]: missing required property 'id'",
                 "failed at $.extra: the schema allows no value here",
-                "the payload is not valid JSON at byte 2",
+                "the payload is not valid JSON: it has a syntax error at byte 0",
             ],
         )
 
@@ -229,7 +229,7 @@ class Validation(Case):
         for schema, line, reason in (
             (twice, "[" * 60 + "]" * 60, "needs too many steps"),
             (deep, "[" * 128 + "]" * 128, "is nested too deeply"),
-            (deep, "[" * 100_000, "is nested deeper than 128 levels"),
+            (deep, "[" * 100_000, "is nested deeper than 1000 levels"),
             (deep, "[" + "0," * 1_000_001 + "0]", "has more than 1000000 values"),
         ):
             with self.subTest(reason):

@@ -66,7 +66,7 @@ class Switch(dead_letters.Letters):
         self.assertEqual(self.payloads(), [b'{"n":1}', b"text"])
         self.assertEqual([letter["error"] for letter in letters],
                          ["unmatched: no condition of the switch is true, and it has no default",
-                          "switch: when[0]: the payload is not structured JSON: syntax error"])
+                          "switch: when[0]: the payload is not structured JSON: it has a syntax error at byte 0"])
         self.assertEqual([(letter["class"], letter["endpoint"]) for letter in letters], [("refused", "output")] * 2)
 
     def test_a_dlq_around_it_takes_what_matches_nothing_and_may_be_a_switch_itself(self):

@@ -51,7 +51,7 @@ class Templates(bridge.Case):
     def test_eval_tells_what_has_no_value_and_where_a_mistake_is(self):
         for arguments, out, said, code in (
                 (["<${payload:a}>", '{"b":1}'], "<>\n", "${payload:a} has no value\n", 0),
-                (["<${payload:a}>", "text"], "<>\n", "${payload:a} has no value: the payload is not structured JSON: syntax error\n", 0),
+                (["<${payload:a}>", "text"], "<>\n", "${payload:a} has no value: the payload is not structured JSON: it has a syntax error at byte 0\n", 0),
                 (["${metadata:k}", "--metadata", "k=v"], "v\n", "", 0),
                 (["x ${payload:a|up}"], "", "unknown filter: the filters are raw and base64\n  x ${payload:a|up}\n                ^^\n", 2),
                 (["x ${payload:a"], "", '"${" has no closing "}"; write "$${" for a literal "${"\n  x ${payload:a\n    ^^\n', 2)):

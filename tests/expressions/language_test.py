@@ -153,7 +153,7 @@ class Language(OracleTest):
         self.fails("try(range(-9223372036854775807, 9223372036854775807), 0)", "64 MiB")
         self.fails("try(reduce([1..99], 'x', (s, i) => s + s), 0)", "64 MiB")
         self.fails("try(flattenDeep(reduce([1..99], 1, (a, i) => [a, a])), 0)", "64 MiB")
-        self.fails("try(string(reduce([1..9999], 1, (a, i) => [a])), 0)", "deeper than 128")
+        self.fails("try(string(reduce([1..9999], 1, (a, i) => [a])), 0)", "deeper than 1000")
 
     def test_no_field_is_lost_silently(self):
         for expression in ("flattenKeys({a: {b: 1}, 'a.b': 2})", "unflattenKeys({a: 1, 'a.b': 2})", "unflattenKeys({a: {b: 1}, 'a.b': 2})"):

@@ -361,7 +361,7 @@ class BadInput(OracleTest):
             "trim(s, upper(s) + 'a')", "findAll(s, 'a.*z|a')",
         ):
             self.fails(expression, "more than (64 MiB|10000000 steps)", payload)
-        self.fails("parseJson(repeat('[', 9999))", "deeper than 128")
+        self.fails("parseJson(repeat('[', 9999))", "deeper than 1000")
         self.gives("len(findAll(s, 'a{10}'))", "20000", payload)
 
 

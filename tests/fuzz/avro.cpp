@@ -29,12 +29,12 @@ void check_round_trip(const registry::avro::type& root, std::string_view body) {
 }
 
 void check_connect_record(std::string_view text) {
-    const registry::connect_envelope envelope = registry::split_envelope(text);
+    const registry::connect_envelope envelope = registry::split_envelope(text, "no envelope");
     const auto converter = registry::make_connect_codec({{"", registry::avro::from_connect_schema(envelope.schema).text}});
     std::string record, json;
     converter->encode(envelope.payload, record, {});
     converter->decode(record, json);
-    if (!succeeds([&] { registry::split_envelope(json); })) std::abort();
+    if (!succeeds([&] { registry::split_envelope(json, "no envelope"); })) std::abort();
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // Reads three lines as a column type, a key and a payload. Decoding an event gives JSON objects, or rejects the message.
-#include "changes/json_nodes.hpp"
 #include "changes/reader.hpp"
+#include "json/document.hpp"
 
 #include <mqb/sdk/metadata_writer.hpp>
 #include <mqb/sdk/status.hpp>
@@ -24,13 +24,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (!rest.empty()) message.payload = sdk::borrowed(rest);
 
     changes::reader reader(changes::format::debezium);
-    changes::json_parser json;
+    json::document_pool json;
     try {
         reader.read(sdk::message_view(&message));
         for (const changes::origin server : {changes::origin::postgres, changes::origin::mysql}) {
             const changes::row_values& values = reader.values({[type](std::string_view) { return type; }, "id", server});
             for (const std::string_view object : {values.row, values.before, values.key})
-                if (!object.empty() && !json.parse(object).is_object()) std::abort();
+                if (!object.empty() && !json.try_read(object).is_object()) std::abort();
         }
     } catch (const sdk::failure& error) {
         if (error.answer != sdk::status::rejected) std::abort();

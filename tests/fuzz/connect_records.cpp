@@ -21,7 +21,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         fill_all_defaults(item.value);
         make_decimals_numeric(item.value);
         const auto json = write_datum(item.value, form::connect_json);
-        if (json && !mqb::changes::json_parser().parse(*json).is_object()) std::abort();
+        if (json && !mqb::json::document_pool().try_read(*json).is_object()) std::abort();
         write_datum(item.value, form::string);
     } catch (const setting_error&) {
     } catch (const mqb::sdk::failure& error) {

@@ -68,7 +68,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const text_encoding encoding : {text_encoding::windows_1252, text_encoding::utf16le, text_encoding::utf16be})
         check_decoder(text, encoding, piece);
     if (data[0] % 16 == 0) check_decoder(text, std::string(data[0] < 128 ? "shift_jis" : "gb18030"), piece);
-    static json_check json;
-    if (!json.is_json(text)) check(!json.why_not(text).empty());
+    if (!is_json(text)) check(!why_not_json(text).empty());
     return 0;
 }

@@ -26,9 +26,9 @@ void check_reader(std::string_view payload) {
     boost::json::parse_options deep;
     deep.max_depth = expressions::json_document::deepest;
     boost::system::error_code wrong;
-    (void)boost::json::parse({payload.data(), payload.size()}, wrong, {}, deep);
+    (void)boost::json::parse(payload.substr(payload.starts_with("\xef\xbb\xbf") ? 3 : 0), wrong, {}, deep);
     const std::string_view why = ours.read(payload);
-    const bool is_too_deep = why.ends_with("deeper than 128 levels") || wrong == boost::json::error::too_deep;
+    const bool is_too_deep = why.ends_with("deeper than 1000 levels") || wrong == boost::json::error::too_deep;
     if (is_too_deep || payload.find("\\u") != std::string_view::npos) return;  // the two count and judge these each in its own way
     if (wrong == boost::json::error::exponent_overflow) return;                // a number of any size is JSON
     if (why.empty() != !wrong) std::abort();

@@ -58,16 +58,16 @@ class Components(web.Case):
         shutil.copytree(EXAMPLE, self.folder, dirs_exist_ok=True)
         self.assertIn("http_sink needs libcurl", self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON", code=1))
 
-    def test_payload_builds_without_the_libraries_of_the_others(self):
+    def test_json_and_payload_build_without_the_libraries_of_the_others(self):
         project = """
             cmake_minimum_required(VERSION 3.25)
             project(middleware LANGUAGES CXX)
             find_package(mqbridge-sdk REQUIRED COMPONENTS payload OPTIONAL_COMPONENTS http_client)
-            find_package(mqbridge-sdk REQUIRED COMPONENTS payload)
+            find_package(mqbridge-sdk REQUIRED COMPONENTS json payload)
         """
         self.write("CMakeLists.txt", project)
         self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON")
-        self.cmake("--build", "build", "--target", "mqb_payload")
+        self.cmake("--build", "build", "--target", "mqb_json", "mqb_payload")
 
 
 if __name__ == "__main__":

@@ -54,7 +54,7 @@ export class Message {
   /** `largeIntegers` overrides the option of `configure`. */
   json(options?: { largeIntegers?: LargeIntegers }): unknown {
     if (options) refuseUnknown(options, ["largeIntegers"]);
-    return parseJson(this.text(), options?.largeIntegers);
+    return parseJson(this.text().replace(/^\uFEFF/, ""), options?.largeIntegers);
   }
 
   /** A copy with the same metadata and id. */

@@ -54,7 +54,7 @@ class Message:
 
     def json(self) -> Any:
         value = _native.parse_json(self._payload or b"")
-        return json.loads(self.text()) if value is ... else value
+        return json.loads(self.text().removeprefix("\ufeff")) if value is ... else value
 
     def with_payload(self, payload: bytes | str) -> "Message":
         """A copy with the same metadata and id."""

@@ -30,8 +30,7 @@ value parse_json_text(const call& c) {
     thread_local json_document reused;
     json_document temporary;
     json_document& document = text.size() <= 256u << 10 ? reused : temporary;
-    const std::string_view problem = document.read(text);
-    if (!problem.empty()) reject(c, 0, "is not valid JSON: " + std::string{problem});
+    if (!document.read(text).empty()) reject(c, 0, "is not valid JSON: " + document.fault());
     return expand_json(c, document, document.at(0));
 }
 

@@ -41,7 +41,10 @@ void absent_field_watch::inspect(const message& subject) {
     ++inspections_;
     bool needs_payload = false;
     for (std::size_t i = 0; i < fields_.size(); ++i) needs_payload |= is_open(i) && !fields_[i].is_metadata;
-    const bool is_json = needs_payload && subject.payload.size != 0 && payload_.read(subject.payload.text()).empty();
+    bool is_json = false;
+    try {
+        is_json = needs_payload && payload_.read(subject.payload.text()).empty();
+    } catch (const std::bad_alloc&) { return; }
     for (std::size_t i = 0; i < fields_.size(); ++i)
         if (is_open(i) && (is_json || fields_[i].is_metadata)) look_for(i, subject);
     payload_.shrink();

@@ -227,7 +227,7 @@ private:
         document_->shrink();
         if (!is_there) throw transform_failure("$", "parse", "the message has no payload");
         const std::string_view wrong = document_->read(text);
-        if (!wrong.empty()) throw transform_failure("$", "parse", "the payload is not structured JSON: " + std::string{wrong});
+        if (!wrong.empty()) throw transform_failure("$", "parse", "the payload is not structured JSON: " + document_->fault());
     }
 
     static void begin(std::string& text) {
@@ -294,8 +294,7 @@ result<std::unique_ptr<transform_schema>> read_schema(const json_view& all, expr
     const auto text = text_of_file(file->text());
     if (!text) return text.error();
     expressions::json_document document;
-    if (const std::string_view wrong = document.read(*text); !wrong.empty())
-        return mistake("schema_file: " + file->text() + ": is not valid JSON: " + std::string{wrong});
+    if (!document.read(*text).empty()) return mistake("schema_file: " + file->text() + ": is not valid JSON: " + document.fault());
     auto made = transform_schema::read({document, document.at(0), memory}, how);
     if (!made) return mistake("schema_file: " + file->text() + ": " + made.error().text);
     return made;
@@ -345,8 +344,8 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
     expressions::json_document document;
     expressions::arena memory{most_memory};
     transform_config out;
-    if (const std::string_view wrong = document.read(config); !wrong.empty()) {
-        mistakes.push_back(mistake("is not valid JSON: " + std::string{wrong}));
+    if (!document.read(config).empty()) {
+        mistakes.push_back(mistake("is not valid JSON: " + document.fault()));
         return out;
     }
     const json_view all{document, document.at(0), memory};

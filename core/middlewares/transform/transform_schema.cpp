@@ -281,8 +281,8 @@ void transform_schema::put_content(const rule& r, const value& v, const place& a
     const std::string_view text = plain(v, w.memory);
     if (open_ == inner_.size()) inner_.push_back(std::make_unique<json_document>());
     json_document& document = *inner_[open_];
-    if (const std::string_view wrong = document.read(text); !wrong.empty())
-        throw transform_failure(at.text(), "content", "the string is not structured JSON: " + std::string{wrong});
+    if (!document.read(text).empty())
+        throw transform_failure(at.text(), "content", "the string is not structured JSON: " + document.fault());
     const value whole = document.at(0);
     if ((whole.is_list() || whole.is_object()) && at.depth + document.depth(whole.at) > json_document::deepest)
         throw transform_failure(

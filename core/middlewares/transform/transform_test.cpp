@@ -92,7 +92,7 @@ TEST_CASE("a mapped field that is not there is left out, has its default, or fai
 
 TEST_CASE("payloads that a transform cannot read fail, those of which it wants nothing are not read") {
     trial t{R"({"mapping": {"x": "a"}})"};
-    CHECK(t("notjson") == "failed at $ [parse]: the payload is not structured JSON: syntax error");
+    CHECK(t("notjson") == "failed at $ [parse]: the payload is not structured JSON: it has a syntax error at byte 0");
     CHECK(t("") == "failed at $ [parse]: the payload is not structured JSON: it is empty");
     CHECK(t("", true) == "failed at $ [parse]: the message has no payload; to let tombstones pass or to filter them, set on_tombstone");
     trial nothing{"{}"};
@@ -177,7 +177,7 @@ TEST_CASE("JSON in a text takes its place, and has a schema of its own") {
     CHECK(t(R"({"id":1,"o":"{\"q\":\"7\"}","d":""})") == R"({"id":1,"o":{"q":7},"d":""})");
     CHECK(t(R"({"id":1,"o":"{bad"})").starts_with("failed at $.o [content]: the string is not structured JSON: "));
     CHECK(t(R"({"id":1,"o":"{\"q\":\"z\"}"})") == "failed at $.o.q [coercion]: cannot convert this string to integer");
-    const std::string deep = std::string(126, '[') + std::string(126, ']');
+    const std::string deep = std::string(998, '[') + std::string(998, ']');
     trial inner{R"({"schema": {"properties": {"o": {"type": "string", "contentMediaType": "application/json"}}}})"};
     CHECK(inner(R"({"o":")" + deep + "\"}") == R"({"o":)" + deep + '}');
     CHECK(inner(R"({"o":"[[)" + deep + "]]\"}")

@@ -10,9 +10,8 @@
 //   ["described", BASE64, SHAPE]    a value with these descriptors
 #pragma once
 
+#include "json/document.hpp"
 #include "value.hpp"
-
-#include <memory>
 
 namespace mqb::amqp1::codec {
 
@@ -25,15 +24,11 @@ std::string to_json(const value& source, std::string& json);
 // Threads: one.
 class json_encoder {
 public:
-    json_encoder();
-    ~json_encoder();
-
     // Ignores every part of the shape that does not fit. Throws malformed for invalid JSON, and has then appended nothing.
     void put(std::string& out, std::string_view json, std::string_view shape);
 
 private:
-    struct parsers;
-    std::unique_ptr<parsers> parsers_;
+    json::document content_, shape_;
 };
 
 }  // namespace mqb::amqp1::codec

@@ -1,6 +1,7 @@
 // The direction from AMQP to JSON of json.hpp.
 #include "encode.hpp"
 #include "json.hpp"
+#include "json/text.hpp"
 #include "scalar.hpp"
 
 #include <mqb/sdk/base64.hpp>
@@ -29,12 +30,6 @@ public:
     }
 
 private:
-    static void begin_member(std::string& object, std::string_view name) {
-        if (object.back() != '{') object += ',';
-        sdk::append_json_text(object, name);
-        object += ':';
-    }
-
     static std::string key_text(const value& key) {
         if (key.is_scalar()) return scalar_text(key);
         std::string encoded, text;
@@ -114,12 +109,12 @@ private:
             const auto [name, is_new] = names.insert(key_text(key));
             if (!is_new) throw malformed("a map has two keys with the same text");
             if (!key.is(type::string)) {
-                begin_member(key_types, *name);
+                json::begin_member(key_types, *name);
                 sdk::append_json_text(key_types, key.is_scalar() ? name_of(key.kind) : "encoded");
             }
             const std::size_t member_start = shape_.size();
-            begin_member(json_, *name);
-            begin_member(shape_, *name);
+            json::begin_member(json_, *name);
+            json::begin_member(shape_, *name);
             if (!print(items.next(), depth + 1)) shape_.resize(member_start);
         }
         json_ += '}';

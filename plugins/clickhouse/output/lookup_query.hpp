@@ -1,7 +1,7 @@
 // The option `lookup_query`: a query whose tokens become typed parameters.
 #pragma once
 
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 #include "sql.hpp"
 
 #include <mqb/sdk/host.hpp>
@@ -30,7 +30,7 @@ private:
 
     std::vector<std::string> fragments_;  // the SQL around the tokens
     std::vector<token> tokens_;
-    conversion::json_reader reader_;
+    json::tree_reader reader_;
 };
 
 }  // namespace mqb::clickhouse

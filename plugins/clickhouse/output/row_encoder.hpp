@@ -2,7 +2,7 @@
 #pragma once
 
 #include "config.hpp"
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 #include "types/column_type.hpp"
 
 #include <mqb/sdk/message.hpp>
@@ -46,7 +46,7 @@ private:
     std::vector<column> columns_;
     std::map<std::string, std::size_t, std::less<>> indexes_;
     std::string insert_clause_, insert_start_;
-    conversion::json_reader reader_, names_reader_;
+    json::tree_reader reader_, names_reader_;
     sdk::json_value rendered_;
     bool has_lost_cell_ = false;
 };

@@ -9,6 +9,7 @@
 #include "formats/csv/csv_layout.hpp"
 #include "formats/intake/file_start.hpp"
 #include "formats/intake/json_intake.hpp"
+#include "formats/json/json_check.hpp"
 #include "packed/packed_input.hpp"
 #include "small_file.hpp"
 #include "write_failure.hpp"
@@ -34,14 +35,13 @@ std::optional<std::uint64_t> end_of_elements(int file, std::uint64_t size) {
     if (line == last && line > 0 && tail[last] == ']') return tail_at + last;
     if (!tail.ends_with('\n')) return std::nullopt;
     // The closing bracket is missing. Unless the last line is one that this writer produces, the whole file is validated.
-    json_check check;
-    if (line > 0 && tail[line] == ',' && check.is_json(std::string_view(tail).substr(line + 1))) return size;
-    std::uint64_t next = 0;
-    const auto with_bracket = [&] {
+    if (line > 0 && tail[line] == ',' && is_json(std::string_view(tail).substr(line + 1))) return size;
+    std::uint64_t next = 1;
+    const auto next_piece = [&] {
         const std::uint64_t at = std::exchange(next, next + piece);
-        return at < size ? bytes_at(file, at, piece) + (next >= size ? "]" : "") : std::string();
+        return at < size ? bytes_at(file, at, piece) : std::string();
     };
-    return check.is_json_stream(with_bracket) ? std::optional(size) : std::nullopt;
+    return is_json_list(next_piece) ? std::optional(size) : std::nullopt;
 }
 
 // The host stops a replay whose error contains this text, because the paused route would hold the lock forever.

@@ -1,6 +1,6 @@
 #include "dynamic/method.hpp"
 
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 #include "protobuf_json/encoder.hpp"
 #include "protobuf_json/printer.hpp"
 
@@ -71,7 +71,7 @@ const pb::MethodDescriptor& find_method(const pb::ServiceDescriptor& service, co
 struct method::state {
     pb::DescriptorPool pool{pb::DescriptorPool::generated_pool()};  // which has the well-known types
     protobuf_json::printer printer{pool};
-    conversion::json_reader reader;
+    json::tree_reader reader;
     const pb::MethodDescriptor* descriptor = nullptr;
     std::string request;
     std::optional<std::string> response;  // of which `decoded` is the result; many services always send the same one

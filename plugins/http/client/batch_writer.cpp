@@ -1,20 +1,12 @@
 #include "client/batch_writer.hpp"
 
-#include <boost/json/monotonic_resource.hpp>
-#include <boost/json/parse.hpp>
+#include <mqb/base/json_scanner.hpp>
+
+#include <algorithm>
 
 namespace mqb::http {
 
 namespace {
-
-boost::system::error_code json_error_of(std::string_view payload) {
-    boost::json::monotonic_resource memory;
-    boost::json::parse_options options;
-    options.max_depth = 128;
-    boost::system::error_code error;
-    (void)boost::json::parse(payload, error, &memory, options);
-    return error;
-}
 
 class batch_writer final : public formats::writer {
 public:
@@ -34,14 +26,14 @@ public:
 
 private:
     formats::append_result append_json(std::string_view payload) {
-        if (const boost::system::error_code error = json_error_of(payload)) {
-            reason_ = "batch_format needs a JSON payload with at most 128 levels of nesting: " + error.message();
+        if (const base::scanned_json scanned = base::scan_json(payload); !scanned) {
+            reason_ = "batch_format needs a JSON payload: " + scanned.fault();
             return {formats::append_outcome::refused, reason_};
         }
         if (format_ == batch_format::json_array) body_ += body_.empty() ? '[' : ',';
         // In valid JSON, a line break can only be white space.
         const auto is_line_break = [](char c) { return c == '\n' || c == '\r'; };
-        std::ranges::replace_copy_if(payload, std::back_inserter(body_), is_line_break, ' ');
+        std::ranges::replace_copy_if(base::without_byte_order_mark(payload), std::back_inserter(body_), is_line_break, ' ');
         if (format_ == batch_format::ndjson) body_ += '\n';
         return {};
     }

@@ -1,7 +1,7 @@
 #include "client/unread_pages.hpp"
 
-#include "changes/json_nodes.hpp"
 #include "http_pages/links.hpp"
+#include "json/document.hpp"
 
 #include <mqb/sdk/status.hpp>
 
@@ -10,16 +10,16 @@ namespace mqb::http {
 std::string suggested_cursor(const http_client::response& response) try {
     if (http_pages::next_link(response.headers.view())) return "{link: true}";
     constexpr std::size_t max_examined_bytes = 4 << 20;
-    const std::string& body = response.body;
+    const std::string_view body = base::without_byte_order_mark(response.body);
     if (!body.starts_with('{') || body.size() > max_examined_bytes || body.find("next") == std::string::npos) return {};
-    changes::json_parser parser;
-    const changes::json_nodes members = parser.children(parser.parse(body));
+    json::document_pool parser;
+    const json::nodes members = children_of(parser.try_read(body));
     for (const std::string_view name : {"next", "next_url", "next_page", "nextLink", "@odata.nextLink"}) {
-        const std::string_view value = changes::member(members, name).string();
+        const std::string_view value = json::member(members, name).string();
         if (value.starts_with("http") || value.starts_with('/') || value.starts_with('?')) return sdk::join("{next_url: /", name, '}');
     }
     for (const std::string_view name : {"next_cursor", "nextCursor", "next_page_token", "nextPageToken"})
-        if (!changes::member(members, name).string().empty()) return sdk::join("{response: /", name, '}');
+        if (!json::member(members, name).string().empty()) return sdk::join("{response: /", name, '}');
     return {};
 } catch (const sdk::failure&) { return {}; }
 

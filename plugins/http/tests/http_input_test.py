@@ -129,7 +129,7 @@ class Requests(web.Case):
     def test_C095_deep_nesting_is_a_dead_letter(self):
         running = self.listen(with_middlewares(file("out"), {"filter": "a > 0"}))
         self.assertEqual([self.post(body).status for body in (b"[" * 100000 + b"]" * 100000, b'{"a":1}')], [422, 202])
-        self.assertIn("nested deeper than 128 levels", self.dead_letters(running)[0]["error"])
+        self.assertIn("nested deeper than 1000 levels", self.dead_letters(running)[0]["error"])
 
     def test_C076_a_failing_request_does_not_block_the_others(self):
         stub = self.stub(lambda h: h.hang() if h.seen.body == b"hang" else h.reply(500 if h.seen.body == b"fail" else 200, h.seen.body))

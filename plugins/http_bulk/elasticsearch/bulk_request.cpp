@@ -1,5 +1,7 @@
 #include "bulk_request.hpp"
 
+#include "json/text.hpp"
+
 #include <algorithm>
 
 namespace mqb::elasticsearch {
@@ -15,7 +17,7 @@ constexpr std::size_t max_lookups = 16;
 void bulk_request::append_address(const document_write& write, std::string_view id, std::string& json) const {
     const auto append = [&](std::string_view label, std::string_view value) {
         if (value.empty()) return;
-        changes::begin_element(json);
+        json::begin_element(json);
         json += label;
         sdk::append_json_text(json, value);
     };
@@ -92,7 +94,7 @@ bool bulk_request::add(const document_write& write, std::size_t message) {
 std::string bulk_request::lookup_body() const {
     std::string json = R"({"docs":[)";
     for (const document_lookup& entry : lookups_) {
-        changes::begin_element(json);
+        json::begin_element(json);
         json.append(entry.address).append("}");
     }
     return json + "]}";
@@ -117,7 +119,7 @@ std::int64_t bulk_request::fill_gaps(moved_documents& moved) {
     for (const document_lookup& entry : lookups_)
         if (entry.is_moved && !entry.source.empty()) moved.push_front({entry.address, entry.source});
 
-    changes::json_parser json;
+    json::document_pool json;
     std::string filled;
     std::size_t copied = 0;
     std::int64_t incomplete = 0;
@@ -125,9 +127,9 @@ std::int64_t bulk_request::fill_gaps(moved_documents& moved) {
         filled.append(body_, copied, place.offset - copied);
         copied = place.offset;
         std::size_t found = 0;
-        for (const changes::json_node& field : json.children(json.parse(previous_source(place, moved)))) {
+        for (const json::node& field : json.try_read(previous_source(place, moved))) {
             if (std::ranges::count(place.fields, field.name) == 0) continue;
-            changes::begin_member(filled, field.name);
+            json::begin_member(filled, field.name);
             std::ranges::replace_copy(field.raw, std::back_inserter(filled), '\n', ' ');  // another client may have indented it
             ++found;
         }

@@ -1,5 +1,7 @@
 #include "journal.hpp"
 
+#include "json/text.hpp"
+
 #include <algorithm>
 #include <chrono>
 
@@ -18,7 +20,7 @@ std::string read_body(std::span<const document_lookup> lookups) {
     std::string json = R"({"ids":[)";
     for (const document_lookup& lookup : lookups) {
         if (!lookup.is_journaled()) continue;
-        changes::begin_element(json);
+        json::begin_element(json);
         sdk::append_json_text(json, lookup.journal_id);
     }
     return json + "]}";
@@ -27,12 +29,12 @@ std::string read_body(std::span<const document_lookup> lookups) {
 std::vector<const document_lookup*> restore(std::string_view response, std::span<document_lookup> lookups) {
     const auto count = static_cast<std::size_t>(std::ranges::count_if(lookups, &document_lookup::is_journaled));
     const std::vector<std::string> entries = read_documents(response, count);
-    changes::json_parser json;
+    json::document_pool json;
     std::vector<const document_lookup*> unsaved;
     auto entry = entries.begin();
     for (document_lookup& lookup : lookups) {
         if (!lookup.is_journaled()) continue;
-        const std::string_view saved = member(json.children(json.parse(*entry)), "document").string();
+        const std::string_view saved = json.try_read(*entry)["document"].string();
         ++entry;
         if (!saved.empty())
             lookup.source = saved;

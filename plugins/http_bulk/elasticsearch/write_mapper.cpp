@@ -1,6 +1,7 @@
 #include "write_mapper.hpp"
 
 #include "document_id.hpp"
+#include "json/text.hpp"
 
 #include "aws/signature.hpp"
 
@@ -24,12 +25,12 @@ void check_document_id(std::string_view id) {
 }
 
 // A Debezium event, with or without its schema, whose `after` is `row`.
-std::string event_with_row(changes::json_parser& json, std::string_view event, std::string_view row) {
-    const changes::json_nodes top = json.children(json.parse(event));
-    const changes::json_node wrapped = member(top, "payload");
+std::string event_with_row(json::document_pool& json, std::string_view event, std::string_view row) {
+    const json::nodes top = children_of(json.read(event));
+    const json::node wrapped = member(top, "payload");
     std::string result = "{";
-    for (const changes::json_node& field : wrapped.is_object() ? json.children(wrapped) : top) {
-        changes::begin_member(result, field.name);
+    for (const json::node& field : wrapped.is_object() ? children_of(wrapped) : top) {
+        json::begin_member(result, field.name);
         if (field.name == "after")
             result += row.empty() ? "null" : row;
         else
@@ -183,7 +184,7 @@ void write_mapper::check_id_source(const changes::row_values& values) {
         return;
     }
     const std::string id_in_key = id_at_path(json_, values.key, id_path_);
-    if (id_in_key == write_.id && json_.children(json_.parse(values.key)).size() > 1)
+    if (id_in_key == write_.id && json_.try_read(values.key).size() > 1)
         warn_once("id_field: it is only a part of the source's key, so rows that share it overwrite and delete each other's document");
     if (id_in_key.empty() && values.before.empty() && change_.action == changes::operation::update)
         warn_once(
@@ -279,9 +280,9 @@ void write_mapper::assign_version(sdk::message_view message, const scanned_docum
 // The server refuses `_id` inside a document.
 std::string_view write_mapper::without_id_member(std::string_view document) {
     stripped_ = '{';
-    for (const changes::json_node& field : json_.children(json_.parse(document))) {
+    for (const json::node& field : json_.read(document)) {
         if (field.name == "_id") continue;
-        changes::begin_member(stripped_, field.name);
+        json::begin_member(stripped_, field.name);
         stripped_ += field.raw;
     }
     stripped_ += '}';

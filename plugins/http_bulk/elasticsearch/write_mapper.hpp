@@ -4,8 +4,8 @@
 #include "config.hpp"
 #include "document_scanner.hpp"
 
-#include "changes/json_nodes.hpp"
 #include "changes/reader.hpp"
+#include "json/document.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 
@@ -62,7 +62,7 @@ private:
     std::string id_path_;
     sdk::broker::destination indexes_;
     changes::reader reader_;
-    changes::json_parser json_;
+    json::document_pool json_;
     document_scanner scanner_;
     std::set<std::string> warnings_;
     std::map<std::string, std::pair<std::string, std::string>, std::less<>> source_tables_;  // schema and table, by index

@@ -12,6 +12,6 @@ struct query_answer {
 };
 
 // One answer for each of `count` messages. Throws retry_later for a response that is not JSON, and rejected if its entries do not match.
-std::vector<query_answer> read_answers(json_index& parser, const query_settings& query, std::string_view body, std::size_t count);
+std::vector<query_answer> read_answers(json::document& parser, const query_settings& query, std::string_view body, std::size_t count);
 
 }  // namespace mqb::http_bulk

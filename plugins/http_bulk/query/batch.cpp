@@ -29,7 +29,7 @@ bool query_batch::add_message(std::uint32_t index) try {
     do {
         const std::string_view part = query_.format == body_format::ndjson ? take_json_line(rest) : std::exchange(rest, {});
         if (!shared_.item.empty()) shared_.item += '\n';
-        append_valid_json(shared_.parser, "query.request", part, shared_.item);
+        append_valid_json("query.request", part, shared_.item);
     } while (rest.find_first_not_of(" \t\r\n") != rest.npos);
     return add_item(index, shared_.item);
 } catch (const sdk::failure& error) {

@@ -11,7 +11,7 @@ struct query_context {
 
     sdk::host_ref host;
     list_request request;
-    json_index parser;
+    json::document parser;
     std::string rendered, item;
 };
 

@@ -336,6 +336,10 @@ class OpenSearch(OnBothServers, Output):
         running = self.deliver([change("update", row)], mirror=True, id_field="id", index=self.name + "${payload:id}")
         self.assertNotIn("document", running.text)
 
+    def test_id_field_identifies_the_rows_of_a_table_without_a_key(self):
+        self.deliver([({"k": 1}, {"postgres.operation": "insert"})], mirror=True, id_field="k")
+        self.assert_stored({"1": {"k": 1}})
+
     def test_the_id_of_a_mongodb_document_moves_out_of_its_source(self):
         document = {"_id": {"$oid": "65f0" * 6}, "n": 1}
         self.deliver([(document, {"mongodb.operation": "insert", "mongodb.document_id": json.dumps(document["_id"])})], mirror=True)

@@ -24,7 +24,7 @@ class Requests(bulk.Case):
 
     def test_a_bad_payload_is_rejected_with_its_cause(self):
         messages = [r'{"a":"\ud800"}', '{"a":' + "[" * 1200 + "]" * 1200 + "}", "7"]
-        self.deliver(messages, output(self.stub()), "unpaired surrogate at byte", "nested too deeply", "it is a number")
+        self.deliver(messages, output(self.stub()), "half of a character, at byte 6", "deeper than 1000 levels", "it is a number")
 
     def test_a_value_cannot_change_the_structure_of_a_template(self):
         stub = self.stub()
@@ -88,6 +88,9 @@ class Results(bulk.Case):
         self.deliver(rows(1), output(stub), "set result.items")
         self.deliver(rows(1), output(stub, {"result": bulk.items("/index/error")}), "it exists")
         self.deliver(rows(1), output(stub, {"result": bulk.items("/create/error", accepted_statuses=[409])}))
+
+    def test_Y11_errors_are_noticed_after_a_byte_order_mark(self):
+        self.deliver(rows(1), output(self.answering(b'\xef\xbb\xbf{"errors":true}')), "set result.items")
 
     def test_a_retried_item_does_not_overtake_later_changes(self):
         stub = self.answering({"items": [{"error": "busy", "code": 503}, {}]}, {"items": [{}, {}]})

@@ -56,12 +56,12 @@ http_sink::step write_batch::encode() {
 
 // An index that is missing, or has no primary key yet, is empty.
 http_sink::step write_batch::evaluate_index() {
-    const json_cursor root = shared_.parser.read(response.body) ? shared_.parser.top() : json_cursor();
-    const json_cursor key = value_at(root, "/primaryKey");
-    if (!key.exists() && value_at(root, "/code").json() != R"("index_not_found")")
+    const json::node root = shared_.parser.try_read(response.body);
+    const json::node key = value_at(root, "/primaryKey");
+    if (!key.exists() && value_at(root, "/code").raw != R"("index_not_found")")
         return http_sink::step::hold("cannot read the index's primary key, which primary_key can supply: " +
                                      http_sink::describe_failure(*this));
-    if (has_value(key)) shared_.encoder.set_id_field(unquoted(key.json()));
+    if (has_value(key)) shared_.encoder.set_id_field(unquoted(key.raw));
     return encode_list();
 }
 

@@ -13,7 +13,7 @@ struct write_context {
     sdk::host_ref host;
     write_encoder encoder;
     std::map<write_kind, list_request> requests;
-    json_index parser;
+    json::document parser;
 };
 
 // A batch ends before the first message that needs another kind of request. Its states are:

@@ -1,5 +1,7 @@
 #include "write/encoder.hpp"
 
+#include "json/text.hpp"
+
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/url.hpp>
 
@@ -8,19 +10,6 @@
 #include <algorithm>
 
 namespace mqb::http_bulk {
-
-namespace {
-
-// json_index gives no cause, so a slower parser looks for it among the first values.
-std::string why_not_an_object(std::string_view payload) try {
-    const sdk::json_value value = sdk::parse_json(payload, {.bytes = payload.size(), .values = 4096, .depth = 127});
-    return sdk::join("it is ", sdk::name_of(value.kind));
-} catch (const sdk::json_error& error) {
-    const bool has_given_up = std::string_view(error.what()).starts_with("too many values");
-    return has_given_up ? "check its type, syntax and encoding" : error.what();
-}
-
-}  // namespace
 
 write_encoder::write_encoder(sdk::host_ref host, const write_settings& requests, const change_settings& rules)
     : host_(host), requests_(requests), rules_(rules), id_field_(requests_.remove ? requests_.remove->id_field : "id"),
@@ -122,12 +111,12 @@ void write_encoder::encode_old_id(const changes::row_values& values) {
 void write_encoder::encode_document(const upsert_settings& request, const mqb_message& message) {
     if (request.action) {
         render_json(host_, "action", request.action.value(), message, rendered_);
-        append_valid_json(parser_, "action", rendered_, item_.text);
+        append_valid_json("action", rendered_, item_.text);
         item_.text += '\n';
     }
     const std::string_view document = checked_document(sdk::view(message.payload));
     if (!request.document) {
-        stateful::append_on_one_line(item_.text, document);
+        json::append_on_one_line(item_.text, document);
         return;
     }
     // Values of the message are valid JSON or inside strings, so none of them can pass for the placeholder.
@@ -136,25 +125,26 @@ void write_encoder::encode_document(const upsert_settings& request, const mqb_me
     const std::size_t offset = find_outside_strings(rendered_, placeholder);
     if (offset == std::string::npos) throw sdk::rejected("document: the template must contain {document}, without quotes");
     rendered_.replace(offset, placeholder.size(), document);
-    append_valid_json(parser_, "document", rendered_, item_.text);
+    append_valid_json("document", rendered_, item_.text);
 }
 
 std::string_view write_encoder::checked_document(std::string_view payload) {
-    if (!parser_.read(payload) || !parser_.top().json().starts_with('{'))
-        throw sdk::rejected("the payload is not one JSON object: ", why_not_an_object(payload));
-    const json_cursor document = parser_.top();
+    const json::node document = parser_.try_read(payload);
+    if (!document.exists()) throw sdk::rejected("the payload is not one JSON object: ", parser_.fault());
+    if (!document.is_object()) throw sdk::rejected("the payload is not one JSON object: it is ", sdk::name_of(document.kind));
     if (!requests_.stored_fields.empty()) report_ignored_fields(document);
-    const std::string_view id = requests_.has_string_ids ? document.child(id_field_).json() : std::string_view();
-    if (!base::is_json_number(id)) return document.json();
-    rewritten_ = parser_.with_field(id_field_, sdk::join('"', id, '"')).value();
+    const std::string_view id = requests_.has_string_ids ? document[id_field_].raw : std::string_view();
+    if (!base::is_json_number(id)) return document.raw;
+    rewritten_ = with_field(document, id_field_, sdk::join('"', id, '"')).value();
     return rewritten_;
 }
 
-void write_encoder::report_ignored_fields(json_cursor document) {
-    for (json_cursor field = document.first_child(); field.exists() && !has_reported_field_; field = field.next_sibling()) {
-        if (std::ranges::count(requests_.stored_fields, field.name()) != 0) continue;
+void write_encoder::report_ignored_fields(const json::node& document) {
+    for (const json::node& field : document) {
+        if (has_reported_field_) return;
+        if (std::ranges::count(requests_.stored_fields, field.name) != 0) continue;
         has_reported_field_ = true;
-        host_.warn(sdk::join("the server does not store the top-level field \"", excerpt(field.name()),
+        host_.warn(sdk::join("the server does not store the top-level field \"", excerpt(field.name),
                              "\"; move it with a transform. Further such fields are not reported"));
     }
 }
@@ -171,7 +161,7 @@ void write_encoder::report_merge(std::string_view column) {
 void write_encoder::report_partial_key(const changes::row_values& values) {
     if (has_reported_partial_key_ || values.key.find(',') == std::string_view::npos) return;
     const std::string id(id_in(values.key));
-    if (id.empty() || !parser_.top().first_child().next_sibling().exists() || id != id_in(values.row)) return;
+    if (id.empty() || parser_.try_read(values.key).size() < 2 || id != id_in(values.row)) return;
     has_reported_partial_key_ = true;
     host_.warn(sdk::join("the id field \"", id_field_,
                          "\" is only a part of the source's key, so rows that share it overwrite and delete "
@@ -179,7 +169,7 @@ void write_encoder::report_partial_key(const changes::row_values& values) {
 }
 
 std::string_view write_encoder::id_in(std::string_view object) {
-    const std::string_view id = parser_.read(object) ? parser_.find(id_field_) : std::string_view();
+    const std::string_view id = field_at(parser_.try_read(object), id_field_);
     return id.starts_with('"') || base::is_json_number(id) ? id : std::string_view();
 }
 

@@ -36,7 +36,7 @@ private:
     void encode_old_id(const changes::row_values& values);
     void encode_document(const upsert_settings& request, const mqb_message& message);
     std::string_view checked_document(std::string_view payload);
-    void report_ignored_fields(json_cursor document);
+    void report_ignored_fields(const json::node& document);
     void report_merge(std::string_view column);
     void report_partial_key(const changes::row_values& values);
     // As JSON, and valid until the parser is used again. Empty unless it is a string or a number.
@@ -48,7 +48,7 @@ private:
     const change_settings& rules_;
     std::string id_field_;
     changes::reader reader_;
-    json_index parser_;
+    json::document parser_;
     write_item item_;
     std::string rendered_, rewritten_;
     bool knows_id_field_ = requests_.index_path.empty();

@@ -12,10 +12,10 @@ struct item_failure {
 };
 
 // The HTTP error status beside the item's error or in an object around it; 0 if there is none.
-int status_near(json_cursor item, std::string_view error_pointer);
+int status_near(const json::node& item, std::string_view error_pointer);
 
 // The documents that were not stored. Throws retry_later if the response does not account for all `count` documents.
-std::vector<item_failure> read_failures(json_index& parser, const result_settings& result, std::string_view body, std::size_t count);
+std::vector<item_failure> read_failures(json::document& parser, const result_settings& result, std::string_view body, std::size_t count);
 
 enum class job_state : std::uint8_t { running, succeeded, retryable, rejected };
 
@@ -25,7 +25,7 @@ struct job_report {
 };
 
 // Both throw retry_later if the response lacks the value.
-std::string read_job_id(json_index& parser, const job_settings& job, std::string_view body);
-job_report read_job(json_index& parser, const job_settings& job, std::string_view body);
+std::string read_job_id(json::document& parser, const job_settings& job, std::string_view body);
+job_report read_job(json::document& parser, const job_settings& job, std::string_view body);
 
 }  // namespace mqb::http_bulk

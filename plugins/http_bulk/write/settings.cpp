@@ -1,5 +1,7 @@
 #include "write/settings.hpp"
 
+#include "json/text.hpp"
+
 namespace mqb::http_bulk {
 
 namespace {
@@ -42,9 +44,9 @@ list_layout delete_settings::layout() const {
     }
     if (!line) return array_layout("delete", envelope, "{ids}");
     std::string pattern;
-    stateful::append_on_one_line(pattern, line.value());
+    json::append_on_one_line(pattern, line.value());
     const auto [before, after] = split_at("delete/line", pattern, "{id}");
-    if (!json_index().read(before + R"("id")" + after))
+    if (!base::scan_json(before + R"("id")" + after))
         throw sdk::bad_config("delete/line: must be JSON with {id} in place of a value, without quotes");
     return {before, after + '\n' + before, after + '\n', line_layout().content_type};
 }

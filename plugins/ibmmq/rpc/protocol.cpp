@@ -2,6 +2,8 @@
 
 #include "parameters.hpp"
 
+#include <mqb/base/json_scanner.hpp>
+
 namespace mqb::ibmmq::rpc {
 
 namespace {
@@ -51,7 +53,8 @@ std::chrono::milliseconds wait_of(const sdk::json_value& object, std::uint32_t b
 void parse_request(std::string_view json, const config& with, request& out) {
     sdk::json_value object;
     try {
-        object = sdk::parse_json(json, {.bytes = 6 * static_cast<std::size_t>(with.max_message_size) + 4096});
+        object =
+            sdk::parse_json(base::without_byte_order_mark(json), {.bytes = 6 * static_cast<std::size_t>(with.max_message_size) + 4096});
     } catch (const sdk::json_error& invalid) { throw sdk::rejected("the request is not valid JSON: ", std::string_view(invalid.what())); }
     out.id = text_member(object, "id");
     out.what = operation_of(object);

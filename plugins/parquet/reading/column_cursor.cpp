@@ -1,8 +1,9 @@
 #include "column_cursor.hpp"
 
-#include "formats/json/json_check.hpp"
+#include "json/text.hpp"
 #include "value_text.hpp"
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/status.hpp>
@@ -42,7 +43,7 @@ protected:
         if (type.is_decimal()) decimal_scale_ = static_cast<std::size_t>(static_cast<const parquet::DecimalLogicalType&>(type).scale());
         if (type.is_time()) time_scale_ = time_scale_of<parquet::TimeLogicalType>(type);
         if (type.is_timestamp()) time_scale_ = time_scale_of<parquet::TimestampLogicalType>(type);
-        if (type.is_JSON()) json_check_.emplace();
+        is_json_ = type.is_JSON();
     }
 
     static void write(bool value, json_row& row) { row.json += value ? "true" : "false"; }
@@ -126,14 +127,12 @@ private:
     }
 
     void write_json(std::string_view text, json_row& row) {
-        if (!json_check_->is_json(text)) {
+        if (const base::scanned_json scanned = base::scan_json(text); !scanned) {
             write_string(text, row);
-            reject(row, "is not valid JSON of at most 512 levels; the payload has it as a string");
+            reject(row, "is not valid JSON: " + scanned.fault() + "; the payload has it as a string");
             return;
         }
-        // Valid JSON has line breaks only between tokens.
-        for (const char character : text)
-            if (character != '\n' && character != '\r') row.json += character;
+        json::append_on_one_line(row.json, base::without_byte_order_mark(text));
     }
 
     void write_decimal(parquet::ByteArray value, json_row& row) const {
@@ -148,7 +147,7 @@ private:
     bool is_unsigned_ = false;
     std::size_t decimal_scale_ = 0;
     time_scale time_scale_;
-    std::optional<formats::json_check> json_check_;
+    bool is_json_ = false;
 };
 
 template <class Physical>

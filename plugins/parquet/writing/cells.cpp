@@ -21,21 +21,21 @@ std::string_view to_json(std::string& cell, csv_type type, const char* problem) 
     return {cell.c_str(), end};
 }
 
-row_value boolean_of(std::string_view text, std::string& buffer) {
+json::node boolean_of(std::string_view text, std::string& buffer) {
     buffer = text;
     return {.text = to_json(buffer, csv_type::boolean, "is not true or false"), .kind = sdk::json_kind::boolean};
 }
 
-row_value number_of(std::string_view text, csv_type type, std::string& buffer) {
+json::node number_of(std::string_view text, csv_type type, std::string& buffer) {
     buffer = text;
     const std::size_t start = text.find_first_not_of(" +-");
     if (start != std::string_view::npos && text[start] == '.') buffer.insert(start, 1, '0');
     const char* const problem = type == csv_type::integer ? "is not an integer such as 1000" : "is not a number such as 1000.5";
     const std::string_view json = to_json(buffer, type, problem);
-    return {.text = json, .number = exact_number::parse(json).value(), .kind = sdk::json_kind::number};
+    return {.text = json, .kind = sdk::json_kind::number};
 }
 
-row_value floating_point_of(std::string_view text, std::string& buffer) {
+json::node floating_point_of(std::string_view text, std::string& buffer) {
     double value = 0;
     const bool is_whole_text = std::from_chars(text.begin(), text.end(), value).ptr == text.end();
     if (!is_whole_text || std::isfinite(value)) return number_of(text, csv_type::number, buffer);
@@ -45,7 +45,7 @@ row_value floating_point_of(std::string_view text, std::string& buffer) {
 
 }  // namespace
 
-row_value convert_cell(const row_value& cell, type_kind kind, std::string& buffer) {
+json::node convert_cell(const json::node& cell, type_kind kind, std::string& buffer) {
     switch (kind) {
         case type_kind::boolean: return boolean_of(cell.text, buffer);
         case type_kind::signed_integer:

@@ -43,19 +43,18 @@ class widener {
 public:
     explicit widener(const field& schema) : field_count_(count_fields(schema)) {}
 
-    void visit(field& column, const row_value& value, int depth) {
+    void visit(field& column, const json::node& value, int depth) {
         if (column.type.kind == type_kind::unknown && value.kind != sdk::json_kind::null) {
             column.was_written_as_null = column.origin == type_origin::written;
             column.origin = type_origin::provisional;
             column.type = first_type(value.kind, depth);
             if (column.type.kind == type_kind::list) add_child(column, "element");
         }
-        if (value.kind == sdk::json_kind::number) widen_number(column, column.range.with(value.number));
+        if (value.kind == sdk::json_kind::number) widen_number(column, column.range.with(exact_number::parse(value.text).value()));
         if (parse_non_finite(value.text)) widen_number(column, column.range.with_non_finite());
         const bool is_struct = column.type.kind == type_kind::object && value.kind == sdk::json_kind::object;
         if (!is_struct && !column.type.is_repeated()) return;
-        for (const row_value* child = value.first_child(); child != value.end(); child = child->end())
-            visit(is_struct ? member(column, child->name) : column.children.back(), *child, depth + 1);
+        for (const json::node& child : value) visit(is_struct ? member(column, child.name) : column.children.back(), child, depth + 1);
     }
 
 private:
@@ -93,7 +92,7 @@ void freeze_column(field& column, const std::string& path, frozen_columns& colum
 
 }  // namespace
 
-void widen(field& schema, const row_value& row) { widener(schema).visit(schema, row, 0); }
+void widen(field& schema, const json::node& row) { widener(schema).visit(schema, row, 0); }
 
 frozen_columns freeze(field& schema) {
     frozen_columns columns;

@@ -11,31 +11,32 @@ namespace mqb::parquet_format {
 
 namespace {
 
-[[noreturn]] void refuse_kind(const row_value& value) { throw misfit(std::string("is ") + sdk::name_of(value.kind)); }
+[[noreturn]] void refuse_kind(const json::node& value) { throw misfit(std::string("is ") + sdk::name_of(value.kind)); }
 
-std::string_view string_of(const row_value& value) {
+std::string_view string_of(const json::node& value) {
     if (value.kind != sdk::json_kind::text) refuse_kind(value);
     return value.text;
 }
 
 // Only a declared type converts a string to a number or a boolean.
-bool converts_string(const field& column, const row_value& value) {
+bool converts_string(const field& column, const json::node& value) {
     return value.kind == sdk::json_kind::text && column.origin == type_origin::declared;
 }
 
-exact_number number_of(const field& column, const row_value& value) {
+exact_number number_of(const field& column, const json::node& value) {
     if (value.kind != sdk::json_kind::number) refuse_kind(value);
-    if (column.origin == type_origin::provisional && column.range.with(value.number) != column.range)
+    const exact_number number = exact_number::parse(value.text).value();
+    if (column.origin == type_origin::provisional && column.range.with(number) != column.range)
         throw misfit("would need a decimal of more than 38 digits");
-    return value.number;
+    return number;
 }
 
-bool boolean_of(const row_value& value) {
+bool boolean_of(const json::node& value) {
     if (value.kind != sdk::json_kind::boolean) refuse_kind(value);
     return value.text == "true";
 }
 
-int128 integer_of(const field& column, const row_value& value) {
+int128 integer_of(const field& column, const json::node& value) {
     const int128 integer = number_of(column, value).scaled(max_precision, 0);
     const int128 count = int128{1} << column.type.width;
     const int128 minimum = column.type.kind == type_kind::signed_integer ? -count / 2 : 0;
@@ -43,7 +44,7 @@ int128 integer_of(const field& column, const row_value& value) {
     return integer;
 }
 
-std::optional<double> non_finite_of(const field& column, const row_value& value) {
+std::optional<double> non_finite_of(const field& column, const json::node& value) {
     if (value.kind != sdk::json_kind::text) return std::nullopt;
     if (column.origin == type_origin::provisional && column.range.with_non_finite() != column.range) return std::nullopt;
     return parse_non_finite(value.text);
@@ -59,7 +60,7 @@ bool is_long_form_of(double value, const exact_number& number) {
     return printed.digits == number.digits && printed.coefficient == number.coefficient && printed.exponent == number.exponent;
 }
 
-double double_of(const field& column, const row_value& value) {
+double double_of(const field& column, const json::node& value) {
     if (const std::optional<double> special = non_finite_of(column, value)) return *special;
     const exact_number number = number_of(column, value);
     const double nearest = number.nearest_double();
@@ -69,7 +70,7 @@ double double_of(const field& column, const row_value& value) {
     throw misfit("would lose digits");
 }
 
-float float_of(const field& column, const row_value& value) {
+float float_of(const field& column, const json::node& value) {
     if (const std::optional<double> special = non_finite_of(column, value)) return static_cast<float>(*special);
     const exact_number number = number_of(column, value);
     float nearest = 0;
@@ -100,7 +101,7 @@ void put_integer(column_buffer& column, int128 value) {
     }
 }
 
-void put_value(column_buffer& column, const row_value& value) {
+void put_value(column_buffer& column, const json::node& value) {
     const field& definition = *column.definition;
     const column_type& type = definition.type;
     switch (type.kind) {
@@ -111,7 +112,7 @@ void put_value(column_buffer& column, const row_value& value) {
         case type_kind::float64: return column.put(double_of(definition, value));
         case type_kind::decimal: return put_integer(column, number_of(definition, value).scaled(type.width, type.scale));
         case type_kind::string: return column.put_bytes(string_of(value));
-        case type_kind::json: return column.put_bytes(value.json);
+        case type_kind::json: return column.put_bytes(value.raw);
         case type_kind::binary: return column.put_bytes(binary_of(string_of(value)));
         case type_kind::uuid: return column.put(uuid_of(string_of(value)));
         case type_kind::date: return column.put(parse_date(string_of(value)));
@@ -124,13 +125,13 @@ void put_value(column_buffer& column, const row_value& value) {
 
 }  // namespace
 
-bool is_null_in(const field& column, const row_value& value) {
+bool is_null_in(const field& column, const json::node& value) {
     if (value.kind == sdk::json_kind::null) return true;
     if (!converts_string(column, value) || storage_of(column.type) == storage::bytes) return false;
     return value.text.find_first_not_of(' ') == std::string_view::npos;
 }
 
-void put_scalar(column_buffer& column, const row_value& value) {
+void put_scalar(column_buffer& column, const json::node& value) {
     if (!converts_string(*column.definition, value)) return put_value(column, value);
     std::string buffer;
     put_value(column, convert_cell(value, column.definition->type.kind, buffer));

@@ -24,9 +24,9 @@ void require_members(const column_buffer& column, std::uint64_t object) {
     }
 }
 
-void require_distinct_keys(const row_value& object) {
+void require_distinct_keys(const json::node& object) {
     std::vector<std::string_view> keys;
-    for (const row_value* member = object.first_child(); member != object.end(); member = member->end()) keys.push_back(member->name);
+    for (const json::node& member : object) keys.push_back(member.name);
     std::ranges::sort(keys);
     const auto repeated = std::ranges::adjacent_find(keys);
     if (repeated != keys.end()) throw misfit("occurs twice", sdk::join(".", *repeated));
@@ -59,19 +59,19 @@ void shredder::clear() {
     bytes_ = 0;
 }
 
-void shredder::add(const row_value& row) {
+void shredder::add(const json::node& row) {
     if (root_.children.empty()) throw misfit("has no field, and no column is known yet; declare the columns in format_options.schema");
     const std::uint64_t previous_bytes = bytes_;
     try {
         add_value(root_, row, rows());
-    } catch (const misfit&) {
+    } catch (...) {
         root_.truncate(rows());
         bytes_ = previous_bytes;
         throw;
     }
 }
 
-void shredder::add_value(column_buffer& column, const row_value& value, std::uint32_t slot) {
+void shredder::add_value(column_buffer& column, const json::node& value, std::uint32_t slot) {
     const field& definition = *column.definition;
     bytes_ += sizeof slot;
     if (is_null_in(definition, value)) {
@@ -90,7 +90,7 @@ void shredder::add_value(column_buffer& column, const row_value& value, std::uin
     column.slots.push_back(slot);
 }
 
-void shredder::add_scalar(column_buffer& column, const row_value& value) {
+void shredder::add_scalar(column_buffer& column, const json::node& value) {
     const std::size_t previous_size = column.data.size();
     try {
         put_scalar(column, value);
@@ -99,39 +99,39 @@ void shredder::add_scalar(column_buffer& column, const row_value& value) {
     if (!column.ends.empty()) bytes_ += sizeof(std::uint32_t);
 }
 
-void shredder::add_members(column_buffer& column, const row_value& object) {
+void shredder::add_members(column_buffer& column, const json::node& object) {
     const auto slot = static_cast<std::uint32_t>(column.slots.size());
     const std::uint64_t serial = ++object_count_;
     const std::size_t count = column.children.size();
     std::size_t index = 0;
-    for (const row_value* member = object.first_child(); member != object.end(); member = member->end()) {
-        const bool is_in_order = index < count && column.children[index].definition->name == member->name;
-        if (!is_in_order) index = column.find_child(member->name);
+    for (const json::node& member : object) {
+        const bool is_in_order = index < count && column.children[index].definition->name == member.name;
+        if (!is_in_order) index = column.find_child(member.name);
         if (index == count && unknown_fields_ == unknown_field_policy::ignore) continue;
         try {
             if (index == count) throw misfit("is not in format_options.schema; add it, or set unknown_fields to infer or ignore");
             column_buffer& child = column.children[index++];
             if (child.last_object == serial) throw misfit("occurs twice");
             child.last_object = serial;
-            add_value(child, *member, slot);
+            add_value(child, member, slot);
         } catch (misfit& error) {
-            error.path = sdk::join(".", member->name, error.path);
+            error.path = sdk::join(".", member.name, error.path);
             throw;
         }
     }
     if (column.required_children > 0) require_members(column, serial);
 }
 
-void shredder::add_elements(column_buffer& column, const row_value& container) {
+void shredder::add_elements(column_buffer& column, const json::node& container) {
     const bool is_map = container.kind == sdk::json_kind::object;
     if (is_map) require_distinct_keys(container);
     std::uint32_t slot = column.last_end();
-    for (const row_value* element = container.first_child(); element != container.end(); element = element->end()) {
+    for (const json::node& element : container) {
         try {
-            if (is_map) add_value(column.children.front(), {.text = element->name, .kind = sdk::json_kind::text}, slot);
-            add_value(column.children.back(), *element, slot);
+            if (is_map) add_value(column.children.front(), {.text = element.name, .kind = sdk::json_kind::text}, slot);
+            add_value(column.children.back(), element, slot);
         } catch (misfit& error) {
-            const std::string step = is_map ? sdk::join(".", element->name) : sdk::join("[", slot - column.last_end(), "]");
+            const std::string step = is_map ? sdk::join(".", element.name) : sdk::join("[", slot - column.last_end(), "]");
             error.path = step + error.path;
             throw;
         }

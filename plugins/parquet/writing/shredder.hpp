@@ -2,8 +2,8 @@
 #pragma once
 
 #include "config.hpp"
+#include "json/document.hpp"
 #include "writing/column_buffer.hpp"
-#include "writing/row_parser.hpp"
 
 namespace mqb::parquet_format {
 
@@ -15,7 +15,7 @@ public:
     shredder(shared_schema schema, unknown_field_policy unknown_fields);
 
     // Adds the whole row, or throws misfit and adds nothing.
-    void add(const row_value& row);
+    void add(const json::node& row);
     void adopt(shared_schema wider);
     void clear();
 
@@ -25,10 +25,10 @@ public:
     std::uint64_t bytes() const noexcept { return bytes_; }
 
 private:
-    void add_value(column_buffer& column, const row_value& value, std::uint32_t slot);
-    void add_scalar(column_buffer& column, const row_value& value);
-    void add_members(column_buffer& column, const row_value& object);
-    void add_elements(column_buffer& column, const row_value& container);
+    void add_value(column_buffer& column, const json::node& value, std::uint32_t slot);
+    void add_scalar(column_buffer& column, const json::node& value);
+    void add_members(column_buffer& column, const json::node& object);
+    void add_elements(column_buffer& column, const json::node& container);
 
     shared_schema schema_;
     unknown_field_policy unknown_fields_;

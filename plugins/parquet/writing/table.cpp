@@ -70,7 +70,7 @@ shared_schema table::schema() const {
     return schema_;
 }
 
-shared_schema table::widen_for(const row_value& row) {
+shared_schema table::widen_for(const json::node& row) {
     const std::scoped_lock lock(mutex_);
     const auto candidate = std::make_shared<field>(*schema_);
     widen(*candidate, row);

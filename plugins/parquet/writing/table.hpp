@@ -18,7 +18,7 @@ public:
 
     shared_schema schema() const;
     // Returns a schema that takes the row, or throws misfit and changes nothing.
-    shared_schema widen_for(const row_value& row);
+    shared_schema widen_for(const json::node& row);
     // Returns the schema for a file whose types later files must keep.
     shared_schema freeze_types();
     // Whether a file can fix its layout without collecting a whole row group to infer types from.

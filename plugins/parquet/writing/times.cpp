@@ -30,7 +30,7 @@ int128 ticks_of_number(const exact_number& number, int scale) {
 }
 
 // Such as 20260131100000, also with milliseconds or without seconds. A number of 12 digits is more likely milliseconds in 1976.
-bool is_compact_time(const row_value& value) {
+bool is_compact_time(const json::node& value) {
     const std::string_view text = value.text;
     const bool has_length = text.size() == 14 || text.size() == 17 || (text.size() == 12 && value.kind == sdk::json_kind::text);
     const bool has_century = text.starts_with("19") || text.starts_with("20") || text.starts_with("9999");
@@ -67,7 +67,7 @@ std::int64_t parse_time(std::string_view text, int scale) {
     return time.utc_ticks(scale).value();
 }
 
-std::int64_t parse_timestamp(const row_value& value, const column_type& type) {
+std::int64_t parse_timestamp(const json::node& value, const column_type& type) {
     if (is_compact_time(value)) throw misfit("looks like a time without the separators of 2026-01-31T10:00:00Z");
     const bool is_dashed = value.text.size() > 4 && value.text[4] == '-' && base::is_digit(value.text[3]);
     const std::optional<exact_number> number = is_dashed ? std::nullopt : exact_number::parse(value.text);

@@ -1,13 +1,13 @@
 // Converts ISO 8601 text and epoch numbers to Parquet's counts of days and ticks. Each function throws misfit.
 #pragma once
 
-#include "writing/row_parser.hpp"
+#include "json/document.hpp"
 #include "writing/schema.hpp"
 
 namespace mqb::parquet_format {
 
 std::int32_t parse_date(std::string_view text);
 std::int64_t parse_time(std::string_view text, int scale);
-std::int64_t parse_timestamp(const row_value& value, const column_type& type);
+std::int64_t parse_timestamp(const json::node& value, const column_type& type);
 
 }  // namespace mqb::parquet_format

@@ -22,8 +22,13 @@ sdk::append_result writer::append(std::string_view payload) {
     constexpr std::size_t max_payload_bytes = 256 << 20;  // keeps offsets and page sizes within 32 bits
     constexpr std::uint32_t max_group_rows = 1 << 20;
     if (payload.size() > max_payload_bytes) return sdk::append_result::refused("the payload exceeds 256 MiB, the limit of a Parquet row");
+    json::node row;
     try {
-        if (!add(parser_.parse(payload))) return sdk::append_result::needs_new_file();
+        row = document_.read(payload);
+    } catch (const sdk::failure& error) { return sdk::append_result::refused(error.what()); }
+    if (!row.is_object()) return sdk::append_result::refused("the payload is not a JSON object, which a Parquet row must be");
+    try {
+        if (!add(row)) return sdk::append_result::needs_new_file();
     } catch (const misfit& error) {
         if (error.path.empty()) return sdk::append_result::refused("the payload ", error.what());
         return sdk::append_result::refused("the field ", sdk::broker::quoted(error.path.substr(1)), " ", error.what());
@@ -35,7 +40,7 @@ sdk::append_result writer::append(std::string_view payload) {
     return sdk::append_result::accepted();
 }
 
-bool writer::add(const row_value& row) {
+bool writer::add(const json::node& row) {
     try {
         rows_.add(row);
         return true;

@@ -20,7 +20,7 @@ public:
 
 private:
     // Returns false if the row needs a new file. Throws misfit.
-    bool add(const row_value& row);
+    bool add(const json::node& row);
     void prepare_encoder();
     void offer_slice();
     void end_row_group();
@@ -28,7 +28,7 @@ private:
     table& table_;
     sdk::byte_sink sink_;
     bool is_rewritable_;
-    row_parser parser_;
+    json::document document_{{.max_values = json::max_converted_values}};
     shredder rows_;
     std::optional<file_encoder> file_;
     std::optional<shredder> slice_;

@@ -234,15 +234,15 @@ value field_converter::to_json(std::string_view json, const target& to) {
 void field_converter::append_array(std::string& literal, std::string_view json, const target& to, std::size_t depth) {
     constexpr std::size_t max_dimensions = 6;
     if (depth >= max_dimensions) throw sdk::rejected("an array has more than 6 dimensions, in ", to.title);
-    json_fields reader;
+    json::document reader(json_levels(1));
     std::string scratch;
     literal += '{';
-    for (const json_field& element : reader.read(json)) {
+    for (const json::node& element : reader.read(json)) {
         if (literal.back() != '{') literal += to.declared.name == "box" ? ';' : ',';
         if (element.raw.starts_with('['))
             append_array(literal, element.raw, to, depth + 1);
         else
-            append_array_element(literal, to_scalar(element.parsed, to, scratch));
+            append_array_element(literal, to_scalar(sql_value_of(element), to, scratch));
     }
     literal += '}';
 }

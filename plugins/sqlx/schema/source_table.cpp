@@ -10,31 +10,27 @@ namespace {
 // A missing member is empty.
 class definition_object {
 public:
-    explicit definition_object(std::string_view json) : members_(read(reader_, json)) {}
+    explicit definition_object(std::string_view json) : text_(json), root_(container(document_.try_read(text_), json)) {}
 
-    std::string text(std::string_view name) const {
-        const auto found = std::ranges::find(members_, name, &json_field::name);
-        return std::string(found == members_.end() ? "" : found->parsed.data);
-    }
+    std::string text(std::string_view name) const { return std::string(sql_value_of(root_[name]).data); }
 
     std::vector<std::string> list(std::string_view name) const {
-        const std::string json = text(name);
-        if (json.empty()) return {};
-        json_fields reader;
+        const json::node array = root_[name];
+        if (array.is_null()) return {};
         std::vector<std::string> elements;
-        for (const json_field& element : read(reader, json)) elements.emplace_back(element.parsed.data);
+        for (const json::node& element : container(array, array.text)) elements.emplace_back(sql_value_of(element).data);
         return elements;
     }
 
 private:
-    static std::span<const json_field> read(json_fields& reader, std::string_view json) {
-        try {
-            return reader.read(json);
-        } catch (const sdk::failure&) { throw sdk::rejected("the metadata cdc.columns is malformed at ", broker::quoted(json)); }
+    static json::node container(const json::node& value, std::string_view json) {
+        if (value.is_object() || value.is_array()) return value;
+        throw sdk::rejected("the metadata cdc.columns is malformed at ", broker::quoted(json));
     }
 
-    json_fields reader_;
-    std::span<const json_field> members_;
+    std::string text_;
+    json::document document_{json_levels(2)};
+    json::node root_;
 };
 
 sql_type validated_type(const dialect& language, std::string_view column_name, std::string_view text) {

@@ -108,7 +108,7 @@ std::vector<std::string> table_builder::choose_key(const sample& row) const {
     const bool is_record = row.change.action == changes::operation::record;
     if (key.empty() && definition_.empty() && !row.key.empty() && (!is_record || config_.key || config_.mirror)) {
         json_fields reader;
-        for (const json_field& field : reader.read(row.key)) key.emplace_back(field.name);
+        for (const json_field& field : reader.read_object(row.key)) key.emplace_back(field.name);
     }
     if (key.empty() && is_record && config_.key)
         throw sdk::rejected("cannot create the table ", name_, ": the message does not name its key columns; list them in `key`");

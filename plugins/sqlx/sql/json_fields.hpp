@@ -1,35 +1,33 @@
-// Reads the members of a JSON object or array without converting its numbers.
+// The values of a JSON object or array as SQL values. No number is converted.
 #pragma once
 
+#include "json/document.hpp"
 #include "value.hpp"
-
-#include <memory>
 
 namespace mqb::sqlx {
 
 struct json_field {
-    std::string_view name;  // empty in an array
-    value parsed;           // a nested object or array has the type `json`
-    std::string_view raw;   // as written
+    std::string_view name;
+    value parsed;
+    std::string_view raw;  // as written
 };
+
+// An object or an array has the type `json`.
+value sql_value_of(const json::node& source) noexcept;
+
+// Nested JSON goes to the database as it is written.
+constexpr json::options json_levels(std::uint32_t levels) noexcept { return {.rules = base::json_rules::forwarding, .levels = levels}; }
 
 // Threads: one.
 class json_fields {
 public:
-    json_fields();
-    ~json_fields();
-
-    // The result is valid until the next call. Throws rejected unless `json` is one object or array.
-    std::span<const json_field> read(std::string_view json);
-    // The same, but it rejects an array.
+    // The result is valid until the next call, also if `json` is not. Throws rejected unless that is one object.
     std::span<const json_field> read_object(std::string_view json);
-    bool is_object() const noexcept { return is_object_; }
 
 private:
-    struct parser;
-    std::unique_ptr<parser> parser_;
+    std::string text_;
+    json::document document_{json_levels(1)};
     std::vector<json_field> fields_;
-    bool is_object_ = false;
 };
 
 }  // namespace mqb::sqlx

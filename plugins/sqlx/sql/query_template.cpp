@@ -82,40 +82,29 @@ void query_template::add_token(std::string_view option, std::string_view token) 
                               "} is not ${payload:FIELD}, ${metadata:KEY}, ${message:id}, ${message:payload} or ${expr:…}");
 }
 
-value query_template::field(parameter& wanted, std::span<const json_field> members, bool is_object) {
-    for (const std::string& step : wanted.path) {
-        const json_field* found = nullptr;
-        for (const json_field& member : members)
-            if (is_object ? member.name == step : broker::number_in<std::ptrdiff_t>(step) == &member - members.data()) found = &member;
-        if (found == nullptr) break;
-        const type kind = found->parsed.kind;
-        wanted.scratch = found->parsed.data;
-        if (&step == &wanted.path.back()) return {kind, wanted.scratch};
-        if (kind != type::json) break;
-        members = nested_->read(wanted.scratch);
-        is_object = nested_->is_object();
-    }
-    return {};
+value query_template::field(const parameter& wanted, json::node parent) {
+    if (!parent.is_object() && !parent.is_array()) throw sdk::rejected("the payload is not a JSON object");
+    for (const std::string& step : wanted.path) parent = parent[step];
+    return sql_value_of(parent);
 }
 
 value query_template::evaluate(parameter& wanted, sdk::host_ref host, sdk::message_view message) {
     std::string& json = wanted.scratch;
     if (!host.render(wanted.expression, message.raw(), json))
         throw sdk::rejected("query: ", host.why_not_rendered(wanted.expression, message.raw()));
-    json.insert(json.begin(), '[');
-    json += ']';
-    const value result = nested_->read(json).front().parsed;
+    const value result = sql_value_of(result_->read(json, "the value of an expression"));
     wanted.scratch = result.data;
     return {result.kind, wanted.scratch};
 }
 
 values query_template::bind(sdk::host_ref host, sdk::message_view message) {
-    std::optional<std::span<const json_field>> members;
+    json::node root;
     bound_.clear();
     for (parameter& one : parameters_) {
         if (one.from == origin::field) {
-            if (!members) members = top_->read(message.text());
-            bound_.push_back(field(one, *members, top_->is_object()));
+            if (!root.exists()) root = payload_->try_read(message.text());
+            if (!root.exists()) throw sdk::rejected("the payload is not a JSON object: ", payload_->fault());
+            bound_.push_back(field(one, root));
         } else if (one.from == origin::metadata) {
             const auto entry = message.metadata().get(one.path.front());
             bound_.push_back(entry && !entry->is_null() ? value{type::text, one.scratch = sdk::text_form(*entry)} : value{});

@@ -31,13 +31,14 @@ private:
     };
 
     void add_token(std::string_view option, std::string_view token);
-    value field(parameter& wanted, std::span<const json_field> members, bool is_object);
+    static value field(const parameter& wanted, json::node parent);
     value evaluate(parameter& wanted, sdk::host_ref host, sdk::message_view message);
 
     std::string sql_;
     std::vector<parameter> parameters_;
     std::vector<value> bound_;
-    std::shared_ptr<json_fields> top_ = std::make_shared<json_fields>(), nested_ = std::make_shared<json_fields>();
+    std::shared_ptr<json::document> payload_ = std::make_shared<json::document>(json_levels(UINT32_MAX));
+    std::shared_ptr<json::document> result_ = std::make_shared<json::document>(json_levels(0));
 };
 
 }  // namespace mqb::sqlx

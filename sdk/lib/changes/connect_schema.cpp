@@ -63,7 +63,7 @@ constexpr connect_type connect_types[] = {
 };
 
 // Other logical types, such as enums and years, need no decoding.
-const connect_type& connect_type_of(const json_nodes& schema) {
+const connect_type& connect_type_of(const json::nodes& schema) {
     for (const std::string_view property : {"name", "type"}) {
         const std::string_view name = member(schema, property).string();
         if (property == "name" && name.find('.') == std::string_view::npos) continue;
@@ -78,7 +78,7 @@ struct described_field {
     std::string sql;
 };
 
-void apply_parameters(described_field& field, const json_nodes& parameters) {
+void apply_parameters(described_field& field, const json::nodes& parameters) {
     const auto number = [&](std::string_view name) { return sdk::broker::number_in<int>(member(parameters, name).text); };
     if (field.type.kind == encoding::decimal) {
         field.type.scale = number("scale");
@@ -95,48 +95,48 @@ void apply_parameters(described_field& field, const json_nodes& parameters) {
     }
 }
 
-described_field describe_field(json_parser& json, const json_nodes& schema, origin server, int depth) {
+described_field describe_field(const json::nodes& schema, origin server, int depth) {
     constexpr int max_depth = 16;
     constexpr std::size_t max_fields = 4096;
     if (depth > max_depth) throw sdk::rejected("the Connect schema is nested more than ", max_depth, " levels deep");
     const connect_type& known = connect_type_of(schema);
     described_field field{{std::string(member(schema, "field").string()), {}, known.digits, known.kind}, std::string(known.sql)};
-    apply_parameters(field, json.children(member(schema, "parameters")));
+    apply_parameters(field, children_of(member(schema, "parameters")));
     if (server == origin::mysql && known.kind == encoding::geometry) field.sql = "bytea";
     if (server == origin::mysql && known.kind == encoding::time) field.sql = "interval";  // MySQL's TIME reaches 838 hours
 
-    const auto add_child = [&](const json_node& child_schema) {
-        described_field child = describe_field(json, json.children(child_schema), server, depth + 1);
+    const auto add_child = [&](const json::node& child_schema) {
+        described_field child = describe_field(children_of(child_schema), server, depth + 1);
         if (known.kind == encoding::array && child.type.children.empty()) field.sql = child.sql + "[]";
         field.type.children.push_back(std::move(child.type));
     };
     if (known.kind == encoding::array) add_child(member(schema, "items"));
     if (known.kind == encoding::map) add_child(member(schema, "values"));
     if (known.kind == encoding::structure) {
-        const json_nodes children = json.children(member(schema, "fields"));
+        const json::nodes children = children_of(member(schema, "fields"));
         if (children.size() > max_fields) throw sdk::rejected("the Connect schema has more than ", max_fields, " fields");
         std::ranges::for_each(children, add_child);
     }
     return field;
 }
 
-json_nodes row_schema_in(json_parser& json, const json_nodes& envelope) {
-    for (const json_node& field : json.children(member(envelope, "fields"))) {
-        json_nodes schema = json.children(field);
+json::nodes row_schema_in(const json::nodes& envelope) {
+    for (const json::node& field : member(envelope, "fields")) {
+        json::nodes schema = children_of(field);
         if (member(schema, "field").text == "after") return schema;
     }
     throw sdk::rejected("the Connect schema of the event has no field \"after\"");
 }
 
-connect_schema read_schema(json_parser& json, const json_nodes& row_schema, origin server) {
+connect_schema read_schema(const json::nodes& row_schema, origin server) {
     connect_schema result;
-    result.row = describe_field(json, row_schema, server, 0).type;
+    result.row = describe_field(row_schema, server, 0).type;
     const std::string_view name = member(row_schema, "name").text;
     result.is_notice = name.starts_with("io.debezium.connector.");
-    for (const json_node& node : json.children(member(row_schema, "fields"))) {
-        const json_nodes schema = json.children(node);
-        const described_field field = describe_field(json, schema, server, 1);
-        const std::string default_json = row_decoder(json, server, {}, {}).decode_value(member(schema, "default"), field.type);
+    for (const json::node& node : member(row_schema, "fields")) {
+        const json::nodes schema = children_of(node);
+        const described_field field = describe_field(schema, server, 1);
+        const std::string default_json = row_decoder(server, {}, {}).decode_value(member(schema, "default"), field.type);
         result.columns.push_back({field.type.name, field.sql, default_json, member(schema, "optional").raw == "true"});
     }
     return result;
@@ -144,11 +144,11 @@ connect_schema read_schema(json_parser& json, const json_nodes& row_schema, orig
 
 }  // namespace
 
-const connect_schema& schema_cache::get(json_parser& json, const json_node& schema, bool is_envelope, origin server) {
+const connect_schema& schema_cache::get(const json::node& schema, bool is_envelope, origin server) {
     auto& by_text = schemas_[{is_envelope, server}];
     if (const auto found = by_text.find(schema.raw); found != by_text.end()) return found->second;
-    const json_nodes members = json.children(schema);
-    connect_schema result = read_schema(json, is_envelope ? row_schema_in(json, members) : members, server);
+    const json::nodes members = children_of(schema);
+    connect_schema result = read_schema(is_envelope ? row_schema_in(members) : members, server);
     bytes_ += schema.raw.size() + sizeof result;
     return by_text.emplace(schema.raw, std::move(result)).first->second;
 }

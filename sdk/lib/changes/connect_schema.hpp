@@ -2,7 +2,7 @@
 #pragma once
 
 #include "field_type.hpp"
-#include "json_nodes.hpp"
+#include "json/document.hpp"
 
 #include <map>
 
@@ -18,7 +18,7 @@ struct connect_schema {
 class schema_cache {
 public:
     // Valid until `trim`. Throws rejected.
-    const connect_schema& get(json_parser& json, const json_node& schema, bool is_envelope, origin server);
+    const connect_schema& get(const json::node& schema, bool is_envelope, origin server);
     void trim() noexcept;
 
 private:

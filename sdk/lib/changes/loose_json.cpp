@@ -1,8 +1,8 @@
 #include "loose_json.hpp"
 
-#include "json_nodes.hpp"
 #include "value_text.hpp"
 
+#include <mqb/base/decimal.hpp>
 #include <mqb/base/hex.hpp>
 #include <mqb/sdk/text.hpp>
 
@@ -35,7 +35,7 @@ std::string with_words_wrapped(std::string_view text, std::string_view opening, 
         }
         const bool is_punctuation = punctuation.find(text.front()) != std::string_view::npos;
         const std::string_view word = text.substr(0, is_punctuation ? 1 : text.find_first_of("}], \t\r\n"));
-        if (is_punctuation || word == "null" || word == "true" || word == "false" || is_number_text(word))
+        if (is_punctuation || word == "null" || word == "true" || word == "false" || base::is_json_number(word))
             json += word;
         else
             json += sdk::join(opening, word, closing);
@@ -47,6 +47,13 @@ std::string with_words_wrapped(std::string_view text, std::string_view opening, 
 }  // namespace
 
 std::string json_of_header(std::string_view text) { return with_words_wrapped(text, "\"", "\""); }
-std::string json_of_document(std::string_view text) { return with_words_wrapped(text, R"({"$numberDouble":")", "\"}"); }
+std::string json_of_document(std::string_view text) {
+    return with_words_wrapped(base::without_byte_order_mark(text), R"({"$numberDouble":")", "\"}");
+}
+
+json::node read_key(json::document_pool& documents, std::string_view key) {
+    const bool resembles_object = key.starts_with("{\"") && key.ends_with('}');
+    return resembles_object ? documents.read(key, "the key") : documents.try_read(key);
+}
 
 }  // namespace mqb::changes

@@ -1,6 +1,7 @@
 #include "reader.hpp"
 
 #include "connect_schema.hpp"
+#include "json/text.hpp"
 #include "loose_json.hpp"
 #include "row_decoder.hpp"
 
@@ -36,12 +37,12 @@ operation debezium_operation(std::string_view code) {
     throw sdk::rejected("the Debezium event has the unknown operation \"", excerpt(code), '"');
 }
 
-bool is_envelope(const json_nodes& fields) noexcept {
+bool is_envelope(const json::nodes& fields) noexcept {
     const auto has_object = [&](std::string_view name) { return member(fields, name).is_object(); };
     return member(fields, "op").is_string() && (has_object("source") || has_object("after") || has_object("before"));
 }
 
-bool is_notice(const json_nodes& fields) noexcept {
+bool is_notice(const json::nodes& fields) noexcept {
     const bool is_heartbeat = fields.size() == 1 && fields[0].name == "ts_ms";
     const bool is_transaction_marker = member(fields, "status").exists() && member(fields, "data_collections").exists();
     const bool is_schema_change = member(fields, "source").is_object() && member(fields, "ddl").exists();
@@ -50,26 +51,25 @@ bool is_notice(const json_nodes& fields) noexcept {
 
 // A key or a value, without the {schema, payload} that may surround it.
 struct connect_record {
-    json_node schema, payload;
-    json_nodes fields;
+    json::node schema, payload;
+    json::nodes fields;
 };
 
-connect_record unwrap(json_parser& json, std::string_view text) {
-    const json_node root = json.parse(text);
-    json_nodes members = json.children(root);
-    const json_node schema = member(members, "schema");
-    const json_node payload = member(members, "payload");
+connect_record unwrap(const json::node& root) {
+    json::nodes members = children_of(root);
+    const json::node schema = member(members, "schema");
+    const json::node payload = member(members, "payload");
     const bool is_wrapped = members.size() == 2 && payload.exists() && (schema.is_object() || schema.raw == "null");
     if (!is_wrapped) return {{}, root, std::move(members)};
-    return {schema, payload, json.children(payload)};
+    return {schema, payload, children_of(payload)};
 }
 
-field_type source_row_type(json_parser& json, std::string_view definition) {
-    const json_nodes table = json.children(json.parse(definition));
+field_type source_row_type(json::document_pool& json, std::string_view definition) {
+    const json::nodes table = children_of(json.read(definition, "the metadata cdc.columns"));
     const origin server = member(table, "dialect").text == "postgres" ? origin::postgres : origin::mysql;
     field_type row;
-    for (const json_node& node : json.children(member(table, "columns"))) {
-        const json_nodes properties = json.children(node);
+    for (const json::node& node : member(table, "columns")) {
+        const json::nodes properties = children_of(node);
         const sql_type type(member(properties, member(properties, "base_type").exists() ? "base_type" : "type").text);
         row.children.push_back(assumed_type(type, server, server));
         row.children.back().name = member(properties, "name").text;
@@ -103,7 +103,7 @@ public:
         row_ = {};
         if (change_.action == operation::truncate || change_.action == operation::none) return values_;
         if (format_ == format::debezium && row_type_ == nullptr) adopt_source_types();
-        row_decoder decoder(json_, change_.server, table, [this](std::string_view name, std::string_view text) { warn_once(name, text); });
+        row_decoder decoder(change_.server, table, [this](std::string_view name, std::string_view text) { warn_once(name, text); });
         if (change_.action == operation::tombstone)
             decode_tombstone(decoder, table.key_column);
         else if (format_ == format::debezium)
@@ -117,7 +117,7 @@ public:
 
     std::string_view tombstone_key(std::string_view column) {
         const target table;
-        row_decoder decoder(json_, change_.server, table, [this](std::string_view name, std::string_view text) { warn_once(name, text); });
+        row_decoder decoder(change_.server, table, [this](std::string_view name, std::string_view text) { warn_once(name, text); });
         tombstone_key_ = decode_key(decoder, message_key_, column);
         return tombstone_key_;
     }
@@ -172,7 +172,7 @@ private:
     }
 
     void read_event() {
-        event_ = unwrap(json_, payload_);
+        event_ = unwrap(json_.read(payload_, "format: debezium: the payload"));
         if (event_.payload.raw == "null") {
             change_.action = operation::tombstone;
             return;
@@ -207,7 +207,7 @@ private:
     }
 
     void read_source() {
-        const json_nodes source = json_.children(member(event_.fields, "source"));
+        const json::nodes source = children_of(member(event_.fields, "source"));
         if (source.empty()) return;
         change_.server = origin_of(member(source, "connector").text);
         change_.schema = member(source, member(source, "schema").is_string() ? "schema" : "db").string();
@@ -219,7 +219,7 @@ private:
     }
 
     const connect_schema& adopt_schema(bool has_envelope) {
-        const connect_schema& schema = schemas_.get(json_, event_.schema, has_envelope, change_.server);
+        const connect_schema& schema = schemas_.get(event_.schema, has_envelope, change_.server);
         row_type_ = &schema.row;
         change_.definition = event_.schema.raw;
         change_.columns = schema.columns;
@@ -239,10 +239,10 @@ private:
 
     std::vector<std::string> names_in(std::string_view list) {
         if (list.empty()) return {};
-        const json_node array = json_.parse(list);
+        const json::node array = json_.try_read(list);
         if (!array.is_array()) throw sdk::rejected("the metadata that lists unchanged or null columns is not a JSON array");
         std::vector<std::string> names;
-        for (const json_node& name : json_.children(array)) names.emplace_back(name.text);
+        for (const json::node& name : array) names.emplace_back(name.text);
         return names;
     }
 
@@ -266,19 +266,19 @@ private:
     // Empty unless the key is an object, or a single value and `column` is set.
     std::string decode_key(row_decoder& decoder, std::string_view text, std::string_view column = {}) {
         if (text.empty()) return {};
-        const connect_record key = unwrap(json_, text);
+        const connect_record key = unwrap(read_key(json_, text));
         const bool has_schema = key.schema.is_object();
-        const field_type* const type = has_schema ? &schemas_.get(json_, key.schema, false, change_.server).row : row_type_;
+        const field_type* const type = has_schema ? &schemas_.get(key.schema, false, change_.server).row : row_type_;
         if (key.payload.is_object()) {
             if (format_ == format::row && !has_schema) return std::string(key.payload.raw);
             if (change_.server != origin::mongodb) return decoder.decode_row(key.fields, type, false).json;
-            const json_node id = json_.parse(member(key.fields, "id").text);
+            const json::node id = json_.try_read(member(key.fields, "id").text);
             return id.exists() ? sdk::join(R"({"_id":)", id.raw, '}') : "";
         }
         // A binary key, such as Avro or a big-endian integer, would match no row.
         if (column.empty() || !sdk::is_utf8(text) || text.find('\0') != std::string_view::npos) return {};
         std::string json = "{";
-        begin_member(json, column);
+        json::begin_member(json, column);
         if (has_schema)
             json += decoder.decode_value(key.payload, *type);
         else if (key.payload.raw == text && (key.payload.is_number() || key.payload.is_string()))
@@ -301,16 +301,16 @@ private:
 
     // MongoDB's connector writes a document as a string of Extended JSON.
     decoded_row decode_image(row_decoder& decoder, std::string_view name) {
-        const json_node image = member(event_.fields, name);
+        const json::node image = member(event_.fields, name);
         if (image.is_null()) return {};
         if (change_.server == origin::mongodb) {
             std::string document = json_of_document(image.text);
-            if (json_.parse(document).is_object()) return {std::move(document), {}, {}};
+            if (json_.try_read(document).is_object()) return {std::move(document), {}, {}};
         }
         if (!image.is_object()) throw sdk::rejected("`", name, "` of the Debezium event is not an object");
         const std::string_view exact = entry("cdc.", name == "after" ? "exact" : "exact_before");
-        const json_nodes exact_values = exact.empty() ? json_nodes() : json_.children(json_.parse(exact));
-        return decoder.decode_row(json_.children(image), row_type_, !change_.is_snapshot, exact_values);
+        const json::nodes exact_values = exact.empty() ? json::nodes() : children_of(json_.read(exact, "the metadata cdc.exact"));
+        return decoder.decode_row(children_of(image), row_type_, !change_.is_snapshot, exact_values);
     }
 
     void decode_event(row_decoder& decoder) {
@@ -344,7 +344,7 @@ private:
 
     std::function<void(const std::string&)> warn_;
     std::set<std::string_view> reported_;
-    json_parser json_;
+    json::document_pool json_;
     schema_cache schemas_;
     std::string source_definition_;
     field_type source_type_;

@@ -224,6 +224,10 @@ TEST_CASE("a tombstone's key is an object, a Connect record or a single value") 
         CHECK(rows.read("", {{"key", key}}).action == operation::tombstone);
         CHECK(rows.decoded() == R"("a")");
     }
+    rows.read("", {{"key", "{tenant}:{id}"}});
+    CHECK(rows.decoded() == R"("{tenant}:{id}")");
+    rows.read("", {{"key", R"({"v":01})"}});
+    CHECK(rows.decoded() == "the key is not valid JSON: it has a syntax error at byte 6");
     rows.read("");
     CHECK(rows.decoded().starts_with("the tombstone identifies no row"));
 }

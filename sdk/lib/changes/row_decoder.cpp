@@ -1,7 +1,9 @@
 #include "row_decoder.hpp"
 
+#include "json/text.hpp"
 #include "value_text.hpp"
 
+#include <mqb/base/decimal.hpp>
 #include <mqb/base/hex.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/status.hpp>
@@ -16,39 +18,33 @@ namespace {
 constexpr std::string_view placeholder = "__debezium_unavailable_value";
 
 // The placeholder as text, and its bytes under each binary.handling.mode.
-bool is_placeholder_string(const json_node& value) noexcept {
+bool is_placeholder_string(const json::node& value) noexcept {
     return value.text == placeholder || value.text == "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==" ||
            value.text == "5f5f646562657a69756d5f756e617661696c61626c655f76616c7565";
 }
 
-bool is_placeholder(json_parser& json, const json_node& value) {
+bool is_placeholder(const json::node& value) {
     constexpr std::size_t max_size = 1024;
     constexpr std::string_view as_uuid = "b68a35a7-17ad-35b3-af2a-ae46edb4545a";
     constexpr std::string_view as_hstore = R"({"__debezium_unavailable_value":"__debezium_unavailable_value"})";
     if (value.is_string()) return is_placeholder_string(value) || value.text == as_hstore;
     if (value.raw.size() > max_size) return false;
-    const json_nodes children = json.children(value);
+    const json::nodes children = children_of(value);
     if (value.is_object()) return children.size() == 1 && children[0].name == placeholder;
     if (children.size() == 1) return is_placeholder_string(children[0]) || children[0].text == as_uuid;
-    const auto is_code_of = [](const json_node& element, char letter) {
+    const auto is_code_of = [](const json::node& element, char letter) {
         return element.is_number() && element.raw == std::to_string(letter);
     };
     return std::ranges::equal(children, placeholder, is_code_of);
 }
 
-std::string json_string(std::string_view text) {
-    std::string json;
-    sdk::append_json_text(json, text);
-    return json;
-}
-
 std::string base64_string(std::string_view bytes) {
     std::string text;
     sdk::append_base64(text, bytes);
-    return json_string(text);
+    return json::string_of(text);
 }
 
-std::string bytes_in(const json_node& value) {
+std::string bytes_in(const json::node& value) {
     std::string bytes;
     if (!value.is_string() || !sdk::broker::decode_base64(value.text, bytes))
         throw sdk::rejected("expected a base64 string, found ", value.exists() ? excerpt(value.raw) : "nothing");
@@ -56,7 +52,7 @@ std::string bytes_in(const json_node& value) {
 }
 
 template <class Number>
-Number number_of(const json_node& value) {
+Number number_of(const json::node& value) {
     Number number{};
     const char* const end = value.raw.data() + value.raw.size();
     const auto result = std::from_chars(value.raw.data(), end, number);
@@ -69,7 +65,7 @@ void append_little_endian(std::string& bytes, std::uint32_t word) {
     for (int shift = 0; shift < 32; shift += 8) bytes += static_cast<char>(word >> shift);
 }
 
-std::string hstore_string(const json_nodes& pairs) {
+std::string hstore_string(const json::nodes& pairs) {
     std::string text;
     const auto append_quoted = [&](std::string_view part) {
         text += '"';
@@ -79,25 +75,25 @@ std::string hstore_string(const json_nodes& pairs) {
         }
         text += '"';
     };
-    for (const json_node& pair : pairs) {
+    for (const json::node& pair : pairs) {
         if (!text.empty()) text += ", ";
         append_quoted(pair.name);
         text += pair.is_null() ? "=>NULL" : "=>";
         if (!pair.is_null()) append_quoted(pair.text);
     }
-    return json_string(text);
+    return json::string_of(text);
 }
 
-std::string point_text(const json_nodes& point) { return sdk::join('(', member(point, "x").text, ',', member(point, "y").text, ')'); }
+std::string point_text(const json::nodes& point) { return sdk::join('(', member(point, "x").text, ',', member(point, "y").text, ')'); }
 
-bool is_hex_in_binary_column(const json_node& value, const sql_type& column_type) noexcept {
+bool is_hex_in_binary_column(const json::node& value, const sql_type& column_type) noexcept {
     const bool is_binary = column_type.name == "bytea" || column_type.name.ends_with("blob") || column_type.name.ends_with("binary");
     return is_binary && !value.string().empty() && value.text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
-std::string mysql_vector(const json_nodes& elements) {
+std::string mysql_vector(const json::nodes& elements) {
     std::string bytes;
-    for (const json_node& element : elements) append_little_endian(bytes, std::bit_cast<std::uint32_t>(number_of<float>(element)));
+    for (const json::node& element : elements) append_little_endian(bytes, std::bit_cast<std::uint32_t>(number_of<float>(element)));
     return base64_string(bytes);
 }
 
@@ -122,35 +118,35 @@ std::string_view excerpt(std::string_view text) noexcept {
     return text.substr(0, size);
 }
 
-decoded_row row_decoder::decode_row(const json_nodes& fields, const field_type* schema, bool has_placeholders, const json_nodes& exact) {
+decoded_row row_decoder::decode_row(const json::nodes& fields, const field_type* schema, bool has_placeholders, const json::nodes& exact) {
     constexpr std::size_t max_columns = 4096;
     if (std::max(fields.size(), exact.size()) > max_columns) throw sdk::rejected("the row has more than ", max_columns, " fields");
     decoded_row row{"{", {}, {}};
     std::size_t encoded_size = 0;
-    for (const json_node& replacement : exact) encoded_size += replacement.raw.size();
+    for (const json::node& replacement : exact) encoded_size += replacement.raw.size();
     for (std::size_t i = 0; i < fields.size(); ++i) {
-        const json_node& field = fields[i];
+        const json::node& field = fields[i];
         limit_expansion(row.json, encoded_size);
         encoded_size += field.name.size() + field.raw.size();
-        if (const json_node replacement = member(exact, field.name); replacement.exists()) {
-            begin_member(row.json, field.name);
+        if (const json::node replacement = member(exact, field.name); replacement.exists()) {
+            json::begin_member(row.json, field.name);
             row.json += replacement.raw;
             continue;
         }
-        if (has_placeholders && is_placeholder(json_, field)) {
+        if (has_placeholders && is_placeholder(field)) {
             row.unavailable.emplace_back(field.name);
             continue;
         }
         const std::string value = decode_field(field, schema != nullptr ? child_type(*schema, field.name, i) : nullptr);
         if (value == "null" && !field.is_null()) row.json_nulls.emplace_back(field.name);
-        begin_member(row.json, field.name);
+        json::begin_member(row.json, field.name);
         row.json += value;
     }
     row.json += '}';
     return row;
 }
 
-std::string row_decoder::decode_field(const json_node& field, const field_type* type) try {
+std::string row_decoder::decode_field(const json::node& field, const field_type* type) try {
     if (field.is_null()) return "null";
     column_name_ = field.name;
     column_type_ = sql_type(table_.type_of ? table_.type_of(field.name) : "");
@@ -162,10 +158,10 @@ std::string row_decoder::decode_field(const json_node& field, const field_type* 
     return decode_value(field, assumed_type(column_type_, source_, table_.server));
 } catch (const sdk::failure& error) { throw sdk::rejected("the field \"", excerpt(field.name), "\": ", error.what()); }
 
-std::string row_decoder::decode_value(const json_node& value, const field_type& type) {
+std::string row_decoder::decode_value(const json::node& value, const field_type& type) {
     if (value.is_null()) return std::string(value.raw);
-    if (value.is_object() && column_type_.name == "hstore") return hstore_string(json_.children(value));
-    if (value.is_array() && column_type_.name == "vector" && table_.server == origin::mysql) return mysql_vector(json_.children(value));
+    if (value.is_object() && column_type_.name == "hstore") return hstore_string(children_of(value));
+    if (value.is_array() && column_type_.name == "vector" && table_.server == origin::mysql) return mysql_vector(children_of(value));
     switch (type.kind) {
         case encoding::decimal: return decode_decimal(value, type);
         case encoding::date:
@@ -181,7 +177,7 @@ std::string row_decoder::decode_value(const json_node& value, const field_type& 
     }
 }
 
-std::string row_decoder::decode_plain(const json_node& value, const field_type& type) {
+std::string row_decoder::decode_plain(const json::node& value, const field_type& type) {
     const bool is_unsigned_column = source_ == origin::mysql && column_type_.name == "bigint" && column_type_.is_unsigned;
     if (is_unsigned_column || type.kind == encoding::unsigned_long) {
         // By default Debezium wraps the upper half of the range around; its precise mode writes a decimal.
@@ -189,14 +185,14 @@ std::string row_decoder::decode_plain(const json_node& value, const field_type& 
         if (value.is_string() && type.is_assumed) return decimal_text(bytes_in(value), 0);
     }
     if (value.kind == sdk::json_kind::boolean && column_type_.name == "bit" && table_.server != origin::mysql)
-        return json_string(value.raw == "true" ? "1" : "0");
+        return json::string_of(value.raw == "true" ? "1" : "0");
     // MariaDB's connector describes JSON as an ordinary string.
     if (source_ == origin::mysql && column_type_.name.starts_with("json")) return decode_json(value);
     if (type.kind != encoding::bytes && is_hex_in_binary_column(value, column_type_))
         on_assumption_(column_name_, "is read as base64 although it looks hexadecimal; binary.handling.mode=hex is not supported");
     if (value.is_object() && type.is_assumed) {
         // These structures identify themselves, because a JSON column arrives as a string.
-        const json_nodes members = json_.children(value);
+        const json::nodes members = children_of(value);
         if (members.size() == 2 && member(members, "scale").is_number() && member(members, "value").is_string())
             return decode_decimal(value, type);
         if (member(members, "wkb").exists() && member(members, "srid").exists()) return decode_geometry(value);
@@ -204,22 +200,22 @@ std::string row_decoder::decode_plain(const json_node& value, const field_type& 
     return std::string(value.raw);
 }
 
-std::string row_decoder::decode_children(const json_node& value, const field_type& type, int dimension) {
+std::string row_decoder::decode_children(const json::node& value, const field_type& type, int dimension) {
     constexpr int max_dimensions = 6;
     if (dimension > max_dimensions) throw sdk::rejected("an array has more than ", max_dimensions, " dimensions");
     if (!value.is_array() && !value.is_object()) return std::string(value.raw);
-    const json_nodes children = json_.children(value);
+    const json::nodes children = children_of(value);
     std::string json(1, value.raw.front());
     for (std::size_t i = 0; i < children.size(); ++i) {
-        const json_node& child = children[i];
+        const json::node& child = children[i];
         const field_type* const inner = type.kind == encoding::structure ? child_type(type, child.name, i) : &type.children.front();
         if (inner == nullptr) throw sdk::rejected("the Connect schema lacks its member \"", excerpt(child.name), '"');
         if (value.is_object())
-            begin_member(json, child.name);
+            json::begin_member(json, child.name);
         else
-            begin_element(json);
+            json::begin_element(json);
         if (type.kind == encoding::map && value.is_array()) {
-            const json_nodes pair = json_.children(child);  // the map's keys are not strings
+            const json::nodes pair = children_of(child);  // the map's keys are not strings
             if (pair.size() != 2) throw sdk::rejected("an entry of the map is not a pair");
             json += sdk::join('[', pair[0].raw, ',', decode_value(pair[1], *inner), ']');
         } else if (type.is_assumed && child.is_array()) {
@@ -235,20 +231,20 @@ std::string row_decoder::decode_children(const json_node& value, const field_typ
     return json;
 }
 
-std::string row_decoder::decode_decimal(const json_node& value, const field_type& type) {
+std::string row_decoder::decode_decimal(const json::node& value, const field_type& type) {
     if (value.is_number()) return std::string(value.raw);
     if (value.is_object()) {
-        const json_nodes members = json_.children(value);
+        const json::nodes members = children_of(value);
         return decimal_text(bytes_in(member(members, "value")), number_of<std::int32_t>(member(members, "scale")));
     }
     if (type.is_assumed) {
         // The forms of decimal.handling.mode=string and double. Digits that are also base64 are read as base64, the default.
         const std::string_view text = value.text;
-        if (text == "NAN" || text == "NaN") return json_string("NaN");
-        if (text == "POSITIVE_INFINITY" || text == "Infinity") return json_string("Infinity");
-        if (text == "NEGATIVE_INFINITY" || text == "-Infinity") return json_string("-Infinity");
+        if (text == "NAN" || text == "NaN") return json::string_of("NaN");
+        if (text == "POSITIVE_INFINITY" || text == "Infinity") return json::string_of("Infinity");
+        if (text == "NEGATIVE_INFINITY" || text == "-Infinity") return json::string_of("-Infinity");
         const bool may_be_base64 = text.size() % 4 == 0 && text.find_first_of(".-") == std::string_view::npos;
-        if (is_number_text(text) && !may_be_base64) return std::string(text);
+        if (base::is_json_number(text) && !may_be_base64) return std::string(text);
     }
     if (!type.scale)
         throw sdk::rejected(
@@ -261,20 +257,20 @@ std::string row_decoder::decode_decimal(const json_node& value, const field_type
     return decimal_text(unscaled, type.scale.value() + (has_lost_sign ? negative_scale_offset : 0));
 }
 
-std::string row_decoder::decode_temporal(const json_node& value, const field_type& type) {
+std::string row_decoder::decode_temporal(const json::node& value, const field_type& type) {
     if (value.is_string()) {
         // time.precision.mode=isostring adds a Z to dates and to times without a zone.
         std::string_view text = value.text;
         const bool may_have_zone = type.kind == encoding::timestamp || (type.kind == encoding::time && type.is_assumed);
         if (!may_have_zone && text.ends_with('Z')) text.remove_suffix(1);
-        return type.kind == encoding::time ? json_string(text) : json_string(with_sql_year(text));
+        return type.kind == encoding::time ? json::string_of(text) : json::string_of(with_sql_year(text));
     }
-    if (type.kind == encoding::date) return json_string(date_text(number_of<std::int32_t>(value)));
+    if (type.kind == encoding::date) return json::string_of(date_text(number_of<std::int32_t>(value)));
     const auto ticks = number_of<std::int64_t>(value);
     const int digits = type.scale.value();
     const std::string text = type.kind == encoding::time ? time_text(ticks, digits) : timestamp_text(ticks, digits);
     if (type.is_assumed && !text.ends_with("infinity")) check_assumed_unit(ticks, type);
-    return json_string(text);
+    return json::string_of(text);
 }
 
 void row_decoder::check_assumed_unit(std::int64_t ticks, const field_type& type) const {
@@ -290,40 +286,38 @@ void row_decoder::check_assumed_unit(std::int64_t ticks, const field_type& type)
         on_assumption_(column_name_, "is stored as a time in early 1970; if it counts milliseconds, its column needs the precision 3");
 }
 
-std::string row_decoder::decode_json(const json_node& value) {
+std::string row_decoder::decode_json(const json::node& value) {
     if (!value.is_string()) return std::string(value.raw);
-    const json_node content = json_.parse(value.text);
-    // simdjson miscounts brackets if a container's first token is invalid, as in `{[1}`. It counts a later element correctly.
-    const bool is_balanced = json_.parse(sdk::join("[0,", content.raw, ']')).exists();
-    if (!content.exists() || !is_balanced) throw sdk::rejected("expected a string that contains JSON, found ", excerpt(value.raw));
-    if (content.is_object() && column_type_.name == "hstore") return hstore_string(json_.children(content));
+    const json::node content = content_.try_read(value.text);
+    if (!content.exists()) throw sdk::rejected("expected a string that contains JSON, found ", excerpt(value.raw), ": ", content_.fault());
+    if (content.is_object() && column_type_.name == "hstore") return hstore_string(children_of(content));
     return std::string(content.raw);
 }
 
 // PostgreSQL reads bits as digits, and MySQL as big-endian bytes.
-std::string row_decoder::decode_bits(const json_node& value, const field_type& type) const {
+std::string row_decoder::decode_bits(const json::node& value, const field_type& type) const {
     constexpr int max_length = 1 << 16;
     if (type.scale > max_length) throw sdk::rejected("a bit string has at most ", max_length, " bits");
     std::string bytes = bytes_in(value);
     const auto length = static_cast<std::size_t>(column_type_.is_varying ? 0 : std::max(type.scale.value_or(0), 0));
     const bool is_binary = column_type_.name == "bit" ? table_.server == origin::mysql : source_ == origin::mysql;
-    if (!is_binary) return json_string(bit_text(bytes, length));
+    if (!is_binary) return json::string_of(bit_text(bytes, length));
     bytes.resize(std::max(bytes.size(), (length + 7) / 8));
     std::ranges::reverse(bytes);
     return base64_string(bytes);
 }
 
 // PostGIS reads hexadecimal WKB, and MySQL stores the SRID in front of the WKB.
-std::string row_decoder::decode_geometry(const json_node& value) {
-    const json_nodes members = json_.children(value);
-    if (const json_nodes center = json_.children(member(members, "center")); !center.empty())
-        return json_string(sdk::join('<', point_text(center), ',', member(members, "radius").text, '>'));
-    const json_node x = member(members, "x");
+std::string row_decoder::decode_geometry(const json::node& value) {
+    const json::nodes members = children_of(value);
+    if (const json::nodes center = children_of(member(members, "center")); !center.empty())
+        return json::string_of(sdk::join('<', point_text(center), ',', member(members, "radius").text, '>'));
+    const json::node x = member(members, "x");
     const bool is_postgres_point = column_type_.name == "point" ? table_.server != origin::mysql : source_ != origin::mysql;
-    if (x.exists() && is_postgres_point) return json_string(point_text(members));
+    if (x.exists() && is_postgres_point) return json::string_of(point_text(members));
     const std::string wkb = bytes_in(member(members, "wkb"));
-    if (!x.exists() && source_ != origin::mysql) return json_string(base::to_hex(wkb, base::letter_case::upper));
-    const json_node srid = member(members, "srid");
+    if (!x.exists() && source_ != origin::mysql) return json::string_of(base::to_hex(wkb, base::letter_case::upper));
+    const json::node srid = member(members, "srid");
     std::string bytes;
     append_little_endian(bytes, srid.is_null() ? 0 : static_cast<std::uint32_t>(number_of<std::int64_t>(srid)));
     return base64_string(bytes + wkb);

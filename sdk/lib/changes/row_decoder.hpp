@@ -2,7 +2,7 @@
 #pragma once
 
 #include "field_type.hpp"
-#include "json_nodes.hpp"
+#include "json/document.hpp"
 
 namespace mqb::changes {
 
@@ -21,25 +21,25 @@ public:
     // `assumption` is a string literal.
     using assumption_handler = std::function<void(std::string_view column, std::string_view assumption)>;
 
-    row_decoder(json_parser& json, origin source, const target& table, assumption_handler on_assumption)
-        : json_(json), table_(table), on_assumption_(std::move(on_assumption)), source_(source) {}
+    row_decoder(origin source, const target& table, assumption_handler on_assumption)
+        : table_(table), on_assumption_(std::move(on_assumption)), source_(source) {}
 
     // Without a `schema`, the target's types are used. A member of `exact` replaces the field of its name.
-    decoded_row decode_row(const json_nodes& fields, const field_type* schema, bool has_placeholders, const json_nodes& exact = {});
-    std::string decode_value(const json_node& value, const field_type& type);
+    decoded_row decode_row(const json::nodes& fields, const field_type* schema, bool has_placeholders, const json::nodes& exact = {});
+    std::string decode_value(const json::node& value, const field_type& type);
 
 private:
-    std::string decode_field(const json_node& field, const field_type* type);
-    std::string decode_plain(const json_node& value, const field_type& type);
-    std::string decode_children(const json_node& value, const field_type& type, int dimension = 1);
-    std::string decode_decimal(const json_node& value, const field_type& type);
-    std::string decode_temporal(const json_node& value, const field_type& type);
-    std::string decode_json(const json_node& value);
-    std::string decode_bits(const json_node& value, const field_type& type) const;
-    std::string decode_geometry(const json_node& value);
+    std::string decode_field(const json::node& field, const field_type* type);
+    std::string decode_plain(const json::node& value, const field_type& type);
+    std::string decode_children(const json::node& value, const field_type& type, int dimension = 1);
+    std::string decode_decimal(const json::node& value, const field_type& type);
+    std::string decode_temporal(const json::node& value, const field_type& type);
+    std::string decode_json(const json::node& value);
+    std::string decode_bits(const json::node& value, const field_type& type) const;
+    std::string decode_geometry(const json::node& value);
     void check_assumed_unit(std::int64_t ticks, const field_type& type) const;
 
-    json_parser& json_;
+    json::document content_{{.rules = base::json_rules::forwarding, .levels = 1}};  // of a string that contains JSON
     const target& table_;
     assumption_handler on_assumption_;
     std::string_view column_name_;  // of the field being decoded

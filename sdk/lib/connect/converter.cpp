@@ -1,6 +1,7 @@
 #include "converter.hpp"
 
 #include "java_text.hpp"
+#include "json/text.hpp"
 
 #include <mqb/sdk/base64.hpp>
 
@@ -103,29 +104,29 @@ schema_ptr read_schema(const json_value& json, conformer& defaults) {
 
 void append_property(std::string& json, std::string_view name, const json_value& value) {
     if (value.is(json_kind::null)) return;
-    changes::begin_member(json, name);
+    json::begin_member(json, name);
     append_json(json, value);
 }
 
 void append_schema(std::string& json, const data_schema& schema, const std::string* field_name = nullptr) {
-    append_quoted(json.append(R"({"type":)"), schema.type);
+    json::append_jackson_string(json.append(R"({"type":)"), schema.type);
     if (schema.keys) append_schema(json.append(R"(,"keys":)"), *schema.keys);
     if (schema.items) append_schema(json.append(schema.keys ? R"(,"values":)" : R"(,"items":)"), *schema.items);
     if (schema.type == "struct") {
         json += R"(,"fields":[)";
         for (const schema_field& field : schema.fields) {
-            changes::begin_element(json);
+            json::begin_element(json);
             append_schema(json, *field.schema, &field.name);
         }
         json += ']';
     }
     json += schema.is_optional ? R"(,"optional":true)" : R"(,"optional":false)";
-    if (!schema.name.empty()) append_quoted(json.append(R"(,"name":)"), schema.name);
+    if (!schema.name.empty()) json::append_jackson_string(json.append(R"(,"name":)"), schema.name);
     append_property(json, "version", schema.version);
     append_property(json, "doc", schema.doc);
     append_property(json, "parameters", schema.parameters);
     append_property(json, "default", schema.default_value);
-    if (field_name) append_quoted(json.append(R"(,"field":)"), *field_name);
+    if (field_name) json::append_jackson_string(json.append(R"(,"field":)"), *field_name);
     json += '}';
 }
 
@@ -169,10 +170,9 @@ datum datum_reader::read(std::optional<std::string_view> bytes, form source) {
 }
 
 datum datum_reader::read_with_schema(std::string_view text) {
-    splitter_.clear();
-    const changes::json_nodes members = splitter_.children(splitter_.parse(text));
-    const changes::json_node schema = changes::member(members, "schema");
-    const changes::json_node payload = changes::member(members, "payload");
+    const json::nodes members = children_of(splitter_.read(text, "it"));
+    const json::node schema = json::member(members, "schema");
+    const json::node payload = json::member(members, "payload");
     if (members.size() != 2 || !schema.exists() || !payload.exists())
         throw sdk::rejected("it is not a JSON object with exactly `schema` and `payload`; for plain JSON, use the form json");
     datum data;

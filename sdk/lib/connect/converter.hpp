@@ -1,8 +1,8 @@
 // Connect's ByteArrayConverter, StringConverter and JsonConverter.
 #pragma once
 
-#include "changes/json_nodes.hpp"
-#include "conversion/json_reader.hpp"
+#include "json/document.hpp"
+#include "json/tree.hpp"
 #include "record.hpp"
 
 #include <map>
@@ -22,8 +22,8 @@ private:
     datum read_with_schema(std::string_view text);
     schema_ptr cached_schema(std::string_view text);
 
-    changes::json_parser splitter_;
-    conversion::json_reader json_;
+    json::document splitter_{{.rules = base::json_rules::forwarding, .levels = 1}};
+    json::tree_reader json_;
     std::map<std::string, schema_ptr, std::less<>> schemas_;
     std::size_t cached_bytes_ = 0;
 };

@@ -1,20 +1,16 @@
 #include "java_text.hpp"
 
-#include "changes/json_nodes.hpp"
 #include "changes/value_text.hpp"
 #include "date_format.hpp"
 #include "hash_order.hpp"
+#include "json/text.hpp"
 #include "settings.hpp"
-
-#include <mqb/base/hex.hpp>
 
 #include <cmath>
 
 namespace mqb::connect {
 
 namespace {
-
-void append_code_unit(std::string& json, unsigned unit) { base::append_hex_number(json += "\\u", unit, 4, base::letter_case::upper); }
 
 std::int32_t scale_of(const data_schema& schema) {
     const json_value* const parameter = schema.parameters.find("scale");
@@ -62,39 +58,16 @@ std::string map_text(datum& data) {
 
 }  // namespace
 
-void append_quoted(std::string& json, std::string_view text) {
-    constexpr std::string_view escaped = "\"\\\b\f\n\r\t";
-    constexpr std::string_view letters = "\"\\bfnrt";
-    const auto byte = [text](std::size_t i) -> unsigned { return static_cast<unsigned char>(text[i]); };
-    json += '"';
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        if (byte(i) >= 0xf0 && i + 3 < text.size()) {
-            const unsigned code = (byte(i) & 7) << 18 | (byte(i + 1) & 63) << 12 | (byte(i + 2) & 63) << 6 | (byte(i + 3) & 63);
-            append_code_unit(json, 0xd800 + ((code - 0x10000) >> 10));
-            append_code_unit(json, 0xdc00 + (code & 0x3ff));
-            i += 3;
-        } else if (byte(i) >= ' ' && text[i] != '"' && text[i] != '\\') {
-            json += text[i];
-        } else if (const std::size_t index = escaped.find(text[i]); index != std::string_view::npos) {
-            json += '\\';
-            json += letters[index];
-        } else {
-            append_code_unit(json, byte(i));
-        }
-    }
-    json += '"';
-}
-
 void append_json(std::string& json, const json_value& value) {
     switch (value.kind) {
         case json_kind::null: json += "null"; break;
         case json_kind::boolean: json += value.boolean ? "true" : "false"; break;
         case json_kind::number: json += value.text; break;
-        case json_kind::text: append_quoted(json, value.text); break;
+        case json_kind::text: json::append_jackson_string(json, value.text); break;
         case json_kind::array:
             json += '[';
             for (const json_value& item : value.items) {
-                changes::begin_element(json);
+                json::begin_element(json);
                 append_json(json, item);
             }
             json += ']';
@@ -102,8 +75,8 @@ void append_json(std::string& json, const json_value& value) {
         case json_kind::object:
             json += '{';
             for (const sdk::json_member& member : value.members) {
-                changes::begin_element(json);
-                append_quoted(json, member.name);
+                json::begin_element(json);
+                json::append_jackson_string(json, member.name);
                 json += ':';
                 append_json(json, member.value);
             }

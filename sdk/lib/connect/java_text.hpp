@@ -5,7 +5,6 @@
 
 namespace mqb::connect {
 
-void append_quoted(std::string& json, std::string_view text);
 void append_json(std::string& json, const json_value& value);
 // A float or a double in Java's notation, such as 1.0E7.
 json_value json_real(double number, bool is_float);

@@ -1,7 +1,7 @@
 // Debezium's EventRouter, which turns a row of an outbox table into the message that it describes.
-#include "conversion/json_reader.hpp"
 #include "factories.hpp"
 #include "java_text.hpp"
+#include "json/tree.hpp"
 #include "pattern.hpp"
 
 #include <mqb/base/text.hpp>
@@ -181,7 +181,7 @@ private:
     pattern topics_;
     std::vector<placed_field> fields_;
     bool requires_fields_, expands_json_, keeps_nulls_, writes_tombstones_, rejects_updates_;
-    std::shared_ptr<conversion::json_reader> json_ = std::make_shared<conversion::json_reader>();
+    std::shared_ptr<json::tree_reader> json_ = std::make_shared<json::tree_reader>();
 };
 
 }  // namespace

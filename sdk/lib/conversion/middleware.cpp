@@ -52,10 +52,17 @@ std::optional<std::string> message_converter::convert(std::string_view payload) 
     if (payload.size() > max_bytes_) return sdk::join("the payload has ", payload.size(), " bytes, more than max_bytes (", max_bytes_, ")");
     result_.clear();
     if (result_.capacity() > max_kept_bytes) result_.shrink_to_fit();
+    const bool is_large = payload.size() > max_kept_bytes;
+    std::optional<std::string> error;
     try {
         converter_->convert(payload, result_);
-    } catch (const sdk::failure& failure) { return failure.what(); }
-    return std::nullopt;
+    } catch (const sdk::failure& failure) { error = failure.what(); } catch (const std::bad_alloc&) {
+        if (!is_large) throw;  // it is not the cause, so the host tries again
+        converter_->release_memory();
+        return sdk::join("there is not enough memory to convert ", payload.size(), " bytes; split the message, or raise the memory limit");
+    }
+    if (is_large) converter_->release_memory();
+    return error;
 }
 
 void message_converter::update_content_type(mqb_message& message, std::vector<payload::byte_block>& storage) {

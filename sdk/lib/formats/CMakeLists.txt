@@ -11,7 +11,7 @@ add_library(mqb_formats STATIC
     record_writer.cpp text_decoder.cpp utf8.cpp)
 add_library(mqb::formats ALIAS mqb_formats)
 target_include_directories(mqb_formats PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
-target_link_libraries(mqb_formats PUBLIC mqb::sdk mqb::codec PRIVATE Boost::json)
+target_link_libraries(mqb_formats PUBLIC mqb::sdk mqb::codec mqb::json)
 set_target_properties(mqb_formats PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 if(COMMAND mqb_add_test)

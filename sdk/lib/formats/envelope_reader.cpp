@@ -6,8 +6,10 @@
 #include <optional>
 
 #include "excerpt.hpp"
+#include "formats/json/json_check.hpp"
 #include "formats/json/json_string.hpp"
 #include "formats/json/json_walk.hpp"
+#include "json/text.hpp"
 #include "plain_envelope.hpp"
 
 namespace mqb::formats {
@@ -42,7 +44,8 @@ std::string_view find_members(json_walk& line, members& found, std::string& igno
 
 // `to` is scratch for a text with escapes.
 std::optional<sdk::message_id> read_id(std::string_view value, char* to) noexcept {
-    if (const auto inside = string_inside(value)) return sdk::id_from_text({to, static_cast<std::size_t>(put_unescaped(to, *inside) - to)});
+    if (const auto inside = string_inside(value))
+        return sdk::id_from_text({to, static_cast<std::size_t>(json::put_unescaped(to, *inside) - to)});
     json_walk object(value);
     if (!object.is_object()) return sdk::id_from_digits(value, 10);
     const auto member = object.member();
@@ -81,9 +84,9 @@ std::optional<metadata_read> read_metadata(std::string_view value, char* to) noe
         const auto text = string_inside(member->value);
         if (!text) return std::nullopt;
         char* const key_at = read.end + entry_head;
-        char* const value_at = put_unescaped(key_at, member->key);
+        char* const value_at = json::put_unescaped(key_at, member->key);
         const std::string_view key(key_at, static_cast<std::size_t>(value_at - key_at));
-        const std::string_view meaning(value_at, static_cast<std::size_t>(put_unescaped(value_at, *text) - value_at));
+        const std::string_view meaning(value_at, static_cast<std::size_t>(json::put_unescaped(value_at, *text) - value_at));
         if (key.empty() || key.size() > UINT16_MAX || key.find('\0') != std::string_view::npos) return std::nullopt;
         if (key.starts_with(source_prefix)) continue;
         if (key == payload_bytes_key && meaning == "1") {
@@ -121,7 +124,7 @@ envelope envelope_reader::read(std::string_view line, char* to) {
 }
 
 envelope envelope_reader::read_any(std::string_view line, char* to) {
-    if (!check_.is_json(line)) return whole_line(line, to, "it is not JSON");
+    if (!is_json(line)) return whole_line(line, to, "it is not JSON");
     members found;
     json_walk walk(line);
     ignored_.clear();
@@ -149,11 +152,11 @@ envelope envelope_reader::read_any(std::string_view line, char* to) {
     if (found.payload_base64) {
         if (const auto inside = string_inside(*found.payload_base64)) {
             char* const text = payload_at + inside->size();
-            size = sdk::read_base64(payload_at, {text, static_cast<std::size_t>(put_unescaped(text, *inside) - text)});
+            size = sdk::read_base64(payload_at, {text, static_cast<std::size_t>(json::put_unescaped(text, *inside) - text)});
         }
         if (!size) return whole_line(line, to, "its `payload_base64` is not base64");
     } else if (const auto inside = string_inside(*found.payload); inside && format_ != record_format::json) {
-        size = static_cast<std::size_t>(put_unescaped(payload_at, *inside) - payload_at);
+        size = static_cast<std::size_t>(json::put_unescaped(payload_at, *inside) - payload_at);
     } else if (metadata.says_bytes || format_ != record_format::json) {
         size = read_byte_array(*found.payload, payload_at);
     }

@@ -8,7 +8,6 @@
 #include <string_view>
 
 #include "envelope.hpp"
-#include "formats/json/json_check.hpp"
 #include "record_format.hpp"
 
 namespace mqb::formats {
@@ -27,7 +26,6 @@ public:
 
 private:
     record_format format_;
-    json_check check_;
     std::string ignored_;
 };
 

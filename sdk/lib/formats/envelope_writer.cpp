@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/metadata_text.hpp>
 
@@ -38,6 +39,13 @@ void append_byte_array(std::string_view bytes, text_buffer& to) {
     to.append(']');
 }
 
+// A byte order mark would be lost. The depth is a part of the stored format.
+bool can_embed(std::string_view payload) {
+    constexpr std::size_t max_embedded_depth = 512;
+    const base::scanned_json scanned = base::scan_json(payload);
+    return scanned && scanned.depth <= max_embedded_depth && !base::has_byte_order_mark(payload);
+}
+
 bool is_private(const sdk::metadata_entry& entry) noexcept {
     return entry.type() >= MQB_META_PRIVATE || entry.key().starts_with(source_prefix);
 }
@@ -52,7 +60,7 @@ void envelope_writer::append(const mqb_message& message, text_buffer& to) {
     to.append(R"({"message_id":")");
     to.written(sdk::put_uuid(to.room(sdk::uuid_text_size), message.id));
     if (format_ == record_format::json) {
-        as_bytes = payload.empty() || !check_.is_json(payload);
+        as_bytes = !can_embed(payload);
     } else {
         as_bytes = !is_utf8(payload);
     }

@@ -9,7 +9,6 @@
 
 #include <mqb/sdk/metadata.hpp>
 
-#include "formats/json/json_check.hpp"
 #include "record_format.hpp"
 #include "text_buffer.hpp"
 
@@ -27,7 +26,6 @@ private:
 
     record_format format_;
     char delimiter_;
-    json_check check_;
     std::string scratch_;
 };
 

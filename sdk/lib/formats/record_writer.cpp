@@ -4,8 +4,11 @@
 
 #include "excerpt.hpp"
 #include "formats/csv/csv_file_header.hpp"
+#include "formats/json/json_check.hpp"
 #include "formats/json/json_delimiter.hpp"
-#include "formats/json/json_walk.hpp"
+#include "json/text.hpp"
+
+#include <mqb/base/json_scanner.hpp>
 
 namespace mqb::formats {
 
@@ -63,16 +66,17 @@ void record_writer::check_plain(std::string_view payload) {
 }
 
 // In an array, each element has its own line and the comma comes first, so that a line is complete when it is written.
-std::string_view record_writer::append_json(std::string_view payload, bool is_first, text_buffer& to) {
-    if (payload.empty() || !check_.is_json(payload))
-        return why_ = sdk::join("the payload `", excerpt(payload), "` is not valid JSON: ", check_.why_not(payload),
+std::string_view record_writer::append_json(std::string_view original, bool is_first, text_buffer& to) {
+    const std::string_view payload = base::without_byte_order_mark(original);
+    if (!is_json(payload))
+        return why_ = sdk::join("the payload `", excerpt(payload), "` is not valid JSON: ", why_not_json(original),
                                 payload.empty() ? "; for tombstones, use `format: envelope` or `on_tombstone` of a `transform` step" : "");
     if (format_ == record_format::json_array) to.append(is_first ? "[\n " : ",");
     const std::size_t begin = to.size();
     if (payload.find('\n') == std::string_view::npos && payload.find('\r') == std::string_view::npos)
         to.append(payload);
     else
-        to.written(put_compact(to.room(payload.size()), payload));
+        to.written(json::put_compact(to.room(payload.size()), payload));
     if (dialect_.delimiter != '\n') free_of_delimiter(to, begin, dialect_.delimiter);
     to.append(dialect_.delimiter);
     return {};

@@ -43,7 +43,7 @@ public:
     std::int64_t take_lossy_rows() noexcept { return csv_ ? csv_->take_lossy_rows() : 0; }
 
 private:
-    std::string_view append_json(std::string_view payload, bool is_first, text_buffer& to);
+    std::string_view append_json(std::string_view original, bool is_first, text_buffer& to);
 
     record_format format_;
     std::string path_;
@@ -53,7 +53,6 @@ private:
     std::optional<envelope_writer> envelope_;
     std::optional<csv_writer> csv_;
     std::vector<std::string> warnings_;
-    json_check check_;
     std::string why_;
     bool warned_delimiter_ = false;
 };

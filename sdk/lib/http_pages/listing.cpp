@@ -4,6 +4,7 @@
 #include "http_pages/links.hpp"
 #include "http_pages/placeholders.hpp"
 #include "net/headers.hpp"
+#include "support/json_of.hpp"
 
 #include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/values.hpp>
@@ -159,9 +160,9 @@ end_action listing::action_at_end(bool has_cursor) const noexcept {
 }
 
 position listing::start() const {
-    position first{to_json(cursor.start)};
+    position first{support::json_of(cursor.start)};
     if (counts() && first.cursor == "null") first.cursor = cursor.page ? "1" : "0";
-    if (since) first.since.value = to_json(since->start);
+    if (since) first.since.value = support::json_of(since->start);
     return first;
 }
 

@@ -2,6 +2,8 @@
 
 #include "http_pages/json_text.hpp"
 #include "http_pages/links.hpp"
+#include "json/path.hpp"
+#include "json/text.hpp"
 #include "net/headers.hpp"
 
 #include <mqb/sdk/base64.hpp>
@@ -14,19 +16,19 @@ namespace mqb::http_pages {
 
 namespace {
 
-bool is_blank(const changes::json_node& value) noexcept { return value.is_null() || value.text.empty() || value.raw == "false"; }
+bool is_blank(const json::node& value) noexcept { return value.is_null() || value.text.empty() || value.raw == "false"; }
 
 record broken_record(std::string_view json, std::string_view reason) {
-    record result{compact_json(json)};
+    record result{json::compact(json)};
     result.metadata.text(MQB_META_BROKEN_KEY, reason);
     return result;
 }
 
 }  // namespace
 
-std::string item_cursor(const listing& plan, changes::json_parser& parser, const changes::json_node& element) {
+std::string item_cursor(const listing& plan, const json::node& element) {
     const std::string& pointer = plan.cursor.item.value();
-    const changes::json_node value = value_at(parser, element, pointer);
+    const json::node value = value_at(element, pointer);
     if (value.is_null()) throw sdk::rejected(plan.block, ".cursor.item: an item has no value at \"", pointer, '"');
     return plan.cursor.add ? add_to_integer(value.raw, plan.cursor.add.value()) : storable_json(value.raw);
 }
@@ -37,41 +39,40 @@ page::page(const listing& plan, const http_client::response& response) : plan_(p
         items_.push_back({.raw = response.body});
         return;
     }
-    const changes::json_node list = find(plan.items.value());
+    const json::node list = find(plan.items.value());
     const bool is_empty = list.is_null() && plan.empty_when_missing;
     if (!list.is_array() && !is_empty)
         throw sdk::rejected(plan.block, ".items: the response has no array at \"", plan.items.value(),
                             "\": ", sdk::broker::quoted(response.body),
                             "; correct the pointer, or set empty_when_missing if the API omits an empty array or sends null");
-    items_ = parser_.children(list);
+    items_ = children_of(list);
 }
 
-changes::json_node page::find(std::string_view pointer) {
+json::node page::find(std::string_view pointer) {
     if (!root_.exists() && response_.status != 204) {
         constexpr std::ptrdiff_t max_values = 4'000'000;  // bounds the memory for the nodes
         masked_body_ = mask_invalid_text(response_.body);
-        std::string_view body = masked_body_.empty() ? response_.body : masked_body_;
-        if (body.starts_with("\xEF\xBB\xBF")) body.remove_prefix(3);
+        const std::string_view body = masked_body_.empty() ? response_.body : masked_body_;
         if (std::ranges::count(body, ',') > max_values)
             throw sdk::rejected("a page has more than ", max_values, " values; request smaller pages");
-        root_ = parser_.parse(body);
-        if (!root_.exists()) throw sdk::rejected("the response is not complete JSON: ", sdk::broker::quoted(body));
+        root_ = parser_.try_read(body);
+        if (!root_.exists()) throw sdk::rejected("the response is not complete JSON: ", parser_.fault(), ": ", sdk::broker::quoted(body));
     }
-    return value_at(parser_, root_, pointer);
+    return value_at(root_, pointer);
 }
 
-const changes::json_nodes& page::entries() {
+const json::nodes& page::entries() {
     if (plan_.items) return items_;
     if (!inferred_entries_) inferred_entries_ = only_array();
     return inferred_entries_.value();
 }
 
-changes::json_nodes page::only_array() try {
-    const changes::json_node root = find("");
-    changes::json_nodes children = parser_.children(root);
+json::nodes page::only_array() try {
+    const json::node root = find("");
+    json::nodes children = children_of(root);
     if (root.is_array()) return children;
-    std::erase_if(children, [](const changes::json_node& child) { return !child.is_array(); });
-    return children.size() == 1 ? parser_.children(children.front()) : changes::json_nodes();
+    std::erase_if(children, [](const json::node& child) { return !child.is_array(); });
+    return children.size() == 1 ? children_of(children.front()) : json::nodes();
 } catch (const sdk::failure&) {
     return {};  // a whole page need not be JSON
 }
@@ -80,16 +81,16 @@ bool page::has_equal_keys() {
     const std::span all(entries());
     const std::span last = all.last(std::min(all.size(), item_trail::max_items));
     std::set<std::uint64_t> keys;
-    for (const changes::json_node& element : last) keys.insert(key_of(element));
+    for (const json::node& element : last) keys.insert(key_of(element));
     return keys.size() < last.size();
 }
 
-std::string_view page::as_received(const changes::json_node& value) const noexcept {
+std::string_view page::as_received(const json::node& value) const noexcept {
     if (masked_body_.empty() || !value.exists()) return value.raw;
     return {response_.body.data() + (value.raw.data() - masked_body_.data()), value.raw.size()};
 }
 
-void page::require_unmasked(const changes::json_node& value) const {
+void page::require_unmasked(const json::node& value) const {
     if (as_received(value) != value.raw)
         throw sdk::rejected("the response has a cursor that is not valid Unicode: ", sdk::broker::quoted(as_received(value)));
 }
@@ -100,9 +101,9 @@ page_prefix page::prefix(std::size_t max_count) const noexcept {
     return result;
 }
 
-std::uint64_t page::key_of(const changes::json_node& element) try {
+std::uint64_t page::key_of(const json::node& element) try {
     const std::string pointer = plan_.cursor.key.value_or("/id");
-    const changes::json_node key = value_at(parser_, element, pointer);
+    const json::node key = value_at(element, pointer);
     if (!key.exists() && plan_.cursor.key) throw sdk::rejected(plan_.block, ".cursor.key: an item has no value at \"", pointer, '"');
     return fingerprint(key.is_null() ? element.raw : key.raw);
 } catch (const sdk::failure&) {
@@ -110,7 +111,7 @@ std::uint64_t page::key_of(const changes::json_node& element) try {
     return fingerprint(element.raw);
 }
 
-record page::record_of(const changes::json_node& element) {
+record page::record_of(const json::node& element) {
     if (!plan_.items) {
         record whole{response_.body};
         const std::string_view type = net::value_of(response_.headers.view(), "content-type");
@@ -119,13 +120,13 @@ record page::record_of(const changes::json_node& element) {
     }
     const std::string_view json = as_received(element);
     if (!masked_body_.empty() && !sdk::is_utf8(json)) return broken_record(json, "the item is not valid UTF-8");
-    if (!plan_.payload) return {compact_json(json)};
+    if (!plan_.payload) return {json::compact(json)};
     const std::string& pointer = plan_.payload.value();
-    const changes::json_node value = value_at(parser_, element, pointer);
+    const json::node value = value_at(element, pointer);
     if (!value.exists()) return broken_record(json, sdk::join(plan_.block, ".payload: the item has no value at \"", pointer, '"'));
     if (value.is_string() && as_received(value) != value.raw)
         return broken_record(json, sdk::join(plan_.block, ".payload: the string has an unpaired surrogate"));
-    if (!plan_.payload_encoding) return {value.is_string() ? std::string(value.text) : compact_json(as_received(value))};
+    if (!plan_.payload_encoding) return {value.is_string() ? std::string(value.text) : json::compact(as_received(value))};
     std::string bytes(value.text.size(), '\0');
     const std::optional<std::size_t> size = sdk::read_base64(bytes.data(), value.text);
     if (!value.is_string() || !size)
@@ -140,7 +141,7 @@ continuation page::next(const std::string& cursor, const request_target& target)
     if (response_.status == 204 || (items_.empty() && rules.end_when_empty)) {
         result.is_last = true;
     } else if (rules.has_more) {
-        const changes::json_node flag = find_end_marker("has_more", rules.has_more.value(), true);
+        const json::node flag = find_end_marker("has_more", rules.has_more.value(), true);
         result.is_last = is_blank(flag) || flag.text == "false" || flag.text == "0";
         if (!result.is_last && (!result.cursor || (rules.item && items_.empty())))
             throw sdk::rejected(plan_.block, ".cursor: the response announces more items, but names no next page");
@@ -154,8 +155,8 @@ continuation page::next(const std::string& cursor, const request_target& target)
     return result;
 }
 
-changes::json_node page::find_end_marker(std::string_view option, const std::string& pointer, bool is_required) {
-    const changes::json_node value = find(pointer);
+json::node page::find_end_marker(std::string_view option, const std::string& pointer, bool is_required) {
+    const json::node value = find(pointer);
     if (!value.exists() && is_required && !plan_.cursor.end_when_missing)
         throw sdk::rejected(plan_.block, ".cursor.", option, ": the response has no value at \"", pointer,
                             "\"; correct the pointer, or set cursor.end_when_missing if the API omits it on the last page");
@@ -172,11 +173,11 @@ std::optional<std::string> page::next_cursor(const std::string& cursor, const re
         case cursor_style::offset: return add_to_integer(cursor, std::ssize(items_));
         case cursor_style::item:
             if (items_.empty()) return cursor;
-            require_unmasked(value_at(parser_, items_.back(), rules.item.value()));
-            return item_cursor(plan_, parser_, items_.back());
+            require_unmasked(value_at(items_.back(), rules.item.value()));
+            return item_cursor(plan_, items_.back());
         case cursor_style::response: {
             if (response_.status == 204) return cursor;
-            const changes::json_node value = find_end_marker("response", rules.response.value(), !rules.has_more);
+            const json::node value = find_end_marker("response", rules.response.value(), !rules.has_more);
             require_unmasked(value);
             if (!is_blank(value)) return storable_json(value.raw);
             if (rules.has_more && items_.empty()) return cursor;  // a GraphQL connection has no end cursor without items
@@ -186,7 +187,7 @@ std::optional<std::string> page::next_cursor(const std::string& cursor, const re
             std::string name;
             net::assign_lower_case(name, rules.header.value());
             const std::string_view value = net::value_of(response_.headers.view(), name);
-            if (!value.empty()) return storable_json(json_string(value));
+            if (!value.empty()) return storable_json(json::string_of(value));
             break;
         }
     }
@@ -197,31 +198,31 @@ std::optional<std::string> page::next_url(const request_target& target) {
     std::optional<std::string_view> reference;
     if (plan_.cursor.link) {
         reference = next_link(response_.headers.view());
-    } else if (const changes::json_node value = find(plan_.cursor.next_url.value()); !is_blank(value)) {
+    } else if (const json::node value = find(plan_.cursor.next_url.value()); !is_blank(value)) {
         if (!value.is_string())
             throw sdk::rejected(plan_.block, ".cursor.next_url: expected a URL, but the response has ", sdk::name_of(value.kind));
         require_unmasked(value);
         reference = value.text;
     }
     if (!reference) return std::nullopt;
-    return storable_json(json_string(target.absolute(reference.value())));
+    return storable_json(json::string_of(target.absolute(reference.value())));
 }
 
 bool page::ends_with_equal_cursors() {
     if (!plan_.cursor.item || items_.size() < 2) return false;
-    return item_cursor(plan_, parser_, items_.back()) == item_cursor(plan_, parser_, items_[items_.size() - 2]);
+    return item_cursor(plan_, items_.back()) == item_cursor(plan_, items_[items_.size() - 2]);
 }
 
-std::string page::time_of(const changes::json_node& element) {
+std::string page::time_of(const json::node& element) {
     const std::string& pointer = plan_.since.value().item.value();
-    const changes::json_node value = value_at(parser_, element, pointer);
+    const json::node value = value_at(element, pointer);
     if (!value.exists()) throw sdk::rejected(plan_.block, ".since.item: an item has no value at \"", pointer, '"');
     require_unmasked(value);
     return storable_json(value.raw);
 }
 
 std::string page::since_of_response() {
-    const changes::json_node value = find(plan_.since.value().response.value());
+    const json::node value = find(plan_.since.value().response.value());
     require_unmasked(value);
     return is_blank(value) ? "null" : storable_json(value.raw);
 }

@@ -1,6 +1,7 @@
 #include "http_pages/pager.hpp"
 
 #include "http_pages/json_text.hpp"
+#include "json/text.hpp"
 #include "net/headers.hpp"
 
 #include <algorithm>
@@ -125,7 +126,7 @@ std::vector<record> pager::unread_records(page& content, position& after) {
     after.read = {};
     if (plan_.since && plan_.since->response && after.newest.value == "null") after.newest.value = content.since_of_response();
     std::vector<record> records;
-    for (const changes::json_node& element : content.items()) {
+    for (const json::node& element : content.items()) {
         const std::uint64_t item_fingerprint = fingerprint(element.raw);
         after.read.add(item_fingerprint);
         const std::string time = plan_.since && plan_.since->item ? content.time_of(element) : "null";
@@ -142,7 +143,7 @@ std::vector<record> pager::unread_records(page& content, position& after) {
 
 std::string pager::find_loop(const std::string& next_cursor, const request_target& target) {
     constexpr std::size_t max_cursors = 100'000;
-    const std::string own_cursor = plan_.follows_urls() ? json_string(target.absolute("")) : current_->cursor;
+    const std::string own_cursor = plan_.follows_urls() ? json::string_of(target.absolute("")) : current_->cursor;
     if (next_cursor == own_cursor || next_cursor == current_->cursor) {
         if (!plan_.cursor.item) return "a page links to itself, so the rest of the listing cannot be read";
         return "a page ends with the item that {cursor} names; use a parameter that excludes it, or cursor.add, or since";
@@ -203,9 +204,9 @@ void pager::warn_once(std::string_view text) {
 record pager::read_stream_item(item streamed) {
     if (plan_.cursor.item) {
         stream_parser_.clear();
-        move_to({item_cursor(plan_, stream_parser_, stream_parser_.parse(streamed.payload))});
+        move_to({item_cursor(plan_, stream_parser_.read(streamed.payload, sdk::join(plan_.block, ".cursor.item: an item")))});
     } else if (streamed.id) {
-        move_to({storable_json(json_string(streamed.id.value()))});
+        move_to({storable_json(json::string_of(streamed.id.value()))});
     } else if (plan_.stream == item_format::sse && current_->cursor == "null") {
         warn_once("stream: delivery is not at least once, because the server sends events without an id");
     }

@@ -68,7 +68,7 @@ private:
     std::optional<held_page> held_;
     pass pass_;
     page_prefix previous_page_;  // all items of the page that led to the current cursor
-    changes::json_parser stream_parser_;
+    json::document_pool stream_parser_;
 };
 
 }  // namespace mqb::http_pages

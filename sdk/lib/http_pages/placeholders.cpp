@@ -1,6 +1,7 @@
 #include "http_pages/placeholders.hpp"
 
 #include "http_pages/json_text.hpp"
+#include "json/text.hpp"
 #include "net/headers.hpp"
 
 #include <mqb/sdk/status.hpp>
@@ -72,7 +73,7 @@ std::string fill_body(std::string_view pattern, const placeholder_values& values
             body += unit;
             pattern.remove_prefix(unit.size());
         } else if (is_in_string) {
-            const std::string quoted = json_string(plain_text(*value));
+            const std::string quoted = json::string_of(plain_text(*value));
             body.append(quoted, 1, quoted.size() - 2);
         } else {
             body += *value;

@@ -3,6 +3,7 @@
 #include "http_pages/json_text.hpp"
 #include "http_pages/pacing.hpp"
 #include "http_pages/placeholders.hpp"
+#include "json/text.hpp"
 #include "net/headers.hpp"
 
 namespace mqb::http_pages {
@@ -19,7 +20,7 @@ std::optional<item> take_last_line(item_splitter& splitter, sdk::metadata_view h
     splitter.finish();
     std::optional<item> line = splitter.next();
     const bool is_framed = headers.get("content-length") || headers.get("transfer-encoding");
-    if (line && !is_framed && !changes::json_parser().parse(line->payload).exists())
+    if (line && !is_framed && !base::scan_json(line->payload, base::json_rules::forwarding))
         throw sdk::retry_later("the response ended within a line");
     return line;
 }
@@ -154,7 +155,7 @@ void poller::queue_stream_items() {
     }
     // An event without data can set the id.
     if (const std::optional<std::string>& id = splitter.last_id(); id && !plan_.cursor.item)
-        move_to({storable_json(json_string(id.value()))});
+        move_to({storable_json(json::string_of(id.value()))});
     report_success();
 }
 

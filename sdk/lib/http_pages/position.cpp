@@ -1,6 +1,8 @@
 #include "http_pages/position.hpp"
 
 #include "http_pages/json_text.hpp"
+#include "json/text.hpp"
+#include "support/json_of.hpp"
 
 #include <mqb/sdk/status.hpp>
 
@@ -47,7 +49,7 @@ void append_watermark(std::string& json, std::string_view name, const watermark&
     if (mark.items.empty()) return;
     json += sdk::join(",\"", name, "_items\":[");
     for (const std::uint64_t item_fingerprint : mark.items) {
-        changes::begin_element(json);
+        json::begin_element(json);
         json += std::to_string(item_fingerprint);
     }
     json += ']';
@@ -74,17 +76,17 @@ position position::parse(std::string_view text, position start) {
     const sdk::json_value fields = sdk::parse_json(text);
     for (const auto& [name, value] : fields.members) {
         if (name == "at")
-            start.cursor = to_json(value);
+            start.cursor = support::json_of(value);
         else if (name == "read" && value.items.size() == 2)
             start.read = {stored_number(value.items[0]), stored_number(value.items[1])};
         else if (name == "trail")
             start.trail = stored_trail(value);
         else if (name == "since")
-            start.since.value = to_json(value);
+            start.since.value = support::json_of(value);
         else if (name == "since_items")
             start.since.items = stored_fingerprints(value);
         else if (name == "newest")
-            start.newest.value = to_json(value);
+            start.newest.value = support::json_of(value);
         else if (name == "newest_items")
             start.newest.items = stored_fingerprints(value);
         else

@@ -26,7 +26,7 @@ item_trail trail_after(const listing& plan, const position& place, page& content
     }
     trail.page_size = std::max<std::int64_t>(trail.page_size, std::ssize(items));
     trail.last_key = content.key_of(items.back());
-    for (const changes::json_node& element : items.last(std::min(items.size(), item_trail::max_items))) {
+    for (const json::node& element : items.last(std::min(items.size(), item_trail::max_items))) {
         const std::uint64_t item_fingerprint = fingerprint(element.raw);
         std::erase(trail.items, item_fingerprint);
         trail.items.push_back(item_fingerprint);
@@ -53,7 +53,7 @@ std::string shift_guard::cursor() const {
 
 shift_guard::verdict shift_guard::inspect(page& content) {
     if (!counter_) return verdict::accept;
-    const changes::json_nodes& items = content.entries();
+    const json::nodes& items = content.entries();
     width_ = std::max<std::int64_t>(width_, std::ssize(items));
     if (state_ == state::checking) return check(content);
     if (state_ == state::searching) return search(content);
@@ -88,10 +88,10 @@ bool shift_guard::inspect_refusal() {
 }
 
 shift_guard::verdict shift_guard::check(page& content) {
-    const changes::json_nodes& items = content.entries();
+    const json::nodes& items = content.entries();
     const bool is_page = counter_.value().is_page;
     if (items.empty()) return search(content);
-    const changes::json_node& previous = is_page ? items.back() : items.front();
+    const json::node& previous = is_page ? items.back() : items.front();
     if (content.key_of(previous) == place_->trail.last_key || is_in_trail(previous)) {
         state_ = state::reading;
         return was_refused_ ? verdict::discard : verdict::accept_held;
@@ -104,8 +104,8 @@ shift_guard::verdict shift_guard::check(page& content) {
 }
 
 shift_guard::verdict shift_guard::search(page& content) {
-    const changes::json_nodes& items = content.entries();
-    const auto is_known = [this](const changes::json_node& element) { return is_in_trail(element); };
+    const json::nodes& items = content.entries();
+    const auto is_known = [this](const json::node& element) { return is_in_trail(element); };
     const auto known = std::ranges::find_if(items, is_known);
     read_items_ = 0;
     if (known != items.end()) {
@@ -146,7 +146,7 @@ void shift_guard::step_back() noexcept {
     requested_ = steps_ > max_steps ? first : std::max(first, requested_ - distance);
 }
 
-bool shift_guard::is_in_trail(const changes::json_node& element) const noexcept {
+bool shift_guard::is_in_trail(const json::node& element) const noexcept {
     return std::ranges::count(place_->trail.items, fingerprint(element.raw)) != 0;
 }
 

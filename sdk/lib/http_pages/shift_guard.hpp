@@ -41,7 +41,7 @@ private:
     verdict search(page& content);
     void look_before(state next) noexcept;
     void step_back() noexcept;
-    bool is_in_trail(const changes::json_node& element) const noexcept;
+    bool is_in_trail(const json::node& element) const noexcept;
 
     const listing& plan_;
     std::shared_ptr<const position> place_;

@@ -16,7 +16,7 @@ struct document {
     std::uint64_t path_bytes = 0;
 };
 
-// Throws std::runtime_error with a predicate such as "is not valid JSON at byte 7", which never quotes the text.
+// Throws std::runtime_error with a predicate such as "is not valid JSON: …", which never quotes the text.
 [[nodiscard]] document read_document(std::string_view text);
 
 }  // namespace mqb::json_schema

@@ -1,20 +1,19 @@
-// Parses JSON into a tree whose numbers keep all their digits.
+// JSON trees as codecs read and build them.
 #pragma once
 
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::schema_registry {
 
-// Unlike sdk::parse_json, it takes linear time for large objects and keeps repeated keys. Throws invalid.
+// Keeps repeated keys. Throws invalid.
 sdk::json_value read_json_tree(std::string_view text);
-void append_json_tree(std::string& to, const sdk::json_value& value);
 
-// The two members of a record of Kafka Connect's JSON converter, as JSON text that has not been validated.
+// The two members of a record of Kafka Connect's JSON converter, as JSON text.
 struct connect_envelope {
     std::string schema, payload;
 };
-// Throws invalid.
-connect_envelope split_envelope(std::string_view text);
+// Throws invalid, with the requirement as its text.
+connect_envelope split_envelope(std::string_view text, const char* requirement);
 
 // The value of a member that is a string, or empty.
 inline std::string text_at(const sdk::json_value& object, std::string_view key) {

@@ -117,7 +117,9 @@ bool json_mapper::collect_content(pugi::xml_node element, scope current) {
     for (pugi::xml_node node = element.first_child(); !node.empty(); node = node.next_sibling()) {
         const pugi::xml_node_type type = node.type();
         if (type == pugi::node_element) {
-            children_.push_back({key_of(node.name()), node, count, count});
+            const std::string_view key = key_of(node.name());
+            if (count == 0 || children_.back().key != key) children_.push_back({key, node, 0, count, count});
+            ++children_.back().count;
             ++count;
         } else if (is_text_node(type)) {
             text_ += node.value();
@@ -150,14 +152,18 @@ void json_mapper::append_groups(std::string& json, std::size_t begin, scope inne
     const std::size_t end = children_.size();
     for (std::size_t i = begin; i < end;) {
         const child first = children_[i];
-        const bool is_repeated = i + 1 < end && children_[i + 1].key == first.key;
+        const bool is_repeated = first.count > 1 || (i + 1 < end && children_[i + 1].key == first.key);
         const auto selects_first = [&](const std::string& path) { return matches(first.node, path); };
         const bool is_array = is_repeated || std::ranges::any_of(options_.arrays, selects_first);
         append_key(json, first.key);
         if (is_array) json += '[';
         for (; i < end && children_[i].key == first.key; ++i) {
-            if (is_array) append_separator(json);
-            append_element(json, children_[i].node, inner);
+            for (pugi::xml_node node = children_[i].node; children_[i].count > 0; node = node.next_sibling()) {
+                if (node.type() != pugi::node_element) continue;
+                if (is_array) append_separator(json);
+                append_element(json, node, inner);
+                --children_[i].count;
+            }
         }
         if (is_array) json += ']';
     }

@@ -25,14 +25,17 @@ public:
 
     // Appends the content of the element, without its name. Throws sdk::rejected.
     void append_root(std::string& json, pugi::xml_node root);
+    void release_memory() { children_ = std::vector<child>(); }
     std::string_view key_of(std::string_view name) const noexcept;
     // The first element of the last document whose content lost its order, or an empty node.
     pugi::xml_node reordered_element() const noexcept { return reordered_element_; }
 
 private:
+    // Elements with one key that no other element separates. `node` is the first.
     struct child {
         std::string_view key;
         pugi::xml_node node;
+        std::size_t count;
         std::size_t position;
         std::size_t group;  // the position of the first sibling with this key
     };

@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string line(take_until(rest, '\n'));
     try {
         const column_type type = parse_type(line, "UTC");
-        mqb::conversion::json_reader reader;
+        mqb::json::tree_reader reader;
         std::string json;
         append_value(json, "c", type, reader.read(rest), excess_digits::reject);
         if (json.empty() || json.find('\n') != std::string::npos) std::abort();

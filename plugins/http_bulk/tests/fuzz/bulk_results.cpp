@@ -10,12 +10,12 @@ using namespace mqb::http_bulk;
 
 constexpr std::size_t message_count = 2;
 
-void read_as_write(json_index& parser, std::string_view body, const result_settings& result) try {
+void read_as_write(mqb::json::document& parser, std::string_view body, const result_settings& result) try {
     for (const item_failure& failure : read_failures(parser, result, body, message_count))
         if (failure.position >= message_count) std::abort();
 } catch (const mqb::sdk::failure&) {}
 
-void read_as_query(json_index& parser, std::string_view body) try {
+void read_as_query(mqb::json::document& parser, std::string_view body) try {
     query_settings query;
     query.index = "/n";
     query.error = "/error";
@@ -24,10 +24,10 @@ void read_as_query(json_index& parser, std::string_view body) try {
     const std::vector<query_answer> answers = read_answers(parser, query, body, message_count);
     if (answers.size() != message_count) std::abort();
     for (const query_answer& answer : answers)
-        if (!answer.has_failed && !parser.read(answer.text)) std::abort();
+        if (!answer.has_failed && !mqb::base::scan_json(answer.text)) std::abort();
 } catch (const mqb::sdk::failure&) {}
 
-void read_as_job(json_index& parser, std::string_view body) try {
+void read_as_job(mqb::json::document& parser, std::string_view body) try {
     job_settings job;
     job.status = "/0/n";
     job.error = "/0/error";
@@ -39,7 +39,7 @@ void read_as_job(json_index& parser, std::string_view body) try {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     std::string_view body(reinterpret_cast<const char*>(data), size);
-    json_index parser;
+    mqb::json::document parser;
     result_settings result;
     read_as_write(parser, body, result);
     result.items.emplace().error = "/error/reason";

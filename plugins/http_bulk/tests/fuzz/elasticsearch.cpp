@@ -19,11 +19,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     using namespace mqb::elasticsearch;
     using mqb::sdk::status;
     const std::string text(reinterpret_cast<const char*>(data), size);
-    mqb::changes::json_parser json;
+    mqb::json::document_pool json;
     document_scanner scanner("a.b", "v", [](std::string_view) {});
     fails_only_with(status::rejected, [&] {
         const std::string_view line = scanner.scan(text).line;
-        check(line.find('\n') == std::string_view::npos && json.parse(line).is_object());
+        check(line.find('\n') == std::string_view::npos && json.try_read(line).is_object());
     });
     fails_only_with(status::rejected, [&] { id_of_key(json, text); });
     fails_only_with(status::rejected, [&] { id_at_path(json, text, "a.b"); });

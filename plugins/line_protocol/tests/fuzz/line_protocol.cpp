@@ -2,7 +2,7 @@
 #include "tests/fuzz/check.hpp"
 #include "tests/fuzz/conversion.hpp"
 
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 #include "plugins/line_protocol/config.hpp"
 
 #include <algorithm>
@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     static const converter decode(R"({"to":"json","array":true,"newlines":"escape"})");
     static const converter encode(R"({"to":"line_protocol","newlines":"escape"})");
     static const converter encode_flat(R"({"to":"line_protocol","measurement":"m","tags":["host"],"time_format":"ms"})");
-    static mqb::conversion::json_reader reader;
+    static mqb::json::tree_reader reader;
     const std::string_view payload(reinterpret_cast<const char*>(data), size);
 
     const auto check_lines = [](std::string_view json, const std::optional<std::string>& lines) {

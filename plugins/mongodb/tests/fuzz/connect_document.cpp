@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-    mqb::changes::json_parser json;
+    mqb::json::document_pool json;
     try {
         const auto result = mqb::mongodb::document_of_connect_data(json, {reinterpret_cast<const char*>(data), size});
         if (!bson_validate(result.get(), BSON_VALIDATE_NONE, nullptr)) std::abort();

@@ -6,8 +6,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     mqb::parquet_format::reading::memory_file file{.bytes = {data, data + size}, .max_row_group_bytes = 1 << 20, .max_rows = 100};
     const auto whole = file.read();
-    mqb::formats::json_check syntax;
-    for (const std::string& row : whole.rows) check(syntax.is_json(row));
+    for (const std::string& row : whole.rows) check(mqb::formats::is_json(row));
     if (whole.rows.size() < 2) return 0;
     const auto rest = file.read(whole.rows.size() - 1);
     check(!rest.rows.empty() && rest.rows.front() == whole.rows.back());

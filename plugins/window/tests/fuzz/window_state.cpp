@@ -1,6 +1,6 @@
 // Reads any bytes as a payload, a number, an event time and a log of windows. What is accepted must survive a round trip.
+#include "json/path.hpp"
 #include "plugins/window/window_table.hpp"
-#include "stateful/json_index.hpp"
 
 #include <mqb/sdk/json.hpp>
 
@@ -12,8 +12,9 @@ using namespace mqb::windowing;
 
 // The SDK's parser is the reference, except that it also refuses repeated keys, deep nesting and a byte order mark.
 void check_payload(std::string_view text) {
-    static mqb::stateful::json_index index;
-    const bool is_valid = index.read(text);
+    static mqb::json::document index;
+    const mqb::json::node root = index.try_read(text);
+    const bool is_valid = root.exists();
     try {
         mqb::sdk::parse_json(text);
         if (!is_valid) std::abort();
@@ -22,8 +23,8 @@ void check_payload(std::string_view text) {
         if (is_valid && is_syntax_error && !text.starts_with('\xEF')) std::abort();
     }
     if (!is_valid) return;
-    const auto changed = index.with_field("a.0.b", "7");
-    if (changed && (!index.read(*changed) || index.find("a.0.b") != "7")) std::abort();
+    const auto changed = with_field(root, "a.0.b", "7");
+    if (changed && field_at(index.try_read(*changed), "a.0.b") != "7") std::abort();
 }
 
 // A sum is exact up to 38 digits. A longer one keeps 18 decimal places.

@@ -2,7 +2,7 @@
 #include "tests/fuzz/check.hpp"
 #include "tests/fuzz/conversion.hpp"
 
-#include "conversion/json_reader.hpp"
+#include "json/tree.hpp"
 #include "plugins/xml/config.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -10,7 +10,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     static const converter decode(R"({"to":"json","mixed_content":"keep"})");
     static const converter simplify(R"({"to":"json","namespaces":"strip","trim":true,"ignore_doctype":true,"arrays":["a/b"]})");
     static const converter encode(R"({"to":"xml"})");
-    static mqb::conversion::json_reader reader;
+    static mqb::json::tree_reader reader;
     const std::string_view payload(reinterpret_cast<const char*>(data), size);
 
     if (const auto json = decode(payload)) check(decode(encode(*json).value()) == json);

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "formats/json/json_string.hpp"
-#include "formats/json/json_walk.hpp"
+#include "json/text.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -72,13 +72,13 @@ bool csv_cell::put_string(std::string_view inside, const char* readable, text_bu
     to.cut(begin);
     if (std::find(stop, end, '\\') == end) return put_quoted(inside, to);
     scratch_.clear(usual);
-    scratch_.written(put_unescaped(scratch_.room(inside.size()), inside));
+    scratch_.written(json::put_unescaped(scratch_.room(inside.size()), inside));
     return put_text(scratch_.text(), scratch_.text().data() + scratch_.size() + chunk_padding, to);
 }
 
 bool csv_cell::put_json(std::string_view value, text_buffer& to) {
     scratch_.clear(usual);
-    scratch_.written(put_compact(scratch_.room(value.size()), value));
+    scratch_.written(json::put_compact(scratch_.room(value.size()), value));
     return put_text(scratch_.text(), scratch_.text().data() + scratch_.size() + chunk_padding, to);
 }
 

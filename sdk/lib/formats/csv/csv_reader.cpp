@@ -10,9 +10,9 @@
 
 #include "formats/excerpt.hpp"
 #include "formats/json/json_string.hpp"
-#include "formats/json/json_walk.hpp"
 #include "formats/text_decoder.hpp"
 #include "formats/utf8.hpp"
+#include "json/text.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -35,7 +35,7 @@ bool is_space_or_tab(char byte) noexcept { return byte == ' ' || byte == '\t'; }
 // Reads each string of a JSON text that is not UTF-8 as Windows-1252.
 void append_cells_as_utf8(std::string_view json, std::string& to) {
     for (std::size_t quote; (quote = json.find('"')) != std::string_view::npos;) {
-        const std::string_view piece(json.data(), behind_json_string(json.data() + quote, json.data() + json.size()));
+        const std::string_view piece(json.data(), json::end_of_string(json.data() + quote, json.data() + json.size()));
         if (is_utf8(piece))
             to.append(piece);
         else

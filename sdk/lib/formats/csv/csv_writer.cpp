@@ -3,10 +3,13 @@
 #include <string>
 #include <unordered_set>
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include "formats/excerpt.hpp"
+#include "formats/json/json_check.hpp"
 #include "formats/json/json_string.hpp"
+#include "json/text.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -59,10 +62,11 @@ bool csv_writer::mismatch(bool& told, std::string text) {
     return true;
 }
 
-std::string_view csv_writer::append(std::string_view payload, bool with_header, text_buffer& to) {
-    if (payload.empty() || !check_.is_json(payload) || !leaves_.begin(payload, flatten_)) return refuse_payload(payload);
+std::string_view csv_writer::append(std::string_view original, bool with_header, text_buffer& to) {
+    const std::string_view payload = base::without_byte_order_mark(original);
+    if (!is_json(payload) || !leaves_.begin(payload, flatten_)) return refuse_payload(original);
     const bool is_first = columns_.empty();
-    if (is_first && !adopt(payload)) return refuse_payload(payload);
+    if (is_first && !adopt(payload)) return refuse_payload(original);
 
     const std::size_t begin = to.size();
     is_lossy_ = false;
@@ -77,9 +81,9 @@ std::string_view csv_writer::append(std::string_view payload, bool with_header, 
 
 std::string_view csv_writer::refuse_payload(std::string_view payload) {
     std::string cause = "it has no values";
-    if (payload.empty() || !check_.is_json(payload))
-        cause = check_.why_not(payload);
-    else if (const char first = payload[payload.find_first_not_of(" \t\r\n")]; first != '{')
+    if (const base::scanned_json scanned = base::scan_json(payload); !scanned)
+        cause = why_not_json(payload);
+    else if (const char first = scanned.value.front(); first != '{')
         cause = first == '[' ? "it is an array (`format: json_array` or the `split` middleware makes one message per element)"
                              : "it is a single value";
     refuse(sdk::join("CSV format requires a non-empty JSON object payload, but the payload is `", excerpt(payload), "`: ", cause));
@@ -92,7 +96,7 @@ bool csv_writer::put_string(std::string_view inside, const char* readable, text_
         !dialect_.escape_formulas.value_or(!warned_formula_))
         return cell_.put_string(inside, readable, to);
     std::string text(inside.size() + chunk_padding, '\0');
-    text.resize(static_cast<std::size_t>(put_unescaped(text.data(), inside) - text.data()));
+    text.resize(static_cast<std::size_t>(json::put_unescaped(text.data(), inside) - text.data()));
     return put_guarded(text, to);
 }
 

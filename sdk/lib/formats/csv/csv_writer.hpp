@@ -14,7 +14,6 @@
 #include "csv_cell.hpp"
 #include "csv_columns.hpp"
 #include "csv_dialect.hpp"
-#include "formats/json/json_check.hpp"
 #include "formats/json/json_leaves.hpp"
 
 namespace mqb::formats {
@@ -63,7 +62,6 @@ private:
     bool chosen_;  // the columns are configured
     csv_columns columns_;
     csv_cell cell_;
-    json_check check_;
     json_leaves leaves_;
     std::vector<cell> cells_;
     std::uint64_t row_ = 0;

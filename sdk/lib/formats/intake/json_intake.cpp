@@ -6,9 +6,10 @@
 #include "formats/excerpt.hpp"
 #include "formats/json/json_array_splitter.hpp"
 #include "formats/json/json_check.hpp"
-#include "formats/json/json_walk.hpp"
 #include "formats/reader.hpp"
+#include "json/text.hpp"
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/base/text.hpp>
 
 namespace mqb::formats {
@@ -17,9 +18,7 @@ namespace {
 constexpr std::string_view not_json_lines =
     "this is a JSON document, not JSON Lines. `format: json_array` reads it as one message per array element";
 
-std::string invalid_json(json_check& check, std::string_view text) {
-    return sdk::join("`", excerpt(text), "` is not valid JSON: ", check.why_not(text));
-}
+std::string invalid_json(std::string_view text) { return sdk::join("`", excerpt(text), "` is not valid JSON: ", why_not_json(text)); }
 
 std::size_t first_line_end(std::string_view text) { return text.find_first_of("\r\n", text.find_first_not_of(" \t\r\n")); }
 
@@ -132,11 +131,11 @@ public:
                 seen.taken += passed;
                 if (seen.what != found::record) return seen;
                 passed = seen.taken;
-                const std::string_view value = base::trim(rest.substr(seen.begin, seen.size));
+                const std::string_view value = base::trim(base::without_byte_order_mark(rest.substr(seen.begin, seen.size)));
                 if (value.empty()) continue;
-                if (!check_.is_json(value)) {
+                if (!is_json(value)) {
                     if (is_first_ && (value == "{" || value == "[" || value.starts_with("[{"))) refuse_document();
-                    why_wrong_ = invalid_json(check_, value);
+                    why_wrong_ = invalid_json(value);
                     seen.what = found::wrong_type;
                 } else if (limits.admits(to, value.size())) {
                     to.add(value).lane(lane_);
@@ -156,7 +155,6 @@ private:
     }
 
     std::string path_, why_wrong_;
-    json_check check_;
     bool is_first_ = true;
 };
 
@@ -180,13 +178,13 @@ public:
             }
             if (seen.what != found::record) return seen;
             const std::string_view element = rest.substr(seen.begin, seen.size);
-            if (!check_.is_json(element)) {
-                why_wrong_ = invalid_json(check_, element);
+            if (!is_json(element)) {
+                why_wrong_ = invalid_json(element);
                 seen.what = found::wrong_type;
                 return seen;
             }
             auto* const start = reinterpret_cast<char*>(to.prepare(element.size()));
-            const auto size = static_cast<std::size_t>(put_compact(start, element) - start);
+            const auto size = static_cast<std::size_t>(json::put_compact(start, element) - start);
             if (!limits.admits(to, size)) return {found::no_room, 0, 0, seen.begin};  // the splitter has passed the punctuation
             to.add_part(to.keep(size), size).lane(lane_);
             return seen;
@@ -196,7 +194,6 @@ public:
 private:
     json_array_splitter splitter_;
     bool is_group_;  // the next run continues after the last element
-    json_check check_;
     std::string why_wrong_;
 };
 
@@ -207,7 +204,7 @@ bool has_cr_json_lines(std::string_view start) {
     const std::size_t end = first_line_end(start);
     if (end == std::string_view::npos || start.substr(end, lookahead).find('\n') != std::string_view::npos) return false;
     const std::string_view first = base::trim(start.substr(0, end));
-    return (first.starts_with('{') || first.starts_with('[')) && json_check().is_json(first);
+    return (first.starts_with('{') || first.starts_with('[')) && is_json(first);
 }
 
 std::unique_ptr<intake> make_json_intake(const format_options& chosen, const intake_source& source) {

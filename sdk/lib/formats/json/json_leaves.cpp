@@ -1,5 +1,6 @@
 #include "json_leaves.hpp"
 
+#include "json/text.hpp"
 #include "json_string.hpp"
 #include "json_walk.hpp"
 
@@ -25,7 +26,7 @@ void json_leaves::skip_white() noexcept {
 void json_leaves::append_key(std::string_view inside) {
     const std::size_t before = names_.size();
     names_.resize(before + inside.size());
-    names_.resize(static_cast<std::size_t>(put_unescaped(names_.data() + before, inside) - names_.data()));
+    names_.resize(static_cast<std::size_t>(json::put_unescaped(names_.data() + before, inside) - names_.data()));
 }
 
 bool json_leaves::next() {
@@ -43,7 +44,7 @@ bool json_leaves::next() {
             continue;
         }
         const char* const key = at_ + 1;
-        at_ = behind_json_string(at_, end_);
+        at_ = json::end_of_string(at_, end_);
         const std::string_view inside(key, static_cast<std::size_t>(at_ - 1 - key));
         skip_white();
         ++at_;  // the colon

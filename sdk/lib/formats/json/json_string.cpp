@@ -29,35 +29,6 @@ constexpr std::array<escaped_byte, 256> make_escaped_bytes() {
     return table;
 }
 
-unsigned hex_value(const char* four) noexcept {
-    unsigned value = 0;
-    for (int i = 0; i < 4; ++i) {
-        const char c = four[i];
-        value = value * 16 + static_cast<unsigned>(c <= '9' ? c - '0' : (c | 0x20) - 'a' + 10);
-    }
-    return value;
-}
-
-char* put_utf8(char* to, unsigned code) noexcept {
-    const auto byte = [&to](unsigned value) { *to++ = static_cast<char>(value); };
-    if (code < 0x80) {
-        byte(code);
-    } else if (code < 0x800) {
-        byte(0xc0 | code >> 6);
-        byte(0x80 | (code & 0x3f));
-    } else if (code < 0x10000) {
-        byte(0xe0 | code >> 12);
-        byte(0x80 | (code >> 6 & 0x3f));
-        byte(0x80 | (code & 0x3f));
-    } else {
-        byte(0xf0 | code >> 18);
-        byte(0x80 | (code >> 12 & 0x3f));
-        byte(0x80 | (code >> 6 & 0x3f));
-        byte(0x80 | (code & 0x3f));
-    }
-    return to;
-}
-
 }  // namespace
 
 constinit const std::array<escaped_byte, 256> escaped_bytes = make_escaped_bytes();
@@ -78,48 +49,6 @@ char* put_json_text(char* to, std::string_view text) noexcept {
     const auto left = static_cast<std::size_t>(end - from);
     if (left > 0) std::memcpy(tail, from, left);
     put_all(tail, tail + left);
-    return to;
-}
-
-char* put_unescaped(char* to, std::string_view inside) noexcept {
-    const char* from = inside.data();
-    const char* const end = from + inside.size();
-    while (from < end) {
-        // What is written is never longer than what was read, so that a whole chunk of input has room in the output.
-        if (end - from >= 16) {
-            const chunk16 bytes = chunk16::load(from);
-            bytes.store(to);
-            const chunk_set found = bytes.equal(chunk16::filled('\\')).high();
-            const std::ptrdiff_t plain = found != 0 ? first_of(found) : 16;
-            from += plain;
-            to += plain;
-            if (found == 0) continue;
-        }
-        if (*from != '\\') {
-            *to++ = *from++;
-            continue;
-        }
-        const char meant = from[1];
-        from += 2;
-        switch (meant) {
-            case 'n': *to++ = '\n'; break;
-            case 'r': *to++ = '\r'; break;
-            case 't': *to++ = '\t'; break;
-            case 'b': *to++ = '\b'; break;
-            case 'f': *to++ = '\f'; break;
-            case 'u': {
-                unsigned code = hex_value(from);
-                from += 4;
-                if (code >= 0xd800 && code < 0xdc00) {  // a valid text has the other half right behind
-                    code = 0x10000 + ((code - 0xd800) << 10) + (hex_value(from + 2) - 0xdc00);
-                    from += 6;
-                }
-                to = put_utf8(to, code);
-                break;
-            }
-            default: *to++ = meant; break;
-        }
-    }
     return to;
 }
 

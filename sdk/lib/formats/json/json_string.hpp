@@ -1,4 +1,4 @@
-// JSON strings: escaping bytes into one, and reading one back.
+// JSON strings: escaping bytes into one.
 #pragma once
 
 #include <array>
@@ -59,8 +59,5 @@ inline const char* copy_plain(const char* from, const char* end, char*& to, cons
 // Writes the inside of a JSON string that means `text`, which is UTF-8; nothing is read behind it. The output has room for
 // longest_escape bytes for each byte of it, and chunk_padding.
 char* put_json_text(char* to, std::string_view text) noexcept;
-
-// Writes what the inside of a JSON string means. `inside` is part of a valid JSON text; the output is never longer than it.
-char* put_unescaped(char* to, std::string_view inside) noexcept;
 
 }  // namespace mqb::formats

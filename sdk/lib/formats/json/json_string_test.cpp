@@ -1,5 +1,7 @@
 #include "json_string.hpp"
 
+#include "json/text.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string>
@@ -15,7 +17,7 @@ std::string escaped(std::string_view text) {
 }
 std::string unescaped(std::string_view inside) {
     std::string to(inside.size(), '?');
-    to.resize(static_cast<std::size_t>(put_unescaped(to.data(), inside) - to.data()));
+    to.resize(static_cast<std::size_t>(mqb::json::put_unescaped(to.data(), inside) - to.data()));
     return to;
 }
 

@@ -1,34 +1,18 @@
 #include "json_walk.hpp"
 
-#include <algorithm>
 #include <utility>
 
-#include "formats/chunk16.hpp"
+#include "json/text.hpp"
 
 namespace mqb::formats {
 
-const char* behind_json_string(const char* at, const char* end) noexcept {
-    ++at;
-    for (;;) {
-        if (end - at >= 16) {
-            const chunk16 bytes = chunk16::load(at);
-            const chunk_set found = (bytes.equal(chunk16::filled('"')) | bytes.equal(chunk16::filled('\\'))).high();
-            at += found != 0 ? first_of(found) : 16;
-            if (found == 0) continue;
-        }
-        if (*at == '"') break;
-        at += *at == '\\' ? 2 : 1;
-    }
-    return at + 1;
-}
-
 const char* behind_json_value(const char* at, const char* end) noexcept {
-    if (*at == '"') return behind_json_string(at, end);
+    if (*at == '"') return json::end_of_string(at, end);
     if (*at == '{' || *at == '[') {
         for (int depth = 0;;) {
             const char c = *at;
             if (c == '"') {
-                at = behind_json_string(at, end);
+                at = json::end_of_string(at, end);
                 continue;
             }
             ++at;
@@ -39,19 +23,6 @@ const char* behind_json_value(const char* at, const char* end) noexcept {
     constexpr std::string_view behind = ",]} \t\r\n";
     while (at < end && behind.find(*at) == std::string_view::npos) ++at;
     return at;
-}
-
-char* put_compact(char* to, std::string_view json) noexcept {
-    const char* const end = json.data() + json.size();
-    for (const char* at = json.data(); at < end;) {
-        if (*at == '"') {
-            const char* const behind = behind_json_string(at, end);
-            to = std::copy(std::exchange(at, behind), behind, to);
-        } else if (const char byte = *at++; byte != ' ' && byte != '\n' && byte != '\r' && byte != '\t') {
-            *to++ = byte;
-        }
-    }
-    return to;
 }
 
 json_walk::json_walk(std::string_view text) noexcept : at_(text.data()), end_(text.data() + text.size()) {

@@ -7,12 +7,8 @@
 
 namespace mqb::formats {
 
-// Where the string, or the value, ends that begins at `at` in a valid text, which ends at `end`.
-const char* behind_json_string(const char* at, const char* end) noexcept;
+// Where the value ends that begins at `at` in a valid text, which ends at `end`.
 const char* behind_json_value(const char* at, const char* end) noexcept;
-
-// Copies a valid JSON text without the white space outside its strings, and returns the end of the copy.
-char* put_compact(char* to, std::string_view json) noexcept;
 
 // One member of an object. key: the inside of the string, escapes and all; value: the whole value.
 struct json_member {

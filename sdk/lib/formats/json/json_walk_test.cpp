@@ -34,17 +34,16 @@ TEST_CASE("elements are found, and scalars have none") {
 }
 
 TEST_CASE("only whole JSON values are JSON, and one check serves many texts") {
-    json_check check;
     for (const char* good : {"1", "-1.5e3", "\"\\u00e9\"", "[1, {\"a\":null}]", " {} ", "true", "\n[]\n"}) {
         CAPTURE(good);
-        CHECK(check.is_json(good));
+        CHECK(is_json(good));
     }
     for (const char* bad :
          {"", " ", "{", "{\"a\":}", "[1,]", "01", "nul", "\"a", "\"\xff\"", "\"\x01\"", "{} {}", "1 2", "'a'", "\"\\ud800\"", "// c\n1"}) {
         CAPTURE(bad);
-        CHECK(!check.is_json(bad));
-        CHECK(check.is_json("[{}]"));
+        CHECK(!is_json(bad));
+        CHECK(is_json("[{}]"));
     }
-    CHECK(check.is_json(std::string(500, '[') + std::string(500, ']')));
-    CHECK(!check.is_json(std::string(600, '[') + std::string(600, ']')));
+    CHECK(is_json(std::string(500, '[') + std::string(500, ']')));
+    CHECK(!is_json(std::string(1001, '[') + std::string(1001, ']')));
 }

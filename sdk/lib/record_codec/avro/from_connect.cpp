@@ -1,6 +1,7 @@
 // Derives an Avro schema from a Connect schema. Properties keep the converter's order, so that a registry finds the same schema id.
 #include "connect.hpp"
 #include "json_tree.hpp"
+#include "support/json_of.hpp"
 
 #include <mqb/sdk/base64.hpp>
 
@@ -157,7 +158,7 @@ private:
     // Returns only the name of a record that is already defined.
     json_value derive_record(std::string name, const json_value& fields, const std::string& space) {
         std::string definition;
-        append_json_tree(definition, fields);
+        definition += support::json_of(fields);
         if (name.empty()) {
             const std::size_t number = unnamed_.try_emplace(definition, unnamed_.size() + 1).first->second;
             name = std::string(unnamed_struct) + (number == 1 ? "" : std::to_string(number));
@@ -204,7 +205,7 @@ derived_schema from_connect_schema(std::string_view json) {
     const json_value schema = read_json_tree(json);
     if (!schema.is(json_kind::object)) throw invalid("the message has no Connect schema");
     derived_schema result;
-    append_json_tree(result.text, deriver().derive(schema, ""));
+    result.text += support::json_of(deriver().derive(schema, ""));
     if (text_at(schema, "type") != "struct") return result;
     result.record_name = text_at(schema, "name");
     if (result.record_name.empty()) result.record_name = unnamed_struct;

@@ -1,6 +1,7 @@
 // Describes an Avro schema as a Connect schema, which repeats a named type wherever it is used.
 #include "connect.hpp"
 #include "json_tree.hpp"
+#include "support/json_of.hpp"
 
 #include <algorithm>
 
@@ -101,7 +102,7 @@ public:
         if (!use.field.empty()) add_text(annotations, "field", use.field);
         for (const sdk::json_member& member : annotations.members) {
             text_ += ",\"" + member.name + "\":";
-            append_json_tree(text_, member.value);
+            text_ += support::json_of(member.value);
         }
         text_ += '}';
     }
