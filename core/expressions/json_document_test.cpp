@@ -111,7 +111,7 @@ TEST_CASE("what is no JSON is refused as a whole, wherever the mistake stands") 
                             "{:1}",
                             "{\"\\q\":1}",
                             "[{\"a\":1,\"\\ud800\":1}]",
-                            "\xef\xbb\xbf{}",
+                            "\xef\xbb\xbf\xef\xbb\xbf{}",
                             "/**/1",
                             "['a']",
                             "{\"b\":{\"c\":[1,{\"d\":tru}]},\"a\":1}"})

@@ -65,10 +65,11 @@ struct original_header {
 
 std::size_t hash_of(std::string_view text) noexcept { return std::hash<std::string_view>()(text); }
 
-// Empty for a large text, and for one that is not standard JSON.
+// Empty for a large or deep text, and for one that is not standard JSON.
 std::optional<sdk::json_value> read_small_tree(std::string_view text) try {
     constexpr std::size_t max_bytes = 1 << 20;
-    if (text.size() > max_bytes) return std::nullopt;
+    constexpr std::size_t max_depth = 128;
+    if (text.size() > max_bytes || base::scan_json(text).depth > max_depth) return std::nullopt;
     return read_json_tree(text);
 } catch (const invalid&) { return std::nullopt; }
 

@@ -5,6 +5,8 @@
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
+#include <sys/mman.h>
+
 #include <algorithm>
 
 namespace mqb::xml {
@@ -35,7 +37,31 @@ std::string reference_problem(std::string_view name) {
     return R"("&" must be written as "&amp;")";
 }
 
+// Estimates the memory of pugixml's tree from the tags and the texts between them.
+std::size_t tree_bytes_of(std::string_view text) noexcept {
+    constexpr std::size_t node_bytes = 64, attribute_bytes = 40;
+    std::size_t bytes = 0;
+    for (std::size_t i = 1; i < text.size(); ++i) {
+        const bool starts_node = (text[i - 1] == '<' && text[i] != '/') || (text[i - 1] == '>' && text[i] != '<');
+        if (starts_node) bytes += node_bytes;
+        if (text[i - 1] == '=' && (text[i] == '"' || text[i] == '\'')) bytes += attribute_bytes;
+    }
+    return bytes;
+}
+
 }  // namespace
+
+// The tree grows in small steps, so it would leave no memory to other threads before it fails. The allocator keeps that of earlier trees.
+void parser::require_memory(std::string_view text) {
+    constexpr std::size_t max_unchecked_bytes = 1 << 20, reserve_bytes = 64 << 20;
+    const std::size_t needed = text.size() > max_unchecked_bytes ? tree_bytes_of(text) : 0;
+    if (needed <= largest_tree_bytes_) return;
+    const std::size_t probe_bytes = needed - largest_tree_bytes_ + std::min(needed, reserve_bytes);
+    void* const probe = ::mmap(nullptr, probe_bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (probe == MAP_FAILED) throw std::bad_alloc();
+    ::munmap(probe, probe_bytes);
+    largest_tree_bytes_ = needed;
+}
 
 pugi::xml_node parser::parse(std::string_view text) {
     text_ = text;
@@ -43,8 +69,10 @@ pugi::xml_node parser::parse(std::string_view text) {
         if (sdk::utf8_character(text.substr(offset)) < 0) throw error_at(offset, "the text is not UTF-8; set `encoding`");
         throw error_at(offset, "XML 1.0 does not allow this character");
     }
+    buffer_.reserve(text.size() + 1);
     buffer_ = text;
     buffer_ += '\0';  // pugixml overwrites the last byte
+    require_memory(text);
     const pugi::xml_parse_result result = document_.load_buffer_inplace(buffer_.data(), buffer_.size(), parse_flags, pugi::encoding_utf8);
     if (result.status == pugi::status_out_of_memory) throw std::bad_alloc();
     if (result.status == pugi::status_end_element_mismatch)

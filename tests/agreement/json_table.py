@@ -19,6 +19,7 @@ FORWARDS = Difference(
 )
 FLAT = Difference("copybook", Refused(), "The layout has no list.")
 LENIENT = Difference("protobuf", DELIVERED, "Released routes rely on the wider grammar of libprotobuf 3.21. The values are not changed.")
+PROTOBUF_DEPTH = Difference("protobuf", Refused("256 levels"), "Protobuf's readers accept only 100 nested messages.")
 
 JSON_TEXTS = [
     Row('{"n":N,"s":"a"}', DELIVERED),
@@ -29,9 +30,9 @@ JSON_TEXTS = [
         '{"n":N,"s":"a","s":"b"}',
         DELIVERED,
         Difference(
-            "amqp1 avro clickhouse connect copybook grpc line_protocol mariadb opensearch parquet postgres protobuf sqlite xml",
+            "amqp1 clickhouse connect copybook grpc line_protocol opensearch parquet xml",
             Refused(),
-            "They map each key to a field of the target, and would lose one of the values.",
+            "The target holds a key once, and they report the lost value. Released routes rely on the others to take the last.",
         ),
     ),
     Row(
@@ -40,7 +41,7 @@ JSON_TEXTS = [
         FLAT,
         Difference("amqp1 avro clickhouse grpc mongodb protobuf xml", Refused(), "The target's type or format cannot nest this deep."),
     ),
-    Row(nested(1001), Refused("it is nested deeper than 1000 levels at byte 1019"), FORWARDS),
+    Row(nested(1001), Refused("it is nested deeper than 1000 levels at byte 1019"), FORWARDS, PROTOBUF_DEPTH),
     Row('{"n":N,"s":"a","x":["cut \\ud83d"]}', Refused("unpaired surrogate, which is half of a character, at byte 26"), FORWARDS),
     Row(
         '{"n":N,"s":"cut \\ud83d"}',

@@ -191,10 +191,14 @@ class HttpBulk(Requests):
 
 
 class SchemaRegistry(Case):
-    def assert_codec_agrees(self, reader, schema, kind):
+    @classmethod
+    def setUpClass(cls):
         from schema_registry_test import Registry  # it needs the Avro and Protobuf clients, which the other classes do not
 
-        server = self.enterContext(Registry())
+        cls.server = cls.enterClassContext(Registry())
+
+    def assert_codec_agrees(self, reader, schema, kind):
+        server = self.server
         server.register(self.name, schema, kind)
         encoded = file("encoded", format="normal")
         output = encoded | {"steps": [{"schema_registry": {"url": server.url(), "subject": self.name}}]}
@@ -207,7 +211,7 @@ class SchemaRegistry(Case):
         self.assert_codec_agrees("avro", {"type": "record", "name": "Row", "fields": fields}, "AVRO")
 
     def test_y11_json(self):
-        self.assert_codec_agrees("json_schema", {"required": ["n"]}, "JSON")
+        self.assert_codec_agrees("json_schema", {"$schema": "http://json-schema.org/draft-07/schema#", "required": ["n"]}, "JSON")
 
     def test_y11_protobuf(self):
         self.assert_codec_agrees("protobuf", 'syntax = "proto3"; message Row { int32 n = 1; string s = 2; repeated int32 x = 3; }', "PROTOBUF")

@@ -167,6 +167,10 @@ void json_encoder::put(std::string& out, std::string_view json, std::string_view
     } catch (const malformed&) {
         out.resize(start);
         throw;
+    } catch (const std::bad_alloc&) {
+        out.resize(start);
+        content_.clear();
+        json::rethrow_lack_of_memory(json.size());
     }
     content_.clear();
 }
