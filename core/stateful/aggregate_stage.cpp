@@ -1,5 +1,6 @@
 #include "core/stateful/aggregate_stage.hpp"
 
+#include "core/expressions/date_format.hpp"
 #include "core/expressions/dates.hpp"
 #include "core/stateful/store_batch.hpp"
 
@@ -16,6 +17,8 @@ std::optional<double> event_time_ms(const expressions::value& v) {
     const auto date = v.is_text() ? expressions::read_date(v.view(), nullptr) : std::nullopt;
     return date ? std::optional{static_cast<double>(*date)} : std::nullopt;
 }
+
+std::string time_fault_of(const expressions::value& v) { return v.is_text() ? expressions::date_fault_note(v.view()) : ""; }
 
 }  // namespace
 
@@ -76,7 +79,8 @@ std::string aggregate_stage::read(const message& m, const aggregate_entry& entry
         to.inputs.resize(entry.fields.size());
         if (std::string why = entry.fields.read_inputs(document_, to.inputs); !why.empty()) return why;
         const auto time = rules_.time ? event_time_ms(rules_.time->in(document_)) : entry.fields.fades() ? now_ms : std::nan("");
-        if (!time) return "the field \"" + rules_.time->text() + "\" is missing or is not a timestamp";
+        if (!time)
+            return "the field \"" + rules_.time->text() + "\" is missing or is not a timestamp" + time_fault_of(rules_.time->in(document_));
         to.time_ms = *time;
     }
     key_.assign(entry.into.text()) += ':';

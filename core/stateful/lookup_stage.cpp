@@ -58,7 +58,7 @@ bool lookup_stage::has_room(stage_item& item) {
     const std::string fault = why_unreadable(payload, document_);
     for (const lookup_entry& entry : rules_.entries)
         if (!fault.empty() || !entry.into.gap_in(document_, payload))
-            return item.what = verdict::refused, item.why = entry.into.why_no_gap() + (fault.empty() ? "" : "; " + fault), false;
+            return item.what = verdict::refused, item.why = fault.empty() ? entry.into.why_no_gap() : fault, false;
     return true;
 }
 

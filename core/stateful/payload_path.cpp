@@ -57,7 +57,7 @@ std::optional<payload_path::gap> payload_path::gap_in(const expressions::json_do
 
 void payload_path::fill(const gap& where, std::string_view text, std::string_view json, std::string& out) const {
     out.reserve(text.size() + json.size() + text_.size() + 5 * names_.size());
-    out.assign(text.substr(0, where.from));
+    out.assign(base::without_byte_order_mark(text.substr(0, where.from)));
     for (std::size_t i = where.known; i < names_.size(); ++i) {
         if (i > where.known || !where.is_member)
             out += '{';

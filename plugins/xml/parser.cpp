@@ -49,19 +49,18 @@ std::size_t tree_bytes_of(std::string_view text) noexcept {
     return bytes;
 }
 
-}  // namespace
-
-// The tree grows in small steps, so it would leave no memory to other threads before it fails. The allocator keeps that of earlier trees.
-void parser::require_memory(std::string_view text) {
+// The tree grows in small steps, so it would leave no memory to other threads before it fails.
+void require_memory(std::string_view text) {
     constexpr std::size_t max_unchecked_bytes = 1 << 20, reserve_bytes = 64 << 20;
     const std::size_t needed = text.size() > max_unchecked_bytes ? tree_bytes_of(text) : 0;
-    if (needed <= largest_tree_bytes_) return;
-    const std::size_t probe_bytes = needed - largest_tree_bytes_ + std::min(needed, reserve_bytes);
+    if (needed == 0) return;
+    const std::size_t probe_bytes = needed + std::min(needed, reserve_bytes);
     void* const probe = ::mmap(nullptr, probe_bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     if (probe == MAP_FAILED) throw std::bad_alloc();
     ::munmap(probe, probe_bytes);
-    largest_tree_bytes_ = needed;
 }
+
+}  // namespace
 
 pugi::xml_node parser::parse(std::string_view text) {
     text_ = text;

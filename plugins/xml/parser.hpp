@@ -18,7 +18,6 @@ public:
     void clear() { document_.reset(); }
 
 private:
-    void require_memory(std::string_view text);
     pugi::xml_node find_root();
     void check_declaration(pugi::xml_node declaration) const;
     void check_node(pugi::xml_node node, int depth);
@@ -34,7 +33,6 @@ private:
     std::string buffer_;  // a copy of the text, in which the document's names and values lie
     std::string resolved_;
     pugi::xml_document document_;
-    std::size_t largest_tree_bytes_ = 0;
 };
 
 }  // namespace mqb::xml

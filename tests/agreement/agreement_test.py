@@ -61,6 +61,11 @@ class Host(Case):
     def test_numbers(self):
         self.assert_agrees("expression", NUMBERS, self.evaluated(NUMBERS, "number(v)", Decimal))
 
+    def test_timestamps_in_aggregate_are_those_of_d(self):
+        step = {"consistency": "single_writer", "key": "${payload:n}", "time": "v", "into": "state", "fields": {"events": "count"}}
+        results = self.through(TIMESTAMPS, file("out"), lambda: self.records(lambda _: ACCEPTED), {"aggregate": step})
+        self.assert_agrees("d", TIMESTAMPS, results)
+
     def test_timestamps_in_dlq_since(self):
         state = self.send(["x"], file("out")).state
         results = self.as_option(TIMESTAMPS, lambda text: self.bridge("dlq", "list", "--state-dir", state, "--since", text))

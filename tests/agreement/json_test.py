@@ -92,13 +92,19 @@ class Host(Case):
     def test_y11_aggregate(self):
         step = {"consistency": "single_writer", "key": "${payload:s}", "into": "sum", "fields": {"total": "sum(n)"}}
         self.assert_agrees("aggregate", {"aggregate": step})
+        self.assertNotIn(MARK, "".join(self.lines()))
 
     def test_y11_lookup(self):
         self.assert_agrees("lookup", {"lookup": {"from": {"static": "7"}, "into": "found"}})
+        self.assertNotIn(MARK, "".join(self.lines()))
 
     def test_y11_jsonl(self):
         self.assert_agrees("jsonl", output=file("out", format="jsonl"))
         self.assertNotIn(MARK, "".join(self.lines()))
+
+    def test_y11_a_byte_order_mark_can_start_each_of_several_joined_files(self):
+        for form, line in (("jsonl", "[1]"), ("json", json.dumps({"message_id": str(uuid.uuid4()), "payload": [1]}))):
+            self.assertEqual(self.received(file(self.write(form, f"{MARK}{line}\n" * 2), format=form)), ["[1]"] * 2)
 
     def test_y11_csv(self):
         output = file("out", format="csv", csv={"columns": ["n", "s", "x"]})
@@ -152,7 +158,7 @@ class Xml(Case):
         small, document = Row("<r><n>N</n></r>", DELIVERED), "<r><n>N</n>{}</r>"
         alike = Row(document.format("<a/>" * 4_000_000), DELIVERED)
         with_text = Row(document.format("<a/>.<b/>." * 1_600_000), DELIVERED)
-        rows = [small, alike, with_text, small]
+        rows = [small, alike, alike, with_text, small]
         self.assert_agrees("xml", {"xml": {"to": "json"}}, rows=rows, stored=lambda: self.written(r'"n":"(\d\d)'))
 
 

@@ -1,12 +1,12 @@
 #include "envelope_reader.hpp"
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/base64.hpp>
 
 #include <charconv>
 #include <optional>
 
 #include "excerpt.hpp"
-#include "formats/json/json_check.hpp"
 #include "formats/json/json_string.hpp"
 #include "formats/json/json_walk.hpp"
 #include "json/text.hpp"
@@ -124,9 +124,10 @@ envelope envelope_reader::read(std::string_view line, char* to) {
 }
 
 envelope envelope_reader::read_any(std::string_view line, char* to) {
-    if (!is_json(line)) return whole_line(line, to, "it is not JSON");
+    const base::scanned_json scanned = base::scan_json(line);
+    if (!scanned) return whole_line(line, to, "it is not JSON");
     members found;
-    json_walk walk(line);
+    json_walk walk(scanned.value);
     ignored_.clear();
     if (const auto why = find_members(walk, found, ignored_); !why.empty()) return whole_line(line, to, why);
 
