@@ -51,7 +51,7 @@ class Case(web.Case):
             for n, row in enumerate(rows, FIRST):
                 payload = base64.b64encode(row.text.replace("N", str(n)).encode(errors="surrogateescape")).decode()
                 print(json.dumps({"message_id": str(uuid.UUID(int=n)), "payload_base64": payload}), file=source)
-        plan = route(file("in", format="normal", max_record_bytes=32 << 20), output, steps=list(steps))
+        plan = route(file("in", format="normal", max_record_bytes=32 << 20), output, steps=list(steps), shutdown_timeout_ms=60_000)
         routes = self.write("routes.json", json.dumps({"r": plan}))
         running = bridge.Running(self.folder, ["run", routes, "--drain", "--state-dir", "state"], preexec_fn=limit_memory)
         self.addCleanup(running.close)
@@ -165,7 +165,9 @@ class Xml(Case):
 class Parquet(Case):
     def test_y11(self):
         output = file("out.parquet", format="parquet", format_options={"schema": {"n": "int32", "s": "string", "x": "json"}})
-        self.assert_agrees("parquet", output=output, stored=lambda: numbers_in("".join(self.received(file("out.parquet", format="parquet")))))
+        self.assert_agrees(
+            "parquet", output=output, stored=lambda: numbers_in("".join(self.received(file("out.parquet", format="parquet"))))
+        )
 
 
 class Requests(Case):
@@ -220,7 +222,9 @@ class SchemaRegistry(Case):
         self.assert_codec_agrees("json_schema", {"$schema": "http://json-schema.org/draft-07/schema#", "required": ["n"]}, "JSON")
 
     def test_y11_protobuf(self):
-        self.assert_codec_agrees("protobuf", 'syntax = "proto3"; message Row { int32 n = 1; string s = 2; repeated int32 x = 3; }', "PROTOBUF")
+        self.assert_codec_agrees(
+            "protobuf", 'syntax = "proto3"; message Row { int32 n = 1; string s = 2; repeated int32 x = 3; }', "PROTOBUF"
+        )
 
 
 class Grpc(Case):

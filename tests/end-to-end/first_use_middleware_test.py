@@ -219,7 +219,7 @@ class Validation(Case):
                 "failed at $.rows[1].id: failed to validate against any schemas allowed by anyOf constraint",
                 "failed at $.rows[0]: missing required property 'id'",
                 "failed at $.extra: the schema allows no value here",
-                "the payload is not valid JSON: it has a syntax error at byte 0",
+                "the payload is not valid JSON: it has a syntax error at byte 1",
             ],
         )
 

@@ -100,7 +100,7 @@ class Cache(StepCase):
 
     def test_other_fields_keep_their_text_and_bad_messages_fail_alone(self):
         good = ["{ }", r'{"n":1e400,"a":{"x":[{},[ ]] , "s":"\u00e4"} }', '{"a":null}', '{"a":{"b":1,"b":{"c":2}}}']
-        bad = ["text", '{"a":01}', "{},{}", "{}]", '{"a":tru}', '{"a":1,}', "[" * 200 + "]" * 200, '{"a":1}', "[]"]
+        bad = ["text", '{"a":01}', "{},{}", "{}]", '{"a":tru}', '{"a":1,}', "[" * 1001 + "]" * 1001, '{"a":1}', "[]"]
         lines = self.run_steps(bad + good, cache(key="k", get={"into": "a.b", "default": 7}))
         kept = r'{"n":1e400,"a":{"x":[{},[ ]] , "s":"\u00e4","b":7} }'
         self.assertEqual(lines, ['{ "a":{"b":7}}', kept, '{"a":{"b":7}}', '{"a":{"b":1,"b":7}}'])

@@ -42,6 +42,18 @@ std::string mask_invalid_text(std::string_view json) {
     return masked;
 }
 
+std::string mask_non_finite(std::string_view json) {
+    std::string masked(json);
+    bool is_in_string = false;
+    for (std::size_t offset = 0; offset < json.size(); offset += json[offset] == '\\' ? 2U : 1U) {
+        if (json[offset] == '"') is_in_string = !is_in_string;
+        if (is_in_string) continue;
+        for (const std::string_view word : {"NaN", "Infinity"})
+            if (json.substr(offset).starts_with(word)) masked.replace(offset, word.size(), word.size(), '1');
+    }
+    return masked;
+}
+
 std::string storable_json(std::string_view json) try {
     return support::json_of(sdk::parse_json(json, {.bytes = 128 << 10, .values = 1024, .depth = 16}));
 } catch (const sdk::json_error& error) { throw sdk::rejected("the response has a cursor that cannot be used: ", error.what()); }

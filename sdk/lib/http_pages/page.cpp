@@ -56,7 +56,12 @@ json::node page::find(std::string_view pointer) {
         if (std::ranges::count(body, ',') > max_values)
             throw sdk::rejected("a page has more than ", max_values, " values; request smaller pages");
         root_ = parser_.try_read(body);
-        if (!root_.exists()) throw sdk::rejected("the response is not complete JSON: ", parser_.fault(), ": ", sdk::broker::quoted(body));
+        if (!root_.exists()) {
+            masked_body_ = mask_non_finite(body);
+            root_ = parser_.try_read(masked_body_);
+        }
+        if (!root_.exists())
+            throw sdk::rejected("the response is not complete JSON: ", parser_.fault(), ": ", sdk::broker::quoted(response_.body));
     }
     return value_at(root_, pointer);
 }
@@ -92,7 +97,7 @@ std::string_view page::as_received(const json::node& value) const noexcept {
 
 void page::require_unmasked(const json::node& value) const {
     if (as_received(value) != value.raw)
-        throw sdk::rejected("the response has a cursor that is not valid Unicode: ", sdk::broker::quoted(as_received(value)));
+        throw sdk::rejected("the response has a cursor that is not valid Unicode or JSON: ", sdk::broker::quoted(as_received(value)));
 }
 
 page_prefix page::prefix(std::size_t max_count) const noexcept {

@@ -1,6 +1,7 @@
 #include "http_pages/pager.hpp"
 
 #include "http_pages/json_text.hpp"
+#include "json/path.hpp"
 #include "json/text.hpp"
 #include "net/headers.hpp"
 
@@ -204,7 +205,13 @@ void pager::warn_once(std::string_view text) {
 record pager::read_stream_item(item streamed) {
     if (plan_.cursor.item) {
         stream_parser_.clear();
-        move_to({item_cursor(plan_, stream_parser_.read(streamed.payload, sdk::join(plan_.block, ".cursor.item: an item")))});
+        const std::string masked = mask_non_finite(streamed.payload);
+        const json::node element = stream_parser_.read(masked, "cursor.item: an item");
+        const std::string_view cursor = value_at(element, plan_.cursor.item.value()).raw;
+        const auto offset = cursor.empty() ? 0 : static_cast<std::size_t>(cursor.data() - masked.data());
+        if (streamed.payload.compare(offset, cursor.size(), cursor) != 0)
+            throw sdk::rejected(plan_.block, ".cursor.item: NaN or Infinity cannot be a cursor");
+        move_to({item_cursor(plan_, element)});
     } else if (streamed.id) {
         move_to({storable_json(json::string_of(streamed.id.value()))});
     } else if (plan_.stream == item_format::sse && current_->cursor == "null") {

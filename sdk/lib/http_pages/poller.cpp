@@ -20,7 +20,7 @@ std::optional<item> take_last_line(item_splitter& splitter, sdk::metadata_view h
     splitter.finish();
     std::optional<item> line = splitter.next();
     const bool is_framed = headers.get("content-length") || headers.get("transfer-encoding");
-    if (line && !is_framed && !base::scan_json(line->payload, base::json_rules::forwarding))
+    if (line && !is_framed && !base::scan_json(mask_non_finite(line->payload), base::json_rules::forwarding))
         throw sdk::retry_later("the response ended within a line");
     return line;
 }
