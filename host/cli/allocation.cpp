@@ -2,6 +2,7 @@
 #include <mimalloc.h>
 #include <sys/resource.h>
 
+#include <cstdlib>
 #include <new>
 
 #if MI_MALLOC_VERSION < 300
@@ -16,10 +17,10 @@ namespace {
 }  // namespace
 #endif
 
-// When mimalloc is built as C, its operator new aborts instead of throwing. Its operator delete stays.
+// When mimalloc is built as C, its operator new aborts instead of throwing. malloc matches operator delete also if mimalloc replaces neither.
 // NOLINTBEGIN(misc-new-delete-overloads)
 void* operator new(std::size_t size) {
-    void* const memory = mi_malloc(size);
+    void* const memory = std::malloc(size);
     if (memory == nullptr) throw std::bad_alloc();
     return memory;
 }

@@ -13,6 +13,7 @@ function(mqb_add_old_plugin headers name)
     target_include_directories(${target} PRIVATE v1/plugins)
     if(headers STREQUAL "frozen")
         target_include_directories(${target} PRIVATE v1/include)
+        target_compile_options(${target} PRIVATE "SHELL:$<$<COMPILE_LANGUAGE:CXX>:-include cstdint>") # GCC 15 no longer includes it for them
         target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:mqb_sdk,INTERFACE_COMPILE_OPTIONS>)
     else()
         target_link_libraries(${target} PRIVATE mqb::sdk)
