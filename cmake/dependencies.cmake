@@ -14,7 +14,6 @@ find_package(simdjson REQUIRED)
 if(simdjson_VERSION VERSION_LESS 3.0.1 OR simdjson_VERSION VERSION_GREATER_EQUAL 5)
     message(FATAL_ERROR "mqbridge needs simdjson 3.0.1 to 4.x, but ${simdjson_DIR} has ${simdjson_VERSION}. Set simdjson_DIR to another version.")
 endif()
-find_package(date CONFIG REQUIRED) # time zones; GCC 12 has none in <chrono>
 find_package(SQLite3 3.35 REQUIRED)
 find_package(OpenSSL 3 REQUIRED COMPONENTS Crypto)
 

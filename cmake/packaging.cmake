@@ -31,7 +31,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "The plugin SDK, and the static libraries and headers for embedding routes in an application.")
 set(boost "${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}")
 string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "mqbridge (= ${PROJECT_VERSION})" "cmake (>= 3.25)" make
-    libboost${boost}-dev libboost-json${boost}-dev libhowardhinnant-date-dev libre2-dev libsimdjson-dev libsqlite3-dev libssl-dev
+    libboost${boost}-dev libboost-json${boost}-dev libre2-dev libsimdjson-dev libsqlite3-dev libssl-dev
     libyaml-cpp-dev)
 # The libraries are for the SDK's optional components.
 string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS g++

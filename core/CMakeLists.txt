@@ -113,7 +113,7 @@ add_library(mqb_expressions STATIC
     templates/template_parser.cpp
     templates/text_forms.cpp
     templates/text_template.cpp)
-target_link_libraries(mqb_expressions PUBLIC mqb_engine PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz OpenSSL::Crypto)
+target_link_libraries(mqb_expressions PUBLIC mqb_engine PRIVATE Boost::json simdjson::simdjson mqb::re2 OpenSSL::Crypto)
 
 # builtins: the middlewares, handlers and structural endpoints that need no plugin.
 add_library(mqb_builtins STATIC
@@ -216,7 +216,7 @@ target_link_libraries(mqb_builtins PUBLIC mqb_expressions PRIVATE Boost::json si
 # One archive with the objects of all three, as every release has installed it.
 add_library(mqb_core STATIC $<TARGET_OBJECTS:mqb_engine> $<TARGET_OBJECTS:mqb_expressions> $<TARGET_OBJECTS:mqb_builtins>)
 set_target_properties(mqb_core PROPERTIES LINKER_LANGUAGE CXX)
-target_link_libraries(mqb_core PRIVATE Boost::json simdjson::simdjson mqb::re2 date::date-tz OpenSSL::Crypto)
+target_link_libraries(mqb_core PRIVATE Boost::json simdjson::simdjson mqb::re2 OpenSSL::Crypto)
 
 foreach(name IN ITEMS engine expressions builtins core)
     add_library(mqb::${name} ALIAS mqb_${name})

@@ -20,7 +20,9 @@ void add_copy(CLI::App& app, command_actions& to) {
     command.add_option("source", into->source, "A file path, an endpoint URI, or - for standard input")->required()->type_name("SOURCE");
     command.add_option("target", into->target, "A file path, an endpoint URI, or - for standard output")->required()->type_name("TARGET");
     add_plugin_options(command, into->plugins);
-    command.add_option("--filter", into->filter, "Copy only the messages for which this expression is true")->type_name("EXPRESSION");
+    const auto set_filter = [into](const std::string& expression) { into->filter = expression; };  // also an empty one
+    command.add_option_function<std::string>("--filter", set_filter, "Copy only the messages for which this expression is true")
+        ->type_name("EXPRESSION");
     add_limit_option(command, into->limit, "Stop after reading this many messages", "COUNT");
     command.add_flag("--drain", into->drain, "Stop when the source has no more messages (the default for a file path)");
     command.add_flag("--append", into->append, "Add to the target path if the file already has content");

@@ -1,110 +1,35 @@
 #include "host/config/json_reader.hpp"
 
-#include "host/config/scalar.hpp"
+#include <mqb/base/json_scanner.hpp>
 
-#include <simdjson.h>
-
-#include <algorithm>
+#include <boost/json/parse.hpp>
 
 namespace mqb::config {
 
 namespace {
 
-namespace ondemand = simdjson::ondemand;
-
-// Walks the text once; the parser gives the place of each token in its own copy of it.
-class walk {
+// Passes the scanner's tokens on with their positions. A number keeps its text, because the schema decides its type.
+class token_relay {
 public:
-    walk(const simdjson::padded_string& text, tree_builder& to) : text_(text), to_(to) {}
+    token_relay(const char* text, tree_builder& to) : to_(to), counted_to_(text), line_start_(text) {}
 
-    void all() {
-        ondemand::parser parser;
-        ondemand::document document;
-        check(parser.iterate(text_).get(document));
-        ondemand::value root;
-        const simdjson::error_code what = document.get_value().get(root);
-        if (what == simdjson::SCALAR_DOCUMENT_AS_VALUE) throw unreadable({1, 1}, "expected a JSON object");
-        check(what);
-        value(root);
-        if (document.current_location().error() == simdjson::SUCCESS) fail("more than one value");
+    void on_key(std::string_view token) { on_scalar(token); }
+    void on_scalar(std::string_view token) {
+        if (!has_root_) throw unreadable({1, 1}, "expected a JSON object");
+        const position at = position_of(token.data());
+        if (token == "null") return to_.null(at);
+        if (!token.starts_with('"')) return to_.scalar(at, token, false);
+        to_.scalar(at, boost::json::parse(token).get_string(), true);
     }
+    void on_open(const char* bracket) {
+        has_root_ = true;
+        if (*bracket == '{') return to_.start_map(position_of(bracket));
+        to_.start_list(position_of(bracket));
+    }
+    void on_close(const char*) { to_.end(); }
 
-private:
-    void value(ondemand::value from) {
-        const std::string_view token = from.raw_json_token();
-        last_ = token.data();
-        ondemand::json_type type{};
-        check(from.type().get(type));
-        const position at = place(last_);
-        switch (type) {
-            case ondemand::json_type::object: return object(from, at);
-            case ondemand::json_type::array: return array(from, at);
-            case ondemand::json_type::string: {
-                std::string_view text;
-                check(from.get_string().get(text));
-                return to_.scalar(at, text, true);
-            }
-            default: return word(from, token.substr(0, token.find_last_not_of(" \t\r\n") + 1), at);
-        }
-    }
-    void object(ondemand::value& from, position at) {
-        ondemand::object object;
-        check(from.get_object().get(object));
-        to_.start_map(at);
-        for (auto field : object) {
-            ondemand::raw_json_string key;
-            check(field.key().get(key));
-            last_ = key.raw() - 1;
-            const position key_at = place(last_);
-            std::string_view name;
-            check(field.unescaped_key().get(name));
-            to_.scalar(key_at, name, true);
-            ondemand::value inner;
-            check(field.value().get(inner));
-            value(inner);
-        }
-        to_.end();
-    }
-    void array(ondemand::value& from, position at) {
-        ondemand::array array;
-        check(from.get_array().get(array));
-        to_.start_list(at);
-        for (auto item : array) {
-            ondemand::value inner;
-            check(item.get(inner));
-            value(inner);
-        }
-        to_.end();
-    }
-    // A number keeps its text: which type it has, the schema says.
-    void word(ondemand::value& from, std::string_view token, position at) {
-        if (token == "null") {
-            check(from.is_null() ? simdjson::SUCCESS : simdjson::N_ATOM_ERROR);
-            return to_.null(at);
-        }
-        if (token == "true" || token == "false") {
-            bool ignored = false;
-            check(from.get_bool().get(ignored));
-        } else {
-            if (!is_json_number(token)) fail("not a JSON value");
-            // The value is consumed by asking for it as what it is; its size does not matter here.
-            const simdjson::error_code what = from.get_double().error();
-            if (what != simdjson::SUCCESS && what != simdjson::NUMBER_ERROR) check(what);
-        }
-        to_.scalar(at, token, false);
-    }
-
-    void check(simdjson::error_code what) const {
-        if (what != simdjson::SUCCESS) fail(simdjson::error_message(what));
-    }
-    [[noreturn]] void fail(const std::string& text) const { throw unreadable(last_ ? place(last_) : position{1, 1}, "JSON: " + text); }
     // Tokens come in the order of the text, so lines are counted on from the last one.
-    position place(const char* at) const {
-        const char* begin = text_.data();
-        if (at < counted_to_ || !counted_to_) {
-            counted_to_ = line_start_ = begin;
-            line_ = 1;
-        }
+    position position_of(const char* at) {
         for (; counted_to_ < at; ++counted_to_)
             if (*counted_to_ == '\n') {
                 ++line_;
@@ -113,20 +38,21 @@ private:
         return {line_, static_cast<std::uint32_t>(at - line_start_ + 1)};
     }
 
-    const simdjson::padded_string& text_;
+private:
     tree_builder& to_;
-    const char* last_ = nullptr;
-    mutable const char* counted_to_ = nullptr;
-    mutable const char* line_start_ = nullptr;
-    mutable std::uint32_t line_ = 1;
+    const char* counted_to_;
+    const char* line_start_;
+    std::uint32_t line_ = 1;
+    bool has_root_ = false;
 };
 
 }  // namespace
 
 void read_json(const std::string& text, tree_builder& to) {
     if (text.find_first_not_of(" \t\r\n") == std::string::npos) return to.null({1, 1});
-    const simdjson::padded_string padded{text};
-    walk{padded, to}.all();
+    token_relay relay{text.data(), to};
+    const base::scanned_json scanned = base::scan_json(text, base::json_rules::standard, relay);
+    if (!scanned) throw unreadable(relay.position_of(text.data() + scanned.offset), "JSON: " + std::string{scanned.problem});
 }
 
 }  // namespace mqb::config

@@ -4,7 +4,6 @@ mqb_plugin_needs(clickhouse CURL_FOUND "libcurl (Debian: libcurl4-openssl-dev)")
 find_package(boost_url ${Boost_VERSION} CONFIG QUIET)
 mqb_plugin_needs(clickhouse boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-dev)")
 find_package(OpenSSL REQUIRED)
-find_package(date CONFIG REQUIRED)
 mqb_add_room(sdk/lib/conversion)
 mqb_add_room(sdk/lib/http_sink)
 
@@ -12,7 +11,7 @@ mqb_add_room(sdk/lib/http_sink)
 add_library(clickhouse_parts STATIC input/position.cpp output/lookup_query.cpp sql.cpp
     types/column_type.cpp types/numbers.cpp types/times.cpp types/value_writer.cpp)
 target_include_directories(clickhouse_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
-target_link_libraries(clickhouse_parts PUBLIC mqb::conversion PRIVATE date::date-tz)
+target_link_libraries(clickhouse_parts PUBLIC mqb::conversion)
 set_target_properties(clickhouse_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(clickhouse LIBS clickhouse_parts mqb::http_sink mqb::support OpenSSL::Crypto

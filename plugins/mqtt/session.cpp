@@ -48,7 +48,8 @@ session::session(const config& with, const broker::url& server, const std::strin
     handle_.reset(mosquitto_new(id.c_str(), with.clean_session, this));
     if (!handle_) throw sdk::retry_later("cannot create a client: ", std::generic_category().message(errno));
     mosquitto_threaded_set(get(), true);
-    mosquitto_int_option(get(), MOSQ_OPT_PROTOCOL_VERSION, with.is_v5() ? MQTT_PROTOCOL_V5 : MQTT_PROTOCOL_V311);
+    is_v5_ = with.is_v5();
+    mosquitto_int_option(get(), MOSQ_OPT_PROTOCOL_VERSION, is_v5_ ? MQTT_PROTOCOL_V5 : MQTT_PROTOCOL_V311);
     mosquitto_int_option(get(), MOSQ_OPT_RECEIVE_MAXIMUM, with.window());
     mosquitto_int_option(get(), MOSQ_OPT_SEND_MAXIMUM, with.window());
     mosquitto_int_option(get(), MOSQ_OPT_TCP_NODELAY, 1);
@@ -177,6 +178,8 @@ void session::require(int error) {
         throw protocol_error(sdk::disconnected(address_, ": ", why));
     if (is_connected_)
         throw sdk::disconnected(address_, ": ", why, " (the broker is gone, or another client \"", id_, "\" has taken over the session)");
+    // Newer versions of libmosquitto look for MQTT 5 properties in the refusal of a 3.1.1 broker.
+    if (is_v5_ && error == MOSQ_ERR_MALFORMED_PACKET) throw refusal(address_, MQTT_RC_UNSUPPORTED_PROTOCOL_VERSION);
     const bool is_final = logged_.find("certificate") != logged_.npos || logged_.find("Unable to load") != logged_.npos;
     throw sdk::failure(is_final ? sdk::status::bad_config : sdk::status::retry,
                        sdk::join("cannot connect to ", address_, ": ", why, logged_));

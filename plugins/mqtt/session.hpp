@@ -79,6 +79,7 @@ private:
     std::uint64_t callbacks_ = 0;
     std::uint32_t packet_limit_ = 0;
     int round_trips_ = 0;
+    bool is_v5_ = false;
     bool is_connected_ = false, is_subscribed_ = false, is_resumed_ = false;
     std::uint8_t retain_available_ = 1;
     std::optional<std::uint32_t> imposed_expiry_;

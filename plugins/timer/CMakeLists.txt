@@ -1,7 +1,6 @@
 # timer: an input that creates a message at an interval or on a cron schedule.
-find_package(date CONFIG REQUIRED)
 mqb_add_plugin(timer SOURCES consumer.cpp cron.cpp plugin.cpp saved_time.cpp schedule.cpp
-    LIBS mqb::support date::date-tz CONFORMANCE conformance.json)
+    LIBS mqb::support CONFORMANCE conformance.json)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(cron RUNS 20000)

@@ -1,8 +1,7 @@
 #include "schedule.hpp"
 
 #include <mqb/base/time_scanner.hpp>
-
-#include <date/tz.h>
+#include <mqb/base/time_zone.hpp>
 
 #include <charconv>
 #include <ctime>
@@ -15,6 +14,17 @@ namespace {
 
 constexpr std::int64_t max_counted_ticks = 100'000;
 constexpr const char* whole_seconds_format = "%Y-%m-%dT%H:%M:%S";
+
+struct offset_period {
+    std::chrono::sys_seconds begin;
+    std::chrono::sys_seconds end;
+    std::chrono::seconds offset;
+};
+
+offset_period period_at(const base::time_zone& zone, std::chrono::sys_seconds time) {
+    const base::zone_period period = zone.period_at(time.time_since_epoch().count());
+    return {std::chrono::sys_seconds{period.begin * 1s}, std::chrono::sys_seconds{period.end * 1s}, period.offset * 1s};
+}
 
 }  // namespace
 
@@ -40,8 +50,8 @@ instant parse_instant(const std::string& text) {
 
 schedule::schedule(const cron& expression, const std::string& zone) : cron_(expression) {
     if (zone == "UTC") return;
-    zone_ = date::locate_zone(zone);
-    (void)zone_->get_info(date::sys_seconds{});  // reads the zone's file, which can fail
+    zone_ = base::find_time_zone(zone);
+    if (zone_ == nullptr) throw std::runtime_error("unknown time zone");
 }
 
 instant schedule::origin(instant now) const { return now - (cron_ ? 1ms : interval_); }
@@ -80,10 +90,10 @@ std::chrono::sys_seconds schedule::first_match(std::chrono::sys_seconds from) co
     };
     if (zone_ == nullptr) return match(from);
     while (true) {
-        const date::sys_info period = zone_->get_info(from);
+        const offset_period period = period_at(*zone_, from);
         std::chrono::sys_seconds local = from + period.offset;
         if (cron_->has_fixed_times() && from - period.begin <= 24h) {
-            const std::chrono::sys_seconds previous_end = period.begin + zone_->get_info(period.begin - 1s).offset;
+            const std::chrono::sys_seconds previous_end = period.begin + period_at(*zone_, period.begin - 1s).offset;
             local = from == period.begin ? previous_end : std::max(local, previous_end);
         }
         const std::chrono::sys_seconds tick = std::max(match(local) - period.offset, from);

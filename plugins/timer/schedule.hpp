@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-namespace date {
+namespace mqb::base {
 class time_zone;
 }
 
@@ -41,7 +41,7 @@ private:
 
     std::chrono::milliseconds interval_{0};
     std::optional<cron> cron_;
-    const date::time_zone* zone_ = nullptr;  // null for UTC
+    const base::time_zone* zone_ = nullptr;  // null for UTC
 };
 
 }  // namespace mqb::timer

@@ -4,6 +4,7 @@
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/time_scanner.hpp>
+#include <mqb/base/time_zone.hpp>
 #include <mqb/base/twos_complement.hpp>
 #include <mqb/base/url.hpp>
 
@@ -53,6 +54,17 @@ void check_url(std::string_view text) {
     check(base::percent_decoded(base::percent_encoded(text)) == text);
 }
 
+void check_time_zone(std::string_view file) {
+    const auto zone = base::time_zone::parse("", file);
+    if (!zone) return;
+    for (const std::int64_t time : {-9'000'000'000L, 0L, 1'800'000'000L, 250'000'000'000L}) {
+        const base::zone_period period = zone->period_at(time);
+        check(period.begin <= time && time < period.end);
+        const base::local_offset local = zone->offset_of_local(time);
+        check(std::abs(local.offset) <= 26 * 3600);
+    }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -61,5 +73,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_number(text);
     check_twos_complement(text.substr(0, 200));
     check_url(text);
+    check_time_zone(text);
     return 0;
 }

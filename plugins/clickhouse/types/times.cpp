@@ -5,8 +5,7 @@
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/time_scanner.hpp>
-
-#include <date/tz.h>
+#include <mqb/base/time_zone.hpp>
 
 #include <optional>
 
@@ -58,14 +57,11 @@ written_time time_of_number(const column_type& type, std::string_view text, exce
 
 std::int64_t offset_in_zone(std::int64_t local_seconds, const std::string& zone) {
     if (zone == "UTC" || zone == "Etc/UTC") return 0;
-    // Zone files list transitions until 2037, and the calendar repeats after 28 years.
-    while (local_seconds >= start_of(2038)) local_seconds -= (28 * 365 + 7) * seconds_per_day;
-    date::local_info period{};
-    try {
-        period = date::locate_zone(zone)->get_info(date::local_seconds(std::chrono::seconds(local_seconds)));
-    } catch (const std::runtime_error&) { throw misfit("has no offset, and this host lacks the time zone " + zone + " (install tzdata)"); }
-    if (period.result == date::local_info::nonexistent) throw misfit("does not exist in the time zone " + zone);
-    return period.first.offset.count();
+    const base::time_zone* const rules = base::find_time_zone(zone);
+    if (rules == nullptr) throw misfit("has no offset, and this host lacks the time zone " + zone + " (install tzdata)");
+    const base::local_offset local = rules->offset_of_local(local_seconds);
+    if (local.is_skipped) throw misfit("does not exist in the time zone " + zone);
+    return local.offset;
 }
 
 // Whether a valid time begins with YYYY-MM-DDThh:mm:ss as it would be printed. Copying it is faster.
