@@ -5,6 +5,12 @@ add_library(mqb_config STATIC
     declared_ids.cpp
     document.cpp
     dotenv.cpp
+    editions/name_translator.cpp
+    editions/option_tree.cpp
+    editions/resolver.cpp
+    editions/rule_runner.cpp
+    editions/surface.cpp
+    editions/vocabulary.cpp
     endpoint_planner.cpp
     endpoint_shape.cpp
     env_file.cpp

@@ -5,6 +5,7 @@
 #include "core/route/component_traits.hpp"
 #include "core/route/route_chain.hpp"
 #include "host/config/content_warnings.hpp"
+#include "host/config/editions/vocabulary.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/field_warnings.hpp"
 #include "host/config/format_planner.hpp"
@@ -50,7 +51,7 @@ config_place place_of(const typed_config& what, std::string_view pointer) {
         const std::string key = key_of(pointer.substr(1, end - 1));
         pointer.remove_prefix(end);
         if (const entry* found = out.value->find(key)) {
-            out = {found->at, joined(out.path, key), found->value};
+            out = {found->at, joined(out.path, found->name()), found->value};
             continue;
         }
         std::size_t i = 0;
@@ -60,6 +61,15 @@ config_place place_of(const typed_config& what, std::string_view pointer) {
         out = {out.value->items[i]->at, out.path + '[' + key + ']', out.value->items[i]};
     }
     return out;
+}
+
+nesting nesting_of(const nested_value& endpoint, const typed_config& parent, const nesting& outer) {
+    const std::size_t slash = endpoint.where.rfind('/');
+    nesting inner{outer.within, {}};
+    inner.within.push_back(parent.type + '.' + endpoint.where.substr(slash + 1));
+    if (const node_ptr map = place_of(parent, endpoint.where.substr(0, slash)).value)
+        for (const entry& sibling : map->entries) inner.siblings.push_back(sibling.key);
+    return inner;
 }
 
 core::promises everything() {
@@ -73,7 +83,7 @@ core::promises everything() {
 }  // namespace
 
 endpoint_planner::endpoint_planner(const known_types& types, const references& names, findings& to, std::vector<std::string>& secrets)
-    : types_(types), names_(names), to_(to), checks_(to, secrets) {
+    : types_(types), names_(names), to_(to), checks_(to, secrets), resolver_(types, names, to) {
     checks_.resolve_formats_with([this](const node& map, const property& options, const place& where) {
         const planned_format format = format_planner{types_, checks_, to_, wanted_, is_enabled_}.plan(map, options, where);
         if (!format.broken.empty()) break_route(format.broken);
@@ -92,10 +102,14 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     stores_.clear();
     deduplications_.clear();
     accepts_loss_ = std::ranges::count(route.options.require, "at_most_once", &requirement::what) != 0;
+    if (route.edition >= 2) accepts_loss_ = true;  // one warning about the whole route replaces those about single options
+    resolver_.start_route(&route);
     is_exclusive_ = route.options.exclusive.has_value();
+    core::route_definition definition = route.definition;
+    definition.keep_order = resolver_.facts().is_ordered;
     ordered_sides_ = 0;
     for (const core::side which : {core::consumer_side, core::publisher_side})
-        if (route.definition.asks_for_order(which)) ordered_sides_ |= which;
+        if (definition.asks_for_order(which)) ordered_sides_ |= which;
     out_ = {};
     endpoint_shape input_shape = route.input;
     endpoint_shape output_shape = route.output;
@@ -122,6 +136,8 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
         out_.output_chain = std::move(output.chain);
         out_.responses = std::move(output.responses);
     }
+    out_.facts = resolver_.facts();
+    out_.positions = resolver_.take_positions();
     input_.reset();
     return std::move(out_);
 }
@@ -136,7 +152,8 @@ void endpoint_planner::plan_unused() {
         is_exclusive_ = false;
         count_ = 0;
         out_ = {};
-        endpoint_shape shape = read_endpoint(*named.value, named.at, named.path, to_);
+        resolver_.start_route(nullptr);
+        endpoint_shape shape = read_endpoint(*named.value, named.at, named.path, to_, named.edition);
         const auto factory = shape.what.type.empty() ? nullptr : types_.endpoints.find(shape.what.type);
         const auto is_for_outputs = [this](const typed_config& m) {
             const auto found = types_.middlewares.find(m.type);
@@ -164,6 +181,7 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     }
     shape = names_.resolve(std::move(shape), which, is_enabled_ ? severity::error : severity::warning, open, to_);
     if (shape.is_empty && shape.has_to_be_said && which == core::publisher_side) refuse_empty(shape);
+    resolver_.resolve(shape, which, nesting_);
     const typed_config& what = shape.what;
     out.definition.type = what.type;
     out.is_omitted = shape.is_omitted;
@@ -175,9 +193,10 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         const std::size_t before = to_.error_count();
         out.definition.config = config(what, shape.referrer, factory->schema(), factory->sides(), which);
         note_uses(what, which);
-        if (!wanted_) tell_all(what, factory->mistakes(out.definition.config, which), may_ask(before));
-        inside nested = plan_nested(checks_.take_nested(), which, open, depth);
-        if (may_ask(before)) add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
+        if (!wanted_) tell_all(what, factory->mistakes(out.definition.config, which), may_ask(what, before));
+        inside nested = plan_nested(what, which, open, depth);
+        if (may_ask(what, before))
+            add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
         if (!out.chain.empty() && (ordered_sides_ & which) != 0)
             out.chain.front().has = core::with_order_requested(out.chain.front().has, which);
         note_options(what, factory->schema(), which, path);
@@ -229,46 +248,49 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         if (!allows_faults_ && to_.error_count() == before && factory->injects_faults(made.config))
             to_.error(what.at, what.path, "injects faults, which needs \"allow_fault_injection: true\" in the route");
         note_uses(what, which);
-        if (!wanted_) tell_all(what, factory->mistakes(made.config), may_ask(before));
-        made.nested = plan_nested(checks_.take_nested(), which, open, depth, factory->asks() ? owner::asks : owner::puts_aside).definitions;
+        if (!wanted_) tell_all(what, factory->mistakes(made.config), may_ask(what, before));
+        made.nested = plan_nested(what, which, open, depth, factory->asks() ? owner::asks : owner::puts_aside).definitions;
         note_options(what, factory->schema(), which, made.path);
-        if (may_ask(before)) refuse_shared_keys(what, made);
+        if (may_ask(what, before)) refuse_shared_keys(what, made);
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.
         const core::promises inner = into.chain.empty() ? everything() : into.chain.back().has;
-        if (may_ask(before)) add_link(what, made.path + '.' + what.type, factory->promise(made.config, which, inner), into.chain);
+        if (may_ask(what, before)) add_link(what, made.path + '.' + what.type, factory->promise(made.config, which, inner), into.chain);
     }
 }
 
-void endpoint_planner::plan_handler(const typed_config& what, answered& output) {
+void endpoint_planner::plan_handler(typed_config what, answered& output) {
     const typed_config named{what.type, what.at, nullptr, joined(route_path_, "handler")};
     const auto factory = find(types_.handlers, named, types_.broken_handlers, types_.missing_handlers, "handler", &type_names::handlers);
     if (!factory) return;
     const std::size_t before = to_.error_count();
+    resolver_.resolve(what, factory->schema(), core::publisher_side);
     const auto uses = uses_.size();
     core::middleware_definition made = core::handler_entry(factory, what.type);
     made.config = config(what, "", factory->schema(), core::publisher_side, core::publisher_side);
     note_uses(what, core::publisher_side);
     output.middlewares_write_alone |= uses_.size() != uses;
-    made.nested = plan_nested(checks_.take_nested(), core::publisher_side, {}, 0, owner::puts_aside).definitions;
+    made.nested = plan_nested(what, core::publisher_side, {}, 0, owner::puts_aside).definitions;
     const core::promises inner = output.chain.empty() ? everything() : output.chain.back().has;
-    if (may_ask(before))
+    if (may_ask(what, before))
         add_link(what, "handler." + what.type, made.made_by->promise(made.config, core::publisher_side, inner), output.chain);
     output.definition.middlewares.push_back(std::move(made));
 }
 
-endpoint_planner::inside endpoint_planner::plan_nested(std::vector<nested_value> values, core::side around,
-                                                       const std::vector<std::string>& open, std::size_t depth, owner of) {
+endpoint_planner::inside endpoint_planner::plan_nested(const typed_config& parent, core::side around, const std::vector<std::string>& open,
+                                                       std::size_t depth, owner of) {
     inside out;
-    for (const nested_value& n : values) {
+    for (const nested_value& n : checks_.take_nested()) {
         if (!n.store.empty()) {
             if (auto made = plan_store(n); made.store) out.definitions.push_back(std::move(made)), out.has.emplace_back();
             continue;
         }
-        endpoint_shape shape = read_endpoint(*n.value, n.at, n.path, to_);
+        endpoint_shape shape = read_endpoint(*n.value, n.at, n.path, to_, parent.edition);
         shape.has_to_be_said = of != owner::endpoint;
         if (shape.what.type.empty()) out_.is_complete = false;
         const core::side which = n.side == 0 ? around : static_cast<core::side>(n.side);
+        const nesting outer = std::exchange(nesting_, nesting_of(n, parent, nesting_));
         answered one = plan(std::move(shape), which, open, depth + 1);
+        nesting_ = outer;
         if (!wanted_) warn_of_missing_fields(one.steps, types_.middlewares, to_);
         out.definitions.push_back({n.where, std::move(one.definition)});
         if (of == owner::asks && !one.chain.empty() && !one.chain.back().has.has(core::promises::responds))
@@ -296,11 +318,12 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
         table = "mqb_" + given.store + (number == 1 ? "" : std::to_string(number)) + '_' + route_;
     }
     if (const auto schema = schema_of(factory->schema())) what.config = fields_of_store(what, **schema, table, to_);
+    resolver_.resolve(what, factory->schema(), core::consumer_side);
     core::nested_definition out{given.where, {what.type, "{}", inside_route(given.path), {}, {}}, factory};
     if (to_.error_count() == before) out.endpoint.config = config(what, "", factory->schema(), core::consumer_side, core::consumer_side);
     note_uses({}, core::consumer_side);
-    out.endpoint.nested = plan_nested(checks_.take_nested(), core::publisher_side, {}, deepest_endpoints, owner::puts_aside).definitions;
-    if (may_ask(before))
+    out.endpoint.nested = plan_nested(what, core::publisher_side, {}, deepest_endpoints, owner::puts_aside).definitions;
+    if (may_ask(what, before))
         if (const auto checked = factory->check(out.endpoint.config); !checked) tell(what, checked.error());
     return out;
 }
@@ -372,13 +395,14 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return "{}";
     }
     const std::size_t before = to_.error_count();
-    const place where{what.at, what.path, which};
+    const place where{.at = what.at, .path = what.path, .side = which, .edition = what.edition};
     std::string out = what.config ? checks_.check(*what.config, **schema, where) : checks_.defaults(**schema, where);
     const std::string secret_files = checks_.take_secret_files();
-    if (to_.error_count() != before) {
+    if (to_.error_count() != before || what.is_refused) {
         out_.is_complete = false;
         return out;
     }
+    if (!what.rule_fault.empty() && what.edition >= 2) break_route('"' + what.type + "\": a rule of its schema failed: " + what.rule_fault);
     warn_of_content(what, out, to_);
     if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters)
         warn_of_filter(*what.config, where, *input_, to_);
@@ -391,13 +415,6 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
                 out_.send_window = std::max(out_.send_window, option->what.send_window);
     if ((*schema)->rereads_secrets && !secret_files.empty()) out.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
     return out;
-}
-
-// Many routes use the same few types.
-core::result<std::shared_ptr<const schema>> endpoint_planner::schema_of(std::string_view text) {
-    auto at = schemas_.find(text);
-    if (at == schemas_.end()) at = schemas_.emplace(text, read_schema(text)).first;
-    return at->second;
 }
 
 void endpoint_planner::note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain) {
@@ -443,7 +460,9 @@ void endpoint_planner::refuse_shared_keys(const typed_config& what, const core::
 }
 
 // Whether a plugin may be asked about a configuration: nothing was wrong with it since there were `errors`.
-bool endpoint_planner::may_ask(std::size_t errors) const { return !wanted_ && to_.error_count() == errors; }
+bool endpoint_planner::may_ask(const typed_config& what, std::size_t errors) const {
+    return !wanted_ && !what.is_refused && to_.error_count() == errors;
+}
 
 // Only bad_config speaks of the file; anything else says that the plugin is not able to answer.
 void endpoint_planner::add_link(const typed_config& what, std::string name, const core::result<core::promises>& answer,
@@ -460,7 +479,9 @@ void endpoint_planner::tell(const typed_config& what, const core::failure& why) 
         return tell(what, {why.what, why.text.substr(field.size() + 2), why.excerpt, '/' + field});
     const config_place place = place_of(what, why.where);
     const bool has_secret = place.value && holds_secret(*place.value);
-    to_.error(place.at, place.path, why.text, has_secret ? std::string{} : why.excerpt);
+    const bool has_common_names = what.edition >= 2 && what.options;
+    to_.error(place.at, place.path, has_common_names ? with_common_names(why.text, *what.options, what.side) : why.text,
+              has_secret ? std::string{} : why.excerpt);
     out_.is_complete = false;
 }
 

@@ -3,6 +3,7 @@
 
 #include "core/route.hpp"
 #include "host/config/cycles.hpp"
+#include "host/config/editions/resolver.hpp"
 #include "host/config/exclusive.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
@@ -42,6 +43,8 @@ struct planned_ends {
     bool is_complete = true;                // everything that the chains of promises need is there
     std::vector<std::string> limits = {};   // as in planned_route
     std::map<std::string, std::string> listeners = {};
+    route_facts facts = {};
+    std::vector<reader_position> positions = {};
 };
 
 class endpoint_planner {
@@ -50,7 +53,11 @@ public:
     endpoint_planner(const endpoint_planner&) = delete;
 
     // Asks no factory for promises; types that nothing is known about are added to these.
-    void only_collect(type_names& into) { wanted_ = &into; }
+    void only_collect(type_names& into) {
+        wanted_ = &into;
+        resolver_.collect_formats_in(into);
+    }
+    void note_upgrade_in(upgrade_notes* notes) { resolver_.note_upgrade_in(notes); }
     [[nodiscard]] planned_ends plan_ends(const route_shape& route);
     // The named endpoints that nothing has referred to until now: their mistakes are mistakes too.
     void plan_unused();
@@ -74,7 +81,7 @@ private:
     void plan_middlewares(const endpoint_shape& shape, core::side which, const std::vector<std::string>& open, std::size_t depth,
                           answered& into);
     // The outermost of the output.
-    void plan_handler(const typed_config& what, answered& output);
+    void plan_handler(typed_config what, answered& output);
     // What stands inside one configuration, and what each of it promises.
     struct inside final : core::nested_promises {
         std::vector<std::string> all() const override;
@@ -86,7 +93,7 @@ private:
     };
     // Whose configuration it is, and what a middleware does with the endpoints in it.
     enum class owner { endpoint, puts_aside, asks };
-    inside plan_nested(std::vector<nested_value> values, core::side around, const std::vector<std::string>& open, std::size_t depth,
+    inside plan_nested(const typed_config& parent, core::side around, const std::vector<std::string>& open, std::size_t depth,
                        owner of = owner::endpoint);
     core::nested_definition plan_store(const nested_value& given);
     // A dead letter, or what else a middleware puts aside, would be gone without a word.
@@ -98,13 +105,13 @@ private:
                                   const reasons& missing, const char* kind, std::set<std::string> type_names::*wanted);
     std::string config(const typed_config& what, const std::string& referrer, std::string_view schema_text, std::uint32_t sides,
                        core::side which);
-    core::result<std::shared_ptr<const schema>> schema_of(std::string_view text);
+    core::result<std::shared_ptr<const schema>> schema_of(std::string_view text) { return resolver_.schema_of(text); }
     void note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain);
     void note_options(const typed_config& what, std::string_view schema_text, core::side which, const std::string& path);
     void note_uses(const typed_config& what, core::side which);
     void note_address(const typed_config& what, std::string_view schema_text, const answered& endpoint, core::side which);
     void refuse_shared_keys(const typed_config& what, const core::middleware_definition& made);
-    [[nodiscard]] bool may_ask(std::size_t errors) const;
+    [[nodiscard]] bool may_ask(const typed_config& what, std::size_t errors) const;
     void add_link(const typed_config& what, std::string name, const core::result<core::promises>& answer, chain_promises& chain);
     // What is wrong with a configuration that is valid against its schema.
     void tell(const typed_config& what, const core::failure& why);
@@ -118,7 +125,7 @@ private:
     findings& to_;
     validation checks_;
     type_names* wanted_ = nullptr;
-    std::map<std::string, core::result<std::shared_ptr<const schema>>, std::less<>> schemas_;
+    resolver resolver_;
     std::vector<exclusive_use> uses_;
     std::vector<endpoint_address> addresses_;
     std::vector<process_resource> resources_;
@@ -134,6 +141,7 @@ private:
     std::optional<input_options> input_;
     std::map<std::string, std::string> deduplications_;  // by store and key template: the path of the entry
     std::size_t count_ = 0;
+    nesting nesting_;                    // of the endpoint that is planned
     std::map<std::string, int> stores_;  // how many there are for each purpose
     planned_ends out_;
 };

@@ -2,7 +2,6 @@
 
 #include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
-#include "host/config/schema_validator.hpp"
 
 #include <algorithm>
 #include <array>
@@ -76,10 +75,12 @@ void too_many_types(const entry& first, const entry& other, const endpoint_shape
 
 }  // namespace
 
-std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to) {
+std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to, int edition) {
     const std::string path = joined(owner, list.key);
     const std::vector<node_ptr> items = items_of(list, path, to);
     const bool are_steps = list.key == "steps";
+    if (!are_steps && edition >= 2)
+        to.error(list.at, path, R"(is replaced in edition 2; write "steps", with the entries in reverse order)");
     std::vector<typed_config> middlewares;
     for (std::size_t i = 0; i < items.size(); ++i) {
         const node& item = *items[i];
@@ -92,13 +93,13 @@ std::vector<typed_config> read_middlewares(const entry& list, const std::string&
         }
         middlewares.back().place = item_path;
         middlewares.back().is_step = are_steps;
+        middlewares.back().edition = edition;
     }
     if (are_steps) std::ranges::reverse(middlewares);
-    add_schema_validators(middlewares);
     return middlewares;
 }
 
-endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to) {
+endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to, int edition) {
     endpoint_shape out;
     out.path = std::move(path);
     out.what.at = key_at;
@@ -108,6 +109,11 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
         out.what.type = "null";
         out.is_empty = true;
         out.is_omitted = value.is_omitted || value.what == shape::map;
+        return out;
+    }
+    if (value.what == shape::list) {
+        to.error(value.at, out.path,
+                 R"(an endpoint must be a map, not a list; put several outputs under "fanout", and give each input a route of its own)");
         return out;
     }
     if (value.what != shape::map) {
@@ -121,12 +127,13 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
     const entry* type = nullptr;
     for (const entry& e : value.entries) {
         if (e.key == list_key || &e == steps) {
-            out.middlewares = read_middlewares(e, out.path, to);
+            out.middlewares = read_middlewares(e, out.path, to, edition);
         } else if (type) {
             too_many_types(*type, e, out, to);
         } else {
             type = &e;
             out.what = read_typed(e, out.path, to);
+            out.what.edition = edition;
         }
     }
     if (!type) to.error(key_at, out.path, "has middlewares but no endpoint type");

@@ -9,6 +9,8 @@
 
 namespace mqb::config {
 
+struct schema;
+
 // One key that names a type, and the configuration of that type.
 struct typed_config {
     std::string type;        // empty: an error was told
@@ -17,6 +19,13 @@ struct typed_config {
     std::string path;        // in the file: "orders.input.file"
     std::string place = {};  // of a middleware, as its list is written: "orders.input.middlewares[0]"
     bool is_step = false;    // it is written in a `steps` list
+    int edition = 1;         // of the file that defines it
+
+    // Set by the resolver, which also replaces `config`.
+    std::shared_ptr<const schema> options = {};
+    std::uint32_t side = 3;
+    bool is_refused = false;      // an error was reported
+    std::string rule_fault = {};  // to report if the configuration is valid
 };
 
 struct endpoint_shape {
@@ -30,9 +39,9 @@ struct endpoint_shape {
 };
 
 // Reads a `middlewares` or `steps` list of the endpoint or route at `owner`. A message passes the result from last to first.
-[[nodiscard]] std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to);
+[[nodiscard]] std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to, int edition = 1);
 
 // Reads the value of `input` or `output`. `key_at` is the place of that key.
-[[nodiscard]] endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to);
+[[nodiscard]] endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to, int edition = 1);
 
 }  // namespace mqb::config

@@ -1,5 +1,6 @@
 #include "host/config/format_planner.hpp"
 
+#include "host/config/editions/name_translator.hpp"
 #include "host/config/near_match.hpp"
 
 #include <algorithm>
@@ -36,8 +37,8 @@ planned_format check_format_options(const format_planner& planner, const known_f
                        where.pointer + '/' + options.name};
     const std::size_t errors = planner.found.error_count();
     planned_format result;
-    result.options =
-        given ? planner.checks.check(*given->value, *format.options, inside) : planner.checks.defaults(*format.options, inside);
+    const node_ptr own = given ? name_translator{planner.found}.translate(given->value, *format.options, inside) : nullptr;
+    result.options = own ? planner.checks.check(*own, *format.options, inside) : planner.checks.defaults(*format.options, inside);
     if (planner.wanted || planner.found.error_count() != errors) return result;
 
     const core::result<void> checked = format.check(result.options, compression_for(format, map, *options.what.formats), where.side);

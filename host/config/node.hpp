@@ -20,6 +20,9 @@ struct entry {
     std::string key;
     position at;  // of the key
     node_ptr value;
+    std::string written_key = {};  // the common name that the file has in place of `key`
+
+    [[nodiscard]] const std::string& name() const noexcept { return written_key.empty() ? key : written_key; }
 };
 
 // A part of a scalar's text that is the content of a file.

@@ -1,6 +1,7 @@
 #include "host/config/option_warnings.hpp"
 
 #include "core/expressions/program.hpp"
+#include "host/config/editions/vocabulary.hpp"
 #include "host/config/scalar.hpp"
 
 #include <mqb/base/url.hpp>
@@ -105,13 +106,14 @@ void warn_of_options(const node& options, const schema& against, const place& wh
         const auto found = std::ranges::find(options.entries, &option, [&](const entry& given) { return against.find(given.key); });
         const entry* const written = found == options.entries.end() ? nullptr : &*found;
         if (!written && option.what.warnings.empty()) continue;
-        const place here{written ? written->at : where.at, joined(where.path, written ? written->key : option.name), where.side};
+        const place here{written ? written->at : where.at, joined(where.path, written ? written->name() : option.name), where.side};
         const std::string value = given_value(options, against, option.name).value_or("");
         bool has_warned = false;
         for (const warning_rule& rule : option.what.warnings) {
             if ((rule.sides & where.side) == 0 || !warns_in_route(rule, route) || !warns_of_form(rule, written)) continue;
             if (!applies(rule, value, options, against)) continue;
-            to.warning(here.at, here.path, warning_text(rule));
+            to.warning(here.at, here.path,
+                       where.edition == 1 ? warning_text(rule) : with_common_names(warning_text(rule), against, where.side));
             has_warned = true;
         }
         if (!written) continue;

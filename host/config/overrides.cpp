@@ -60,7 +60,7 @@ private:
             return replace(root, path_, "");
         }
         const bool is_lone = root->find("input") || root->find("output");
-        if (is_lone) return route_schema().find(std::string{first_part(path_)}) && replace(root, path_, "");
+        if (is_lone) return is_route_key(first_part(path_)) && replace(root, path_, "");
         const std::string_view part = first_part(path_);
         if (!routes && part == "routes") {
             const std::string_view rest = behind(path_, part.size());

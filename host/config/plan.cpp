@@ -33,6 +33,15 @@ void warn_of_order(const route_options& options, const core::route_definition& d
             "has no effect, because require: [ordered] keeps whole lanes in order; set concurrency above 1 to send keys in parallel");
 }
 
+void warn_of_loss(const route_shape& route, const planned_ends& ends, const guarantee& has, findings& to) {
+    if (route.edition < 2 || route.is_copy || has.how != delivery::at_most_once) return;
+    const bool is_durable = ends.facts.input.contains("durable") || ends.input_chain.front().has.has(core::promises::keeps_position);
+    const bool is_decided = std::ranges::any_of(route.options.require, [](const requirement& each) { return each.what != "ordered"; });
+    if (!is_durable || is_decided || ends.facts.output.contains("terminal")) return;
+    to.warning(route.at, route.path,
+               "can lose messages of a durable source: " + has.weakness + ". Write require: [at_most_once] to accept that");
+}
+
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints, types.middlewares);
@@ -72,6 +81,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     }
     if (const std::string text = exactly_once_warning(route.definition, types); obstacle.empty() && !text.empty())
         to.warning(from.at, from.path, text);
+    warn_of_loss(from, ends, *route.has, to);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
@@ -135,6 +145,13 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.is_exclusive = from.options.exclusive.has_value();
     out.lacks_output = ends.lacks_output;
     out.options_json = from.options.json;
+    out.edition = from.edition;
+    out.positions = std::move(ends.positions);
+    out.definition.keep_order = ends.facts.is_ordered;
+    if (ends.facts.is_ordered && !from.definition.keep_order && !out.options_json.empty()) out.options_json.insert(1, R"("ordered":true,)");
+    if (ends.lacks_output && from.edition >= 2)
+        to.error(from.output.what.at, from.output.path,
+                 R"(is missing or empty; name an endpoint, or write "null: {}" to discard the messages)");
     if (ends.lacks_output && out.is_enabled) omitted_outputs.push_back(&from.output);
     out.definition.input = std::move(ends.input);
     out.definition.output = std::move(ends.output);
@@ -200,9 +217,11 @@ void limit_cycles(std::vector<endpoint_address> addresses, std::vector<planned_r
 
 }  // namespace
 
-std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to, std::vector<std::string>& secrets) {
+std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to, std::vector<std::string>& secrets,
+                                       upgrade_notes* upgrade) {
     std::vector<planned_route> out;
     endpoint_planner each{types, set.names, to, secrets};
+    each.note_upgrade_in(upgrade);
     std::vector<const endpoint_shape*> omitted_outputs;
     scope_owners scopes;
     for (const route_file& file : set.files)

@@ -1,6 +1,8 @@
 // plan: the routes of a set of files after every check, ready to be run.
 #pragma once
 
+#include "host/config/editions/reader_position.hpp"
+#include "host/config/editions/upgrade_notes.hpp"
 #include "host/config/finding.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
@@ -26,10 +28,12 @@ struct planned_route {
     std::vector<std::string> limits = {};               // that qualify the guarantee, each as "PATH.TYPE: TEXT"
     std::map<std::string, std::string> listeners = {};  // host and port, by the path of the endpoint
     bool input_resumes = false;                         // a new run does not read again what an earlier one has settled
+    int edition = 1;
+    std::vector<reader_position> positions = {};
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.
 [[nodiscard]] std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to,
-                                                     std::vector<std::string>& secrets);
+                                                     std::vector<std::string>& secrets, upgrade_notes* upgrade = nullptr);
 
 }  // namespace mqb::config

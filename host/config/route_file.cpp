@@ -1,6 +1,7 @@
 #include "host/config/route_file.hpp"
 
 #include "core/text/readable.hpp"
+#include "host/config/editions/name_translator.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
@@ -9,7 +10,6 @@
 #include <mqb/base/text.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 namespace mqb::config {
 
@@ -65,7 +65,7 @@ private:
     void bare(const node& root) {
         for (const entry& e : root.entries) {
             // Earlier releases allowed a route with this name.
-            const bool is_route = e.key == "coordinator" && e.value->find("input");
+            const bool is_route = (e.key == "coordinator" || e.key == "shutdown_timeout") && e.value->find("input");
             if (is_setting(e.key) && !is_route) {
                 setting(e);
             } else if (const std::string hint = section_hint(e); !hint.empty()) {
@@ -75,6 +75,8 @@ private:
                           "unknown key" + did_you_mean(e.key, setting_names()) + "; a route is a map with an input and an output");
             } else if (!e.value->find("input") && std::ranges::count(setting_names(), base::lower_case(e.key)) != 0) {
                 to_.error(e.at, joined(path_, e.key), "unknown key (did you mean \"" + base::lower_case(e.key) + "\"?)");
+            } else if (into_.edition >= 2) {
+                to_.error(e.at, joined(path_, e.key), R"(in edition 2, named routes go under the key "routes")");
             } else {
                 route(e.key, *e.value, e.at, joined(path_, e.key));
             }
@@ -85,27 +87,37 @@ private:
         node rest = root;
         rest.entries.clear();
         for (const entry& e : root.entries) {
-            if (is_setting(e.key) && !route_schema().find(e.key)) {
+            if (is_setting(e.key) && !is_route_key(e.key)) {
                 setting(e);
             } else {
                 rest.entries.push_back(e);
             }
         }
         route("route", rest, root.at, path_);
+        into_.routes.back().is_named = false;
     }
 
     void setting(const entry& e) {
         const std::string path = joined(path_, e.key);
         if (e.key == "endpoints") {
-            names_.add_all(e, path, to_);
-        } else if (e.key == "shutdown_timeout_ms") {
-            const std::string text = checks_.check(*e.value, route_schema().find(e.key)->what, {e.at, path});
-            std::int64_t number = 0;
-            if (std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc{})
-                shutdown_timeout_ = std::chrono::milliseconds{number};
+            names_.add_all(e, path, to_, into_.edition);
+        } else if (e.key.starts_with("shutdown_timeout")) {
+            read_shutdown_timeout(e, path);
+        } else if (const std::string fix = into_.edition >= 2 ? why_not_in_edition_2(e.key) : ""; !fix.empty()) {
+            to_.error(e.at, path, fix);
         } else {
             read_setting(e, path, into_.set, to_);
         }
+    }
+
+    void read_shutdown_timeout(const entry& given, const std::string& path) {
+        if (shutdown_timeout_) return to_.error(given.at, path, "is also set under its other name; remove shutdown_timeout_ms");
+        auto alone = std::make_shared<node>();
+        alone->what = shape::map;
+        alone->entries.push_back(given);
+        const entry own = name_translator{to_, into_.edition >= 2}.translate(alone, route_schema(), {given.at, path_})->entries.front();
+        const std::string text = checks_.check(*own.value, route_schema().find(own.key)->what, {given.at, path});
+        if (const auto number = base::parse_integer<std::int64_t>(text)) shutdown_timeout_ = std::chrono::milliseconds{*number};
     }
 
     void route(const std::string& name, const node& value, position at, const std::string& path) {
@@ -115,12 +127,13 @@ private:
         route_shape out;
         out.at = at;
         out.path = path;
+        out.edition = into_.edition;
         out.definition.name = name;
         out.output = read_endpoint(node{}, at, joined(path, "output"), to_);
         out.output.is_omitted = true;
-        out.options = read_route_options(value, {at, path}, out.definition, checks_, to_);
+        out.options = read_route_options(value, {.at = at, .path = path, .edition = into_.edition}, out.definition, checks_, to_);
         for (const nested_value& n : out.options.endpoints) {
-            endpoint_shape read = read_endpoint(*n.value, n.at, n.path, to_);
+            endpoint_shape read = read_endpoint(*n.value, n.at, n.path, to_, into_.edition);
             if (n.where == "/input") {
                 out.input = std::move(read);
             } else if (n.where == "/output") {
@@ -150,9 +163,23 @@ unwrapped unwrap(const node_ptr& root) {
     return {inside, "config"};
 }
 
+int take_edition(node_ptr& root, findings& to, int by_default) {
+    const entry* const given = root->find("edition");
+    if (!given || given->value->what == shape::map) return by_default;
+    const bool is_first = given->value->text == "1";
+    if (!is_first && given->value->text != "2")
+        to.error(given->at, "edition", "must be 1 or 2, written as a number; a later edition needs a newer version of mqbridge");
+    auto rest = std::make_shared<node>(*root);
+    std::erase_if(rest->entries, [](const entry& member) { return member.key == "edition"; });
+    const bool is_known = is_first || given->value->text == "2";
+    root = is_known ? rest : nullptr;
+    return is_first ? 1 : 2;
+}
+
 route_file read_route_tree(std::string name, const node& root, const std::string& path, references& names, findings& to,
-                           std::vector<std::string>& secrets) {
+                           std::vector<std::string>& secrets, int edition) {
     route_file out;
+    out.edition = edition;
     out.name = std::move(name);
     reader{out, path, names, to, secrets}.file(root);
     return out;

@@ -21,6 +21,9 @@ struct route_shape {
     std::optional<endpoint_shape> dead_letters;
     position at;       // of its name
     std::string path;  // "orders", "routes.orders", or empty for a lone route
+    int edition = 1;
+    bool is_named = true;
+    bool is_copy = false;  // of the command `copy`
 };
 
 // A setting that is validated later, against the schema of a plugin.
@@ -42,6 +45,7 @@ struct route_file {
     std::string name;
     settings set;
     std::vector<route_shape> routes;
+    int edition = 1;
 };
 
 // The tree of a file without the wrapper `{config: {…}}`, and the path of what is left: "config" or empty.
@@ -51,8 +55,12 @@ struct unwrapped {
 };
 [[nodiscard]] unwrapped unwrap(const node_ptr& root);
 
+// Removes the key `edition` from the tree of a file, and returns its value. A map of that name is a route.
+// After an unknown edition, the tree is null.
+[[nodiscard]] int take_edition(node_ptr& root, findings& to, int by_default = 1);
+
 // Tells every error that needs no plugin. Names under `endpoints` go to `names`.
 [[nodiscard]] route_file read_route_tree(std::string name, const node& root, const std::string& path, references& names, findings& to,
-                                         std::vector<std::string>& secrets);
+                                         std::vector<std::string>& secrets, int edition = 1);
 
 }  // namespace mqb::config

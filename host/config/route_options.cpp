@@ -1,5 +1,6 @@
 #include "host/config/route_options.hpp"
 
+#include "host/config/editions/name_translator.hpp"
 #include "host/config/order_key.hpp"
 
 #include <boost/json/parse.hpp>
@@ -47,7 +48,8 @@ constexpr std::string_view schema_text = R"({
       "stop_after": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 1000, "description": "The number of consecutive dead letters that pauses the route. 0 means no limit."}
     }},
     "required_delivery": {"type": "string", "enum": ["at_most_once", "at_least_once", "effectively_once", "exactly_once"], "description": "The minimum delivery guarantee. A route that does not provide it fails to load."},
-    "require": {"type": "array", "items": {"type": "string", "enum": ["at_least_once", "ordered", "effectively_once", "exactly_once"]}, "description": "The required delivery and ordering guarantees. A route that does not provide them fails to load."},
+    "require": {"type": "array", "items": {"type": "string", "enum": ["at_least_once", "ordered", "effectively_once", "exactly_once", "at_most_once"]}, "description": "The required delivery and ordering guarantees. A route that does not provide them fails to load. `at_most_once` accepts the loss of messages."},
+    "ordered": {"type": "boolean", "description": "Whether the route keeps the order as far as its endpoints can, without requiring it. In edition 2, this is the default behind a capture."},
     "startup_timeout_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "description": "The time after which a route that has not connected yet fails. By default it keeps trying."},
     "reconnect_interval_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "default": 5000, "description": "The maximum backoff between connection attempts."},
     "empty_batch_delay_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10, "description": "The delay before an input that returned no messages is polled again."},
@@ -103,6 +105,8 @@ const schema& route_schema() {
     static const std::shared_ptr<const schema> read = read_schema(schema_text).value();
     return *read;
 }
+
+bool is_route_key(std::string_view key) { return route_schema().find(key) || route_schema().appearance->find(key, 3); }
 
 namespace {
 
@@ -161,17 +165,23 @@ void read_handler(const entry& given, const std::string& path, route_options& ou
 
 }  // namespace
 
-route_options read_route_options(const node& value, const place& where, core::route_definition& definition, validation& checks,
+route_options read_route_options(const node& written, const place& where, core::route_definition& definition, validation& checks,
                                  findings& to) {
+    const node_ptr translated = name_translator{to, where.edition >= 2}.translate(std::make_shared<node>(written), route_schema(), where);
+    const node& value = *translated;
+    if (const entry* replaced = value.find("required_delivery"); replaced && where.edition >= 2)
+        to.error(replaced->at, joined(where.path, replaced->key),
+                 "is replaced in edition 2; write \"require: [" + replaced->value->text + "]\"");
     node without_steps = value;  // each step is validated against the schema of its own type
     std::erase_if(without_steps.entries, [](const entry& member) { return member.key == "steps"; });
     boost::system::error_code failed;
     const json::value parsed = json::parse(checks.check(without_steps, route_schema(), where), failed);
     route_options out;
     out.endpoints = checks.take_nested();
-    if (const entry* steps = value.find("steps")) out.steps = read_middlewares(*steps, where.path, to);
+    if (const entry* steps = value.find("steps")) out.steps = read_middlewares(*steps, where.path, to, where.edition);
     if (failed || !parsed.is_object()) return out;
     if (const entry* e = value.find("handler")) read_handler(*e, joined(where.path, e->key), out);
+    if (out.handler) out.handler->edition = where.edition;
 
     const reader from{parsed.get_object()};
     from.into("enabled", out.enabled);
@@ -212,7 +222,11 @@ route_options read_route_options(const node& value, const place& where, core::ro
     read_isolation(value, parsed.get_object(), where, out, to);
     read_order(value, where, definition, to);
     if (definition.order_by) out.order_by = place{value.find("order_by")->at, joined(where.path, "order_by")};
+    from.into("ordered", definition.keep_order);
+    out.has_ordered = effective.contains("ordered");
     read_requirements(value, where, out, definition);
+    if (out.has_ordered && effective.at("ordered") == false && definition.keep_order)
+        to.error(value.find("ordered")->at, joined(where.path, "ordered"), "contradicts require: [ordered]; remove one of them");
     return out;
 }
 

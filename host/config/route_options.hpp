@@ -28,6 +28,7 @@ struct route_options {
     std::vector<nested_value> endpoints;  // at "/input", "/output" and "/dead_letters/endpoint"
     bool has_shutdown_timeout = false;
     bool has_send_window = false;
+    bool has_ordered = false;
     std::optional<place> exclusive;  // of `exclusive: true`
     std::optional<place> isolate;    // of `isolate: true`
     std::optional<place> order_by;
@@ -37,8 +38,10 @@ struct route_options {
 };
 
 [[nodiscard]] const schema& route_schema();
-// Fills `definition` and answers the rest. `value` is a map.
-[[nodiscard]] route_options read_route_options(const node& value, const place& where, core::route_definition& definition,
+// By its own or its common name.
+[[nodiscard]] bool is_route_key(std::string_view key);
+// Fills `definition` and answers the rest. `written` is a map.
+[[nodiscard]] route_options read_route_options(const node& written, const place& where, core::route_definition& definition,
                                                validation& checks, findings& to);
 
 }  // namespace mqb::config

@@ -31,12 +31,15 @@ node_ptr without_tests(const node_ptr& root) {
 
 // `roots`: null where a file could not be read.
 route_set read(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from, findings& to,
-               std::vector<std::string>& secrets) {
+               std::vector<std::string>& secrets, int default_edition) {
+    std::vector<int> editions;
     std::vector<node_ptr> trees;
     std::vector<std::string> paths;
     for (std::size_t i = 0; i < names.size(); ++i) {
         to.in_file(names[i]);
-        const unwrapped inside = roots[i] ? unwrap(without_tests(roots[i])) : unwrapped{};
+        unwrapped inside{roots[i] ? without_tests(roots[i]) : nullptr, ""};
+        editions.push_back(inside.root ? take_edition(inside.root, to, default_edition) : default_edition);
+        if (inside.root && editions.back() == 1) inside = unwrap(inside.root);
         trees.push_back(inside.root ? expand_variables(inside.root, inside.path, from, to, secrets) : nullptr);
         paths.push_back(inside.path);
     }
@@ -45,7 +48,7 @@ route_set read(const std::vector<std::string>& names, const std::vector<node_ptr
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (!trees[i]) continue;
         to.in_file(names[i]);
-        out.files.push_back(read_route_tree(names[i], *trees[i], paths[i], out.names, to, secrets));
+        out.files.push_back(read_route_tree(names[i], *trees[i], paths[i], out.names, to, secrets, editions[i]));
     }
     refuse_repeated_names(out.files, to);
     return out;
@@ -84,18 +87,18 @@ route_set read_route_set(const std::vector<std::string>& names, const environmen
     const std::vector<std::string> files = list_route_files(names, to);
     std::vector<node_ptr> roots;
     for (const std::string& file : files) roots.push_back(read_document_file(file, to));
-    return read(files, roots, from, to, secrets);
+    return read(files, roots, from, to, secrets, 1);
 }
 
 route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from, findings& to,
-                           std::vector<std::string>& secrets) {
+                           std::vector<std::string>& secrets, int default_edition) {
     std::vector<std::string> names;
     std::vector<node_ptr> roots;
     for (const auto& [name, text] : texts) {
         names.push_back(name);
         roots.push_back(read_document(name, text, to));
     }
-    return read(names, roots, from, to, secrets);
+    return read(names, roots, from, to, secrets, default_edition);
 }
 
 }  // namespace mqb::config

@@ -27,6 +27,6 @@ struct route_set {
                                        std::vector<std::string>& secrets);
 // The same of texts: file name, text.
 [[nodiscard]] route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from,
-                                         findings& to, std::vector<std::string>& secrets);
+                                         findings& to, std::vector<std::string>& secrets, int default_edition = 1);
 
 }  // namespace mqb::config

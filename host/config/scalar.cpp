@@ -63,8 +63,9 @@ std::optional<std::uint64_t> read_size(std::string_view text) noexcept {
         std::string_view name;
         std::uint64_t bytes;
     };
-    constexpr factor factors[] = {{"", 1},       {"k", 1'000},      {"M", 1'000'000}, {"G", 1'000'000'000},
-                                  {"KiB", 1024}, {"MiB", 1u << 20}, {"GiB", 1u << 30}};
+    constexpr factor factors[] = {{"", 1},           {"k", 1'000},     {"M", 1'000'000},  {"G", 1'000'000'000},  {"B", 1},
+                                  {"kB", 1'000},     {"KB", 1'000},    {"MB", 1'000'000}, {"GB", 1'000'000'000}, {"KiB", 1024},
+                                  {"MiB", 1u << 20}, {"GiB", 1u << 30}};
     for (const factor& f : factors) {
         std::uint64_t bytes = 0;
         if (unit == f.name && !__builtin_mul_overflow(number, f.bytes, &bytes)) return bytes;

@@ -13,7 +13,7 @@ namespace mqb::config {
 // -?(0|[1-9][0-9]*)
 [[nodiscard]] bool is_json_integer(std::string_view text) noexcept;
 [[nodiscard]] std::optional<bool> read_bool(std::string_view text) noexcept;
-// A number of bytes, with k, M, G (1000) or KiB, MiB, GiB (1024).
+// A number of bytes, with k, M, G, kB, MB, GB (1000) or KiB, MiB, GiB (1024).
 [[nodiscard]] std::optional<std::uint64_t> read_size(std::string_view text) noexcept;
 // With quotes and escapes.
 [[nodiscard]] std::string json_string(std::string_view text);

@@ -1,5 +1,6 @@
 #include "host/config/schema.hpp"
 
+#include "host/config/editions/surface.hpp"
 #include "host/config/scalar.hpp"
 
 #include <boost/json/parse.hpp>
@@ -218,6 +219,7 @@ schema read(const json::value& from) {
     if (const json::value* length = object.if_contains("minLength")) to.shortest = length->to_number<std::size_t>();
     if (const json::value* items = object.if_contains("items")) to.items = std::make_shared<const schema>(read(*items));
     to.is_deprecated = is_set(object, "deprecated");
+    to.appearance = read_surface(object, to);
     return to;
 }
 

@@ -22,6 +22,7 @@ namespace mqb::config {
 enum json_type : std::uint32_t { is_null = 1, is_bool = 2, is_integer = 4, is_number = 8, is_string = 16, is_array = 32, is_object = 64 };
 
 struct property;
+struct surface;
 
 // When an option that is set deserves a warning. All conditions that are present must hold.
 struct warning_rule {
@@ -103,7 +104,8 @@ struct schema {
     std::string default_table = {};             // of a store; empty: one for each route and purpose
     std::string why_durable = {};               // of a store: the error if it is in memory; empty: it may be
     std::shared_ptr<const format_rules> formats = {};
-    bool names_format = false;  // takes the name of a format plugin besides its choices
+    bool names_format = false;                       // takes the name of a format plugin besides its choices
+    std::shared_ptr<const surface> appearance = {};  // common names and x-mqb-surface; null: none
 
     [[nodiscard]] bool takes(std::uint32_t type) const noexcept { return types == 0 || (types & type) != 0; }
     // A list of [name, value] pairs, which a route file may also write as a map.

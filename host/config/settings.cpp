@@ -9,7 +9,8 @@ namespace mqb::config {
 
 namespace {
 
-constexpr std::array used{"plugins", "state_dir", "log", "log_level", "logger", "endpoints", "env_vars", "envVars", "shutdown_timeout_ms"};
+constexpr std::array used{"plugins",   "state_dir", "log",     "log_level",           "logger",
+                          "endpoints", "env_vars",  "envVars", "shutdown_timeout_ms", "shutdown_timeout"};
 // Keys of the peer's own program: its files load here, and these have no meaning here.
 constexpr std::array unused{"history", "default_tab", "config_security", "extract_secrets", "ui_addr"};
 constexpr std::array services{"admin", "metrics_addr", "coordinator"};
@@ -92,11 +93,17 @@ bool is_setting(std::string_view key) {
 std::vector<std::string> setting_names() {
     std::vector<std::string> out{used.begin(), used.end()};
     out.insert(out.end(), services.begin(), services.end());
-    out.insert(out.end(), {"routes", "input", "output"});
+    out.insert(out.end(), {"edition", "routes", "input", "output"});
     return out;
 }
 
 std::vector<std::string> ignored_setting_names() { return {unused.begin(), unused.end()}; }
+
+std::string why_not_in_edition_2(std::string_view key) {
+    if (key == "log_level") return R"(is replaced in edition 2; write "log: {level: …}")";
+    if (key == "logger") return R"(is replaced in edition 2; write "log: {format: …}")";
+    return is_one_of(key, unused) ? "has no effect, and edition 2 does not accept it; remove it" : "";
+}
 
 void read_setting(const entry& from, const std::string& path, settings& into, findings& to) {
     const std::string& key = from.key;

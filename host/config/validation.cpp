@@ -2,6 +2,7 @@
 
 #include "core/templates/template_code.hpp"
 #include "core/templates/text_template.hpp"
+#include "host/config/editions/vocabulary.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
@@ -47,7 +48,8 @@ std::string step(const std::string& pointer, std::string_view key) {
 
 // `given`: as it is written; `key`: its first name.
 place inside(const place& where, const schema& around, const entry& given, std::string_view key) {
-    return {given.at, joined(where.path, given.key), where.side, where.is_secret || around.is_secret, step(where.pointer, key)};
+    return {given.at,     joined(where.path, given.name()), where.side, where.is_secret || around.is_secret, step(where.pointer, key),
+            where.edition};
 }
 
 void collect_scalars(const node& value, std::vector<std::string>& into) {
@@ -134,6 +136,16 @@ std::string foreign_key_hint(std::string_view key, const schema& against) {
     for (const property& p : against.properties)
         if (p.what.is_pair_list()) lists.push_back(p.name);
     return lists.empty() || key.find('.') == key.npos ? "" : " (client properties go in " + listed(lists) + ')';
+}
+
+// At most five names: first those that contain the key or are part of it.
+std::string candidates(std::string_view key, std::vector<std::string> names) {
+    constexpr std::size_t most = 5;
+    if (names.size() <= most) return listed(names);
+    std::ranges::stable_partition(names,
+                                  [&](const std::string& name) { return name.find(key) != name.npos || key.find(name) != key.npos; });
+    names.resize(most);
+    return "an option such as " + listed(names);
 }
 
 }  // namespace
@@ -238,7 +250,8 @@ std::string validation::object(const node& value, const schema& against, const p
         } else if (const entry* given = pick(value, p, where)) {
             append(out, member(p.name, check(*given->value, p.what, inside(where, against, *given, p.name))));
         } else if (p.is_required) {
-            to_.error(where.at, joined(where.path, p.name), "missing");
+            to_.error(where.at, joined(where.path, where.edition == 1 ? p.name : with_common_names(p.name, against, where.side)),
+                      "missing");
         } else if (p.what.standard && !p.what.is_default_implied && (p.what.sides & where.side) != 0 && !p.what.is_endpoint) {
             append(out, member(p.name, *p.what.standard));
         }
@@ -256,12 +269,13 @@ std::string validation::object(const node& value, const schema& against, const p
 }
 
 void validation::unknown_key(const entry& given, const schema& against, const place& where) {
-    const std::vector<std::string> names = against.names();
+    const std::vector<std::string> names = preferred_names(against, where.side);
     std::string text = "unknown key" + equivalent_key_hint(given.key, names);
     if (!text.ends_with(')')) text += did_you_mean(given.key, names);
+    if (!text.ends_with(')')) text += did_you_mean(given.key, against.names());
     if (!text.ends_with(')')) text += foreign_key_hint(given.key, against);
-    if (!text.ends_with(')')) text += names.empty() ? "; no keys are allowed here" : "; expected " + listed(names);
-    to_.error(given.at, joined(where.path, given.key), std::move(text));
+    if (!text.ends_with(')')) text += names.empty() ? "; no keys are allowed here" : "; expected " + candidates(given.key, names);
+    to_.error(given.at, joined(where.path, given.name()), std::move(text));
 }
 
 std::string validation::array(const node& value, const schema& against, const place& where) {

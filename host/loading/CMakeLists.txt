@@ -41,6 +41,7 @@ add_library(mqb_loading STATIC
     sha256.cpp
     sidecar.cpp
     signal_guard.cpp
+    surface_table.cpp
     template_fields.cpp
     thread_entry.cpp
     trust.cpp

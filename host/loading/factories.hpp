@@ -39,7 +39,7 @@ class plugin_endpoint_factory final : public core::endpoint_factory, public plug
 public:
     using plugin_factory::plugin_factory;
     [[nodiscard]] std::uint32_t sides() const noexcept override { return what_.factory->what.sides; }
-    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema; }
+    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema_for_route_files(); }
     [[nodiscard]] core::result<core::promises> promise(std::string_view config, core::side which) const override;
     boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> make_consumer(core::instance_context context,
                                                                                         std::string config) override;
@@ -51,7 +51,7 @@ class plugin_middleware_factory final : public core::middleware_factory, public 
 public:
     using plugin_factory::plugin_factory;
     [[nodiscard]] std::uint32_t sides() const noexcept override { return what_.factory->what.sides; }
-    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema; }
+    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema_for_route_files(); }
     [[nodiscard]] core::result<core::promises> promise(std::string_view config, core::side which, core::promises inner) const override;
     boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> wrap(core::instance_context context, std::string config,
                                                                                core::consumer& inner) override;
@@ -62,7 +62,7 @@ public:
 class plugin_handler_factory final : public core::handler_factory, public plugin_factory {
 public:
     using plugin_factory::plugin_factory;
-    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema; }
+    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema_for_route_files(); }
     [[nodiscard]] core::result<core::promises> promise(std::string_view config) const override { return ask(config, 0, {}); }
     boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make(core::instance_context context,
                                                                                 std::string config) override;
@@ -71,7 +71,7 @@ public:
 class plugin_store_factory final : public core::store_factory, public plugin_factory {
 public:
     using plugin_factory::plugin_factory;
-    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema; }
+    [[nodiscard]] std::string_view schema() const noexcept override { return what_.factory->schema_for_route_files(); }
     [[nodiscard]] core::result<void> check(std::string_view config) const override;
     boost::asio::awaitable<core::result<std::unique_ptr<core::store>>> make(core::instance_context context, std::string config) override;
 };

@@ -9,6 +9,7 @@
 #include "host/loading/enter.hpp"
 #include "host/loading/library_ranges.hpp"
 #include "host/loading/load_error.hpp"
+#include "host/loading/surface_table.hpp"
 
 #include <boost/dll/shared_library.hpp>
 
@@ -124,6 +125,8 @@ core::result<std::shared_ptr<const library>> library::adopt(const mqb_plugin* pl
     made->about_ = std::move(checked->about);
     made->factories_ = std::move(checked->factories);
     made->table_ = checked->table;
+    const core::result<void> merged = add_surfaces(static_cast<const char*>(made->table(surface_table_id)), made->factories_);
+    if (!merged) return fault(file, merged.error().text);
     return std::shared_ptr<const library>{std::move(made)};
 }
 

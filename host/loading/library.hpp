@@ -22,8 +22,11 @@ namespace mqb::loading {
 // A factory whose table has been checked and null-filled.
 struct checked_factory {
     offer what;
-    std::string_view schema;  // in the library
-    mqb_factory table{};      // shorter ones are filled up with zeros; create is never null
+    std::string_view schema;                                  // in the library
+    mqb_factory table{};                                      // shorter ones are filled up with zeros; create is never null
+    std::shared_ptr<const std::string> extended_schema = {};  // with the plugin's surface, if it has one
+
+    [[nodiscard]] std::string_view schema_for_route_files() const noexcept { return extended_schema ? *extended_schema : schema; }
 };
 
 // Immutable; any thread. Lives as long as the process.

@@ -3,6 +3,7 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 using namespace mqb::amqp;
@@ -10,4 +11,4 @@ using namespace mqb::amqp;
 MQB_PLUGIN("amqp", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"amqp", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"amqps", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"rabbitmq", config, consumer, publisher>,
-           mqb::sdk::offer_endpoint<"rabbitmqs", config, consumer, publisher>);
+           mqb::sdk::offer_endpoint<"rabbitmqs", config, consumer, publisher>, mqb::sdk::offer_surface);

@@ -8,7 +8,7 @@ find_package(OpenSSL REQUIRED)
 mqb_add_room(sdk/lib/http_client)
 add_subdirectory(message)
 
-mqb_add_plugin(amqp1 LIBS mqb_amqp1_message mqb::http_client ${proton_LINK_LIBRARIES} OpenSSL::SSL
+mqb_add_plugin(amqp1 SURFACE surface.json LIBS mqb_amqp1_message mqb::http_client ${proton_LINK_LIBRARIES} OpenSSL::SSL
     SOURCES artemis_addresses.cpp client.cpp config.cpp consumer.cpp plugin.cpp publisher.cpp rabbitmq.cpp replier.cpp sender_pool.cpp source.cpp
     azure/authorizer.cpp azure/connection_string.cpp azure/lock_keeper.cpp azure/token_provider.cpp
     transport/connection.cpp transport/link.cpp transport/management_node.cpp transport/receiver.cpp transport/sender.cpp

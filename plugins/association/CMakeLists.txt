@@ -1,5 +1,5 @@
 # association: requests and replies between two brokers, with a connection index in a store, and the MessageQ to IBM MQ mapping.
-mqb_add_plugin(association SOURCES
+mqb_add_plugin(association SURFACE surface.json SOURCES
     connection_index.cpp control.cpp operations.cpp plugin.cpp replies.cpp requests.cpp standard_mapping.cpp qmb/mapping.cpp)
 
 add_library(qmb_import STATIC qmb/import/association_file.cpp qmb/import/c_header.cpp qmb/import/header_numbers.cpp

@@ -5,5 +5,5 @@ find_package(pugixml QUIET)
 mqb_plugin_needs(aws pugixml_FOUND "pugixml (Debian: libpugixml-dev)")
 mqb_add_room(sdk/lib/aws)
 
-mqb_add_plugin(aws LIBS mqb::aws Boost::json SOURCES
+mqb_add_plugin(aws SURFACE surface.json LIBS mqb::aws Boost::json SOURCES
     config.cpp consumer.cpp entry.cpp parameters.cpp plugin.cpp publisher.cpp sns.cpp sqs.cpp)

@@ -14,7 +14,7 @@ target_include_directories(clickhouse_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}"
 target_link_libraries(clickhouse_parts PUBLIC mqb::conversion)
 set_target_properties(clickhouse_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(clickhouse LIBS clickhouse_parts mqb::http_sink mqb::support OpenSSL::Crypto
+mqb_add_plugin(clickhouse SURFACE surface.json LIBS clickhouse_parts mqb::http_sink mqb::support OpenSSL::Crypto
     SOURCES config.cpp plugin.cpp query_client.cpp responses.cpp input/consumer.cpp input/table_queries.cpp input/table_reader.cpp
     output/insert_batch.cpp output/publisher.cpp output/row_encoder.cpp output/sink.cpp)
 

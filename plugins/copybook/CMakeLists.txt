@@ -8,7 +8,7 @@ add_library(copybook_parts OBJECT
 target_link_libraries(copybook_parts PUBLIC mqb::code_page mqb::conversion)
 set_target_properties(copybook_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(copybook SOURCES config.cpp plugin.cpp LIBS copybook_parts CONFORMANCE conformance.json)
+mqb_add_plugin(copybook SURFACE surface.json SOURCES config.cpp plugin.cpp LIBS copybook_parts CONFORMANCE conformance.json)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(copybook RUNS 10000 LIBS copybook_parts)

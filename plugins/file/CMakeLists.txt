@@ -16,7 +16,7 @@ target_link_libraries(file_parts PUBLIC mqb::formats Boost::json ZLIB::ZLIB)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(file SOURCES plugin.cpp LIBS file_parts CONFORMANCE testing/conformance.json)
+mqb_add_plugin(file SURFACE surface.json SOURCES plugin.cpp LIBS file_parts CONFORMANCE testing/conformance.json)
 if(COMMAND mqb_add_test)
     # Hundreds of real files, under sanitizers, beside other tests.
     mqb_add_test(file_test LABEL unit LIBS file_parts TIMEOUT 400 SOURCES plugin.cpp

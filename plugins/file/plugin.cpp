@@ -5,6 +5,7 @@
 #include "whole/output.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 namespace mqb::file {
@@ -38,4 +39,4 @@ struct offer_by_format {
 }  // namespace
 }  // namespace mqb::file
 
-MQB_PLUGIN("file", MQB_SDK_VERSION, "Apache-2.0", mqb::file::offer_by_format);
+MQB_PLUGIN("file", MQB_SDK_VERSION, "Apache-2.0", mqb::file::offer_by_format, mqb::sdk::offer_surface);

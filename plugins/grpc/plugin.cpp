@@ -3,6 +3,7 @@
 #include "dynamic/endpoints.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 namespace mqb::grpc {
@@ -59,4 +60,5 @@ private:
 
 MQB_PLUGIN("grpc", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::offer_endpoint<"grpc", mqb::grpc::config, mqb::grpc::grpc_consumer, mqb::grpc::grpc_publisher>,
-           mqb::sdk::offer_endpoint<"grpcs", mqb::grpc::config, mqb::grpc::grpc_consumer, mqb::grpc::grpc_publisher>);
+           mqb::sdk::offer_endpoint<"grpcs", mqb::grpc::config, mqb::grpc::grpc_consumer, mqb::grpc::grpc_publisher>,
+           mqb::sdk::offer_surface);

@@ -4,6 +4,7 @@
 #include "server/request_source.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 namespace mqb::http {
@@ -33,4 +34,4 @@ private:
 namespace http = mqb::http;
 
 MQB_PLUGIN("http", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"http", http::config, http::consumer, http::publisher>,
-           mqb::sdk::offer_endpoint<"https", http::config, http::consumer, http::publisher>);
+           mqb::sdk::offer_endpoint<"https", http::config, http::consumer, http::publisher>, mqb::sdk::offer_surface);

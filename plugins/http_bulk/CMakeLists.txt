@@ -16,7 +16,7 @@ target_include_directories(mqb_http_bulk_results PUBLIC .)
 target_link_libraries(mqb_http_bulk_results PUBLIC mqb::changes mqb::json)
 set_target_properties(mqb_http_bulk_results PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(http_bulk LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink mqb::json
+mqb_add_plugin(http_bulk SURFACE surface.json LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink mqb::json
     SOURCES config.cpp late_writes.cpp list_batch.cpp plugin.cpp request_settings.cpp
     elasticsearch/bulk_request.cpp elasticsearch/config.cpp elasticsearch/journal.cpp elasticsearch/mapping_check.cpp
     elasticsearch/sink.cpp elasticsearch/write_mapper.cpp

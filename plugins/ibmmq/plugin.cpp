@@ -5,6 +5,7 @@
 
 #include <mqb/needs.h>
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 using namespace mqb::ibmmq;
@@ -13,4 +14,5 @@ constexpr mqb_needs needs{sizeof needs, 0, library::missing};
 
 MQB_PLUGIN("ibmmq", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"ibmmq", config, consumer, publisher>,
            mqb::sdk::offer_endpoint<"ibm_mq", config, consumer, publisher>,
-           mqb::sdk::offer_endpoint<"ibmmq_rpc", rpc::config, mqb::sdk::none, rpc::server>, mqb::sdk::offer_table<MQB_NEEDS_ID, needs>);
+           mqb::sdk::offer_endpoint<"ibmmq_rpc", rpc::config, mqb::sdk::none, rpc::server>, mqb::sdk::offer_table<MQB_NEEDS_ID, needs>,
+           mqb::sdk::offer_surface);

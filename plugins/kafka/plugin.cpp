@@ -3,8 +3,9 @@
 #include "publisher.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 using namespace mqb::kafka;
 
-MQB_PLUGIN("kafka", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>);
+MQB_PLUGIN("kafka", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>, mqb::sdk::offer_surface);

@@ -5,7 +5,7 @@ add_library(line_protocol_parts STATIC config.cpp decoder.cpp encoder.cpp line_r
 target_link_libraries(line_protocol_parts PUBLIC mqb::conversion)
 set_target_properties(line_protocol_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(line_protocol SOURCES plugin.cpp LIBS line_protocol_parts CONFORMANCE conformance.json)
+mqb_add_plugin(line_protocol SURFACE surface.json SOURCES plugin.cpp LIBS line_protocol_parts CONFORMANCE conformance.json)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(line_protocol RUNS 30000 LIBS line_protocol_parts)

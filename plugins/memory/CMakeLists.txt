@@ -16,7 +16,7 @@ target_include_directories(memory_parts SYSTEM PUBLIC "${msgpack_include}")
 target_compile_definitions(memory_parts PUBLIC MSGPACK_NO_BOOST)
 set_target_properties(memory_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(memory SOURCES plugin.cpp LIBS memory_parts CONFORMANCE conformance.json)
+mqb_add_plugin(memory SURFACE surface.json SOURCES plugin.cpp LIBS memory_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
     mqb_add_test(memory_unit LABEL unit LIBS memory_parts SOURCES config_test.cpp channel/broadcast_test.cpp channel/channel_test.cpp channel/request_test.cpp ipc/frame_reader_test.cpp ipc/outbox_test.cpp ipc/socket_place_test.cpp stream/stream_test.cpp)
 endif()

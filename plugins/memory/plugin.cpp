@@ -7,6 +7,7 @@
 #include "stream/endpoints.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -19,4 +20,4 @@ MQB_PLUGIN(
     "memory", MQB_SDK_VERSION, "Apache-2.0",
     mqb::sdk::with_traits<mqb::sdk::offer_endpoint<"memory", config, consumer, publisher>, channel_traits>,
     mqb::sdk::with_traits<mqb::sdk::offer_endpoint<"stream_buffer", stream_config, stream_consumer, stream_publisher>, channel_traits>,
-    mqb::sdk::with_traits<mqb::sdk::offer_store<"memory", store_config, store>, R"({"in_memory":true})">);
+    mqb::sdk::with_traits<mqb::sdk::offer_store<"memory", store_config, store>, R"({"in_memory":true})">, mqb::sdk::offer_surface);

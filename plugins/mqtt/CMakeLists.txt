@@ -8,5 +8,5 @@ find_package(PkgConfig QUIET)
 pkg_check_modules(mqtt_client QUIET IMPORTED_TARGET libmosquitto>=2.0 openssl)
 mqb_plugin_needs(mqtt mqtt_client_FOUND "libmosquitto 2.0 or later and OpenSSL (Debian: libmosquitto-dev, libssl-dev)")
 
-mqb_add_plugin(mqtt LIBS PkgConfig::mqtt_client
+mqb_add_plugin(mqtt SURFACE surface.json LIBS PkgConfig::mqtt_client
     SOURCES client_id.cpp config.cpp consumer.cpp envelope.cpp message.cpp plugin.cpp publisher.cpp session.cpp)

@@ -11,6 +11,6 @@ if(NOT TARGET mqb::support)
     mqb_add_room(sdk/lib/support)
 endif()
 
-mqb_add_plugin(nats LIBS mqb::support PkgConfig::nats_client
+mqb_add_plugin(nats SURFACE surface.json LIBS mqb::support PkgConfig::nats_client
     SOURCES config.cpp connection.cpp connector.cpp consumer.cpp delivery_stamper.cpp gap_monitor.cpp jetstream.cpp message.cpp pending_recovery.cpp
     plugin.cpp publisher.cpp receiver_check.cpp socket_driver.cpp stream_lookup.cpp trust_store.cpp)

@@ -7,7 +7,7 @@ find_package(ZLIB REQUIRED)
 mqb_add_room(sdk/lib/aws)
 mqb_add_room(sdk/lib/formats)
 
-mqb_add_plugin(object_store LIBS mqb::formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
+mqb_add_plugin(object_store SURFACE surface.json LIBS mqb::formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
     azure/account.cpp azure/container.cpp azure/service.cpp azure/token_client.cpp key_pattern.cpp location.cpp selection.cpp
     bucket.cpp config.cpp consumer.cpp local_bucket.cpp object_feed.cpp object_writer.cpp plugin.cpp progress.cpp
     publisher.cpp s3_bucket.cpp saved_position.cpp written_ranges.cpp

@@ -3,6 +3,7 @@
 #include "tracer.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -110,4 +111,5 @@ private:
 using namespace mqb::otel;
 
 MQB_PLUGIN("otel", MQB_SDK_VERSION, "Apache-2.0",
-           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"otel", config, consumer, publisher>, R"({"keeps_payload":true})">);
+           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"otel", config, consumer, publisher>, R"({"keeps_payload":true})">,
+           mqb::sdk::offer_surface);

@@ -4,7 +4,7 @@ target_link_libraries(pack_parts PUBLIC mqb::payload)
 target_include_directories(pack_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 set_target_properties(pack_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(pack SOURCES plugin.cpp LIBS pack_parts CONFORMANCE conformance.json)
+mqb_add_plugin(pack SURFACE surface.json SOURCES plugin.cpp LIBS pack_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
     mqb_add_test(pack_unit LABEL unit TIMEOUT 120 LIBS pack_parts DEFINITIONS MQB_PACK_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md"
         SOURCES config_test.cpp consumer_test.cpp publisher_test.cpp reader_test.cpp)

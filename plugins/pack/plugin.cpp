@@ -5,6 +5,7 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -14,4 +15,4 @@ namespace sdk = mqb::sdk;
 MQB_PLUGIN(
     "pack", MQB_SDK_VERSION, "Apache-2.0", sdk::offer_middleware<"pack", pack_config, sdk::none, publisher>,
     sdk::with_traits<sdk::offer_middleware<"unpack", unpack_config, consumer, sdk::none>, R"({"splits":true,"writes_metadata":true})">,
-    mqb::sdk::offer_table<"mqb.support.unpack", mqb::payload::keeps_stamps>);
+    mqb::sdk::offer_table<"mqb.support.unpack", mqb::payload::keeps_stamps>, mqb::sdk::offer_surface);

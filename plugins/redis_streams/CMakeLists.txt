@@ -6,6 +6,6 @@ find_package(OpenSSL REQUIRED)
 mqb_add_room(sdk/lib/support)
 
 # Of sdk/lib/net only the client socket and the TLS contexts are needed, which do not depend on Boost.
-mqb_add_plugin(redis_streams LIBS mqb::support PkgConfig::hiredis OpenSSL::SSL
+mqb_add_plugin(redis_streams SURFACE surface.json LIBS mqb::support PkgConfig::hiredis OpenSSL::SSL
     SOURCES config.cpp connection.cpp consumer.cpp entry_stamper.cpp gap_monitor.cpp plain_keys.cpp plugin.cpp publisher.cpp socket.cpp
         store.cpp ../../sdk/lib/net/client_socket.cpp ../../sdk/lib/net/tls.cpp)

@@ -4,6 +4,7 @@
 #include "store.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 using namespace mqb::redis_streams;
@@ -15,4 +16,4 @@ using key_store = mqb::sdk::offer_store<Name, store_config, store>;
 
 MQB_PLUGIN("redis_streams", MQB_SDK_VERSION, "Apache-2.0", stream_endpoint<"redis_streams">, stream_endpoint<"redis">,
            stream_endpoint<"rediss">, stream_endpoint<"valkey">, stream_endpoint<"valkeys">, key_store<"redis">, key_store<"rediss">,
-           key_store<"valkey">, key_store<"valkeys">);
+           key_store<"valkey">, key_store<"valkeys">, mqb::sdk::offer_surface);

@@ -20,7 +20,7 @@ target_include_directories(schema_codecs PUBLIC .)
 target_link_libraries(schema_codecs PUBLIC avro_parts PRIVATE json_schema_parts mqb::protobuf_json)
 set_target_properties(schema_codecs PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(schema_registry LIBS schema_codecs mqb::http_client mqb::payload
+mqb_add_plugin(schema_registry SURFACE surface.json LIBS schema_codecs mqb::http_client mqb::payload
     SOURCES config.cpp middleware.cpp plugin.cpp registry_client.cpp schema_cache.cpp)
 if(COMMAND mqb_add_test)
     mqb_add_test(schema_registry_unit LABEL unit LIBS schema_codecs mqb::protobuf_json SOURCES codec_test.cpp)

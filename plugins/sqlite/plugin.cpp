@@ -4,6 +4,7 @@
 
 #include <mqb/sdk/blocking_store.hpp>
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 namespace mqb::sqlite {
@@ -38,4 +39,4 @@ using namespace mqb::sqlite;
 
 MQB_PLUGIN("sqlite", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_store<"embedded", config, store<true>>,
            mqb::sdk::offer_store<"sled", config, store<true>>, mqb::sdk::offer_store<"sqlite", config, store<false>>,
-           mqb::sdk::offer_endpoint<"sled", queue_config, queue_consumer, queue_publisher>);
+           mqb::sdk::offer_endpoint<"sled", queue_config, queue_consumer, queue_publisher>, mqb::sdk::offer_surface);

@@ -46,7 +46,7 @@ mqb_sqlx_library(input DIRECTORIES input USES events)
 mqb_sqlx_library(postgres_capture DIRECTORIES capture USES events)
 mqb_sqlx_library(mysql_capture DIRECTORIES binlog mysql USES events LIBS ZLIB::ZLIB ${MQB_zstd_LIBRARY})
 
-mqb_add_plugin(sqlx SOURCES consumer.cpp endpoint_config.cpp plugin.cpp store.cpp
+mqb_add_plugin(sqlx SURFACE surface.json SOURCES consumer.cpp endpoint_config.cpp plugin.cpp store.cpp
     LIBS sqlx_input sqlx_output sqlx_postgres_capture sqlx_mysql_capture)
 
 mqb_add_test(sqlx_unit SINGLE_THREADED LABEL unit LIBS sqlx_output sqlx_postgres_capture sqlx_mysql_capture

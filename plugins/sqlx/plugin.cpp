@@ -4,6 +4,7 @@
 #include "store.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 using namespace mqb::sqlx;
@@ -19,4 +20,4 @@ using mysql_capture_endpoint = mqb::sdk::offer_endpoint<"mysql_cdc", mysql::capt
 MQB_PLUGIN("sqlx", MQB_SDK_VERSION, "Apache-2.0", table_endpoint<"sqlx">, table_endpoint<"postgres">, table_endpoint<"postgresql">,
            table_endpoint<"mysql">, table_endpoint<"mariadb">, table_endpoint<"sqlite">, capture_endpoint<"postgres_cdc">,
            capture_endpoint<"pgcdc">, mysql_capture_endpoint, table_store<"postgres">, table_store<"postgresql">, table_store<"mysql">,
-           table_store<"mariadb">);
+           table_store<"mariadb">, mqb::sdk::offer_surface);

@@ -1,5 +1,5 @@
 # timer: an input that creates a message at an interval or on a cron schedule.
-mqb_add_plugin(timer SOURCES consumer.cpp cron.cpp plugin.cpp saved_time.cpp schedule.cpp
+mqb_add_plugin(timer SURFACE surface.json SOURCES consumer.cpp cron.cpp plugin.cpp saved_time.cpp schedule.cpp
     LIBS mqb::support CONFORMANCE conformance.json)
 
 if(COMMAND mqb_add_fuzz)

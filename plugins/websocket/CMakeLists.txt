@@ -3,4 +3,4 @@ find_package(boost_url ${Boost_VERSION} CONFIG QUIET)
 mqb_plugin_needs(websocket boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-dev)")
 mqb_add_room(sdk/lib/net)
 
-mqb_add_plugin(websocket LIBS mqb::net SOURCES channel.cpp config.cpp consumer.cpp hub.cpp plugin.cpp publisher.cpp)
+mqb_add_plugin(websocket SURFACE surface.json LIBS mqb::net SOURCES channel.cpp config.cpp consumer.cpp hub.cpp plugin.cpp publisher.cpp)

@@ -2,6 +2,7 @@
 #include "consumer.hpp"
 
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -19,4 +20,5 @@ constexpr mqb::sdk::fixed_text step_traits =
     R"({"holds_windows":true,"in_memory":{"if":{"in_memory":true}},"replay_options":{"on_drain":"keep"}})";
 
 MQB_PLUGIN("window", MQB_SDK_VERSION, "Apache-2.0",
-           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>, step_traits>);
+           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"window", mqb::windowing::config, mqb::windowing::consumer>, step_traits>,
+           mqb::sdk::offer_surface);

@@ -9,7 +9,7 @@ add_library(xml_parts STATIC converters.cpp encoding.cpp parser.cpp)
 target_link_libraries(xml_parts PUBLIC mqb::conversion mqb::xml)
 set_target_properties(xml_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
-mqb_add_plugin(xml SOURCES plugin.cpp LIBS xml_parts CONFORMANCE conformance.json)
+mqb_add_plugin(xml SURFACE surface.json SOURCES plugin.cpp LIBS xml_parts CONFORMANCE conformance.json)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(xml RUNS 30000 LIBS xml_parts)

@@ -4,8 +4,9 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/version.hpp>
 
 MQB_PLUGIN("xml", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::offer_middleware<"xml", mqb::xml::config, mqb::conversion::consumer, mqb::conversion::publisher>,
-           mqb::sdk::offer_table<"mqb.support.xml", mqb::payload::keeps_stamps>);
+           mqb::sdk::offer_table<"mqb.support.xml", mqb::payload::keeps_stamps>, mqb::sdk::offer_surface);

@@ -8,5 +8,5 @@ find_package(PkgConfig QUIET)
 pkg_check_modules(zeromq_client QUIET IMPORTED_TARGET libzmq)
 mqb_plugin_needs(zeromq zeromq_client_FOUND "libzmq (Debian: libzmq3-dev)")
 
-mqb_add_plugin(zeromq LIBS PkgConfig::zeromq_client
+mqb_add_plugin(zeromq SURFACE surface.json LIBS PkgConfig::zeromq_client
     SOURCES config.cpp connection.cpp consumer.cpp framing.cpp plugin.cpp publisher.cpp socket.cpp)

@@ -46,7 +46,8 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     config::environment variables = instead.variables;
     variables.merge(config::process_environment());
     config::read_dotenv_file(".env", variables, out.found);
-    const config::route_set set = config::read_route_set(names, variables, out.found, out.secrets);
+    const config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets)
+                                                        : config::read_route_texts(options.texts, variables, out.found, out.secrets);
     refuse_no_routes(set, out.found);
     out.set = set.all_settings();
     plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());
@@ -65,7 +66,7 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     for (const auto& [name, value] : variables)
         if (std::ranges::count(peer_variables, name) != 0)
             out.warnings.push_back("the variable " + name + " is a setting of mq-bridge and has no effect here");
-    out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    out.routes = config::plan_routes(set, out.types, out.found, out.secrets, options.upgrade);
     for (config::planned_route& route : out.routes) {
         if (!route.isolated) continue;
         route.isolated->plugin_dirs = plugins.dirs;

@@ -32,6 +32,8 @@ struct load_options {
     std::string metrics_addr;                    // from the command line
     const config::known_types* known = nullptr;  // factories to reuse
     config::findings earlier = {};               // reported first; after an error, the route files are not read
+    config::upgrade_notes* upgrade = nullptr;
+    std::vector<std::pair<std::string, std::string>> texts = {};  // by file name; read in place of the files
 };
 [[nodiscard]] loaded_routes load_routes_with(const std::vector<std::string>& files, plugin_options plugins, const load_options& options,
                                              const stand_ins& instead = {});

@@ -1,5 +1,7 @@
 #include "host/cli/services/load_services.hpp"
 
+#include "host/config/editions/name_translator.hpp"
+
 #include <fmt/format.h>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -98,8 +100,8 @@ private:
         const auto schema = config::read_schema({into.table->schema.data, into.table->schema.size});
         if (!schema) return fail(schema.error().text);
         const std::size_t errors = found_.error_count();
-        std::string json =
-            options.what == config::shape::null ? checks_.defaults(**schema, where) : checks_.check(options, **schema, where);
+        const config::node_ptr own = config::name_translator{found_}.translate(std::make_shared<config::node>(options), **schema, where);
+        std::string json = options.what == config::shape::null ? checks_.defaults(**schema, where) : checks_.check(*own, **schema, where);
         const std::string secret_files = checks_.take_secret_files();
         if (found_.error_count() != errors) return false;
         const bool rereads_secrets = (*schema)->rereads_secrets && !secret_files.empty();

@@ -1,0 +1,195 @@
+#include "host/config/editions/resolver.hpp"
+
+#include "host/config/editions/name_translator.hpp"
+#include "host/config/editions/option_tree.hpp"
+#include "host/config/editions/rule_runner.hpp"
+#include "host/config/schema_validator.hpp"
+
+#include <algorithm>
+
+namespace mqb::config {
+
+namespace {
+
+// The planner reports a route that is larger.
+constexpr std::size_t max_surveyed_endpoints = 10'000;
+constexpr std::size_t max_surveyed_depth = 64;
+
+constexpr std::string_view source_key_prefix = "mqb.src.";
+
+bool mentions_source(const node_ptr& value) {
+    if (!value) return false;
+    const auto has_prefix = [](const std::string& text) { return text.find(source_key_prefix) != std::string::npos; };
+    return has_prefix(value->text) || std::ranges::any_of(value->items, mentions_source) ||
+           std::ranges::any_of(value->entries,
+                               [&](const entry& member) { return has_prefix(member.key) || mentions_source(member.value); });
+}
+
+template <class Texts>
+boost::json::array json_list(const Texts& texts) {
+    boost::json::array list;
+    for (const std::string& text : texts) list.emplace_back(text);
+    return list;
+}
+
+bool has_rules(const schema& options) { return options.appearance && options.appearance->is_declared; }
+
+// `order_by` and exactly once bring their own order.
+bool leaves_order_open(const route_shape& route) {
+    const core::route_definition& definition = route.definition;
+    return !route.options.has_ordered && !definition.keep_order && !definition.order_by && !definition.requires_exactly_once;
+}
+
+}  // namespace
+
+core::result<std::shared_ptr<const schema>> resolver::schema_of(std::string_view text) {
+    auto known = schemas_.find(text);
+    if (known == schemas_.end()) known = schemas_.emplace(text, read_schema(text)).first;
+    return known->second;
+}
+
+void resolver::start_route(const route_shape* route) {
+    route_ = route;
+    facts_ = {};
+    surveyed_ = 0;
+    nested_inputs_ = 0;
+    positions_.clear();
+    if (!route || wanted_) return;
+    facts_.reads_source = route->options.limits.order_by.find(source_key_prefix) != std::string::npos;
+    survey(route->input, core::consumer_side, facts_.input, {});
+    survey(route->output, core::publisher_side, facts_.output, {});
+    survey_steps(route->options.steps);
+    const bool is_ordered_in_edition_2 = leaves_order_open(*route) && facts_.input.contains("capture");
+    facts_.is_ordered = route->definition.keep_order || (is_ordered_in_edition_2 && route->edition >= 2);
+    if (upgrade_ && is_ordered_in_edition_2 && route->edition == 1) upgrade_->unordered_routes.push_back(route->at);
+}
+
+// `open` has an item for each reference and each endpoint around this one.
+void resolver::survey(endpoint_shape endpoint, core::side which, std::set<std::string>& facts, std::vector<std::string> open) {
+    if (++surveyed_ > max_surveyed_endpoints || open.size() > max_surveyed_depth) return;
+    findings reported_later;
+    endpoint = names_.resolve(std::move(endpoint), which, severity::warning, open, reported_later);
+    typed_config& component = endpoint.what;
+    expand_stream(component, which, reported_later);
+    survey_steps(endpoint.middlewares);
+    facts_.reads_source = facts_.reads_source || mentions_source(component.config);
+    const auto factory = types_.endpoints.find(component.type);
+    const auto options = schema_of(factory ? factory->schema() : "");
+    if (!options) return;
+    if (has_rules(**options)) {
+        component.config = name_translator{reported_later}.translate(component.config, **options, {component.at, {}, which});
+        for (std::string& fact : rule_runner{component, **options, context_of(component, which, {})}.facts()) facts.insert(std::move(fact));
+    }
+    if (!component.config) return;
+    open.emplace_back();
+    survey_nested(*component.config, **options, [&](const node& value, const schema& slot) {
+        if (slot.endpoint_side == 0 || slot.endpoint_side == which)
+            survey(read_endpoint(value, value.at, {}, reported_later, component.edition), which, facts, open);
+    });
+}
+
+void resolver::survey_nested(const node& value, const schema& against, const std::function<void(const node&, const schema&)>& visit) {
+    if (against.is_endpoint) return visit(value, against);
+    if (against.items)
+        for (const node_ptr& item : value.items) survey_nested(*item, *against.items, visit);
+    for (const entry& member : value.entries) {
+        const property* const option = against.find(member.key);
+        if (option || against.others) survey_nested(*member.value, option ? option->what : *against.others, visit);
+    }
+}
+
+void resolver::survey_steps(const std::vector<typed_config>& steps) {
+    for (const typed_config& step : steps) {
+        facts_.steps.insert(step.type);
+        facts_.reads_source = facts_.reads_source || mentions_source(step.config);
+    }
+}
+
+// `stdin` and `stdout` are `file` with the path "-", unless a plugin has one of these names.
+void resolver::expand_stream(typed_config& endpoint, core::side which, findings& found) const {
+    const std::string_view name = which == core::consumer_side ? "stdin" : "stdout";
+    if (endpoint.edition < 2 || endpoint.type != name || !types_.missing_endpoints.contains(endpoint.type)) return;
+    auto options = endpoint.config ? std::make_shared<node>(*endpoint.config) : std::make_shared<node>();
+    if (const entry* const path = options->find("path"))
+        found.error(path->at, joined(endpoint.path, "path"), R"(is not an option of a standard stream; use the endpoint "file")");
+    put_entry(*options, "path", {{}, endpoint.at, scalar_node("-", endpoint.at)});
+    endpoint.type = "file";
+    endpoint.config = std::move(options);
+}
+
+void resolver::resolve(endpoint_shape& endpoint, core::side which, const nesting& place) {
+    expand_stream(endpoint.what, which, found_);
+    if (which == core::consumer_side && !place.within.empty()) ++nested_inputs_;
+    if (const auto factory = types_.endpoints.find(endpoint.what.type); factory && (factory->sides() & which) != 0)
+        resolve(endpoint.what, factory->schema(), which, place);
+    for (typed_config& step : endpoint.middlewares)
+        if (const auto factory = types_.middlewares.find(step.type)) resolve(step, factory->schema(), which, place);
+    add_schema_validators(endpoint.middlewares);
+}
+
+void resolver::resolve(typed_config& component, std::string_view schema_text, core::side which, const nesting& place) {
+    const auto options = schema_of(schema_text);
+    if (!options) return;
+    const bool is_upgraded = upgrade_ && component.edition == 1 && has_rules(**options);
+    const std::size_t errors = found_.error_count();
+    component_upgrade upgrade{component.at, component.path, component.type, which};
+    const name_translator translator{found_, component.edition >= 2 && has_rules(**options), is_upgraded ? &upgrade.options : nullptr,
+                                     [this](const std::string& name) { return is_plugin_format(name); }};
+    component.config = translator.translate(component.config, **options, {component.at, component.path, which});
+    component.options = *options;
+    component.side = which;
+    component.is_refused = found_.error_count() != errors;
+    // Of all rules, only the defaults of edition 2 can call for another plugin.
+    if (!has_rules(**options) || (wanted_ && component.edition == 1)) return;
+
+    const surface& appearance = *(*options)->appearance;
+    if (is_upgraded) {
+        upgrade.pins = rule_runner{component, **options, context_of(component, which, place)}.pins(*upgrade_);
+        upgrade.shorthand = appearance.shorthand;
+        upgrade.is_without_effect = appearance.is_without_effect;
+        upgrade_->components.push_back(std::move(upgrade));
+    }
+    if (appearance.is_without_effect && component.edition >= 2)
+        found_.error(component.at, component.path, "has no effect, and edition 2 does not accept it; remove it");
+    rule_runner rules{component, **options, context_of(component, which, place)};
+    rules.apply(found_, positions_);
+    component.config = rules.options();
+    component.rule_fault = rules.fault();
+    component.is_refused = found_.error_count() != errors;
+}
+
+rule_context resolver::context_of(const typed_config& component, core::side which, const nesting& place) const {
+    static const route_shape no_route = [] {
+        route_shape route;
+        route.definition.name = "route";
+        return route;
+    }();
+    const route_shape& route = route_ ? *route_ : no_route;
+    const std::string& name = route.definition.name;
+    rule_context context{which, {}, {}};
+    context.route["name"] = name;
+    context.route["named"] = route.is_named;
+    context.route["copy"] = route.is_copy;
+    context.route["exclusive"] = route.options.exclusive.has_value();
+    context.route["exactly_once"] = route.definition.requires_exactly_once;
+    context.route["max_deliveries"] = route.definition.max_deliveries;
+    context.route["ordered"] = facts_.is_ordered || route.definition.order_by;
+    context.route["input"] = json_list(facts_.input);
+    context.route["output"] = json_list(facts_.output);
+    context.route["steps"] = json_list(facts_.steps);
+    context.route["reads_source"] = facts_.reads_source;
+    context.place["type"] = component.type;
+    context.place["reader"] = place.within.empty() ? name : name + '_' + std::to_string(nested_inputs_);
+    context.place["within"] = json_list(place.within);
+    context.place["siblings"] = json_list(place.siblings);
+    return context;
+}
+
+bool resolver::is_plugin_format(const std::string& name) const {
+    const auto known = types_.formats.find(name);
+    if (known != types_.formats.end()) return !known->second.is_missing;
+    if (wanted_) wanted_->formats.insert(name);
+    return false;
+}
+
+}  // namespace mqb::config

@@ -1,0 +1,188 @@
+#include "host/config/editions/rule_runner.hpp"
+
+#include "host/config/editions/name_translator.hpp"
+#include "host/config/editions/option_tree.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include <algorithm>
+
+namespace mqb::config {
+
+namespace {
+
+using rule_action = surface_rule::action;
+
+bool fills_option(const surface_rule& rule) { return rule.what == rule_action::set_default || rule.what == rule_action::ask; }
+
+bool has_variable(const node& value, const upgrade_notes& notes) {
+    if (value.what != shape::map && value.what != shape::list) return notes.is_variable(value.at);
+    return std::ranges::any_of(value.items, [&](const node_ptr& item) { return has_variable(*item, notes); }) ||
+           std::ranges::any_of(value.entries, [&](const entry& member) { return has_variable(*member.value, notes); });
+}
+
+// Null if edition 1 passes no value to the plugin.
+boost::json::value former_default(const property* option) {
+    if (!option || !option->what.standard || option->what.is_default_implied) return nullptr;
+    return boost::json::parse(*option->what.standard);
+}
+
+std::string member_text(const boost::json::object& object, std::string_view key) {
+    const boost::json::value* const member = object.if_contains(key);
+    if (!member || member->is_null()) return {};
+    return member->is_string() ? std::string{member->get_string()} : boost::json::serialize(*member);
+}
+
+}  // namespace
+
+rule_runner::rule_runner(const typed_config& component, const schema& against, rule_context context)
+    : component_(component), against_(against), surface_(*against.appearance), context_(std::move(context)) {
+    options_.at = component.at;
+    if (!component.config) return;
+    if (component.config->what == shape::scalar && !surface_.shorthand.empty())
+        put_entry(options_, surface_.shorthand, {{}, component.at, component.config});
+    else
+        options_ = *component.config;
+}
+
+std::vector<std::string> rule_runner::facts() {
+    std::vector<std::string> names;
+    for (const surface_rule& rule : surface_.rules)
+        if (rule.what == rule_action::fact && is_in_scope(rule, component_.edition) && holds(rule)) names.push_back(rule.text);
+    return names;
+}
+
+void rule_runner::apply(findings& found, std::vector<reader_position>& positions) {
+    for (const surface_rule& rule : surface_.rules) {
+        if (rule.what == rule_action::fact || !is_in_scope(rule, component_.edition)) continue;
+        if ((fills_option(rule) && !is_open(rule)) || !holds(rule)) continue;
+        if (rule.what == rule_action::set_default)
+            apply_default(rule, found);
+        else if (rule.what == rule_action::position)
+            add_position(rule, positions);
+        else
+            report(rule, rule.what == rule_action::warning ? severity::warning : severity::error, rule.text, found);
+    }
+}
+
+// Runs the rules as edition 2 would on the upgraded file, in which each pin is a written option.
+std::vector<pinned_default> rule_runner::pins(const upgrade_notes& notes) {
+    const auto is_variable = [&](const std::string& option) {
+        const entry* const given = options_.find(option);
+        return given && has_variable(*given->value, notes);
+    };
+    std::vector<pinned_default> result;
+    for (const surface_rule& rule : surface_.rules) {
+        if (!fills_option(rule) || !is_in_scope(rule, 2) || !is_open(rule)) continue;
+        const bool applies = holds(rule) && (rule.what == rule_action::ask || !default_of(rule).is_null());
+        if (rule.edition == 0) {
+            if (applies) set(rule.option, node_of_json(default_of(rule), component_.at));
+            continue;
+        }
+        if (!applies && std::ranges::none_of(rule.sources, is_variable)) continue;
+        const node_ptr former = node_of_json(former_default(applies ? find_dotted(against_, rule.option) : nullptr), component_.at);
+        pinned_default& pin = result.emplace_back(pin_of(rule.option, *former));
+        pin.effect = rule.what == rule_action::ask ? "edition 2 asks for a value" : rule.text;
+        set(rule.option, former);
+    }
+    return result;
+}
+
+node_ptr rule_runner::options() const {
+    if (!has_defaults_ && (!component_.config || component_.config->what != shape::map)) return component_.config;
+    auto result = std::make_shared<node>(options_);
+    for (const common_name& name : surface_.names)
+        if (name.option.empty() && ((name.sides & context_.side) != 0 || !against_.find(name.name))) erase_entry(*result, name.name);
+    for (const surface_rule& rule : surface_.rules) {
+        const entry* const given = fills_option(rule) && rule.edition == component_.edition ? find_entry(*result, rule.option) : nullptr;
+        if (given && given->value->what == shape::null) erase_entry(*result, rule.option);
+    }
+    return result;
+}
+
+bool rule_runner::is_in_scope(const surface_rule& rule, int edition) const {
+    return (rule.edition == 0 || rule.edition == edition) && (rule.sides & context_.side) != 0;
+}
+
+bool rule_runner::is_open(const surface_rule& rule) const {
+    const entry* const given = find_entry(options_, rule.option);
+    if (given) return given->value->what == shape::null && (given->value->is_omitted || rule.edition == 0);
+    const property* const option = against_.find(rule.option);
+    return !option || std::ranges::none_of(option->what.aliases, [&](const std::string& alias) { return options_.find(alias) != nullptr; });
+}
+
+bool rule_runner::holds(const surface_rule& rule) { return !rule.condition || evaluate(*rule.condition) == true; }
+
+boost::json::value rule_runner::evaluate(const core::expressions::program& expression) {
+    if (json_.empty()) {
+        boost::json::value root = json_of_node(options_, &against_);
+        if (!root.is_object()) root.emplace_object();
+        root.get_object()["route"] = context_.route;
+        root.get_object()["place"] = context_.place;
+        json_ = boost::json::serialize(root);
+    }
+    core::result<boost::json::value> result = evaluate_on(expression, json_);
+    if (result) return std::move(*result);
+    if (fault_.empty()) fault_ = result.error().text;
+    return nullptr;
+}
+
+boost::json::value rule_runner::default_of(const surface_rule& rule) { return rule.expression ? evaluate(*rule.expression) : rule.value; }
+
+std::string rule_runner::shown_name(const std::string& option) const { return pin_of(option, node{}).option; }
+
+pinned_default rule_runner::pin_of(const std::string& name, const node& former) const {
+    pinned_default pin{name, free_json(former), {}};
+    const property* const option = find_dotted(against_, name);
+    if (!option) return pin;
+    const std::size_t start = name.rfind('.') + 1;
+    const schema& map = start == 0 ? against_ : find_dotted(against_, name.substr(0, start - 1))->what;
+    const std::optional<respelled_option> spelling = common_spelling(map, *option, former, context_.side);
+    if (!spelling) return pin;
+    pin.option = name.substr(0, start) + spelling->key;
+    if (spelling->value) pin.json = free_json(*scalar_node(*spelling->value, {}));
+    return pin;
+}
+
+void rule_runner::set(const std::string& option, node_ptr value) {
+    put_entry(options_, option, {{}, component_.at, std::move(value)});
+    has_defaults_ = true;
+    json_.clear();
+}
+
+void rule_runner::apply_default(const surface_rule& rule, findings& found) {
+    const boost::json::value value = default_of(rule);
+    if (value.is_null()) return;
+    if (rule.needs_route_name && context_.route.at("named") == false)
+        report(rule, severity::error,
+               R"(is named after the route by default, but this route has no name; set it, or put the route under "routes")", found);
+    set(rule.option, node_of_json(value, component_.at));
+}
+
+void rule_runner::report(const surface_rule& rule, severity level, std::string text, findings& found) const {
+    const entry* const given = find_entry(options_, rule.option);
+    const position at = given ? given->at : component_.at;
+    std::string name = component_.edition == 1 ? rule.option : shown_name(rule.option);
+    if (given && !given->written_key.empty()) name = given->written_key;
+    const std::string path = name.empty() ? component_.path : joined(component_.path, name);
+    if (level == severity::warning) return found.warning(at, path, std::move(text));
+    found.error(at, path, std::move(text));
+}
+
+void rule_runner::add_position(const surface_rule& rule, std::vector<reader_position>& positions) {
+    const boost::json::value value = default_of(rule);
+    if (!value.is_object()) return;
+    const entry* const given = component_.config ? find_entry(*component_.config, rule.option) : nullptr;
+    positions.push_back({.source = member_text(value.get_object(), "source"),
+                         .name = member_text(value.get_object(), "name"),
+                         .selection = member_text(value.get_object(), "selection"),
+                         .option = shown_name(rule.option),
+                         .is_default = !given || given->value->what == shape::null,
+                         .edition = component_.edition,
+                         .type = component_.type,
+                         .at = given ? given->at : component_.at,
+                         .path = component_.path});
+}
+
+}  // namespace mqb::config
