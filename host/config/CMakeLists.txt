@@ -58,9 +58,10 @@ add_library(mqb_config STATIC
 target_compile_features(mqb_config PUBLIC cxx_std_20)
 target_link_libraries(mqb_config PUBLIC mqb_core PRIVATE mqb_plugin_api mqb::yaml simdjson::simdjson Boost::json)
 
-mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_config mqb_plugin_api SOURCES
+mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_config mqb_plugin_api Boost::json SOURCES
     document_test.cpp
     dotenv_test.cpp
+    editions/editions_test.cpp
     exclusive_test.cpp
     guarantee_test.cpp
     json_schema_test.cpp

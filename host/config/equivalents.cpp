@@ -53,6 +53,7 @@ constexpr equivalent key_equivalents[] = {
     {"consumer_group group group.id", "group_id"},
     {"consumer_group group_id", "group"},
     {"consumer_group group group_id durable_name", "durable"},
+    {"auto_offset_reset auto.offset.reset start_from_oldest read_from", "start"},
     {"topic topics", "subject"},
     {"paths include filename", "path"},
     {"codec scanner", "format"},

@@ -76,8 +76,22 @@ private:
 
     void refuse(const entry& member, std::string text) const { settings_.found.error(member.at, place_of(member).path, std::move(text)); }
 
+    // The name that would take the value of an entry such as `timeout_ms: 5s`.
+    [[nodiscard]] const common_name* misplaced_duration(const entry& member) const {
+        if (!against_.appearance) return nullptr;
+        for (const common_name& name : against_.appearance->names) {
+            if (name.unit_ms == 0 || name.option != member.key || against_.find(member.key)->what.takes(is_string)) continue;
+            if (!is_json_number(member.value->text) && core::expressions::read_duration(member.value->text)) return &name;
+        }
+        return nullptr;
+    }
+
     [[nodiscard]] node_ptr translate_own(const entry& member) const {
         const property* const option = against_.find(member.key);
+        if (const common_name* const name = misplaced_duration(member)) {
+            refuse(member, "takes a number without a unit; write \"" + name->name + ": " + member.value->text + '"');
+            return own_value(member, *name, option->what);
+        }
         if (option) note_replacement(member, *option);
         const schema* const inner = option ? &option->what : against_.others.get();
         if (!inner || member.value->what == shape::scalar) return member.value;
@@ -110,12 +124,20 @@ private:
         put_entry(result_, name.option, {{}, member.at, std::move(value), member.key});
     }
 
+    // Under the option's own name or a common one.
+    [[nodiscard]] const entry* written_entry(const std::string& option) const {
+        if (const entry* const own = find_entry(source_, option)) return own;
+        for (const entry& member : source_.entries)
+            if (const common_name* const name = name_of(member); name && name->option == option) return &member;
+        return nullptr;
+    }
+
     [[nodiscard]] bool is_acceptable(const entry& member, const common_name& name) const {
         if (member.value->what == shape::null) return true;
         for (const std::string& other : name.conflicts) {
-            const entry* const given = find_entry(source_, other);
-            if (!given || given->value->what == shape::null) continue;
-            refuse(member, "cannot be combined with \"" + other + "\"; remove one of them");
+            const entry* const given = written_entry(other);
+            if (!given || given == &member || given->value->what == shape::null) continue;
+            refuse(member, "cannot be combined with \"" + given->key + "\"; remove one of them");
             return false;
         }
         if ((name.sides & where_.side) == 0) {
