@@ -127,7 +127,9 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     if (route.dead_letters) {
         endpoint_shape shape = *route.dead_letters;
         shape.has_to_be_said = true;
+        nesting_.within = {"dead_letters.endpoint"};
         answered one = plan(std::move(shape), core::publisher_side, {}, 0);
+        nesting_ = {};
         refuse_responses(one.responses);
         out_.dead_letters = std::move(one.definition);
     }

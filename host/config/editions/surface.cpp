@@ -76,6 +76,7 @@ common_name read_name(const keyword_reader& from, const schema& options) {
     name.to_own = from.expression("to");
     name.from_own = from.expression("from");
     name.conflicts = from.texts("conflicts");
+    name.hint = from.text("hint");
     name.description = from.text("description");
     if (from.find("schema")) {
         const auto read = read_schema(from.text("schema"));

@@ -23,6 +23,7 @@ struct common_name {
     optional_expression from_own = {};                             // null: the own value has another name
     std::vector<std::string> conflicts = {};
     std::string description = {};
+    std::string hint = {};                            // ends the error for a replaced name
     std::shared_ptr<const schema> value_schema = {};  // replaces the option's schema for this name
 };
 
