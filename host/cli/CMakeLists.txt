@@ -86,6 +86,8 @@ add_library(mqb_host STATIC
     routes/host_state.cpp
     routes/letter_space.cpp
     routes/local_files.cpp
+    routes/position_guard.cpp
+    routes/position_record.cpp
     routes/reloader.cpp
     routes/replay.cpp
     routes/report.cpp

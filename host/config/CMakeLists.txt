@@ -43,6 +43,7 @@ add_library(mqb_config STATIC
     schema_validator.cpp
     secret_file.cpp
     settings.cpp
+    shared_positions.cpp
     stamp_rules.cpp
     stamp_scopes.cpp
     steps.cpp

@@ -4,6 +4,7 @@
 #include "host/config/declared_ids.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
+#include "host/config/shared_positions.hpp"
 
 #include <boost/json.hpp>
 
@@ -233,6 +234,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);
     refuse_split_resources(each.process_resources(), out, to);
+    check_shared_positions(out, to);
     if (to.has_errors()) return out;
     for (const endpoint_shape* output : omitted_outputs)
         to.warning(output->what.at, output->path,

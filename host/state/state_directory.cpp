@@ -181,8 +181,12 @@ result<void> state_directory::write_format() const {
     return {};
 }
 
+fs::path state_directory::instance_path(std::string_view route, std::string_view endpoint) const {
+    return path_ / "instances" / folder_name(route) / folder_name(endpoint);
+}
+
 result<fs::path> state_directory::instance_directory(std::string_view route, std::string_view endpoint) const {
-    fs::path out = path_ / "instances" / folder_name(route) / folder_name(endpoint);
+    fs::path out = instance_path(route, endpoint);
     if (auto made = make_private(out); !made) return fault(path_, made.error().text);
     return out;
 }

@@ -16,6 +16,7 @@ namespace mqb::state {
 //   format       "mqbridge-state N"
 //   letters.db   dead letters; with SQLite's letters.db-wal and letters.db-shm beside it
 //   admin.sock   of the host that runs on it
+//   readers.json the names of the positions from which the routes have read
 //   instances/   a private folder for each endpoint or middleware
 inline constexpr unsigned state_format = 1;
 
@@ -39,8 +40,11 @@ public:
     [[nodiscard]] const std::filesystem::path& path() const noexcept { return path_; }
     [[nodiscard]] std::filesystem::path letters_file() const { return path_ / "letters.db"; }
     [[nodiscard]] std::filesystem::path socket_file() const { return path_ / "admin.sock"; }
+    [[nodiscard]] std::filesystem::path readers_file() const { return path_ / "readers.json"; }
     // The private folder of one endpoint or middleware, made where there is none (mode 0700); the same in every run.
     [[nodiscard]] core::result<std::filesystem::path> instance_directory(std::string_view route, std::string_view endpoint) const;
+    // The same path, without creating it.
+    [[nodiscard]] std::filesystem::path instance_path(std::string_view route, std::string_view endpoint) const;
     // The process that holds the lock, as far as it can be seen: the one that the lock names, if it has that file open. Takes no lock.
     [[nodiscard]] std::optional<int> holder() const;
 

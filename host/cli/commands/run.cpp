@@ -4,6 +4,7 @@
 #include "host/cli/commands/state_option.hpp"
 #include "host/cli/env_files.hpp"
 #include "host/cli/logs/json_stderr.hpp"
+#include "host/cli/routes/position_guard.hpp"
 #include "host/cli/routes/route_recovery.hpp"
 #include "host/cli/services/admin_listener.hpp"
 #include "host/cli/services/status_line.hpp"
@@ -11,6 +12,7 @@
 #include <boost/asio/post.hpp>
 
 #include <unistd.h>
+#include <algorithm>
 #include <chrono>
 #include <iostream>
 #include <optional>
@@ -73,6 +75,30 @@ route_source source_of(const run_options& options) {
     return {[&options] { return route_files::examine(options.files, options.plugins.dirs); }, load};
 }
 
+// Makes reloads check and record their positions.
+route_source guarded(route_source source, const std::shared_ptr<position_guard>& guard) {
+    source.load = [guard, load = source.load](const config::known_types& known) {
+        loaded_routes loaded = load(known);
+        if (loaded.found.has_errors()) return loaded;
+        for (const config::finding& finding : guard->check(loaded)) {
+            if (finding.how == config::severity::error)
+                loaded.found.error(finding.at, finding.path, finding.text);
+            else
+                loaded.found.warning(finding.at, finding.path, finding.text);
+        }
+        return loaded;
+    };
+    source.on_applied = [guard] { guard->commit(); };
+    return source;
+}
+
+// Prints what the guard finds. Returns false if the routes must not start.
+bool check_positions(position_guard& guard, const loaded_routes& loaded, const scrubber& clean) {
+    const std::vector<config::finding> found = guard.check(loaded);
+    for (const config::finding& finding : found) std::cerr << clean.clean(finding.line()) << '\n';
+    return std::ranges::count(found, config::severity::error, &config::finding::how) == 0;
+}
+
 }  // namespace
 
 int run(const run_options& options) {
@@ -98,11 +124,15 @@ int run(const run_options& options) {
     line_logger log{STDERR_FILENO, log_level_of(options.log_level, loaded.set.log_level),
                     log_format_of(options.log_format, loaded.set.log_format)};
     log.set_scrubber(clean);
+    const auto guard = std::make_shared<position_guard>(kept->directory, log);
+    if (!check_positions(*guard, loaded, clean)) return exit_bad_input;
+    guard->commit();
     operator_interfaces* interfaces = nullptr;
     const auto open_interfaces = [&](supervisor& all) {
         host_configuration current{files, std::make_shared<const config::known_types>(loaded.types), fixed_settings_of(loaded)};
         std::shared_ptr<operator_interfaces> opened{
-            new operator_interfaces{all, source, std::move(current), *kept, clean, log, failure_action_of(options)}, close_interfaces};
+            new operator_interfaces{all, guarded(source, guard), std::move(current), *kept, clean, log, failure_action_of(options)},
+            close_interfaces};
         if (loaded.helpers.admin) {
             const auto listening = opened->listener.emplace(std::move(loaded.helpers.admin), all.control(), opened->requests, log).listen();
             if (!listening) throw listen_error{listening.error().text};

@@ -207,6 +207,7 @@ void reloader::verify(attempt& one) {
     current_.files = one.files;
     current_.types = one.types;
     env_files::of_process().commit();
+    thread_.post(source_.on_applied);
     finish(reload_result::applied);
 }
 

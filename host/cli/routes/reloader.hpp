@@ -32,6 +32,8 @@ struct route_source {
     std::function<route_files()> examine;
     // Reuses the factories in `known`, because some hold state that routes share.
     std::function<loaded_routes(const config::known_types& known)> load;
+    // Called on the thread of `load` when the routes that it returned last have replaced the running ones.
+    std::function<void()> on_applied = [] {};
 };
 
 // What the host was started with.

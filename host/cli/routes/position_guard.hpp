@@ -1,0 +1,31 @@
+// Notices when a change to the route files would abandon a saved position (docs/checkpoints.md).
+#pragma once
+
+#include "core/route.hpp"
+#include "host/cli/commands/loaded_routes.hpp"
+#include "host/cli/routes/position_record.hpp"
+#include "host/state/state_directory.hpp"
+
+namespace mqb::host {
+
+// Used by one thread at a time. All functions may block on the file system. A record that cannot be read or written stops no route.
+class position_guard {
+public:
+    position_guard(const state::state_directory& directory, core::logger& log);
+
+    // Returns an error for each position that edition 2 would abandon, and a warning for edition 1.
+    [[nodiscard]] std::vector<config::finding> check(const loaded_routes& loaded);
+    // Records the positions of the last check, whose routes now run.
+    void commit();
+
+private:
+    void check_unrecorded(const config::planned_route& route, config::findings& found) const;
+
+    const state::state_directory& directory_;
+    core::logger& log_;
+    position_record recorded_;
+    position_record proposed_;
+    bool is_record_lost_ = false;
+};
+
+}  // namespace mqb::host

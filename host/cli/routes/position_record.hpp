@@ -1,0 +1,31 @@
+// The file in a state directory that names the positions from which its routes have read.
+#pragma once
+
+#include "core/result.hpp"
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace mqb::host {
+
+struct recorded_position {
+    std::string source;  // a digest, taken without the credentials
+    std::string name;
+    std::string file;  // the route file; empty once the route has left it
+    int edition = 1;
+    bool is_default = false;
+    bool is_local = false;
+
+    friend bool operator==(const recorded_position&, const recorded_position&) = default;
+};
+
+// By route. A route that ran without a position has an empty list.
+using position_record = std::map<std::string, std::vector<recorded_position>>;
+
+// A missing file is an empty record.
+[[nodiscard]] core::result<position_record> read_position_record(const std::filesystem::path& file);
+[[nodiscard]] core::result<void> write_position_record(const std::filesystem::path& file, const position_record& record);
+
+}  // namespace mqb::host
