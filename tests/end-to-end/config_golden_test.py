@@ -57,6 +57,7 @@ WARNINGS = {
         "add the middleware echo_guard to a two-way bridge, or hop_limit to an intended loop",
         "click.output.clickhouse.wait_for_async_insert: makes the route at most once: "
         "the server confirms rows before it stores them. Set required_delivery: at_most_once to accept that",
+        "mongo_lookup.output.file.format: is not set, so each payload is wrapped in an envelope with its id and metadata",
     ],
     "36-ibmmq-aws-grpc-ws.yaml": [
         "i.input.ibmmq.internal_buffer_size: has no effect",

@@ -9,7 +9,7 @@ server:
   input: {{memory: {{topic: {topic}}}}}
   output:
     fanout:
-      - file: {{path: {topic}.jsonl}}
+      - file: {{path: {topic}.jsonl, format: envelope}}
       - static: {{body: "answered", raw: true, metadata: {metadata}}}
 """
 CLIENT = """
@@ -78,7 +78,7 @@ class CookieJar(bridge.Case):
         lines = [{"message_id": f"0190163d-8694-739b-aea5-966c26f8ad9{i}", "payload": f'{{"n":{i}}}', "metadata": metadata}
                  for i, metadata in enumerate([{}, {"set-cookie": "a=1"}, {"cookie": "b=2"}, {}])]
         (self.folder / "messages.jsonl").write_text("".join(json.dumps(one) + "\n" for one in lines))
-        self.run_routes("r:\n  input: {file: {path: messages.jsonl}, middlewares: [cookie_jar: {}]}\n  output: {file: {path: out.jsonl}}\n")
+        self.run_routes("r:\n  input: {file: {path: messages.jsonl}, middlewares: [cookie_jar: {}]}\n  output: {file: {path: out.jsonl, format: envelope}}\n")
         self.assertEqual([metadata for _, metadata in self.seen("out")], [{}, {"cookie": "a=1"}, {"cookie": "b=2"}, {"cookie": "a=1; b=2"}])
 
     def test_wrong_settings_are_named_with_their_place(self):
@@ -87,7 +87,7 @@ class CookieJar(bridge.Case):
                            ("{cookie_metadata_key: set-cookie}", "22: r.output.middlewares[0].cookie_jar.cookie_metadata_key: must differ from set_cookie_metadata_key"),
                            ("{inject_metadata: {a: [1]}}", "43: r.output.middlewares[0].cookie_jar.inject_metadata.a: a list is not valid here; expected string")]:
             with self.subTest(what):
-                self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl}}\n    middlewares:\n      - cookie_jar: {what}\n")
+                self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl, format: envelope}}\n    middlewares:\n      - cookie_jar: {what}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 self.assertIn("routes.yaml:6:" + said, done.stderr)

@@ -4,7 +4,7 @@ import bridge
 from message_case import Case
 
 ORDER = ('{"total":150,"card":{"cvv":"1"}}', {"region": "eu"})
-FILE = {"file": {"path": "out.jsonl"}}
+FILE = {"file": {"path": "out.jsonl", "format": "envelope"}}
 
 
 class AbsentFields(Case):

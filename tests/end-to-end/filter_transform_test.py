@@ -162,7 +162,7 @@ class FilterTransform(dead_letters.Letters):
 
     def test_mistakes_are_told_with_their_place_before_anything_starts(self):
         self.write("routes.yaml", "r:\n  input: {file: {path: in.jsonl}, middlewares: [{filter: {expression: 'lenn(a) > 1'}}]}\n"
-                                  "  output:\n    file: {path: o.jsonl}\n    middlewares:\n"
+                                  "  output:\n    file: {path: o.jsonl, format: envelope}\n    middlewares:\n"
                                   "      - transform: {schema: {type: strin}}\n      - transform: {schema: {}, schema_file: x.json}\n"
                                   "      - filter: {expression: a, on_error: ignore}\n")
         done = self.bridge("check", "routes.yaml")

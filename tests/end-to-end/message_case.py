@@ -11,7 +11,7 @@ TOMBSTONE = {"mqb.kafka.tombstone": "true"}
 class Case(bridge.Case):
     def route(self, step=None, output=None, **options):
         source = {"file": {"path": "in.jsonl"}, "steps": [step] if step else []}
-        route = {"input": source, "output": output or {"file": {"path": "out.jsonl"}}} | options
+        route = {"input": source, "output": output or {"file": {"path": "out.jsonl", "format": "envelope"}}} | options
         self.write("r.json", json.dumps({"routes": {"r": route}}))
 
     def drain(self, messages, step=None, *, strict=False, code=0, **options):

@@ -76,7 +76,7 @@ class Pace(bridge.Case):
                            ("delay: {delay_ms: -1}", "27: r.output.middlewares[0].delay.delay_ms: must be at least 0"),
                            ("delay: {delay: 1}", "17: r.output.middlewares[0].delay.delay: unknown key; expected delay_ms")]:
             with self.subTest(what):
-                self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl}}\n    middlewares:\n      - {what}\n")
+                self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl, format: envelope}}\n    middlewares:\n      - {what}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 if said:

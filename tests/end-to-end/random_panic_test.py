@@ -115,7 +115,7 @@ class RandomPanic(dead_letters.Letters):
         self.assertEqual((self.folder / "out.jsonl").read_text(), "a\nb\n")
 
     def test_without_permission_it_is_refused_with_its_place_also_inside_endpoints(self):
-        self.write("routes.yaml", "r:\n  input:\n    file: {path: in.jsonl}\n    middlewares:\n      - random_panic:\n  output:\n    file: {path: out.jsonl}\n    middlewares:\n"
+        self.write("routes.yaml", "r:\n  input:\n    file: {path: in.jsonl}\n    middlewares:\n      - random_panic:\n  output:\n    file: {path: out.jsonl, format: envelope}\n    middlewares:\n"
                                   "      - dlq:\n          endpoint:\n            file: {path: dead.jsonl}\n            middlewares:\n              - random_panic: {mode: nack}\n"
                                   "      - random_panic: {mode: earthquake}\n      - random_panic: {trigger_on_message: 0}\n")
         done = self.bridge("check", "routes.yaml")

@@ -16,7 +16,7 @@ callers:
   output:
     request:
       to: {{memory: {{topic: pulls, request_reply: true{more}}}}}
-      forward_to: {{file: {{path: out.jsonl}}}}
+      forward_to: {{file: {{path: out.jsonl, format: envelope}}}}
 pull:
   exit_on_empty: true
   input: {{memory: {{topic: pulls}}}}

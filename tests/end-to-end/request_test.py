@@ -17,7 +17,7 @@ ASKED = "{scripted: {script: asked.json, log: asked.log, responds: true}}"
 
 
 class Request(asking.Asking):
-    def ask(self, answers, lines, more="", forward_to="{file: {path: out.jsonl}}", code=0):
+    def ask(self, answers, lines, more="", forward_to="{file: {path: out.jsonl, format: envelope}}", code=0):
         """Lines to a scripted endpoint and what it answers to a file; what the ledger counts."""
         self.answers(answers, "asked")
         return self.counts(self.run_routes(f"""
@@ -115,7 +115,7 @@ r:
   shutdown_timeout_ms: 100
   batch_size: 1
   input: {{file: {{path: in.jsonl, format: raw, mode: group_subscribe, group_id: g}}}}
-  output: {{request: {{to: {ASKED}, forward_to: {{file: {{path: out.jsonl}}}}}}}}
+  output: {{request: {{to: {ASKED}, forward_to: {{file: {{path: out.jsonl, format: envelope}}}}}}}}
 """)
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.sent("asked") == ["q0", "q1"])
@@ -174,7 +174,7 @@ callers:
   output:
     request:
       to: {memory: {topic: questions, request_reply: true, request_timeout_ms: 2500}}
-      forward_to: {file: {path: out.jsonl}}
+      forward_to: {file: {path: out.jsonl, format: envelope}}
 responder:
   exit_on_empty: true
   batch_size: 1

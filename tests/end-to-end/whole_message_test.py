@@ -83,7 +83,7 @@ class Transform(Case):
 
     def test_T15_every_expression_reads_the_id(self):
         self.assertEqual(self.drain(["7"], {"transform": {"expression": "[$id, $root]"}}), [(f'["{ID}",7]', {})])
-        switch = {"switch": {"when": [{"if": f"$id == '{ID}'", "to": {"file": {"path": "out.jsonl"}}}]}}
+        switch = {"switch": {"when": [{"if": f"$id == '{ID}'", "to": {"file": {"path": "out.jsonl", "format": "envelope"}}}]}}
         self.assertEqual(self.drain(["text"], {"filter": f"$id == '{ID}'"}, output=switch), [("text", {})])
         got = self.drain([ORDER], {"aggregate": {"key": "${expr:d(at).year()}", "into": "last", "expression": "$id", "store": "state"}})
         self.assertEqual(json.loads(got[0][0])["last"], ID)
@@ -138,7 +138,7 @@ class Templates(Case):
     def test_json_templates_keep_types_and_escape_strings(self):
         static = {"body": '[${expr:a}, "${expr:[a]}", ${expr:a == "5"}]', "raw": True, "metadata": JSON_TYPE}
         values = ["5", '", "x', None, {"b": 1}]
-        output = {"request": {"to": {"static": static}, "forward_to": {"file": {"path": "out.jsonl"}}}}
+        output = {"request": {"to": {"static": static}, "forward_to": {"file": {"path": "out.jsonl", "format": "envelope"}}}}
         got = self.drain([json.dumps({"a": value}) for value in values], output=output)
         self.assertEqual([json.loads(text) for text, _ in got], [[value, json.dumps([value]), value == "5"] for value in values])
 
@@ -152,7 +152,7 @@ class Templates(Case):
             with self.subTest(step):
                 self.assertEqual(self.drain(["{}"], step), [])
                 self.assertIn(reason, self.errors[0])
-        workers = {"file": {"path": "out.jsonl"}, "middlewares": [{"filter": "true"}]}
+        workers = {"file": {"path": "out.jsonl", "format": "envelope"}, "middlewares": [{"filter": "true"}]}
         for options in ({"step": {"id": template}}, {"order_by": template, "concurrency": 2, "output": workers}):
             self.assertEqual(len(self.drain(["{}"] * 2, **options)), 2)
             self.assertEqual(self.log.count(reason), 1, self.log)
@@ -167,7 +167,7 @@ class Templates(Case):
             {"step": {"lookup": {"from": {"static": "1"}, "payload": template, "into": "b"}}},
             {"step": {"lookup": {"from": {"static": template}, "into": "b"}}},
             {"step": {"aggregate": {"key": "${payload:at}", "expression": "d(at)", "into": "b", "consistency": "single_writer"}}},
-            {"output": {"file": {"path": f"years/{template}.jsonl"}}},
+            {"output": {"file": {"path": f"years/{template}.jsonl", "format": "envelope"}}},
         ):
             with self.subTest(options):
                 self.drain(['{"at":"2026-03-01T10:00:00.123456Z"}'] * 2, **options)

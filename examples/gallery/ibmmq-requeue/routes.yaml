@@ -25,4 +25,4 @@ routes:
               pass_context: true
           "2051": *destination  # MQRC_PUT_INHIBITED
         default:
-          file: {path: parked.jsonl, fsync: batch}
+          file: {path: parked.jsonl, format: envelope, fsync: batch}

@@ -85,7 +85,7 @@ class Golden(Case):
         sent = [{"message_id": f"0199f3ab-0000-7000-8000-00000000000{i}", "payload": "äöü\u0000\n", "metadata": {"k": "v\"\\", "empty": "", "ä": "ß"}} for i in range(3)]
         self.write("in.jsonl", "".join(json.dumps(line) + "\n" for line in sent))
         self.run_routes("fill: {exit_on_empty: true, input: {file: {path: in.jsonl}}, output: {spool: {path: spool}}}")
-        self.run_routes("empty: {exit_on_empty: true, input: {dirspool: {path: spool}}, output: {file: {path: out.jsonl}}}")
+        self.run_routes("empty: {exit_on_empty: true, input: {dirspool: {path: spool}}, output: {file: {path: out.jsonl, format: envelope}}}")
         self.assertEqual([json.loads(line) for line in self.lines("out.jsonl")], sent)
 
     def test_a_done_file_that_a_reader_would_take_for_a_chunk_is_refused(self):
