@@ -83,6 +83,10 @@ add_library(mqb_host STATIC
     outline/explanation.cpp
     outline/station.cpp
     outline/svg.cpp
+    reference/component_list.cpp
+    reference/component_page.cpp
+    reference/examples.cpp
+    reference/option_rows.cpp
     routes/host_state.cpp
     routes/letter_space.cpp
     routes/local_files.cpp

@@ -97,17 +97,26 @@ void add_check(CLI::App& app, check_options& into) {
 }
 
 void add_plugins(CLI::App& app, plugins_options& into) {
-    CLI::App& command = add_command(app, "plugins", "List the installed plugins and their components", "mqbridge plugins --verify");
+    CLI::App& command = add_command(app, "plugins", "List the built-in and installed components", "mqbridge plugins --verify");
     add_plugin_options(command, into.plugins);
-    command.add_flag("--json", into.json, "Print the list as JSON");
+    command.add_flag("--all", into.all, "List the plugin files instead, with their versions, checksums and every name");
+    command.add_flag("--json", into.json, "Print the list of plugin files as JSON");
     command.add_flag("--verify", into.verify, "Load each plugin, and exit with code 1 if one is unusable");
 }
 
 void add_describe(CLI::App& app, describe_options& into) {
     CLI::App& command =
-        add_command(app, "describe", "Show the options of an endpoint, middleware, handler or store", "mqbridge describe file");
-    command.add_option("name", into.name, "The component's name, as written in a route file")->required()->type_name("NAME");
+        add_command(app, "describe", "Show an example and the options of a component, or of a route", "mqbridge describe file");
+    command.add_option("name", into.name, "The component's name, as written in a route file, or `route`")->required()->type_name("NAME");
     add_plugin_options(command, into.plugins);
+    command.add_flag_callback(
+        "--input", [&into] { into.sides = core::consumer_side; }, "Show only the input side");
+    command
+        .add_flag_callback(
+            "--output", [&into] { into.sides = core::publisher_side; }, "Show only the output side")
+        ->excludes("--input");
+    command.add_flag("--all", into.all, "Show every option instead of the common ones");
+    add_edition_option(command, into.edition, "Show the option names and defaults of this edition");
     command.add_flag("--json", into.json, "Print the JSON Schema and the capabilities as JSON");
 }
 

@@ -24,6 +24,8 @@ CLI::App& add_command(CLI::App& to, const std::string& name, const std::string& 
 void add_plugin_options(CLI::App& command, plugin_options& into);
 // From 1 on: no number stands for "no limit".
 void add_limit_option(CLI::App& command, std::uint64_t& into, const std::string& text, const std::string& type);
+// The value of `edition` is the default.
+void add_edition_option(CLI::App& command, int& edition, const std::string& text);
 void add_log_options(CLI::App& command, std::string& level, std::string& format);
 
 // copy, test, explain, graph, new route, eval, schema and completion.

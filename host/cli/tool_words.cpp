@@ -40,6 +40,7 @@ void add_copy(CLI::App& app, command_actions& to) {
     command.add_flag(
         "--strict", into->strict,
         "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a filter under steps read a field that no message had");
+    add_edition_option(command, into->edition, "Use the option names and defaults of this edition");
     command.add_flag("--quiet", into->quiet, "Do not show progress on a terminal");
     add_log_options(command, into->log_level, into->log_format);
     to.push_back({&command, [into] { return copy(*into); }});
@@ -85,6 +86,7 @@ void add_new_route(CLI::App& beginnings, command_actions& to) {
     command.add_option("--from", into->from, "The endpoint type of the input (default: file); `mqbridge plugins` lists the types")
         ->type_name("TYPE");
     command.add_option("--to", into->to, "The endpoint type of the output (default: file)")->type_name("TYPE");
+    add_edition_option(command, into->edition, "Write a file of this edition");
     add_plugin_options(command, into->plugins);
     to.push_back({&command, [into] { return new_route(*into); }});
 }

@@ -9,6 +9,7 @@ add_library(mqb_config STATIC
     editions/option_tree.cpp
     editions/resolver.cpp
     editions/rule_runner.cpp
+    editions/shown_options.cpp
     editions/surface.cpp
     editions/vocabulary.cpp
     endpoint_planner.cpp

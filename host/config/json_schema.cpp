@@ -1,6 +1,7 @@
 #include "host/config/json_schema.hpp"
 
 #include "core/route/component_traits.hpp"
+#include "host/config/editions/shown_options.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -13,6 +14,7 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace mqb::config {
 
@@ -43,12 +45,47 @@ json::object scalar_of(std::uint32_t type, const schema& from) {
     return out;
 }
 
+json::object duration_form() {
+    const json::object text{{"type", "string"}, {"pattern", "^(0|[-+]?(P.+|[0-9.].*[A-Za-z]))$"}};
+    return {{"anyOf", json::array{text, json::object{{"const", 0}}, with_variable()}}};
+}
+
+// The annotations stay at the top, where editors read them.
+void add_alternative(json::value& option, json::object form) {
+    json::object& first = option.as_object();
+    json::object either;
+    for (const char* const key : {"description", "default", "deprecated"}) {
+        if (const json::value* const annotation = first.if_contains(key)) either[key] = *annotation;
+        first.erase(key);
+    }
+    json::array forms;
+    if (const json::value* const present = first.if_contains("anyOf"))
+        forms = present->as_array();
+    else
+        forms.emplace_back(std::move(first));
+    forms.emplace_back(std::move(form));
+    either["anyOf"] = std::move(forms);
+    option = std::move(either);
+}
+
+// `tls: true`, or a map `tls` with the files that a schema has at its top.
+void add_tls_forms(const schema& options, json::object& properties) {
+    if (json::value* const tls = properties.if_contains("tls")) {
+        if (!find_dotted(options, "tls.required")) return;
+        add_alternative(*tls, json::object{{"type", "boolean"}});
+        add_alternative(*tls, with_variable());
+    } else if (!options.find("required") && (options.find("ca_file") || options.find("cert_file"))) {
+        properties["tls"] = json::object{{"type", "object"}, {"description", "The certificate files, such as `ca_file`."}};
+    }
+}
+
 // One configuration, as one side of an endpoint sees it.
 class writer {
 public:
     explicit writer(std::uint32_t side, const known_types* types = nullptr) : side_(side), types_(types) {}
 
     json::object write(const schema& from) {
+        if (from.appearance) note_rules(from);
         json::object out = from.names_format && types_ ? form(with_plugin_formats(from)) : form(from);
         if (!from.description.empty()) out["description"] = view(from.description);
         if (from.is_deprecated) out["deprecated"] = true;
@@ -61,6 +98,35 @@ public:
     }
 
 private:
+    void note_rules(const schema& options) {
+        for (const surface_rule& rule : options.appearance->rules) {
+            const bool sets_default = rule.what == surface_rule::action::set_default;
+            const property* const option = find_dotted(options, rule.option);
+            if (!option || (rule.sides & side_) == 0) continue;
+            if (sets_default) defaulted_.insert(option);
+            if (sets_default || rule.what == surface_rule::action::ask) pinnable_.insert(option);
+        }
+    }
+
+    json::object common_form(const shown_option& option) {
+        schema value = option.value;
+        if (pinnable_.contains(option.own)) value.standard.reset();  // it depends on the edition
+        if (option.is_duration()) value.types = 0;
+        json::object out = write(value);
+        if (option.is_duration()) out["anyOf"] = duration_form().at("anyOf");
+        return out;
+    }
+
+    void add_common_names(const std::vector<shown_option>& options, json::object& properties) {
+        for (const shown_option& option : options) {
+            if (option.common && properties.contains(option.name))
+                add_alternative(properties[option.name], common_form(option));
+            else if (option.common)
+                properties[option.name] = common_form(option);
+            if (!option.own || pinnable_.contains(option.own)) add_alternative(properties[option.name], json::object{{"type", "null"}});
+        }
+    }
+
     schema with_plugin_formats(schema option) const {
         for (const auto& [name, format] : types_->formats)
             if (format.problem.empty()) option.choices.push_back(name);
@@ -75,9 +141,9 @@ private:
         }
         if (!from.store.empty()) return {{"type", json::array{"string", "object"}}, {"description", view(from.description)}};
         if (from.is_size)
-            return {
-                {"anyOf", json::array{json::object{{"type", "integer"}, {"minimum", 0}},
-                                      json::object{{"type", "string"}, {"pattern", "^[0-9]+ *(k|M|G|KiB|MiB|GiB)?$"}}, with_variable()}}};
+            return {{"anyOf", json::array{json::object{{"type", "integer"}, {"minimum", 0}},
+                                          json::object{{"type", "string"}, {"pattern", "^[0-9]+ *(k|M|G|B|kB|KB|MB|GB|KiB|MiB|GiB)?$"}},
+                                          with_variable()}}};
         if (from.types == 0) return {};
         json::array any;
         for (const std::uint32_t type : {is_bool, is_integer, is_number, is_string})
@@ -102,6 +168,7 @@ private:
     json::object map(const schema& from) {
         json::object out{{"type", "object"}}, properties;
         json::array required, rules;
+        const std::vector<shown_option> shown = shown_options(from, side_);
         for (const property& p : from.properties) {
             if ((p.what.sides & side_) == 0) continue;
             json::object written = write(p.what);
@@ -113,7 +180,9 @@ private:
                 names.emplace_back(view(alias));
             }
             properties[view(p.name)] = std::move(written);
-            if (!p.is_required) continue;
+            if (!p.is_required || defaulted_.contains(&p)) continue;
+            for (const shown_option& option : shown)
+                if (option.own == &p && option.name != p.name) names.emplace_back(view(option.name));
             if (names.size() == 1) {
                 required.push_back(std::move(names.front()));
                 continue;
@@ -122,6 +191,8 @@ private:
             for (const json::value& name : names) one_of_them.emplace_back(json::object{{"required", json::array{name}}});
             rules.emplace_back(json::object{{"anyOf", std::move(one_of_them)}});
         }
+        add_common_names(shown, properties);
+        add_tls_forms(from, properties);
         if (!properties.empty()) out["properties"] = std::move(properties);
         if (!required.empty()) out["required"] = std::move(required);
         if (!rules.empty()) out["allOf"] = std::move(rules);
@@ -135,6 +206,8 @@ private:
 
     std::uint32_t side_;
     const known_types* types_;
+    std::set<const property*> defaulted_;  // by a rule
+    std::set<const property*> pinnable_;   // null turns their rules off
 };
 
 json::object configuration(std::string_view text, std::uint32_t side, const known_types& types) {
@@ -159,6 +232,19 @@ void add_types(const known_types& types, const core::factory_registry<Factory>& 
         defs[view(def)] = configuration(factory->schema(), side, types);
         properties[view(name)] = reference(def);
     }
+}
+
+// `stdin` or `stdout` is `file` without its path.
+void add_standard_stream(const std::string& side, json::object& defs, json::object& types) {
+    const std::string name = side == "input" ? "stdin" : "stdout";
+    const json::value* const file = defs.if_contains(side + "-file");
+    if (!file || !file->as_object().contains("properties") || types.contains(name)) return;
+    json::value stream = *file;
+    stream.as_object().erase("required");
+    stream.at("properties").as_object().erase("path");
+    add_alternative(stream, json::object{{"type", "null"}});
+    defs[side + '-' + name] = std::move(stream);
+    types[name] = reference(side + '-' + name);
 }
 
 json::object custom() {
@@ -199,6 +285,7 @@ void add_side(const known_types& types, const std::string& name, std::uint32_t s
                                      {"description", "The endpoint's middlewares. A message passes through them from last to first."},
                                      {"items", reference(name + "-middleware")}}}};
     add_types(types, types.endpoints, name + '-', side, defs, keys);
+    add_standard_stream(name, defs, keys);
     // One type, and beside it only middlewares; an output may say nothing at all.
     json::object by_itself{{"maxProperties", 1}};
     if (side == core::consumer_side) by_itself["minProperties"] = 1;
@@ -247,6 +334,9 @@ json::object setting_keys() {
                       {"description", "Named endpoints, which routes use with `ref: NAME`."},
                       {"additionalProperties", json::object{{"anyOf", json::array{reference("input"), reference("output")}}}}}}};
     out["tests"] = json::object{{"anyOf", json::array{writer{3}.write(test_schema()), reference("route")}}};
+    out["edition"] =
+        json::object{{"enum", json::array{1, 2}}, {"description", "Selects the option names and defaults of this file. The default is 1."}};
+    out["shutdown_timeout"] = duration_form();
     out["envVars"] = out["env_vars"];
     for (const std::string& name : ignored_setting_names())
         out[view(name)] = json::object{{"deprecated", true}, {"description", "Ignored; accepted for compatibility with mq-bridge."}};
@@ -277,6 +367,8 @@ std::string json_schema(const known_types& types) {
     json::object lone = route;
     for (const auto& [key, value] : settings)
         if (!lone["properties"].get_object().contains(key)) lone["properties"].get_object().emplace(key, value);
+    json::object bare = settings;
+    for (const char* const name : {"edition", "shutdown_timeout"}) add_alternative(bare[name], reference("route"));
     json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
                      {"title", "mqbridge route file"},
                      {"type", json::array{"object", "null"}},
@@ -285,7 +377,7 @@ std::string json_schema(const known_types& types) {
                      {"else", json::object{{"if", json::object{{"anyOf", json::array{json::object{{"required", json::array{"input"}}},
                                                                                      json::object{{"required", json::array{"output"}}}}}}},
                                            {"then", std::move(lone)},
-                                           {"else", json::object{{"properties", settings}, {"additionalProperties", reference("route")}}}}},
+                                           {"else", json::object{{"properties", bare}, {"additionalProperties", reference("route")}}}}},
                      {"$defs", std::move(defs)}};
     return json::serialize(out);
 }

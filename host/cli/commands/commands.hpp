@@ -56,6 +56,7 @@ struct plugins_options {
     plugin_options plugins;
     bool json = false;
     bool verify = false;
+    bool all = false;  // the files instead of the components
 };
 [[nodiscard]] int list_plugins(const plugins_options& options);
 
@@ -63,6 +64,9 @@ struct describe_options {
     std::string name;
     plugin_options plugins;
     bool json = false;
+    bool all = false;
+    std::uint32_t sides = 3;  // to show
+    int edition = 2;
 };
 [[nodiscard]] int describe(const describe_options& options);
 

@@ -27,6 +27,7 @@ struct copy_options {
     bool quiet = false;  // no progress
     std::string log_level;
     std::string log_format;
+    int edition = 1;
 };
 [[nodiscard]] int copy(const copy_options& options);
 

@@ -205,7 +205,7 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
     const file_type type = file_type_of(name);
     const auto built_in = implied.rules->extensions.find(type.extension);
     // Such a URL can be the prefix of an existing archive in the endpoint's default format.
-    const bool may_be_prefix = !argument.path && name.find('*') == std::string::npos;
+    const bool may_be_prefix = argument.edition == 1 && !argument.path && name.find('*') == std::string::npos;
     if (may_be_prefix && built_in != implied.rules->extensions.end() && implied.selected.empty()) {
         implied.warning = fmt::format("{} does not select a format in a URL; add ?format={} to use it", type.extension, built_in->second);
         return implied;

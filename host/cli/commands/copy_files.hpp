@@ -15,6 +15,7 @@ struct copy_argument {
     std::string uri;                  // a plain path is rewritten as a file: URI
     std::optional<std::string> path;  // set only for a plain path, without its parameters
     bool is_standard_stream = false;
+    int edition = 1;
 };
 
 // An argument without a scheme is a path. It is taken literally up to the first `?NAME=` or `|`.
@@ -37,6 +38,7 @@ struct copy_end {
     copy_argument argument;
     config::node_ptr endpoint;
     implied_format format;
+    std::shared_ptr<const config::schema> options;
 };
 
 // Fails for an extension that is ambiguous, or binary and claimed by no plugin.

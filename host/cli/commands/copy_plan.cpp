@@ -5,6 +5,8 @@
 #include "host/cli/uri/uri_reader.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
+#include "host/config/editions/name_translator.hpp"
+#include "host/config/editions/shown_options.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/variables.hpp"
 
@@ -69,7 +71,7 @@ std::string without_variables(const std::string& text) {
 }
 
 // The source with a filter next to the route, that is in front of its middlewares.
-node_ptr with_filter(const node& source, const std::string& expression, config::findings& found) {
+node_ptr with_filter(const node& source, const std::string& expression, int edition, config::findings& found) {
     const config::position at{0, 0, found.source("--filter")};
     const auto made = [&](shape what) {
         auto out = std::make_shared<node>();
@@ -83,26 +85,48 @@ node_ptr with_filter(const node& source, const std::string& expression, config::
     const auto filter = made(shape::map);
     filter->entries.push_back({"filter", at, text});
     const auto steps = made(shape::list);
-    steps->items.push_back(filter);
+    if (source.entries.size() > 1) steps->items = source.entries.back().value->items;
+    steps->items.insert(edition == 1 ? steps->items.begin() : steps->items.end(), filter);
     auto out = std::make_shared<node>(source);
-    std::erase_if(out->entries, [&](const config::entry& e) {
-        if (e.key == "middlewares") steps->items.insert(steps->items.end(), e.value->items.begin(), e.value->items.end());
-        return e.key == "middlewares";
-    });
-    out->entries.push_back({"middlewares", at, steps});
+    out->entries.resize(1);
+    out->entries.push_back({edition == 1 ? "middlewares" : "steps", at, steps});
     return out;
 }
 
+// For the command's own decisions. The planner translates the names again, and reports their errors.
+node with_own_names(node endpoint, const config::schema& options, core::side side, loading::plugin_catalogue& catalogue) {
+    config::findings ignored;
+    config::name_translator translator{ignored};
+    translator.is_plugin_format = [&](const std::string& format) { return catalogue.find_format(format).has_value(); };
+    node_ptr& written = endpoint.entries.front().value;
+    written = translator.translate(written, options, {endpoint.at, "", side});
+    return endpoint;
+}
+
+// The options that the command has added to `end` come from the plugin's tables, which have its own names.
+node_ptr in_edition_of(const copy_end& end, const node_ptr& endpoint, core::side side) {
+    if (end.argument.edition == 1) return endpoint;
+    auto options = std::make_shared<node>(*endpoint->entries.front().value);
+    for (config::entry& option : options->entries)
+        if (!end.endpoint->entries.front().value->find(option.key)) config::respell_for_edition_2(option, *end.options, side);
+    auto respelled = std::make_shared<node>(*endpoint);
+    respelled->entries.front().value = options;
+    return respelled;
+}
+
 // Nothing after an error was reported.
-std::optional<copy_end> read_end(const std::string& text, core::side side, loading::plugin_catalogue& catalogue, planned_copy& plan) {
+std::optional<copy_end> read_end(const std::string& text, core::side side, int edition, loading::plugin_catalogue& catalogue,
+                                 planned_copy& plan) {
     const auto schemas = [&](const std::string& type, bool is_middleware) { return schema_of(type, is_middleware, catalogue, plan.types); };
-    const copy_argument argument = read_copy_argument(text);
-    const node_ptr endpoint = uri_reader{schemas, plan.found}.read(argument.uri, side == core::publisher_side ? "TARGET" : "SOURCE", side);
+    copy_argument argument = read_copy_argument(text);
+    argument.edition = edition;
+    const node_ptr endpoint =
+        uri_reader{schemas, plan.found, edition}.read(argument.uri, side == core::publisher_side ? "TARGET" : "SOURCE", side);
     if (!endpoint) return std::nullopt;
     const auto options = schemas(endpoint->entries.front().key, false);
-    const auto format = infer_format(argument, *endpoint, **options, catalogue);
+    const auto format = infer_format(argument, with_own_names(*endpoint, **options, side, catalogue), **options, catalogue);
     if (format && !format->warning.empty()) plan.found.warning(endpoint->at, "", format->warning);
-    if (format) return copy_end{argument, endpoint, *format};
+    if (format) return copy_end{argument, endpoint, *format, *options};
     plan.found.error(endpoint->at, "", format.error().text);
     return std::nullopt;
 }
@@ -114,7 +138,7 @@ bool may_append(const copy_end& target, const config::known_types& types) {
 }
 
 node_ptr plan_target(const copy_end& from, const copy_end& to, loading::plugin_catalogue& catalogue, config::findings& found) {
-    const node_ptr target = with_inferred_options(to, from, true);
+    const node_ptr target = in_edition_of(to, with_inferred_options(to, from, true), core::publisher_side);
     std::set<std::string> warnings;
     const std::string state = inherited_state(from, to, catalogue, warnings);
     for (const std::string& warning : warnings) found.warning(target->at, "", warning);
@@ -125,8 +149,8 @@ node_ptr plan_target(const copy_end& from, const copy_end& to, loading::plugin_c
 bool prefers_small_batches(const node& source, const node& target) {
     const auto is_plain_file = [](const node& endpoint) {
         const auto is_unset = [&](const char* option) { return file_option(endpoint, option).empty(); };
-        return !is_unset("path") && !endpoint.find("middlewares") &&
-               std::ranges::all_of(std::array{"fsync", "group_id", "delete", "name_by", "idempotency"}, is_unset);
+        return !is_unset("path") && endpoint.entries.size() == 1 &&
+               std::ranges::all_of(std::array{"fsync", "group_id", "group", "resume", "delete", "name_by", "idempotency"}, is_unset);
     };
     return is_plain_file(source) && is_plain_file(target);
 }
@@ -141,14 +165,14 @@ planned_copy plan_copy(const copy_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     auto root = std::make_shared<node>();
     root->what = shape::map;
-    std::optional<copy_end> from = read_end(options.source, core::consumer_side, catalogue, out);
-    const std::optional<copy_end> to = read_end(options.target, core::publisher_side, catalogue, out);
+    std::optional<copy_end> from = read_end(options.source, core::consumer_side, options.edition, catalogue, out);
+    const std::optional<copy_end> to = read_end(options.target, core::publisher_side, options.edition, catalogue, out);
     out.warnings = catalogue.warnings();
     if (!from || !to) return out;
     if (options.wait) from->format.has_must_exist = false;  // the source may still appear
-    node_ptr source = with_inferred_options(*from, *to, false);
+    node_ptr source = in_edition_of(*from, with_inferred_options(*from, *to, false), core::consumer_side);
     const node_ptr target = plan_target(*from, *to, catalogue, out.found);
-    if (options.filter) source = with_filter(*source, *options.filter, out.found);
+    if (options.filter) source = with_filter(*source, *options.filter, options.edition, out.found);
     root->entries = {{"input", source->at, source}, {"output", target->at, target}};
     add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
     add_number("--batch-size", "batch_size", options.batch_size, *root, out.found);
@@ -156,14 +180,16 @@ planned_copy plan_copy(const copy_options& options) {
 
     config::route_set set;
     const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));
-    const node& input = *expanded->find("input")->value;
+    const node input = with_own_names(*expanded->find("input")->value, *from->options, core::consumer_side, catalogue);
     const bool follows = options.wait || file_option(input, "mode") == "subscribe";
     out.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
     out.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
     out.found.in_file(name);
-    set.files.push_back(config::read_route_tree(name, *expanded, "", set.names, out.found, out.secrets));
+    set.files.push_back(config::read_route_tree(name, *expanded, "", set.names, out.found, out.secrets, options.edition));
     for (config::route_shape& route : set.files.front().routes) {
         route.definition.name = name;
+        route.is_named = false;
+        route.is_copy = true;
         route.definition.drain = options.drain || out.converts_files;
     }
     while (true) {

@@ -35,10 +35,7 @@ std::string common_state(const loading::plugin_format& format, const std::string
     return common;
 }
 
-bool has_middlewares(const copy_end& end) {
-    const config::entry* middlewares = end.endpoint->find("middlewares");
-    return middlewares && !middlewares->value->items.empty();
-}
+bool has_middlewares(const copy_end& end) { return end.endpoint->entries.size() > 1; }
 
 bool has_format_option(const copy_end& end, std::string_view name) {
     const config::entry* options = end.endpoint->entries.front().value->find("format_options");

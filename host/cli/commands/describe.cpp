@@ -1,10 +1,15 @@
 #include "host/cli/commands/commands.hpp"
+#include "host/cli/reference/component_page.hpp"
+#include "host/cli/reference/examples.hpp"
+#include "host/cli/reference/option_rows.hpp"
+#include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/config/validation.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/loading/library.hpp"
 
+#include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
 
 #include <mqb/service.h>
@@ -60,11 +65,13 @@ struct subject {
     std::uint32_t sides = 0;
     std::shared_ptr<core::endpoint_factory> endpoint;  // null for a middleware or handler
     std::shared_ptr<loading::plugin_format> format = {};
+    component_place place = component_place::endpoint;
 };
 
-void print_fields(const config::schema& of, const std::string& prefix) {
+void print_fields(const config::schema& of, const std::string& prefix, std::uint32_t sides) {
     for (const config::property& p : of.properties) {
         const config::schema& s = p.what;
+        if ((s.sides & sides) == 0) continue;
         std::cout << "  " << std::left << std::setw(26) << prefix + p.name << ' ' << std::setw(16) << s.type_text() << ' ';
         std::cout << std::setw(14) << (p.is_required ? "required" : s.standard.value_or("")) << ' ' << s.description;
         if (!s.choices.empty()) {
@@ -79,8 +86,8 @@ void print_fields(const config::schema& of, const std::string& prefix) {
         if (s.is_deprecated) std::cout << " (deprecated)";
         for (const std::string& alias : s.aliases) std::cout << " (alias: " << alias << ')';
         std::cout << '\n';
-        print_fields(s, prefix + p.name + '.');
-        if (s.items) print_fields(*s.items, prefix + p.name + "[].");
+        print_fields(s, prefix + p.name + '.', sides);
+        if (s.items) print_fields(*s.items, prefix + p.name + "[].", sides);
     }
 }
 
@@ -101,9 +108,17 @@ struct side_name {
 };
 constexpr side_name side_names[] = {{core::consumer_side, "consumer"}, {core::publisher_side, "publisher"}};
 
-void print(const std::string& name, const subject& of, const config::schema& schema) {
+// With the plugin's own names and defaults.
+void print_own_options(const config::schema& schema, std::uint32_t sides) {
+    if (schema.properties.empty()) return;
+    std::cout << "\n  " << std::left << std::setw(26) << "option" << ' ' << std::setw(16) << "type" << ' ' << std::setw(14) << "default"
+              << " description\n";
+    print_fields(schema, "", sides);
+}
+
+void print_heading(const std::string& name, const subject& of, const std::string& summary) {
     std::cout << name << ": " << of.kind << ", " << (of.kind == "service" ? "a plugin" : of.file.empty() ? "built in" : of.file) << '\n';
-    if (!schema.description.empty()) std::cout << schema.description << '\n';
+    if (!summary.empty()) std::cout << summary << '\n';
     const char* const place = of.sides == 0                     ? "a route's handler"
                               : of.sides == 3                   ? "input and output"
                               : of.sides == core::consumer_side ? "input"
@@ -111,6 +126,9 @@ void print(const std::string& name, const subject& of, const config::schema& sch
     if (of.kind != "service") std::cout << "usable as: " << place << '\n';
     if (of.format)
         std::cout << "extensions: " << of.format->what.extensions << "\nmedia type: " << loading::view(of.format->table.media_type) << '\n';
+}
+
+void print_capabilities(const subject& of, const config::schema& schema) {
     for (const auto& [side, side_text] : side_names) {
         const auto promised = default_promises(of, schema, side);
         if (!promised) continue;
@@ -118,10 +136,36 @@ void print(const std::string& name, const subject& of, const config::schema& sch
         for (const std::string& flag : names_of(*promised)) std::cout << ' ' << flag;
         std::cout << '\n';
     }
-    if (schema.properties.empty()) return;
-    std::cout << "\n  " << std::left << std::setw(26) << "option" << ' ' << std::setw(16) << "type" << ' ' << std::setw(14) << "default"
-              << " description\n";
-    print_fields(schema, "");
+}
+
+std::string summary_of(const subject& of, const config::schema& schema) {
+    if (of.place == component_place::standard_stream) return standard_stream_summary(of.sides);
+    return schema.description.empty() ? schema.appearance->summary : schema.description;
+}
+
+void print(const describe_options& options, const subject& of, const config::schema& schema) {
+    const bool has_page =
+        options.edition >= 2 && schema.appearance && schema.appearance->is_declared && (of.endpoint || of.kind == "middleware");
+    print_heading(options.name, of, has_page ? summary_of(of, schema) : schema.description);
+    if (!has_page || options.all) print_capabilities(of, schema);
+    if (!has_page)
+        print_own_options(schema, options.sides);
+    else if (schema.appearance->is_without_effect)
+        std::cout << "It has no effect, and edition 2 does not accept it.\n";
+    else
+        std::cout << component_page_text({options.name, of.place, of.schema, &schema, of.sides & options.sides, options.all});
+}
+
+int describe_route(const describe_options& options) {
+    if (options.json) {
+        std::cerr << "describe: `mqbridge schema` prints the JSON Schema of routes\n";
+        return exit_bad_input;
+    }
+    if (options.edition == 1)
+        print_own_options(config::route_schema(), options.sides);
+    else
+        std::cout << route_page_text(options.all);
+    return exit_done;
 }
 
 std::string with_implied_defaults(std::string schema) {
@@ -163,7 +207,8 @@ std::string as_json(const std::string& name, const subject& of, const config::sc
     }
     return "{\"name\":" + json_string(name) + ",\"kind\":" + json_string(of.kind) + format_members(of) +
            ",\"file\":" + (of.file.empty() ? "null" : json_string(of.file)) + ",\"sides\":[" + sides + "],\"promises\":{" + promised +
-           "},\"schema\":" + (of.schema.empty() ? "{}" : with_built_in_formats(with_implied_defaults(of.schema), schema)) + "}\n";
+           "},\"common_names\":" + common_names_json(schema, of.sides == 0 ? 3 : of.sides) +
+           ",\"schema\":" + (of.schema.empty() ? "{}" : with_built_in_formats(with_implied_defaults(of.schema), schema)) + "}\n";
 }
 
 std::optional<std::string> service_schema(const std::string& name, loading::plugin_catalogue& catalogue) {
@@ -186,14 +231,22 @@ int describe(const describe_options& options) {
     const std::string scheme = url.has_scheme ? std::string{url.scheme} : options.name;
     look_up({{options.name}, {options.name}, {options.name}, {scheme}}, catalogue, types);
     subject found;
-    std::string file;
-    if (const auto endpoint = types.endpoints.find(options.name)) {
+    const bool is_stream = standard_stream_side(options.name) != 0 && options.edition >= 2 &&
+                           types.missing_endpoints.contains(options.name) && !types.middlewares.find(options.name);
+    if (is_stream) look_up({{"file"}, {}, {}}, catalogue, types);
+    if (const auto endpoint = types.endpoints.find(is_stream ? "file" : options.name)) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(endpoint.get());
         found = {"endpoint", plugin ? plugin->from().file().string() : "", std::string{endpoint->schema()}, endpoint->sides(), endpoint};
+        if (is_stream) {
+            found.place = component_place::standard_stream;
+            found.sides = standard_stream_side(options.name);
+        }
     } else if (const auto middleware = types.middlewares.find(options.name)) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(middleware.get());
         found = {"middleware", plugin ? plugin->from().file().string() : "", std::string{middleware->schema()}, middleware->sides(),
                  nullptr};
+        const bool fits_route = core::step_traits(options.name, types.middlewares).sides_differ.empty();
+        found.place = fits_route ? component_place::route_step : component_place::endpoint_step;
     } else if (const auto handler = types.handlers.find(options.name)) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(handler.get());
         found = {"handler", plugin ? plugin->from().file().string() : "", std::string{handler->schema()}, 0, nullptr};
@@ -206,10 +259,16 @@ int describe(const describe_options& options) {
                  *format};
     } else if (const auto service = service_schema(options.name, catalogue)) {
         found = {"service", "", *service, 0, nullptr};
+    } else if (options.name == "route" && !types.broken_endpoints.contains(options.name)) {
+        return describe_route(options);
     } else {
         const bool is_broken = types.broken_endpoints.contains(options.name);
         std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second << '\n';
         return is_broken ? exit_failed : exit_bad_input;
+    }
+    if (options.sides != 3 && (options.sides & found.sides) == 0) {
+        std::cerr << options.name << (options.sides == core::consumer_side ? " has no input side\n" : " has no output side\n");
+        return exit_bad_input;
     }
     const auto schema = config::read_schema(found.schema);
     if (!schema) {
@@ -219,7 +278,7 @@ int describe(const describe_options& options) {
     if (options.json) {
         std::cout << as_json(options.name, found, **schema);
     } else {
-        print(options.name, found, **schema);
+        print(options, found, **schema);
     }
     return exit_done;
 }

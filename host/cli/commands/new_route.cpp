@@ -1,5 +1,7 @@
 #include "host/cli/commands/commands.hpp"
+#include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/commands/route_tools.hpp"
+#include "host/cli/reference/examples.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -139,6 +141,55 @@ tests:
       settled: [delivered]
 )";
 
+constexpr const char* starter_test = R"(
+tests:
+  - name: a message is delivered
+    input:
+      - payload: {id: 1}
+    expect:
+      sent:
+        output:
+          - payload: {id: 1}
+)";
+
+// None after an error was printed.
+std::optional<std::string> starter_side(const new_route_options& options, core::side which, loading::plugin_catalogue& catalogue) {
+    const bool is_input = which == core::consumer_side;
+    const std::string& type = is_input ? options.from : options.to;
+    const std::string_view side = is_input ? "input" : "output";
+    const auto refuse = [&](const std::string& problem) {
+        std::cerr << (is_input ? "--from: " : "--to: ") << problem << '\n';
+        return std::nullopt;
+    };
+    config::known_types built_in;
+    add_built_in(built_in);
+    if (built_in.endpoints.find(type)) {
+        std::cerr << "new route: \"" << type << "\" is built in; start with a plugin's endpoint, such as file, and replace it\n";
+        return std::nullopt;
+    }
+    const auto factory = catalogue.find_endpoint(type);
+    if (!factory && options.edition >= 2 && standard_stream_side(type) == which) return "      " + type + ": {}\n";
+    if (!factory) return refuse(config::unknown_type_text("endpoint", type, factory.error().text));
+    const auto schema = config::read_schema((*factory)->schema());
+    if (!schema) return refuse(schema.error().text);
+    if (((*factory)->sides() & which) == 0) return refuse(fmt::format("{} cannot be used as an {}", type, side));
+    const boost::json::value* const example = options.edition == 1 ? nullptr : find_example(**schema, type, which);
+    if (!example) return starter_endpoint{**factory, **schema, type, options.name + (is_input ? "_in" : "_out"), which}.yaml();
+    return example_yaml("      ", type, *example) + fmt::format("        # More options: mqbridge describe {} --{}\n", type, side);
+}
+
+// A route that can lose messages says so.
+std::string edition_2_file(const std::string& route, const plugin_options& plugins) {
+    std::string text = "edition: 2\n" + route;
+    load_options source;
+    source.texts.emplace_back("new.yaml", text);
+    const loaded_routes loaded = load_routes_with({}, plugins, source);
+    const std::optional<config::guarantee> guarantee = loaded.routes.empty() ? std::nullopt : loaded.routes.front().has;
+    if (guarantee && guarantee->how == config::delivery::at_most_once)
+        text += fmt::format("    # A crash can lose messages: {}.\n    require: [at_most_once]\n", guarantee->weakness);
+    return text + starter_test;
+}
+
 }  // namespace
 
 int new_route(const new_route_options& options) {
@@ -148,34 +199,16 @@ int new_route(const new_route_options& options) {
         return exit_bad_input;
     }
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
-    config::known_types built_in;
-    add_built_in(built_in);
-    std::string text = "routes:\n  " + options.name + ":\n";
-    for (const core::side which : {core::consumer_side, core::publisher_side}) {
-        const bool is_input = which == core::consumer_side;
-        const std::string& type = is_input ? options.from : options.to;
-        if (built_in.endpoints.find(type)) {
-            std::cerr << "new route: \"" << type << "\" is built in; start with a plugin's endpoint, such as file, and replace it\n";
-            return exit_bad_input;
-        }
-        const auto factory = catalogue.find_endpoint(type);
-        const auto schema = config::read_schema(factory ? (*factory)->schema() : "{}");
-        if (!factory || !schema || ((*factory)->sides() & which) == 0) {
-            std::cerr << (is_input ? "--from: " : "--to: ")
-                      << (!factory  ? config::unknown_type_text("endpoint", type, factory.error().text)
-                          : !schema ? schema.error().text
-                                    : type + (is_input ? " cannot be used as an input" : " cannot be used as an output"))
-                      << '\n';
-            return exit_bad_input;
-        }
-        if (!is_input) text += starter_steps;
-        text += (is_input ? "    input:\n" : "    output:\n") +
-                starter_endpoint{**factory, **schema, type, options.name + (is_input ? "_in" : "_out"), which}.yaml();
-    }
+    const std::optional<std::string> input = starter_side(options, core::consumer_side, catalogue);
+    if (!input) return exit_bad_input;
+    const std::optional<std::string> output = starter_side(options, core::publisher_side, catalogue);
+    if (!output) return exit_bad_input;
+    const std::string route = fmt::format("routes:\n  {}:\n    input:\n{}{}    output:\n{}", options.name, *input, starter_steps, *output);
+    const std::string text = options.edition == 1 ? route + starter_rest : edition_2_file(route, options.plugins);
     const std::string file = options.file.empty() ? options.name + ".yaml" : options.file;
     if (std::error_code unknown; std::filesystem::exists(file, unknown))
         return std::cerr << file << ": already exists and was not changed\n", exit_failed;
-    if (!write_text(file, text + starter_rest)) return exit_failed;
+    if (!write_text(file, text)) return exit_failed;
     if (file != "-")
         std::cout << "created " << file << "; set your addresses in it, then run:\n  mqbridge check " << file << " && mqbridge test "
                   << file << '\n';

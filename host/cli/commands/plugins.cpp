@@ -1,4 +1,5 @@
 #include "host/cli/commands/commands.hpp"
+#include "host/cli/reference/component_list.hpp"
 #include "host/config/scalar.hpp"
 
 #include <fmt/format.h>
@@ -61,7 +62,8 @@ void print(const loading::catalogue_entry& e) {
 
 int list_plugins(const plugins_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
-    const std::vector<loading::catalogue_entry> all = catalogue.list(options.verify);
+    const bool lists_components = !options.json && !options.all;
+    const std::vector<loading::catalogue_entry> all = catalogue.list(options.verify || lists_components);
     for (const std::string& text : catalogue.warnings()) std::cerr << "warning: " << text << '\n';
     const std::vector<std::string> clashes = name_clashes(catalogue);
     for (const std::string& text : clashes) std::cerr << "warning: " << text << '\n';
@@ -69,10 +71,13 @@ int list_plugins(const plugins_options& options) {
     for (const loading::catalogue_entry& e : all) is_good = is_good && e.state != loading::file_state::unusable;
     if (options.json) {
         std::cout << json(all);
+    } else if (lists_components) {
+        std::cout << component_list(all, catalogue);
     } else {
         for (const loading::catalogue_entry& e : all) print(e);
-        if (all.empty()) std::cout << "no plugins were found; use --plugin-dir or MQB_PLUGIN_PATH to add a directory to the search\n";
     }
+    if (all.empty() && !options.json)
+        std::cout << "no plugins were found; use --plugin-dir or MQB_PLUGIN_PATH to add a directory to the search\n";
     return options.verify && !is_good ? exit_failed : exit_done;
 }
 

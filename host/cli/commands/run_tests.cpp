@@ -7,7 +7,9 @@
 #include "host/cli/testing/trial.hpp"
 #include "host/cli/xml_text.hpp"
 #include "host/config/document.hpp"
+#include "host/config/editions/name_translator.hpp"
 #include "host/config/route_sources.hpp"
+#include "host/config/test_schema.hpp"
 #include "host/runtime/scrubber.hpp"
 
 #include <unistd.h>
@@ -102,7 +104,8 @@ private:
         if (has_only_tests && !root->find("tests")) found_.error(root->at, "tests", "missing");
         for (const config::entry& one : root->entries) {
             if (one.key == "tests" && one.value->what == config::shape::list)
-                lists_.push_back(one);
+                lists_.push_back(
+                    {one.key, one.at, config::name_translator{found_}.translate(one.value, config::test_schema(), {one.at, one.key})});
             else if (has_only_tests && one.key == "env_vars" && one.value->what == config::shape::map)
                 for (const config::entry& variable : one.value->entries) variables_[variable.key] = variable.value->text;
             else if (has_only_tests)

@@ -1,7 +1,9 @@
 #include "host/cli/uri/uri_reader.hpp"
 
 #include "host/config/document.hpp"
+#include "host/config/editions/shown_options.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/scalar.hpp"
 
 #include <fmt/format.h>
 
@@ -70,6 +72,18 @@ void add_missing_entries(const node& defaults, node& map) {
 bool is_shared_with_url(std::string_view name, const schema& options) {
     const config::property* option = options.find(name);
     return option && option->what.uri == "shared";
+}
+
+// The common name that a parameter has or, if it is dotted, starts with; null if there is none.
+const config::common_name* common_name_of(std::string_view parameter, const schema& options, core::side side) {
+    return options.appearance ? options.appearance->find(parameter.substr(0, parameter.find('.')), side) : nullptr;
+}
+
+schema with_common_parameters(const schema& options, core::side side) {
+    schema all = options;
+    for (const config::shown_option& option : config::shown_options(options, side))
+        if (!all.find(option.name)) all.properties.push_back({option.name, option.value});
+    return all;
 }
 
 bool is_socket(const std::string& scheme) { return scheme == "ipc" || scheme == "unix"; }
@@ -147,8 +161,26 @@ node_ptr uri_reader::endpoint(std::string_view from, std::size_t depth) {
         step->entries.push_back({m.name, at_, std::move(inside)});
         steps->items.push_back(std::move(step));
     }
-    out->entries.push_back({"middlewares", at_, std::move(steps)});
+    if (edition_ >= 2) std::ranges::reverse(steps->items);
+    out->entries.push_back({edition_ == 1 ? "middlewares" : "steps", at_, std::move(steps)});
     return out;
+}
+
+// In edition 1, a connection URL keeps every parameter that is not an own name. A duration without a unit is the driver's in both.
+std::string uri_reader::option_of(const uri_parameters::value_type& parameter, const uri_endpoint& uri, const schema& options) const {
+    const std::string& name = parameter.first;
+    if (name.starts_with(option_prefix)) {
+        std::string rest = name.substr(option_prefix.size());
+        if (is_shared_with_url(rest, options) || common_name_of(rest, options, side_)) return rest;
+    }
+    if (!field_of(options, "driver")) return name;
+    if (!uri.authority.empty() && is_shared_with_url(name, options)) return {};
+    if (options.find(name) || block_of(options, name)) return name;
+    const config::common_name* const common = common_name_of(name, options, side_);
+    if (!common) return {};
+    const bool has_url = !uri.authority.empty() || uri.path.starts_with('/');
+    const bool lacks_unit = common->unit_ms != 0 && config::is_json_number(parameter.second);
+    return has_url && (edition_ == 1 || lacks_unit) ? std::string{} : name;
 }
 
 node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& type, const schema& against, std::size_t depth) {
@@ -156,22 +188,21 @@ node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& 
     out->what = shape::map;
     out->at = at_;
     uri_parameters own, passed_on, documents;
-    const bool has_driver = field_of(against, "driver") != nullptr;
     for (const auto& p : from.parameters) {
         if (is_options_document(p.first, from, against))
             documents.push_back(p);
-        else if (has_driver && !from.authority.empty() && is_shared_with_url(p.first, against))
-            passed_on.push_back(p);
-        else if (p.first.starts_with(option_prefix) && is_shared_with_url(p.first.substr(option_prefix.size()), against))
-            own.emplace_back(p.first.substr(option_prefix.size()), p.second);
+        else if (const std::string option = option_of(p, from, against); !option.empty())
+            own.emplace_back(option, p.second);
         else
-            (has_driver && !against.find(p.first) && !block_of(against, p.first) ? passed_on : own).push_back(p);
+            passed_on.push_back(p);
     }
     if (documents.size() > 1) {
         complain("set only one config or config_file");
         return nullptr;
     }
     if (!put_roles(from, against, type, std::move(passed_on), *out)) return nullptr;
+    if (edition_ >= 2)
+        for (config::entry& part : out->entries) config::respell_for_edition_2(part, against, side_);
     if (!add_parameters(own, against, type, depth, *out)) return nullptr;
     node document;
     if (!documents.empty() && !add_document(documents.front(), document)) return nullptr;
@@ -231,7 +262,8 @@ bool uri_reader::put_roles(const uri_endpoint& from, const schema& against, cons
     return put(into, path->name, is_stream ? standard_stream() : text(std::move(*decoded)), false);
 }
 
-bool uri_reader::add_parameters(const uri_parameters& from, const schema& against, const std::string& type, std::size_t depth, node& into) {
+bool uri_reader::add_parameters(const uri_parameters& from, const schema& options, const std::string& type, std::size_t depth, node& into) {
+    const schema against = with_common_parameters(options, side_);
     for (const auto& [name, raw] : from) {
         if (const config::property* block = block_of(against, name)) {
             if (!add_dotted(*block, {name.substr(name.find('.') + 1), raw}, type, depth, into)) return false;

@@ -20,7 +20,7 @@ using schema_source = std::function<core::result<std::shared_ptr<const config::s
 // Answers null after an error was told.
 class uri_reader {
 public:
-    uri_reader(schema_source schemas, config::findings& to) : schemas_(std::move(schemas)), to_(to) {}
+    uri_reader(schema_source schemas, config::findings& to, int edition = 1) : schemas_(std::move(schemas)), to_(to), edition_(edition) {}
 
     // `name`: what findings call the URI: "SOURCE". On its side "-" is the standard stream, and only the fields of it have values.
     [[nodiscard]] config::node_ptr read(std::string_view text, const std::string& name, core::side side);
@@ -28,12 +28,15 @@ public:
 private:
     config::node_ptr endpoint(std::string_view text, std::size_t depth);
     config::node_ptr configuration(const uri_endpoint& from, const std::string& type, const config::schema& against, std::size_t depth);
+    // The option that a parameter sets; empty if it goes to the connection URL.
+    [[nodiscard]] std::string option_of(const uri_parameters::value_type& parameter, const uri_endpoint& uri,
+                                        const config::schema& options) const;
     // The endpoints whose lists and maps have a short form (uri_branches.cpp).
     config::node_ptr fanout(const uri_endpoint& from, std::size_t depth);
     config::node_ptr switch_of(uri_endpoint from, const config::schema& against, std::size_t depth);
     config::node_ptr branch(const std::string& raw, const std::string& field, std::size_t depth);
     [[nodiscard]] config::node_ptr map_of(std::vector<config::entry> entries) const;
-    bool add_parameters(const uri_parameters& from, const config::schema& against, const std::string& type, std::size_t depth,
+    bool add_parameters(const uri_parameters& from, const config::schema& options, const std::string& type, std::size_t depth,
                         config::node& into);
     // Adds the options in `config` or `config_file` that `into` does not have.
     bool add_document(const uri_parameters::value_type& parameter, config::node& into);
@@ -49,6 +52,7 @@ private:
 
     schema_source schemas_;
     config::findings& to_;
+    int edition_;
     core::side side_ = core::consumer_side;  // of the endpoint that is read
     config::position at_;
 };
