@@ -119,6 +119,10 @@ add_library(mqb_host STATIC
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_state mqb_core PRIVATE CLI11::CLI11 fmt::fmt simdjson::simdjson Boost::json)
+if(NOT MQB_QUICK_START)
+    add_subdirectory(upgrade)
+    target_link_libraries(mqb_host PRIVATE mqb_upgrade)
+endif()
 
 add_executable(mqbridge main.cpp)
 target_link_libraries(mqbridge PRIVATE mqb_host mqb::allocator)

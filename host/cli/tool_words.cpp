@@ -5,6 +5,7 @@
 #include "host/cli/commands/eval.hpp"
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
+#include "host/cli/upgrade/words.hpp"
 
 #include <memory>
 
@@ -73,7 +74,7 @@ void add_outlines(CLI::App& app, command_actions& to) {
         ->type_name("FORMAT")
         ->check(CLI::IsMember({"dot", "mermaid", "svg"}));
     drawn.add_option("--output", into->output, "Write to this file instead of standard output")->type_name("FILE");
-    to.push_back({&in_words, [into] { return explain(*into); }});
+    to.push_back(with_resolved_flag(in_words, into));
     to.push_back({&drawn, [into] { return graph(*into); }});
 }
 
@@ -147,6 +148,7 @@ void add_tool_commands(CLI::App& app, command_actions& to) {
     add_copy(app, to);
     add_test(app, to);
     add_outlines(app, to);
+    add_upgrade(app, to);
     add_new_route(*app.get_subcommand("new"), to);
     add_eval(app, to);
     add_schema(app, to);

@@ -10,6 +10,7 @@ foreach(entry IN ITEMS
         bridge
         broken_plugins
         buffer
+        builtin_surface:json_schema
         command_line
         command_line_check
         command_line_manual:all
@@ -51,6 +52,7 @@ foreach(entry IN ITEMS
         shape_faults
         shape_routes
         shape_scripted
+        position_guard
         shutdown
         signals
         stage_backlog
@@ -60,6 +62,7 @@ foreach(entry IN ITEMS
         switch
         templates
         timeout
+        upgrade_corpus:all
         zoo
     )
     string(REGEX REPLACE "[:,]" ";" plugins ${entry})
@@ -80,11 +83,18 @@ foreach(entry IN ITEMS
     endif()
 endforeach()
 
+mqb_add_python_test(e2e.edition_commands end-to-end/edition_commands_test.py Reference Copy)
+mqb_add_python_test(e2e.edition_commands_http end-to-end/edition_commands_test.py Http PLUGINS http)
+mqb_add_python_test(e2e.surface_host end-to-end/surface_test.py PLUGINS ${MQB_EVERY_PLUGIN} ENVIRONMENT MQB_DESCRIBED=host)
+foreach(plugin IN LISTS mqb_all_plugins)
+    mqb_add_python_test(e2e.surface_${plugin} end-to-end/surface_test.py PLUGINS ${plugin} ENVIRONMENT MQB_DESCRIBED=${plugin})
+endforeach()
 mqb_add_python_test(e2e.limits end-to-end/limits_test.py PLUGINS compression)
 mqb_add_python_test(e2e.ordered_sends end-to-end/ordered_sends_test.py Scripted)
 mqb_add_python_test(e2e.ordered_sends_http end-to-end/ordered_sends_test.py Http PLUGINS http)
 mqb_add_python_test(e2e.departed_caller end-to-end/departed_caller_test.py Memory PLUGINS memory)
 mqb_add_python_test(e2e.departed_caller_http end-to-end/departed_caller_test.py Http PLUGINS http memory)
+mqb_add_python_test(e2e.upgrade end-to-end/upgrade_test.py PLUGINS file memory)
 mqb_add_python_test(e2e.cookbook end-to-end/cookbook_test.py PLUGINS cache copybook http kafka line_protocol memory split sqlite timer window xml)
 
 add_test(NAME e2e.quick_start COMMAND "${PROJECT_SOURCE_DIR}/examples/quick-start/run.sh" $<TARGET_FILE:mqbridge>)

@@ -7,6 +7,7 @@
 #include "host/cli/commands/live_commands.hpp"
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
+#include "host/cli/upgrade/commands.hpp"
 
 #include <iostream>
 
@@ -22,6 +23,7 @@ int refuse_omitted_command() {
 }  // namespace
 
 int explain(const outline_options& /*options*/) { return refuse_omitted_command(); }
+int explain_resolved(const outline_options& /*options*/) { return refuse_omitted_command(); }
 int graph(const outline_options& /*options*/) { return refuse_omitted_command(); }
 int new_route(const new_route_options& /*options*/) { return refuse_omitted_command(); }
 int print_completion(const completion_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
@@ -30,6 +32,7 @@ int run_checkpoint_command(const checkpoint_options& /*options*/) { return refus
 int run_tests(const test_options& /*options*/) { return refuse_omitted_command(); }
 int tap(const tap_options& /*options*/) { return refuse_omitted_command(); }
 int top(const top_options& /*options*/) { return refuse_omitted_command(); }
+int upgrade_files(const upgrade_options& /*options*/) { return refuse_omitted_command(); }
 int write_manual(const manual_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
 
 }  // namespace mqb::host
