@@ -45,6 +45,8 @@ void consumer::connect() {
         if (number_of_spool_ > 0)
             sdk::broker::report_gap(host(),
                                     sdk::join("spool '", config_.path, "' was replaced; chunks left in the previous one are not read"));
+        if (number_of_spool_ == 0 && !config_.drain_on_read)
+            host().info("spool '", config_.path, "': each start reads all chunks from the oldest, because `drain_on_read` is false");
         ++number_of_spool_;
     }
     failed_.reset();

@@ -1,6 +1,5 @@
 #include "config.hpp"
 
-#include <algorithm>
 #include <filesystem>
 
 #include <mqb/plugin.h>
@@ -79,6 +78,20 @@ void check_plugin_format(const config& settings, std::uint32_t side) {
         throw sdk::bad_config("rolling.keep: parts are never deleted, because their names record which messages were written");
 }
 
+void check_start(const config& settings) {
+    const bool skips_existing = settings.mode == read_mode::subscribe || settings.read_from_tail;
+    if (settings.start == "earliest" && skips_existing)
+        throw sdk::bad_config("start: earliest contradicts `mode: subscribe` and `read_from_tail`; remove one of them");
+    if (settings.start != "latest") return;
+    const auto refuse = [](bool applies, std::string_view source) {
+        if (applies) throw sdk::bad_config("start: ", source, " cannot be read from its end; remove this option");
+    };
+    refuse(settings.path == standard_input, "standard input");
+    refuse(settings.is_array(), "a JSON array");
+    refuse(!settings.format.is_plugin() && !settings.packed().is_plain(), "a compressed or encrypted file");
+    refuse(settings.remove && is_table(settings.format), "a CSV file with `delete`");
+}
+
 void check_tokens(const config& c, std::uint32_t side) {
     if (side == MQB_SIDE_CONSUMER) throw sdk::bad_config("path: the path of an input cannot be a template");
     if (c.is_parts()) throw sdk::bad_config("name_by: the path of a directory of parts cannot be a template");
@@ -86,15 +99,21 @@ void check_tokens(const config& c, std::uint32_t side) {
 
 }  // namespace
 
-config with_stream(config chosen, std::uint32_t side) {
+config normalized(config chosen, std::uint32_t side) {
     if (chosen.path == "-") chosen.path = side == MQB_SIDE_CONSUMER ? standard_input : standard_output;
+    if (chosen.start != "latest") return chosen;
+    if (chosen.is_group())
+        chosen.read_from_tail = true;
+    else
+        chosen.mode = read_mode::subscribe;
     return chosen;
 }
 
 void config::check(std::uint32_t side) const {
-    if (path == "-") return with_stream(*this, side).check(side);
+    if (path == "-") return normalized(*this, side).check(side);
     if (path.has_tokens()) check_tokens(*this, side);
     check_format(side);
+    check_start(*this);
     if (keep_empty_lines && format != record_format::raw) throw sdk::bad_config("keep_empty_lines: needs `format: raw`");
     if (keep_empty_lines && remove)
         throw sdk::bad_config("keep_empty_lines: cannot be combined with `delete`; use `mode: group_subscribe`");
@@ -125,17 +144,10 @@ std::string config::position_file(bool of_pattern) const {
 
 std::vector<std::string> config::warnings(std::uint32_t side) const {
     std::vector<std::string> all = format_warnings();
-    if (!is_group() && (group_id || read_from_tail || checkpoints_in_state))
-        all.emplace_back("`group_id`, `read_from_tail` and `position_in_state_dir` are ignored without `mode: group_subscribe`");
     if (format.is_plugin() && (max_open_files != config{}.max_open_files || fsync_interval_ms != config{}.fsync_interval_ms))
         all.push_back(sdk::join("`max_open_files` and `fsync_interval_ms` are ignored with `format: ", format.name(), '`'));
-    if (side == MQB_SIDE_CONSUMER && !format.is_plugin() && path.find("**/") != std::string::npos)
-        all.emplace_back("`**` matches only one directory in a built-in format; write `*/` for each level, or use `local-store://`");
-    std::string extension = path.substr(path.size() - std::min<std::size_t>(path.size(), 4));
-    std::ranges::transform(extension, extension.begin(), [](char letter) { return static_cast<char>(letter | 0x20); });
-    if (format == record_format::normal && (extension == ".csv" || extension == ".tsv"))
-        all.push_back(sdk::join(side == MQB_SIDE_CONSUMER ? "rows are not parsed" : "envelopes are written instead of rows",
-                                " with the default format; set `format: ", extension.substr(1), "` for a ", extension, " file"));
+    if (side == MQB_SIDE_CONSUMER && !format.is_plugin() && !recursive.has_value() && path.find("**/") != std::string::npos)
+        all.emplace_back("`**` matches only one directory in a built-in format; set `recursive: true` to match any number");
     return all;
 }
 

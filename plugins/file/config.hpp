@@ -45,11 +45,12 @@ struct config : format_options {
     read_mode mode = read_mode::consume;
     fsync_mode fsync = fsync_mode::off;
     rolling_config rolling;
-    std::optional<std::string> group_id;
-    std::optional<bool> idempotency;
+    std::optional<std::string> group_id, start;
+    std::optional<bool> idempotency, recursive;
     std::optional<std::uint64_t> max_message_bytes;
     bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false, keep_empty_lines = false;
-    std::string checkpoint_directory;  // not an option: the consumer sets it
+    std::string checkpoint_directory;    // not an option: the consumer sets it
+    bool lacks_state_directory = false;  // likewise
     std::uint64_t fsync_interval_ms = 1000, max_open_files = 64;
 
     static constexpr auto options() {
@@ -84,6 +85,16 @@ struct config : format_options {
                 .uri_query()
                 .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and `group_subscribe` "
                      "at the saved position of `group_id`."),
+            sdk::option("start", &config::start)
+                .value("earliest")
+                .value("latest")
+                .consumer_only()
+                .uri_query()
+                .doc("Where reading starts if no position is saved: at the beginning, which is the default, or at the end."),
+            sdk::option("recursive", &config::recursive)
+                .consumer_only()
+                .uri_query()
+                .doc("Makes `**` in a pattern match any number of directories instead of one. It always does in a plugin's format."),
             sdk::option("record_bytes", &config::record_bytes)
                 .size()
                 .at_least(1)
@@ -224,8 +235,8 @@ struct config : format_options {
     bool is_group() const { return mode == read_mode::group_subscribe; }
 };
 
-// The same, and where its path is "-", the standard stream of the side.
-config with_stream(config chosen, std::uint32_t side);
+// Replaces the path "-" with the standard stream of the side, and applies `start` to `mode` and `read_from_tail`.
+config normalized(config chosen, std::uint32_t side);
 
 inline constexpr std::string_view standard_input = "/dev/stdin";
 inline constexpr std::string_view standard_output = "/dev/stdout";

@@ -133,9 +133,9 @@ TEST_CASE("standard input is read, standard output written") {
     CHECK(refused(R"({"path":"/dev/stdout"})", MQB_SIDE_PUBLISHER) == "");
     CHECK(refused(R"({"path":"/dev/stdout"})") == "path: /dev/stdout cannot be read");
     CHECK(refused(R"({"path":"/dev/stdin"})", MQB_SIDE_PUBLISHER) == "path: /dev/stdin cannot be written");
-    CHECK(with_stream(read(R"({"path":"-"})"), MQB_SIDE_CONSUMER).path == "/dev/stdin");
-    CHECK(with_stream(read(R"({"path":"-"})", MQB_SIDE_PUBLISHER), MQB_SIDE_PUBLISHER).path == "/dev/stdout");
-    CHECK(with_stream(read(R"({"path":"./-"})"), MQB_SIDE_CONSUMER).path == "./-");
+    CHECK(normalized(read(R"({"path":"-"})"), MQB_SIDE_CONSUMER).path == "/dev/stdin");
+    CHECK(normalized(read(R"({"path":"-"})", MQB_SIDE_PUBLISHER), MQB_SIDE_PUBLISHER).path == "/dev/stdout");
+    CHECK(normalized(read(R"({"path":"./-"})"), MQB_SIDE_CONSUMER).path == "./-");
     CHECK(refused(R"({"path":"-","mode":"group_subscribe","group_id":"g"})").starts_with("path: /dev/stdin has no position"));
     CHECK(refused(R"({"path":"-","rolling":{"max_bytes":1}})", MQB_SIDE_PUBLISHER).starts_with("rolling: /dev/stdout "));
 }

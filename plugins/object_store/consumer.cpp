@@ -38,6 +38,17 @@ void add_columns(const hive::columns& columns, sdk::batch& records, std::uint32_
     } catch (const sdk::failure& error) { message.text(MQB_META_BROKEN_KEY, sdk::join("partition_columns: ", error.what())); }
 }
 
+// A drain without a position is expected to read everything, so that is only a debug line.
+void log_start(sdk::host_ref host, const config& settings, bool is_saved, bool drains) {
+    if (!settings.cursor_id)
+        host.log(drains ? MQB_LOG_DEBUG : MQB_LOG_INFO,
+                 "starts at the first object and saves no position, so each start repeats all records; set `resume: true` to save one");
+    else if (is_saved)
+        host.info("resumes at the saved position of the group '", *settings.cursor_id, "'");
+    else
+        host.info("starts at the first object, because the group '", *settings.cursor_id, "' has no saved position");
+}
+
 }  // namespace
 
 consumer::consumer(const sdk::context& made, const config& with)
@@ -59,7 +70,8 @@ void consumer::open() {
     broker::reread_secrets(config_);
     objects_.emplace(host(), config_, state_);
     if (!has_loaded_ && objects_->is_missing()) host().warning("'", location("url", config_.url).path, "' does not exist yet");
-    if (config_.cursor_id) position_ = open_checkpoint(host(), context_, config_, state_);
+    const bool can_save = config_.checkpoint_store || context_.store != nullptr || !context_.directory.empty();
+    if (config_.cursor_id && can_save) position_ = open_checkpoint(host(), context_, config_, state_);
     if (!has_loaded_) {
         // The store's clock may be this much behind without refusing a signature.
         const auto store_time = aws::wall_clock::now() + state_.clock_offset - std::chrono::minutes(15);
@@ -67,6 +79,7 @@ void consumer::open() {
         settled_ = saved ? progress::parse(*saved)
                          : progress(std::chrono::duration_cast<std::chrono::milliseconds>(store_time.time_since_epoch()).count());
         has_loaded_ = true;
+        log_start(host(), config_, saved.has_value(), state_.drains);
     }
     rewind();
 }
@@ -102,6 +115,8 @@ void consumer::rewind() {
 }
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {
+    // Not an error of open(), because `check --connect` has no state directory.
+    if (config_.cursor_id && !position_) refuse_missing_store();
     object_feed& feed = feed_.value();
     const object_info* const object = feed.next(call.drains());
     hurry(object != nullptr ? std::chrono::milliseconds{} : feed.pause());

@@ -34,12 +34,15 @@ private:
 
 }  // namespace
 
+void refuse_missing_store() {
+    throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
+}
+
 support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoint_context& context, const config& settings,
                                     aws::endpoint_state& state) {
     const std::string name = sdk::join(settings.url, ':', settings.cursor_id.value_or(""));
     std::unique_ptr<support::checkpoint_storage> storage = context.storage(settings.checkpoint_store, name);
-    if (!storage && !settings.checkpoint_store)
-        throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
+    if (!storage && !settings.checkpoint_store) refuse_missing_store();
     if (!storage) {
         const location address("checkpoint_store", settings.checkpoint_store->text);
         storage = std::make_unique<checkpoint_object>(open_bucket(host, settings, address, state), name);

@@ -12,4 +12,7 @@ support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoin
 // Serves `mqbridge checkpoint`, for which the position is the last key that was read.
 sdk::checkpoint_report handle_by_key(const support::checkpoint& checkpoint, sdk::checkpoint_request request);
 
+// Throws bad_config for a position that has no place to be saved.
+[[noreturn]] void refuse_missing_store();
+
 }  // namespace mqb::object_store

@@ -13,3 +13,4 @@ mqb_add_python_test(e2e.object_parquet object_output_test.py Parquet PLUGINS obj
 mqb_add_python_test(e2e.object_races object_races_test.py PLUGINS object_store parquet)
 mqb_add_python_test(chaos.kafka_to_parquet object_output_test.py Kills PLUGINS object_store parquet kafka CONFIGURATIONS long)
 mqb_add_python_test(e2e.connect_s3 brokers/connect_sinks_test.py S3 PLUGINS object_store kafka connect SHARED kafka)
+mqb_add_python_test(e2e.object_edition object_edition_test.py PLUGINS object_store)

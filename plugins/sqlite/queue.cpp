@@ -36,6 +36,12 @@ bool was_replaced(const connection& file) {
     return has_moved != 0;
 }
 
+std::string_view start_description(const queue_config& settings) {
+    if (settings.delete_after_read) return "its oldest message, because `delete_after_read` leaves only unacknowledged ones";
+    if (settings.read_from_start) return "its oldest message at each start; set `delete_after_read: true` to read each message once";
+    return "its end, so existing messages are skipped; set `start: earliest` to read them";
+}
+
 }  // namespace
 
 void queue_publisher::connect() {
@@ -80,6 +86,7 @@ sdk::promises queue_consumer::promise(const queue_config& with) {
 void queue_consumer::open() {
     file_ = open_queues(config_);
     const bool starts_at_end = !config_.read_from_start && !config_.delete_after_read;
+    if (!settled_) host().info("the queue '", config_.tree, "' is read from ", start_description(config_));
     if (!settled_) settled_ = starts_at_end ? statement(*file_, "SELECT max(number) FROM mqb_messages")().number(0) : 0;
     read_ = *settled_;
     flush();

@@ -37,7 +37,7 @@ instant consumer::wall_time() const { return instant{std::chrono::milliseconds{h
 sdk::status consumer::connect(sdk::connect_call& call) {
     if (previous_) return sdk::status::done;
     const instant origin = schedule_.origin(wall_time());
-    if (checkpoint_) return checkpoint_->load(call, origin, previous_);
+    if (checkpoint_) return checkpoint_->load(host(), call, origin, previous_);
     previous_ = origin;
     return sdk::status::done;
 }

@@ -54,11 +54,15 @@ void saved_time::run() {
     }
 }
 
-sdk::status saved_time::load(sdk::connect_call& call, instant initial, std::optional<instant>& result) {
-    return post(call, [this, initial, &result] {
+sdk::status saved_time::load(sdk::host_ref host, sdk::connect_call& call, instant initial, std::optional<instant>& result) {
+    return post(call, [this, host, initial, &result] {
         const std::optional<std::string> position = checkpoint_.load();
         if (!position) checkpoint_.save(instant_text(initial));
         result = position ? parse_instant(*position) : initial;
+        if (position)
+            host.info("the schedule resumes after the saved time ", *position);
+        else
+            host.info("the schedule starts now, because no position is saved");
     });
 }
 

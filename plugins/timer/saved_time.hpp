@@ -19,7 +19,7 @@ public:
     ~saved_time();
 
     // Sets `result` to the saved time. If there is none, `initial` is saved first.
-    sdk::status load(sdk::connect_call& call, instant initial, std::optional<instant>& result);
+    sdk::status load(sdk::host_ref host, sdk::connect_call& call, instant initial, std::optional<instant>& result);
     sdk::status save(sdk::settle_call& call, instant time);
     sdk::status control(sdk::control_call& call);
 

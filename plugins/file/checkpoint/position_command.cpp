@@ -4,7 +4,7 @@
 
 #include "group_position.hpp"
 #include "input/file_order.hpp"
-#include "input/path_pattern.hpp"
+#include "input/path_tree.hpp"
 #include "input/rotation.hpp"
 #include "place_table.hpp"
 #include "small_file.hpp"
@@ -86,7 +86,7 @@ sdk::checkpoint_reports show_pattern(const config& settings) {
     const std::uint64_t damaged_lines = table.load();
     const std::string location = sdk::join("the file '", settings.position_file(true), '\'');
     sdk::checkpoint_reports reports;
-    for (const std::string& path : matching_paths(settings.path, true)) {
+    for (const std::string& path : selected_paths(settings, true)) {
         if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) continue;
         sdk::checkpoint_report report{path, location};
         try {

@@ -32,13 +32,20 @@ void drop_line_end(std::string& record, char delimiter) {
 
 config with_checkpoints(config chosen, const sdk::context& made) {
     if (!chosen.checkpoints_in_state || !chosen.is_group()) return chosen;
-    if (made.directory().empty()) throw sdk::bad_config("position_in_state_dir: this host runs without a state directory");
     chosen.checkpoint_directory = made.directory();
+    chosen.lacks_state_directory = made.directory().empty();
+    if (chosen.lacks_state_directory) chosen.mode = read_mode::consume;
     return chosen;
 }
 
+void require_state_directory(const config& settings) {
+    if (!settings.lacks_state_directory) return;
+    throw sdk::bad_config(
+        "position_in_state_dir: this host runs without a state directory; give it one, or set this option or `resume` to false");
+}
+
 consumer::consumer(const sdk::context& made, config chosen)
-    : sdk::consumer(made), config_(with_checkpoints(with_stream(std::move(chosen), MQB_SIDE_CONSUMER), made)), drains_(made.drains()),
+    : sdk::consumer(made), config_(with_checkpoints(normalized(std::move(chosen), MQB_SIDE_CONSUMER), made)), drains_(made.drains()),
       files_(make_file_order(config_, host(), drains_)), intake_(configured_intake(config_)) {
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
     if (sdk::must_give_stamps(made) && record_stamps::are_possible(config_)) stamps_ = std::make_unique<record_stamps>(made, config_);
@@ -47,12 +54,13 @@ consumer::consumer(const sdk::context& made, config chosen)
 
 // Without a group the position is not saved: after a restart everything comes again, what was settled included. To a subscriber nothing
 // does: the next one begins at the end.
-sdk::promises consumer::promise(const config& chosen) {
+sdk::promises consumer::promise(const config& settings) {
+    const config chosen = normalized(settings, MQB_SIDE_CONSUMER);
     sdk::promises kept;
     kept.acknowledges(sdk::settles::prefix).needs_polling();
     if (chosen.mode == read_mode::subscribe) kept.clear(MQB_ACKNOWLEDGES);
     if (chosen.is_group() || chosen.remove) kept.keeps_position();
-    if (chosen.path == standard_input || chosen.path == "-") kept.finite();
+    if (chosen.path == standard_input) kept.finite();
     if (record_stamps::are_possible(chosen)) kept.set(MQB_GIVES_STAMPS);
     return kept;
 }
@@ -120,6 +128,7 @@ void consumer::resume(std::uint64_t position) {
 }
 
 sdk::status consumer::receive(sdk::receive_call& call) {
+    require_state_directory(config_);
     if (stamps_) stamps_->require_intact();
     if (rewinds_ && !told_end_) {
         files_->rewind();

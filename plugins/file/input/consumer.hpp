@@ -25,14 +25,16 @@
 
 namespace mqb::file {
 
-// Sets the checkpoint directory if `position_in_state_dir` asks for it.
+// Sets the checkpoint directory if `position_in_state_dir` asks for it. Without a state directory, as in `check --connect`, the input
+// can connect, but require_state_directory() keeps it from reading.
 config with_checkpoints(config chosen, const sdk::context& made);
+void require_state_directory(const config& settings);
 
 // Everything answers at once: no thread, no lock. At the end of the file the host asks again after its poll interval.
 class consumer : public sdk::consumer {
 public:
     consumer(const sdk::context& made, config chosen);
-    static sdk::promises promise(const config& chosen);
+    static sdk::promises promise(const config& settings);
 
     void connect();
     sdk::status receive(sdk::receive_call& call);

@@ -3,6 +3,7 @@
 #include "formats/intake/csv_intake.hpp"
 #include "formats/intake/file_start.hpp"
 #include "small_file.hpp"
+#include "start_log.hpp"
 
 #include <mqb/base/files.hpp>
 
@@ -304,6 +305,7 @@ bool followed_path::open() {
         return false;
     }
     look_beside();
+    const bool was_saved = config_.is_group() && place_->is_saved();
     try {
         if (place_)
             open_saved();
@@ -314,7 +316,18 @@ bool followed_path::open() {
         throw;
     }
     if (config_.remove) share_front(current());
+    log_start(was_saved);
     return true;
+}
+
+void followed_path::log_start(bool was_saved) {
+    const std::uint64_t position = current().bytes.position();
+    if (was_missing_ && position == 0)
+        host_.info("file source '", config_.path, "': starts at the beginning, because the file is new");
+    else if (was_saved)
+        log_saved_start(host_, config_, sdk::join("byte ", position, ", the position"));
+    else
+        log_new_start(host_, config_, drains_);
 }
 
 // Before the first look at a file of which nothing may be known yet: what comes beside it later has had its name since.

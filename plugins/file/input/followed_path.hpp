@@ -43,6 +43,7 @@ private:
     static constexpr std::size_t most_ahead = 64;  // so many files are opened at once beyond the one that is read
 
     file make(std::string path) { return std::make_unique<read_file>(std::move(path), ++last_number_); }
+    void log_start(bool was_saved);
     void look_beside();
     file make_first();
     void open_first(read_file& first);

@@ -8,8 +8,9 @@
 #include <mqb/sdk/broker/guarantee.hpp>
 
 #include "file_look.hpp"
-#include "path_pattern.hpp"
+#include "path_tree.hpp"
 #include "small_file.hpp"
+#include "start_log.hpp"
 
 namespace mqb::file {
 namespace {
@@ -43,12 +44,20 @@ bool matched_files::open() {
         if (!note.empty()) host_.warning("file source '", config_.path, "': ", note);
         if (!has_listed_) is_new_group_ = !table_->has_begun();
     }
+    if (!has_listed_) log_start();
     if (next_.empty() && (drains_ || !has_listed_ || host_.now() - listed_ >= pause_)) list();
     begin_at_ends();
     while (!next_.empty() && files_.empty())
         if (file first = open_next()) files_.push_back(std::move(first));
     set_begun();
     return is_open();
+}
+
+void matched_files::log_start() const {
+    if (table_ && (table_->has_begun() || table_->size() > 0))
+        log_saved_start(host_, config_, "the saved positions");
+    else
+        log_new_start(host_, config_, drains_);
 }
 
 // The ends at which a tail begins are saved at once, and before anything is read: a kill in between would leave the next start at later ones.
@@ -87,11 +96,11 @@ void matched_files::list() {
     const unread_folder warn = [this](const std::string& folder, const std::string& why) { pass_over(folder, why); };
     // A scan may miss a file that is created meanwhile and still return a later one. The second scan is complete up to the last name
     // of the first; files after that name are read in the next round.
-    std::vector<std::string> paths = matching_paths(config_.path, drains_, warn);
+    std::vector<std::string> paths = selected_paths(config_, drains_, warn);
     const std::string complete_until = paths.empty() ? std::string{} : paths.back();
     if (paths.empty() && is_first)
         host_.log(drains_ ? MQB_LOG_WARNING : MQB_LOG_INFO, "file source '", config_.path, "': no file matches", drains_ ? "" : " yet");
-    if (!paths.empty()) paths = matching_paths(config_.path, drains_, warn);
+    if (!paths.empty()) paths = selected_paths(config_, drains_, warn);
     // Of many files the list is not most of the work.
     pause_ = std::max(least_pause, 20 * (host_.now() - listed_));
     if (paths.size() > most_files) throw sdk::bad_config("path: more than ", most_files, " files match '", config_.path, "'");

@@ -45,6 +45,7 @@ private:
         std::uint64_t born = 0;
     };
 
+    void log_start() const;
     void list();
     void report_vanished();
     // Says so, once for each path.

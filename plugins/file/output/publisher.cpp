@@ -55,7 +55,7 @@ constexpr std::string_view has_other_publisher = "is open in another publisher";
 }  // namespace
 
 publisher::publisher(const sdk::context& made, config chosen)
-    : sdk::publisher(made), config_(with_stream(std::move(chosen), MQB_SIDE_PUBLISHER)),
+    : sdk::publisher(made), config_(normalized(std::move(chosen), MQB_SIDE_PUBLISHER)),
       output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_byte()), records_(config_, config_.path) {
     if (config_.is_parts()) parts_.emplace(config_, records_);
     if (config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_)
@@ -216,6 +216,9 @@ std::optional<std::string> publisher::start_of_text() {
 void publisher::tell_warnings() {
     for (const std::string& text : records_.take_warnings()) host().warning("file target '", config_.path, "': ", text);
     if (const std::int64_t rows = records_.take_lossy_rows(); rows > 0) host().count(lossy_rows_counter, rows);
+    const formats::escaped_formulas formulas = records_.take_escaped_formulas();
+    if (formulas.count > 0) host().count(formats::escaped_formulas::counter, formulas.count);
+    if (!formulas.notice.empty()) host().info("file target '", config_.path, "': ", formulas.notice);
 }
 
 sdk::status publisher::send(sdk::send_call& call) {

@@ -3,7 +3,7 @@
 namespace mqb::file::whole {
 
 output_context::output_context(const sdk::context& context, config options)
-    : settings(with_stream(std::move(options), MQB_SIDE_PUBLISHER)), host(context.host()),
+    : settings(normalized(std::move(options), MQB_SIDE_PUBLISHER)), host(context.host()),
       file_format(make_format(context, settings, MQB_SIDE_PUBLISHER)), has_end(context.drains() || context.input_promises(MQB_FINITE)),
       is_one_shot(has_end && !context.input_promises(MQB_KEEPS_POSITION)),
       syncs(settings.syncs() || (settings.fsync == fsync_mode::by_input && !is_one_shot)) {}

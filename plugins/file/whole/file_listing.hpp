@@ -5,7 +5,7 @@
 #include "file_bytes.hpp"
 #include "file_look.hpp"
 #include "input/file_order.hpp"
-#include "path_tree.hpp"
+#include "input/path_tree.hpp"
 
 namespace mqb::file::whole {
 

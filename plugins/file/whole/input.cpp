@@ -5,13 +5,14 @@
 #include <mqb/sdk/source_metadata.hpp>
 
 #include "input/consumer.hpp"
+#include "input/start_log.hpp"
 #include "progress_command.hpp"
 #include "shortage.hpp"
 
 namespace mqb::file::whole {
 
 input::input(const sdk::context& context, config settings)
-    : sdk::blocking_consumer(context), settings_(with_checkpoints(with_stream(std::move(settings), MQB_SIDE_CONSUMER), context)),
+    : sdk::blocking_consumer(context), settings_(with_checkpoints(normalized(std::move(settings), MQB_SIDE_CONSUMER), context)),
       format_(make_format(context, settings_, MQB_SIDE_CONSUMER)), drains_(context.drains()), is_pattern_(reads_pattern(settings_)) {
     settings_.source_metadata = settings_.source_metadata || sdk::environment_asks_for_source();
     for (const std::string& text : settings_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", settings_.path, "': ", text);
@@ -53,6 +54,10 @@ void input::load_progress() {
         for (const listed_file& file : files) acknowledged_[key_of(file.look)] = progress_at_end(file.path, file.look);
     if (table_) table_->replace(acknowledged_);
     delivered_ = acknowledged_;
+    if (saved)
+        log_saved_start(host(), settings_, "the saved positions");
+    else
+        log_new_start(host(), settings_, drains_);
 }
 
 bool input::is_unread(const file_look& look) const {
@@ -127,6 +132,7 @@ void input::begin_file(const std::string& path, sdk::unique_fd descriptor) {
 }
 
 sdk::status input::receive(sdk::receive_call& call, std::chrono::milliseconds slice) {
+    require_state_directory(settings_);
     if (has_ended_) return sdk::status::end;
     if (file_ || open_next()) return read_batch(call);
     if (stream_) {

@@ -41,6 +41,7 @@ public:
     // What an operator should hear, each once: texts since the last call.
     std::vector<std::string> take_warnings();
     std::int64_t take_lossy_rows() noexcept { return csv_ ? csv_->take_lossy_rows() : 0; }
+    escaped_formulas take_escaped_formulas() { return csv_ ? csv_->take_escaped_formulas() : escaped_formulas{}; }
 
 private:
     std::string_view append_json(std::string_view original, bool is_first, text_buffer& to);

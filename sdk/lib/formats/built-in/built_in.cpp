@@ -31,6 +31,9 @@ private:
         for (const std::string& warning : records_.take_warnings())
             if (warnings_.is_new(warning)) host_.warn(warning);
         if (const std::int64_t rows = records_.take_lossy_rows(); rows > 0) host_.count(lossy_rows_counter, rows);
+        const escaped_formulas formulas = records_.take_escaped_formulas();
+        if (formulas.count > 0) host_.count(escaped_formulas::counter, formulas.count);
+        if (!formulas.notice.empty() && warnings_.is_new(std::string{escaped_formulas::counter})) host_.info(formulas.notice);
     }
 
     sdk::host_ref host_;

@@ -91,18 +91,27 @@ std::string_view csv_writer::refuse_payload(std::string_view payload) {
 }
 
 // Only a string that may start like a formula is unescaped to check it.
-bool csv_writer::put_string(std::string_view inside, const char* readable, text_buffer& to) {
+bool csv_writer::put_string(std::size_t column, std::string_view inside, const char* readable, text_buffer& to) {
     if (inside.empty() || !(starts_formula(inside.front()) || inside.front() == '\\') ||
         !dialect_.escape_formulas.value_or(!warned_formula_))
         return cell_.put_string(inside, readable, to);
     std::string text(inside.size() + chunk_padding, '\0');
     text.resize(static_cast<std::size_t>(json::put_unescaped(text.data(), inside) - text.data()));
-    return put_guarded(text, to);
+    return put_guarded(column, text, to);
 }
 
-bool csv_writer::put_guarded(std::string_view text, text_buffer& to) {
+void csv_writer::count_formula(std::size_t column) {
+    ++formulas_.count;
+    if (std::exchange(warned_formula_, true)) return;
+    formulas_.notice = sdk::join("a cell in the column '", excerpt(columns_[column]), "' (record ", row_,
+                                 ") starts like a formula, so it gets the prefix '. Such cells are counted as ", escaped_formulas::counter,
+                                 "; set `csv.escape_formulas: false` to write them unchanged");
+}
+
+bool csv_writer::put_guarded(std::size_t column, std::string_view text, text_buffer& to) {
     if (is_formula(text)) {
         if (dialect_.escape_formulas.value_or(false)) {
+            count_formula(column);
             const std::string escaped = sdk::join('\'', text);
             return cell_.put_text(escaped, escaped.data() + escaped.size(), to);
         }
@@ -168,7 +177,7 @@ bool csv_writer::put_row(const char* readable, text_buffer& to) {
         if (i > 0) to.append(*dialect_.separator);
         bool fits = true;
         if (const std::string_view value = cells_[i].value; cells_[i].row == row_) switch (value.front()) {
-                case '"': fits = put_string(value.substr(1, value.size() - 2), readable, to); break;
+                case '"': fits = put_string(i, value.substr(1, value.size() - 2), readable, to); break;
                 case '{':
                 case '[': fits = cell_.put_json(value, to); break;
                 case 'n': break;  // null
@@ -186,7 +195,7 @@ bool csv_writer::put_header(text_buffer& to) {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (i > 0) to.append(*dialect_.separator);
         const std::string& name = columns_[i];
-        if (!put_guarded(name, to) || !end_cell(i, begin, to))
+        if (!put_guarded(i, name, to) || !end_cell(i, begin, to))
             return refuse(sdk::join("the column '", name, "' cannot be written without quotes, and `quote` is none"));
     }
     to.append(dialect_.delimiter);

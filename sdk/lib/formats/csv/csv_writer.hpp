@@ -18,6 +18,13 @@
 
 namespace mqb::formats {
 
+// The cells to which `escape_formulas` has added a prefix.
+struct escaped_formulas {
+    static constexpr std::string_view counter = "formulas_escaped";
+    std::int64_t count = 0;
+    std::string notice;  // for the log; empty unless they include the writer's first one
+};
+
 class csv_writer {
 public:
     // Of `dialect.columns` there may be none: then the first record names them.
@@ -39,6 +46,8 @@ public:
 
     // The number of rows since the last call from which values were dropped.
     std::int64_t take_lossy_rows() noexcept { return std::exchange(lossy_rows_, 0); }
+    // Those since the last call.
+    escaped_formulas take_escaped_formulas() { return std::exchange(formulas_, {}); }
 
 private:
     struct cell {
@@ -50,8 +59,9 @@ private:
     bool fill(std::string_view payload);
     bool put_row(const char* readable, text_buffer& to);
     bool put_header(text_buffer& to);
-    bool put_string(std::string_view inside, const char* readable, text_buffer& to);
-    bool put_guarded(std::string_view text, text_buffer& to);
+    bool put_string(std::size_t column, std::string_view inside, const char* readable, text_buffer& to);
+    bool put_guarded(std::size_t column, std::string_view text, text_buffer& to);
+    void count_formula(std::size_t column);
     std::string_view refuse_payload(std::string_view payload);
     bool end_cell(std::size_t column, std::size_t row_begin, text_buffer& to);
     bool mismatch(bool& told, std::string text);
@@ -72,6 +82,7 @@ private:
     bool warned_formula_ = false;
     bool is_lossy_ = false;  // the current row
     std::int64_t lossy_rows_ = 0;
+    escaped_formulas formulas_;
 };
 
 }  // namespace mqb::formats

@@ -1,11 +1,15 @@
 // Expands patterns in which the name `**` stands for any number of directories.
 #pragma once
 
-#include "input/path_pattern.hpp"
+#include "config.hpp"
+#include "path_pattern.hpp"
 
-namespace mqb::file::whole {
+namespace mqb::file {
 
 // Like matching_paths(). Through symbolic links, a file can appear under several names.
 std::vector<std::string> matching_tree(const std::string& pattern, bool missing_is_final, const unread_folder& report);
 
-}  // namespace mqb::file::whole
+// The paths that the pattern of an input in a built-in format selects.
+std::vector<std::string> selected_paths(const config& settings, bool missing_is_final, const unread_folder& report = {});
+
+}  // namespace mqb::file

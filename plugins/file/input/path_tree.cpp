@@ -5,7 +5,7 @@
 
 #include <mqb/sdk/status.hpp>
 
-namespace mqb::file::whole {
+namespace mqb::file {
 namespace {
 
 // Symbolic links can lead back to a directory that was visited.
@@ -36,4 +36,12 @@ std::vector<std::string> matching_tree(const std::string& pattern, bool missing_
     }
 }
 
-}  // namespace mqb::file::whole
+std::vector<std::string> selected_paths(const config& settings, bool missing_is_final, const unread_folder& report) {
+    if (!settings.recursive.value_or(false)) return matching_paths(settings.path, missing_is_final, report);
+    std::vector<std::string> paths = matching_tree(settings.path, missing_is_final, report);
+    std::error_code ignored;
+    std::erase_if(paths, [&](const std::string& path) { return std::filesystem::is_directory(path, ignored); });
+    return paths;
+}
+
+}  // namespace mqb::file
