@@ -1,1 +1,2 @@
 mqb_add_python_test(e2e.cache cache_test.py PLUGINS cache redis_streams)
+mqb_add_python_test(e2e.step_editions formats/step_editions_test.py PLUGINS cache copybook json_schema otel schema_registry split)
