@@ -10,7 +10,7 @@ namespace mqb::host {
 
 // Returns the action of `explain`, with or without the flag.
 inline command_action with_resolved_flag(CLI::App& command, const std::shared_ptr<outline_options>& options) {
-    const CLI::Option* const flag = command.add_flag("--resolved", "Print the effective options as JSON, with secrets masked");
+    const CLI::Option* const flag = command.add_flag("--resolved")->description("Print the effective options as JSON, with secrets masked");
     return {&command, [options, flag] { return flag->count() == 0 ? explain(*options) : explain_resolved(*options); }};
 }
 
