@@ -11,6 +11,9 @@ namespace {
 
 bool has_child_lines(const element& collection) { return collection.written.spacing.starts_with('\n'); }
 
+// JSON may be indented with tabs.
+char blank_of(const element& collection) { return collection.written.spacing.ends_with('\t') ? '\t' : ' '; }
+
 // 0 unless both have their children on separate lines.
 std::ptrdiff_t indentation_between(const element& outer, const element& inner) {
     if (!has_child_lines(outer) || !has_child_lines(inner)) return 0;
@@ -23,22 +26,22 @@ std::size_t indentation_step(const element& collection) {
     return 2;
 }
 
-void shift_lines(std::string& text, std::ptrdiff_t columns) {
+void shift_lines(std::string& text, std::ptrdiff_t columns, char blank) {
     const auto count = static_cast<std::size_t>(std::abs(columns));
     for (std::size_t at = text.find('\n'); at != std::string::npos; at = text.find('\n', at + 1)) {
-        const std::size_t blanks = std::min(text.find_first_not_of(' ', at + 1), text.size()) - at - 1;
+        const std::size_t blanks = std::min(text.find_first_not_of(blank, at + 1), text.size()) - at - 1;
         if (columns < 0)
             text.erase(at + 1, std::min(count, blanks));
         else if (text[at + 1] != '\n')
-            text.insert(at + 1, count, ' ');
+            text.insert(at + 1, count, blank);
     }
 }
 
-void shift_element(element& moved, std::ptrdiff_t columns) {
+void shift_element(element& moved, std::ptrdiff_t columns, char blank) {
     spelling& text = moved.written;
     for (std::string* const part : {&text.before, &text.lead, &text.scalar, &text.closing, &text.gap, &text.spacing})
-        shift_lines(*part, columns);
-    for (element& child : moved.children) shift_element(child, columns);
+        shift_lines(*part, columns, blank);
+    for (element& child : moved.children) shift_element(child, columns, blank);
 }
 
 std::list<element>::iterator place_among(std::list<element>& siblings, const element& child) {
@@ -116,7 +119,7 @@ void element::start_map_in(const element& parent) {
     if (!is_block && written.lead.empty()) written.lead = " ";
     written.is_compact = !has_child_lines(parent);
     if (written.is_compact) return;
-    written.spacing = parent.written.spacing + std::string(indentation_step(parent), ' ');
+    written.spacing = parent.written.spacing + std::string(indentation_step(parent), blank_of(parent));
     if (!is_block) written.closing = parent.written.spacing;
 }
 
@@ -130,12 +133,12 @@ void element::nest_value(std::string name, const element& parent) {
     text.clear();
     children.clear();
     start_map_in(parent);
-    shift_element(inner, indentation_between(parent, *this));
+    shift_element(inner, indentation_between(parent, *this), blank_of(parent));
     children.push_back(std::move(inner));
 }
 
 void element::adopt(element& child, element& source) {
-    shift_element(child, indentation_between(source, *this));
+    shift_element(child, indentation_between(source, *this), blank_of(source));
     std::string& before = child.written.before;
     if (has_child_lines(*this) && before.find('\n') != std::string::npos)
         before = before.substr(0, before.rfind('\n')) + written.spacing;

@@ -115,7 +115,9 @@ json::object settings_of(const config::settings& given) {
 
 class route_describer {
 public:
-    explicit route_describer(const config::known_types& types) : types_(types) { add_built_in(built_in_); }
+    route_describer(const config::known_types& types, identities shown) : types_(types), shows_all_(shown == identities::all) {
+        add_built_in(built_in_);
+    }
 
     json::object describe(const config::planned_route& route) {
         route_ = &route.definition;
@@ -137,22 +139,23 @@ private:
         for (const core::middleware_definition& step : definition.middlewares) {
             const config::schema& options = schemas_.of(types_.middlewares.find(step.type));
             if (step.made_by || (options.appearance && options.appearance->is_without_effect)) continue;
-            steps.insert(steps.begin(), component(step, options, !built_in_.middlewares.find(step.type)));
+            const bool has_surface = options.appearance && options.appearance->is_declared;
+            steps.insert(steps.begin(), component(step, options, (shows_all_ || !has_surface) && !built_in_.middlewares.find(step.type)));
         }
         return result;
     }
 
     json::object nested_part(const core::nested_definition& part) {
         if (!part.store) return endpoint(part.endpoint);
-        return component(part.endpoint, schemas_.of(part.store), !built_in_.stores.find(part.endpoint.type));
+        return component(part.endpoint, schemas_.of(part.store), shows_all_ && !built_in_.stores.find(part.endpoint.type));
     }
 
     // Only plugins receive their identity and its directory, so built-in components keep no state under it.
     template <class Definition>
-    json::object component(const Definition& definition, const config::schema& schema, bool is_plugin) {
+    json::object component(const Definition& definition, const config::schema& schema, bool has_identity) {
         json::object result;
         result["type"] = definition.type;
-        if (is_plugin) result["identity"] = core::state_path(*route_, definition.path);
+        if (has_identity) result["identity"] = core::state_path(*route_, definition.path);
         result["options"] = effective_options(definition.config, schema);
         result["steps"].emplace_array();
         json::object& nested = result["nested"].emplace_object();
@@ -161,6 +164,7 @@ private:
     }
 
     const config::known_types& types_;
+    bool shows_all_;
     config::known_types built_in_;
     schema_cache schemas_;
     const core::route_definition* route_ = nullptr;
@@ -168,8 +172,8 @@ private:
 
 }  // namespace
 
-json::value resolved_options(const loaded_routes& loaded) {
-    route_describer describer{loaded.types};
+json::value resolved_options(const loaded_routes& loaded, identities shown) {
+    route_describer describer{loaded.types, shown};
     json::object result;
     result["settings"] = settings_of(loaded.set);
     json::object& routes = result["routes"].emplace_object();

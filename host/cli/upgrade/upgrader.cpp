@@ -152,7 +152,7 @@ config::environment upgrader::new_overrides() {
     return variables;
 }
 
-void upgrader::verify(const config::environment& variables) const {
+void upgrader::verify(const config::environment& variables) {
     const loaded_routes upgraded = load(variables, nullptr);
     for (const config::finding& problem : upgraded.found.sorted())
         if (problem.how == config::severity::error)
@@ -161,6 +161,10 @@ void upgrader::verify(const config::environment& variables) const {
     for (const config::planned_route& route : upgraded.routes)
         if (route.is_enabled && !route.broken.empty())
             throw refusal(fmt::format("the route {} would fail in edition 2: {}", route.definition.name, route.broken));
+    if (const auto moved = first_difference(resolved_options(original_, identities::all), resolved_options(upgraded, identities::all)))
+        remarks_.push_back("warning: " + *moved +
+                           " changes, because steps are renumbered. Stores keep their content, but a third-party "
+                           "plugin in such a step starts with an empty directory");
     const auto difference = first_difference(resolved_options(original_), resolved_options(upgraded));
     if (!difference) return;
     std::string text = *difference + " of `explain --resolved` would change in edition 2";
