@@ -35,6 +35,9 @@ int number_in_url(const broker::url& server, const std::string& name, int standa
 void config::check(std::uint32_t side) const {
     check_shared();
     std::ranges::for_each(servers(), check_parameters);
+    for (const broker::url& server : servers())
+        if (sasl_mechanism && server.parameters.contains("auth_mechanism"))
+            throw sdk::bad_config("sasl_mechanism: url also has auth_mechanism; remove one of them");
     broker::check_name_field("queue", queue, side);
     broker::check_name_field("exchange", exchange, side);
     if (queue.size() > 255 || exchange.size() > 255) throw sdk::bad_config("queue and exchange have at most 255 bytes");

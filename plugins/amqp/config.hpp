@@ -4,6 +4,7 @@
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/failover.hpp>
 #include <mqb/sdk/broker/pending_first.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/context.hpp>
@@ -15,11 +16,11 @@ namespace broker = sdk::broker;
 // Of an exchange, a queue or a binding.
 using arguments = std::map<std::string, sdk::json_value>;
 
-struct config : broker::settings {
+struct config : broker::settings, broker::header_settings {
     std::string url;
     sdk::name_field queue, exchange;
     std::optional<sdk::name_field> routing_key;
-    std::optional<std::string> exchange_type, queue_type, start;
+    std::optional<std::string> exchange_type, queue_type, start, sasl_mechanism;
     std::vector<std::string> bindings;
     arguments exchange_arguments, queue_arguments, binding_arguments;
     bool subscribe_mode, no_persistence, no_declare_queue, mandatory, pending_first;
@@ -115,8 +116,12 @@ struct config : broker::settings {
                        .warns(R"([{"is":"false","loss":true,"text":"the broker confirms messages that it routes to no queue"}])")
                        .doc("Treats a message that no queue takes as failed. Turn it off for a delayed-message exchange, which returns "
                             "every message."),
+                   option("sasl_mechanism", &config::sasl_mechanism)
+                       .value("plain")
+                       .value("external")
+                       .doc("How to log in: `plain`, the default, with a password, or `external` with the client certificate."),
                    broker::max_destinations_option(&config::max_destinations)) +
-               settings::options();
+               header_options() + settings::options();
     }
 
     // All throw bad_config.

@@ -83,7 +83,8 @@ void connection::log_in(const broker::url& server) {
     amqp_table_entry_t about[] = {{bytes_of("capabilities"), {AMQP_FIELD_KIND_TABLE, {.table = {2, able}}}},
                                   {bytes_of("connection_name"), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("mqbridge")}}}};
     const amqp_table_t client{2, about};
-    const bool is_external = server.parameters.contains("auth_mechanism") && server.parameters.at("auth_mechanism") == "external";
+    const auto in_url = server.parameters.find("auth_mechanism");
+    const bool is_external = in_url == server.parameters.end() ? config_.sasl_mechanism == "external" : in_url->second == "external";
     // 0 means no limit in AMQP, and RabbitMQ 4 closes the connection for less than 8192.
     const int frame_max = number_in_url(server, "frame_max", 0);
     require(amqp_login_with_properties(

@@ -67,6 +67,7 @@ bool connection::take_method(const amqp_method_t& method) {
                 next_.consumer = broker::number_in<std::uint32_t>(tag.substr(consumer_tag_prefix.size())).value_or(0);
             if (config_.source_metadata)
                 next_.head.any("mqb.src.amqp_routing_key", view_of(of.routing_key))
+                    .any(broker::keys::origin, view_of(of.routing_key))
                     .any("mqb.src.amqp_exchange", view_of(of.exchange))
                     .number("mqb.src.amqp_delivery_tag", static_cast<std::int64_t>(of.delivery_tag))
                     .flag("mqb.src.amqp_redelivered", of.redelivered != 0);

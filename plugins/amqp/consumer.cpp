@@ -37,13 +37,18 @@ void consumer::open() {
         if (history_.was_read() && topology_.state_of(queue_) == queue_state::absent) history_.note_deleted();
         topology_.prepare_queue(queue_);
     }
-    if (config_.no_declare_queue) connection_.messages_in(queue_);
+    if (config_.no_declare_queue) require_queue();
     if (binds) topology_.bind(queue_);
     if (!is_stream_) is_stream_ = !config_.subscribe_mode && topology_.inspect(queue_);
     if (config_.start && !*is_stream_) throw sdk::bad_config("start: the queue \"", queue_, "\" is not a stream");
     for (const std::string& description : topology_.take_created()) report_created(description);
     opened_at_ = broker::clock::now();
     has_logged_wait_ = false;
+}
+
+void consumer::require_queue() try { connection_.messages_in(queue_); } catch (const sdk::failure& failed) {
+    if (std::string_view(failed.what()).find("NOT_FOUND - no queue") == std::string_view::npos) throw;
+    throw sdk::failure(failed.answer, sdk::join(failed.what(), "; check the name, or set create: true"));
 }
 
 // The broker requeues the messages of a dead connection in their old places, but only when it has missed up to three heartbeats.

@@ -43,6 +43,7 @@ private:
 
     bool is_full() const noexcept { return backlog_bytes_ >= subscription::max_backlog_bytes; }  // prefetch_count knows no sizes
 
+    void require_queue();
     bool may_start_consuming();
     void note_competitors(bool are_present);
     void start_consuming();

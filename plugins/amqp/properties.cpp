@@ -80,8 +80,10 @@ basic& property_writer::of(sdk::message_view message, const broker::addressing* 
 
     if (broker::carries_id(message, config_.message_id_header))
         set_text(message_id_key, texts_.emplace_back(sdk::uuid_text(message.id().data())));
+    const std::string_view sender_id = broker::plain_id_of(config_, message, config_.message_id_header);
+    if (!sender_id.empty()) set_text(message_id_key, sender_id);
     broker::each_header(
-        dialect, message,
+        config_, dialect, message, left_out_,
         [&](const sdk::metadata_entry& entry) { return (address && address->replaces(entry.key())) || set_property(entry); },
         [&](std::string_view name, const sdk::metadata_entry& entry) { add_header(name, entry); });
     if (address && address->reply_to) set_text(keys::reply_to, *address->reply_to);

@@ -54,8 +54,18 @@ void stream_position::load() {
         stored_offset_->predecessor = broker::number_in<std::uint32_t>(words[1]);
 }
 
+void stream_position::log_start() const {
+    const std::string position = line_at(read(), 0);
+    if (position.empty())
+        return host_.info("the stream \"", config_.queue, "\" has no saved position, so the input starts at ",
+                          config_.start.value_or("earliest"));
+    host_.info("the stream \"", config_.queue, "\" resumes at its saved position, ", position,
+               config_.start ? ", which overrides start" : "");
+}
+
 amqp_field_value_t stream_position::resume() {
     if (!saved_) load();
+    if (!std::exchange(has_logged_start_, true)) log_start();
     if (saved_->from == kind::earliest) return {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("first")}};
     if (saved_->from == kind::offset) return {AMQP_FIELD_KIND_I64, {.i64 = saved_->offset}};
     if (saved_->from == kind::time) return {AMQP_FIELD_KIND_TIMESTAMP, {.u64 = static_cast<std::uint64_t>(saved_->time.seconds)}};

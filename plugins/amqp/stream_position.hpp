@@ -34,6 +34,7 @@ public:
 private:
     std::string read() const;
     void load();
+    void log_start() const;
     void save_time(std::int64_t seconds);
     void write(std::string lines, std::string_view second_line = {});
 
@@ -44,6 +45,7 @@ private:
     sdk::unique_fd file_;
     std::optional<broker::start_position> saved_;
     std::optional<stream_offset> stored_offset_;  // and not one that the route file asks for
+    bool has_logged_start_ = false;
 };
 
 }  // namespace mqb::amqp

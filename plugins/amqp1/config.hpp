@@ -109,7 +109,7 @@ struct config : broker::settings, message_options {
                        .at_least(1000)
                        .doc("The connection counts as lost when the server sends no heartbeat for this long."),
                    option("azure", &config::azure).doc("Connects to Azure Service Bus with `connection_string`, `token` or `oauth2`.")) +
-               encoding_options() + settings::options();
+               encoding_options() + header_options() + settings::options();
     }
 
     // These throw bad_config.

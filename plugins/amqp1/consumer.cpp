@@ -136,7 +136,8 @@ void consumer::take(sdk::batch& batch, std::vector<receipt>& receipts, const sdk
             release(message.delivery);
             continue;
         }
-        if (config_.source_metadata) arrival_.text("mqb.src.amqp1_address", config_.destination());
+        if (config_.source_metadata)
+            arrival_.text("mqb.src.amqp1_address", config_.destination()).text(broker::keys::origin, config_.destination());
         arrival_.add_to(batch, decoded.payload).delivery_count(std::min(decoded.failed_deliveries, UINT32_MAX - 1) + 1);
         receipts.push_back(message.delivery);
         ++in_route_;

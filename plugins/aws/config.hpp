@@ -5,13 +5,13 @@
 #include "support/id_retention.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
-#include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 
 namespace mqb::aws {
 
 namespace broker = sdk::broker;
 
-struct config : settings {
+struct config : settings, broker::header_settings {
     std::optional<std::string> queue_url;
     sdk::name_field queue, topic_arn, delay_seconds, subject, trace_header;
     std::optional<std::string> message_structure;
@@ -86,7 +86,7 @@ struct config : settings {
                        .at_most(256)
                        .doc("How many requests may run at once."),
                    broker::max_destinations_option(&config::max_destinations)) +
-               service_options() + source_options();
+               service_options() + source_options() + header_options();
     }
 
     // Throws bad_config.

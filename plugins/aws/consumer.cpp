@@ -176,6 +176,7 @@ void consumer::add_message(const json::value& message, sdk::batch& to) {
             if (type != "String" && is_attribute_name(name))
                 head_.put_entry(MQB_META_PRIVATE, sdk::join(attribute_type_prefix, name), type);
         }
+    if (config_.plain_headers) broker::mark_headers(head_);
     const std::string_view id = text_in(message, "MessageId"), group = text_in(system, "MessageGroupId");
     head_.id = sdk::id_from_text(id);
     if (!group.empty() && !head_.metadata().get(broker::keys::key)) head_.text(broker::keys::key, group);

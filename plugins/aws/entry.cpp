@@ -76,8 +76,10 @@ entry::entry(std::uint64_t number, sdk::message_view message, const config& with
         bytes = payload.size();
     }
     broker::each_header(
-        aws_dialect, message, [](const sdk::metadata_entry&) { return false; },
+        with, aws_dialect, message, left_out, [](const sdk::metadata_entry&) { return false; },
         [&](std::string_view name, const sdk::metadata_entry& value) { add_attribute(name, value, message, with, left_out); });
+    const sdk::metadata_block id_header = broker::plain_id_header(with, message);
+    for (const sdk::metadata_entry id : id_header.view()) add_attribute(id.key(), id, message, with, left_out);
     if (bytes > max_bytes)
         throw sdk::rejected("the message has ", bytes, " bytes with its attributes, and the service accepts ", max_bytes);
     set_parameters(message, with, is_fifo, host);

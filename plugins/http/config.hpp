@@ -9,6 +9,8 @@
 #include "net/path_pattern.hpp"
 #include "net/settings.hpp"
 
+#include <mqb/sdk/broker/plain_headers.hpp>
+
 namespace mqb::http {
 
 enum class input_mode { listen, poll, sse };
@@ -53,7 +55,7 @@ struct hmac_settings {
     }
 };
 
-struct config : http_sink::settings, body_format {
+struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     sdk::name_field url;
     std::optional<std::string> path, method;
     std::map<std::string, sdk::name_field> custom_headers;
@@ -77,6 +79,8 @@ struct config : http_sink::settings, body_format {
     std::optional<bool> forward_credentials;
     batch_format batch = batch_format::none;
     bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
+    bool reply_needs_address = false;
+    bool wait_in_outage = false;
     sdk::child_field stream_response_to;
 
     static constexpr std::string_view listener_only =
@@ -287,6 +291,12 @@ struct config : http_sink::settings, body_format {
             output_option("ignore_response", &config::ignore_response)
                 .by_default(false)
                 .doc("Uses only the status of a response, so that it is not sent as a reply to the input."),
+            output_option("reply_needs_address", &config::reply_needs_address)
+                .by_default(false)
+                .doc("Uses a response as a reply only if the message has the metadata `reply_to`."),
+            output_option("wait_in_outage", &config::wait_in_outage)
+                .by_default(false)
+                .doc("Counts no attempt for a failed connection, 401, 407 or 429, unless the caller of a listener waits."),
             output_option("stream_response_to", &config::stream_response_to)
                 .child_publisher()
                 .doc("An endpoint that receives the items of NDJSON and SSE responses."),
@@ -296,7 +306,8 @@ struct config : http_sink::settings, body_format {
     }
 
     static constexpr auto options() {
-        return common_options() + body_options() + net::settings::options() + input_options() + client_options() + output_options();
+        return common_options() + body_options() + net::settings::options() + input_options() + client_options() + output_options() +
+               header_options();
     }
 
     // Both throw bad_config.

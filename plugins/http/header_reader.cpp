@@ -57,6 +57,16 @@ void header_reader::add_request(sdk::metadata_block& metadata, sdk::metadata_vie
     }
 }
 
+void header_reader::add_marks(sdk::metadata_block& metadata, sdk::metadata_view headers, std::string_view id_header) const {
+    for (const sdk::metadata_entry header : headers) {
+        const std::string_view name = header.key();
+        if (name == id_header && metadata.view().get(name) && !net::is_credential_name(name))
+            net::add_value(metadata, sdk::broker::keys::received_id, header.value());
+        if (sdk::broker::is_ambiguous_key(name) && !net::is_listed(name, kept_names_))
+            net::add_value(metadata, sdk::join(sdk::broker::keys::header_mark, name), header.value());
+    }
+}
+
 void header_reader::add_query(sdk::metadata_block& metadata, std::string_view query) {
     const std::string masked = net::masked_query(query, kept_names_);
     net::add_value(metadata, keys::query, masked);

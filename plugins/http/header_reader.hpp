@@ -14,6 +14,8 @@ public:
 
     // `is_authorized`: the listener has verified the Authorization header, which is then dropped.
     void add_request(sdk::metadata_block& metadata, sdk::metadata_view headers, bool is_authorized);
+    // For `plain_headers`, as sdk::broker::mark_headers. A header in keep_names may still set a field.
+    void add_marks(sdk::metadata_block& metadata, sdk::metadata_view headers, std::string_view id_header) const;
     void add_query(sdk::metadata_block& metadata, std::string_view query);
     // The status, version and headers of a response. Several Set-Cookie headers become one value with a line for each.
     sdk::metadata_block response_metadata(const http_client::response& response, bool hides_credentials);

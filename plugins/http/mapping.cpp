@@ -17,6 +17,24 @@ bool is_own_key(std::string_view key) noexcept {
            key.starts_with(sdk::broker::keys::source_prefix) || key == MQB_META_BROKEN_KEY || key == sdk::broker::keys::tombstone;
 }
 
+sdk::metadata_block plain_metadata(sdk::metadata_view metadata, sdk::broker::omissions& left_out) {
+    static constexpr sdk::broker::dialect dialect{"http.", {}};
+    const sdk::broker::header_selection selection(dialect, metadata);
+    sdk::metadata_block plain;
+    plain.reserve(metadata.raw().size);
+    for (const sdk::metadata_entry entry : metadata) {
+        const std::string_view name = selection.original_name(entry);
+        if (name.empty() && selection.is_internal(entry)) continue;
+        if (name.empty() && selection.is_displaced(entry))
+            left_out.add(entry.key(), sdk::broker::displaced_field_reason);
+        else if (name.empty() || name == entry.key())
+            plain.entry(entry);
+        else
+            plain.entry(sdk::join(keys::renamed_prefix, name), entry);
+    }
+    return plain;
+}
+
 void add_outgoing_headers(sdk::metadata_block& to, sdk::metadata_view metadata, sdk::metadata_view unchanged,
                           sdk::broker::omissions& left_out) {
     std::string name;

@@ -5,7 +5,7 @@
 #include "item_splitter.hpp"
 #include "net/headers.hpp"
 
-#include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 
 namespace mqb::http {
 
@@ -20,6 +20,8 @@ inline constexpr std::string_view credential_prefix = "mqb.src.http_", unmasked_
 // True for a key of the endpoint or the host, which a header must not pass for.
 bool is_own_key(std::string_view key) noexcept;
 
+// The metadata that is left with `plain_headers`. A header with an original name gets it after keys::renamed_prefix.
+sdk::metadata_block plain_metadata(sdk::metadata_view metadata, sdk::broker::omissions& left_out);
 // Appends the metadata that can be sent as headers, with names in lower case, except for entries that `unchanged` has too.
 void add_outgoing_headers(sdk::metadata_block& to, sdk::metadata_view metadata, sdk::metadata_view unchanged,
                           sdk::broker::omissions& left_out);

@@ -3,6 +3,7 @@ mqb_add_python_test(e2e.http_early_response http_early_response_test.py PLUGINS 
 mqb_add_python_test(e2e.http_paths http_paths_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_limits http_limits_test.py PLUGINS http COST 50)
 mqb_add_python_test(e2e.http_output http_output_test.py PLUGINS http COST 50)
+mqb_add_python_test(e2e.http_steps http_steps_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_distance http_distance_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_replies http_replies_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_poll http_poll_test.py PLUGINS http COST 50)
@@ -23,3 +24,4 @@ mqb_add_python_test(e2e.http_sink_faults web/sink_faults_test.py Http PLUGINS ht
 mqb_add_python_test(e2e.http_formats http_formats_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_parquet http_parquet_test.py PLUGINS http parquet)
 mqb_add_python_test(e2e.http_rolling http_rolling_test.py PLUGINS http object_store)
+mqb_add_python_test(e2e.http_edition http_edition_test.py PLUGINS http)

@@ -5,6 +5,7 @@
 #include "support/id_retention.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/context.hpp>
 
@@ -49,7 +50,7 @@ struct channel_tls {
     }
 };
 
-struct config : broker::settings {
+struct config : broker::settings, broker::header_settings {
     std::string url, queue_manager, channel, exit_data;
     sdk::name_field queue;
     std::optional<sdk::name_field> topic, target_queue_manager;
@@ -283,7 +284,7 @@ struct config : broker::settings {
                                 .by_default(100)
                                 .without_effect()
                                 .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
-               login_options() + source_options() + request_options();
+               login_options() + source_options() + request_options() + header_options();
     }
 
     // All throw bad_config.

@@ -57,9 +57,12 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
         if (is_publication && entry.key() == keys::correlation_id) return take_canonical(entry, is_from_mq), false;
         return (is_addressed && broker::addressing::replaces(entry.key())) || take_canonical(entry, is_from_mq);
     };
-    broker::each_header(dialect, message, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
+    broker::each_header(config_, dialect, message, left_out_, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
         if (config_.properties) made_.properties.push_back(property_of(name, entry));
     });
+    const sdk::metadata_block id_header = broker::plain_id_header(config_, message);
+    for (const sdk::metadata_entry id : id_header.view())
+        if (config_.properties && !is_from_mq) made_.properties.push_back(property_of(broker::keys::plain_id, id));
     if (config_.properties && broker::is_tombstone(message))
         made_.properties.push_back(
             property_of(keys::tombstone, *sdk::metadata_block().text(keys::tombstone, "true").view().get(keys::tombstone)));

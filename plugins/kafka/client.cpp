@@ -2,6 +2,7 @@
 
 #include "login/diagnosis.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 
 #include <filesystem>
@@ -48,7 +49,7 @@ properties all_properties(const config& with, rd_kafka_type_t type, const proper
     const bool uses_sasl = with.username || with.has_token_source();
     if (uses_sasl || with.tls.is_on()) add("security.protocol", uses_sasl ? "sasl_ssl" : "ssl");
     if (with.has_token_source()) add("sasl.mechanism", "OAUTHBEARER");
-    if (with.username) add("sasl.mechanism", "PLAIN");
+    if (with.username) add("sasl.mechanism", base::upper_case(with.sasl_mechanism.value_or("plain")));
     add("sasl.username", with.username);
     add("sasl.password", with.password);
     add("ssl.ca.location", with.tls.ca_file);
@@ -69,6 +70,7 @@ properties all_properties(const config& with, rd_kafka_type_t type, const proper
     const int backoff_ms = broker::number_in<int>(value_of(options, "retry.backoff.ms").value_or("")).value_or(0);
     if (rd_kafka_version() >= 0x02030000 && backoff_ms > 1000) add("retry.backoff.max.ms", std::to_string(backoff_ms));
     std::ranges::copy_if(ours, std::back_inserter(all), [&](const auto& pair) { return !conflicts(pair[0], options); });
+    if (!reads) add("compression.type", with.compression);
     // The client for replies logs in as the other one does.
     std::ranges::copy_if(reads ? with.producer_options : with.consumer_options, std::back_inserter(all), is_about_access);
     std::ranges::copy(options, std::back_inserter(all));

@@ -31,6 +31,16 @@ void check_properties(std::string_view field, const properties& all) {
     }
 }
 
+void check_repeated_properties(const config& settings) {
+    const auto refuse = [&](std::string_view option, std::initializer_list<std::string_view> names) {
+        for (const std::string_view name : names)
+            if (value_of(settings.producer_options, name) || value_of(settings.consumer_options, name))
+                throw sdk::bad_config(option, ": the property ", name, " is also set; remove one of them");
+    };
+    if (settings.sasl_mechanism) refuse("sasl_mechanism", {"sasl.mechanism", "sasl.mechanisms"});
+    if (settings.compression) refuse("compression", {"compression.type", "compression.codec"});
+}
+
 }  // namespace
 
 bool is_topic_name(std::string_view name) noexcept {
@@ -58,6 +68,7 @@ void config::check(std::uint32_t side) const {
     check_shared();
     if (url.find('@') != url.npos) throw sdk::bad_config("url: must not contain credentials; set username and password");
     if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password must be set together");
+    if (sasl_mechanism && !username) throw sdk::bad_config("sasl_mechanism: needs username and password");
     const auto all = topics("route");
     broker::check_name_field("topic", topic, side);
     if (side == MQB_SIDE_PUBLISHER && (all.size() > 1 || topic.starts_with('^'))) throw sdk::bad_config("topic: an output takes one name");
@@ -74,6 +85,7 @@ void config::check(std::uint32_t side) const {
     if (mirror) kafka::mirror::check_endpoint(*this, side);
     check_properties("consumer_options", consumer_options);
     check_properties("producer_options", producer_options);
+    check_repeated_properties(*this);
     check_login(*this, side == MQB_SIDE_PUBLISHER ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER);
 }
 

@@ -6,6 +6,7 @@
 #include "mirror/settings.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 
@@ -17,8 +18,9 @@ namespace broker = sdk::broker;
 using properties = std::vector<std::vector<std::string>>;
 
 enum class header_style { standard, spring };
+enum class missing_key_policy { message_id, no_key, fail };
 
-struct config : broker::settings {
+struct config : broker::settings, broker::header_settings {
     std::string url, partitioner;
     sdk::name_field topic, partition;
     std::optional<sdk::name_field> partition_key;
@@ -29,6 +31,8 @@ struct config : broker::settings {
     std::map<std::string, std::string> sasl_extensions;
     std::optional<int> transaction_interval_ms, transaction_timeout_ms;
     properties consumer_options, producer_options;
+    std::optional<std::string> sasl_mechanism, compression;
+    missing_key_policy on_missing_key = missing_key_policy::message_id;
     header_style reply_headers;
     int partitions;
     std::uint32_t max_destinations, max_uncommitted;
@@ -91,8 +95,23 @@ struct config : broker::settings {
                    option("partition_key", &config::partition_key)
                        .publisher_only()
                        .warns(partition_key_warnings)
-                       .doc("The record key: a template, or the name of a metadata entry. The default is the metadata `key`, or "
-                            "else the message id."),
+                       .doc("The record key: a template, or the name of a metadata entry. The default is the metadata `key`."),
+                   option("on_missing_key", &config::on_missing_key)
+                       .by_default("message_id")
+                       .value("message_id", missing_key_policy::message_id)
+                       .value("no_key", missing_key_policy::no_key)
+                       .value("fail", missing_key_policy::fail)
+                       .publisher_only()
+                       .doc("What happens to a message without a key. `no_key` writes a null key, and `fail` rejects the message. "
+                            "`message_id` writes the 16 bytes of its id, but rejects it if a template has no value."),
+                   option("compression", &config::compression)
+                       .value("none")
+                       .value("gzip")
+                       .value("snappy")
+                       .value("lz4")
+                       .value("zstd")
+                       .publisher_only()
+                       .doc("The compression of record batches. The default is `lz4`, or none if the broker refuses that."),
                    option("partition", &config::partition)
                        .not_empty()
                        .publisher_only()
@@ -144,6 +163,11 @@ struct config : broker::settings {
                    option("producer_options", &config::producer_options)
                        .doc("librdkafka producer properties as `[name, value]` pairs. They override the plugin's defaults. An "
                             "input uses them to send replies."),
+                   option("sasl_mechanism", &config::sasl_mechanism)
+                       .value("plain")
+                       .value("scram-sha-256")
+                       .value("scram-sha-512")
+                       .doc("How to log in with `username` and `password`. The default is `plain`."),
                    option("oauth2", &config::oauth2)
                        .doc("Logs in with tokens from an OAuth 2.0 or OIDC server, by the client credentials grant."),
                    option("token_file", &config::token_file)
@@ -157,7 +181,7 @@ struct config : broker::settings {
                        .by_default(true)
                        .without_effect()
                        .doc("Accepted for compatibility with mq-bridge and has no effect. Each endpoint uses its own client.")) +
-               settings::options();
+               header_options() + settings::options();
     }
 
     bool has_token_source() const noexcept { return oauth2 || token_file || msk_iam; }

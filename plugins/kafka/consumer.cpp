@@ -179,6 +179,7 @@ sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, 
         has_seen_spring_headers_ = true;
         host().info("the topic \"", of.topic, "\" has Spring Kafka requests or replies; to treat them as such, set reply_headers: spring");
     }
+    if (config_.plain_headers && !mirror_) broker::mark_headers(arrival_);
     // The timestamp tells a record from the one that had its offset in an earlier topic of the same name.
     const std::int64_t timestamp = rd_kafka_message_timestamp(&from, nullptr);
     const auto offset = static_cast<std::uint64_t>(from.offset);
@@ -188,6 +189,7 @@ sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, 
         arrival_.text("mqb.src.kafka_topic", of.topic)
             .number("mqb.src.kafka_partition", of.number)
             .number("mqb.src.kafka_offset", from.offset);
+    if (names_source_ && !mirror_) arrival_.text(broker::keys::origin, of.topic);
     if (mirror_) arrival_.text("mqb.src.kafka_cluster", mirror_->cluster_id());
     const sdk::added_message message = arrival_.add_to(to, payload).lane(of.lane);
     if (of.settled == of.given) of.settled = from.offset;

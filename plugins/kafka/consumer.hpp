@@ -59,6 +59,7 @@ private:
     void follow_mirrored_topics();
     void rebalance(event change);
     void position(rd_kafka_topic_partition_list_t& assigned);
+    void log_start(int resumed, int assigned);
     void warn_of_late_start(const rd_kafka_topic_partition_t& entry);
     void apply(rd_kafka_event_t* change);
     void end_revocation();
@@ -87,6 +88,7 @@ private:
     std::optional<mirror::input> mirror_;
     broker::clock::time_point offsets_trusted_until_, commit_started_;
     bool has_lost_offsets_ = false;  // this connection's positions belong to a deleted topic, and must not be committed
+    bool has_logged_start_ = false;
     bool has_reply_error_ = false;
     bool has_seen_spring_headers_ = false;
     broker::arrival arrival_;

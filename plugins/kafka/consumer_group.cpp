@@ -116,6 +116,7 @@ void consumer::rebalance(event change) {
         try {
             if (stamper_) stamper_->assign(*client_, list);
             if (list.cnt != 0 && (config_.group_id || config_.start)) position(list);
+            if (list.cnt != 0 && !config_.group_id) log_start(0, list.cnt);
         } catch (const sdk::failure&) {
             apply(change.get());  // nothing of it is read, but leaving the group would wait for it
             throw;
@@ -149,10 +150,12 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
     }
     if (committed) partitions_.set_resumed_at(*committed);
     std::optional<mirror::start_offsets> takeover;
+    int resumed = 0;
     for (rd_kafka_topic_partition_t& entry : std::span(assigned.elems, static_cast<std::size_t>(assigned.cnt))) {
         partition& source = *partitions_.named(entry);
         if (source.has_group_offset()) {
             gaps_.note_group_offset(source);
+            ++resumed;
             continue;
         }
         if (committed) gaps_.note_no_group_offset(source);
@@ -172,6 +175,19 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
         }
     }
     offsets_trusted_until_ = broker::clock::now() + offset_trust_period;
+    if (committed && !mirror_) log_start(resumed, assigned.cnt);
+}
+
+void consumer::log_start(int resumed, int assigned) {
+    if (std::exchange(has_logged_start_, true)) return;
+    const std::string_view reset =
+        value_of(config_.consumer_options, "auto.offset.reset").value_or(config_.group_id ? "earliest" : "latest");
+    const std::string start = config_.start.value_or(std::string(reset));
+    if (!config_.group_id) return host().info("the input starts at ", start, " and saves no position, because it has no group");
+    const std::string group = sdk::join("the group \"", *config_.group_id, '"');
+    if (resumed == 0) return host().info(group, " has no saved position, so the input starts at ", start);
+    const std::string others = resumed == assigned ? "" : sdk::join("; ", assigned - resumed, " partitions without one start at ", start);
+    host().info(group, " resumes at its saved position", config_.start ? ", which overrides start" : "", others);
 }
 
 void consumer::warn_of_late_start(const rd_kafka_topic_partition_t& entry) {

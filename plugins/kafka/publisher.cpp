@@ -481,6 +481,7 @@ void publisher::report(const rd_kafka_message_t& record, bool was_alone) {
 
 void publisher::check_compression(rd_kafka_resp_err_t error, const std::string& text) {
     if (error != RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT && error != RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE) return;
+    if (config_.compression) throw sdk::bad_config(text, "; try another compression");
     const bool is_chosen =
         value_of(config_.producer_options, "compression.type") || value_of(config_.producer_options, "compression.codec");
     if (!is_chosen && std::exchange(compresses_, false)) throw sdk::disconnected(text, "; reconnecting without compression");

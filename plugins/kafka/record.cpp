@@ -66,16 +66,47 @@ std::string_view read_record(const rd_kafka_message_t& from, header_style style,
 
 // data null: no key.
 std::string_view record_writer::key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form) {
-    if (config_.partition_key && config_.partition_key->has_tokens()) {
-        if (host_.render({config_.partition_key->number}, message.raw(), key_)) return key_;
-        const std::string why = host_.why_not_rendered({config_.partition_key->number}, message.raw());
-        throw sdk::rejected("partition_key: the message has no value for the template", why.empty() ? "" : ": ", why);
+    const std::optional<sdk::name_field>& selector = config_.partition_key;
+    const bool uses_id = config_.on_missing_key == missing_key_policy::message_id;
+    lacks_selected_key_ = false;
+    if (selector && selector->has_tokens()) {
+        if (host_.render({selector->number}, message.raw(), key_)) return key_;
+        if (uses_id) throw sdk::rejected("partition_key: ", missing_key_reason(message));
+        // A tombstone has no fields, and deletes nothing without the key that it came with.
+        lacks_selected_key_ = !broker::is_tombstone(message) || !key || key->is_null();
+    } else if (const auto named = selector ? message.metadata().get(*selector) : std::nullopt) {
+        key = named;
+        form = {};
+    } else {
+        lacks_selected_key_ = selector && !selector->empty();
     }
-    if (const auto named = config_.partition_key ? message.metadata().get(*config_.partition_key) : std::nullopt) key = named, form = {};
-    if (!key) return sdk::view(message.id());
-    if (key->is_null() || (form == "null" && key->value().empty())) return {};
-    if (form == "bytes" && key->as_text() && broker::decode_base64(key->value(), key_)) return key_;
-    return broker::bytes_form(*key, key_);
+    if (uses_id) return key ? bytes_of_key(*key, form) : sdk::view(message.id());
+    const std::string_view bytes = key && !lacks_selected_key_ ? bytes_of_key(*key, form) : std::string_view();
+    if (!bytes.data() && config_.on_missing_key == missing_key_policy::fail) throw sdk::rejected("key: ", missing_key_reason(message));
+    return bytes;
+}
+
+std::string record_writer::missing_key_reason(sdk::message_view message) const {
+    const std::optional<sdk::name_field>& selector = config_.partition_key;
+    if (!selector || !selector->is_set()) return "the message has no key";
+    if (!selector->has_tokens())
+        return sdk::join("the message has no metadata \"", *selector, "\" (for a field of the payload, write ${payload:", *selector, "})");
+    const std::string why = host_.why_not_rendered({selector->number}, message.raw());
+    return sdk::join("the message has no value for the template", why.empty() ? "" : ": ", why);
+}
+
+void record_writer::note_missing_key(sdk::message_view message) {
+    host_.count("keys_missing", 1);
+    if (std::exchange(has_reported_missing_key_, true)) return;
+    const bool uses_id = config_.on_missing_key == missing_key_policy::message_id;
+    host_.warn(sdk::join("a record gets ", uses_id ? "the message's own key or its id as the key" : "a null key", ", because ",
+                         missing_key_reason(message), "; such records can be read out of order, and are counted as keys_missing"));
+}
+
+std::string_view record_writer::bytes_of_key(const sdk::metadata_entry& key, std::string_view form) {
+    if (key.is_null() || (form == "null" && key.value().empty())) return {};
+    if (form == "bytes" && key.as_text() && broker::decode_base64(key.value(), key_)) return key_;
+    return broker::bytes_form(key, key_);
 }
 
 std::string_view record_writer::key_of(sdk::message_view message) {
@@ -105,7 +136,8 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         const auto time = entry.key() == keys::timestamp ? broker::time_of(entry) : std::nullopt;
         return time && (ms = time->ms(), true);
     };
-    broker::each_header(dialect, message, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
+    const broker::header_settings naming{config_.plain_headers && !config_.mirror};
+    broker::each_header(naming, dialect, message, left_out_, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
         if (omits_spring_headers && spring::is_reply_header(name)) return;
         if (!origin_.empty() && name == mirror::origin_header) return;
         const bool is_escaped = name.size() != entry.key().size();  // kafka.header.NAME
@@ -117,7 +149,7 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
     if (!origin_.empty()) add(mirror::origin_header, origin_);
     if (address && address->reply_to) add(header_name_of(keys::reply_to, style), *address->reply_to);
     if (address && address->correlation_id) add(header_name_of(keys::correlation_id, style), *address->correlation_id);
-    if (broker::carries_id(message, config_.message_id_header)) add(broker::id_header, broker::hex_of(message.id().data()));
+    broker::each_id_header(naming, message, config_.message_id_header, add);
 
     const std::string_view key = key_of(message, own_key, form),
                            value = broker::is_tombstone(message) ? std::string_view() : message.text();
@@ -126,6 +158,7 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         RD_KAFKA_VTYPE_KEY, key.data(), key.size(), RD_KAFKA_VTYPE_VALUE, value.data(), value.size(), RD_KAFKA_VTYPE_TIMESTAMP,
         ms.value_or(0), RD_KAFKA_VTYPE_HEADERS, headers.get(), RD_KAFKA_VTYPE_OPAQUE, reinterpret_cast<void*>(mark), RD_KAFKA_VTYPE_END);
     if (!error) (void)headers.release();  // the record has them
+    if (!error && lacks_selected_key_) note_missing_key(message);
     const bool is_replaced = ms ? *ms == 0 : config_.mirror.has_value();
     if (!error && is_replaced) note_replaced_timestamp(topic);
     return error;

@@ -32,12 +32,18 @@ public:
 
 private:
     std::string_view key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form);
+    std::string_view bytes_of_key(const sdk::metadata_entry& key, std::string_view form);
+    std::string missing_key_reason(sdk::message_view message) const;
+    void note_missing_key(sdk::message_view message);
     void note_replaced_timestamp(const rd_kafka_topic_t* topic);
 
     const sdk::host_ref host_;
     const config& config_;
     std::string_view origin_;
     std::string key_, value_;  // text forms
+    broker::omissions left_out_{host_};
+    bool lacks_selected_key_ = false;  // of the last key_of()
+    bool has_reported_missing_key_ = false;
     bool has_replaced_timestamp_ = false;
 };
 

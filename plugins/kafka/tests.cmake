@@ -16,3 +16,4 @@ mqb_add_python_test(e2e.kafka_mirrormaker kafka_mirror_test.py -k Takeover PLUGI
 mqb_add_python_test(e2e.kafka_distance kafka_distance_test.py PLUGINS kafka COST 25)
 mqb_add_python_test(e2e.kafka_stamps kafka_stamps_test.py PLUGINS kafka split unique_id COST 70)
 mqb_add_python_test(e2e.kafka_library kafka_library_test.py PLUGINS kafka ENVIRONMENT "MQB_KAFKA_IS_UNPATCHED=${MQB_KAFKA_IS_UNPATCHED}")
+mqb_add_python_test(e2e.kafka_edition kafka_edition_test.py PLUGINS kafka SHARED kafka)

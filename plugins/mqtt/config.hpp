@@ -3,6 +3,7 @@
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/failover.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/context.hpp>
 
@@ -15,7 +16,7 @@ enum class retention { never, as_received, always };
 
 inline constexpr std::uint16_t min_default_window = 100;
 
-struct config : broker::settings {
+struct config : broker::settings, broker::header_settings {
     std::string url;
     sdk::name_field topic;
     std::optional<std::string> client_id, reply_topic, psk, psk_identity;
@@ -114,7 +115,7 @@ struct config : broker::settings {
                        .doc("The topic for responses. The default is a unique topic below `mqbridge/replies/`."),
                    option("psk_identity", &config::psk_identity).doc("The identity for TLS with a pre-shared key instead of certificates."),
                    option("psk", &config::psk).secret().doc("The pre-shared key, in hexadecimal.")) +
-               settings::options();
+               header_options() + settings::options();
     }
 
     // All throw bad_config.

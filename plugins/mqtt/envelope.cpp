@@ -30,9 +30,13 @@ std::string envelope_of(sdk::message_view message, const broker::addressing* add
     return json;
 }
 
-void omit_metadata(sdk::message_view message, broker::omissions& left_out) {
-    for (const auto& [name, value] : broker::text_headers_of(of_envelopes, message, nullptr))
+void omit_metadata(sdk::message_view message, const config& settings, broker::omissions& left_out) {
+    const broker::header_selection selection(of_envelopes, message.metadata());
+    for (const auto& [name, value] : broker::text_headers_of(of_envelopes, message, nullptr)) {
+        const auto entry = settings.plain_headers ? message.metadata().get(name) : std::nullopt;
+        if (entry && selection.is_internal(*entry)) continue;
         if (!is_incidental(name)) left_out.add(name, "MQTT 3.1.1 has no headers, and envelope is false");
+    }
 }
 
 }  // namespace mqb::mqtt

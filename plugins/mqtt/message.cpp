@@ -63,7 +63,7 @@ void read_properties(const mosquitto_property* from, sdk::time_point now, broker
         to.header(of_properties, adopted(name), adopted(text), left_out);
 }
 
-void write_properties(sdk::message_view from, const broker::addressing* address, broker::id_policy ids, sdk::time_point now,
+void write_properties(sdk::message_view from, const broker::addressing* address, const config& settings, sdk::time_point now,
                       property_list& to, broker::omissions& left_out) {
     const auto add = [&](std::string_view name, const std::string& value) {
         if (!is_text(name) || (!value.empty() && !is_text(value)) ||
@@ -76,14 +76,14 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
         const bool is_last = from.metadata().get(entry.key())->key().data() == entry.key().data();  // a property stands there once
         return !is_last || (address && address->replaces(entry.key())) || add_property(to, entry, from, now);
     };
-    broker::each_header(of_properties, from, field,
+    broker::each_header(settings, of_properties, from, left_out, field,
                         [&](std::string_view name, const sdk::metadata_entry& entry) { add(name, sdk::text_form(entry)); });
     sdk::metadata_block own;
     if (address && address->reply_to) own.text(keys::reply_to, *address->reply_to);
     if (address && address->correlation_id) own.raw_bytes(keys::correlation_id, *address->correlation_id);
     for (const sdk::metadata_entry entry : own.view()) add_property(to, entry, from, now);
     if (broker::is_tombstone(from)) add(keys::tombstone, "true");
-    if (broker::carries_id(from, ids)) add(broker::id_header, broker::hex_of(from.id().data()));
+    broker::each_id_header(settings, from, settings.message_id_header, add);
 }
 
 }  // namespace mqb::mqtt

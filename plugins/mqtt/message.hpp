@@ -16,6 +16,7 @@ struct incoming {
     broker::arrival head;
     std::string payload;
     bool needs_acknowledgement = false;
+    std::string stray_topic;  // empty unless the topic matches none of the filters
 };
 
 struct property_list {
@@ -28,7 +29,7 @@ struct property_list {
 
 // now: the wall clock, for what expires. `address` may be null.
 void read_properties(const mosquitto_property* from, sdk::time_point now, broker::arrival& to, broker::omissions& left_out);
-void write_properties(sdk::message_view from, const broker::addressing* address, broker::id_policy ids, sdk::time_point now,
+void write_properties(sdk::message_view from, const broker::addressing* address, const config& settings, sdk::time_point now,
                       property_list& to, broker::omissions& left_out);
 
 // Leaves what is no envelope as it is.
@@ -36,6 +37,6 @@ void open_envelope(incoming& message, broker::omissions& left_out);
 // Empty: it has no metadata, and goes as it is.
 std::string envelope_of(sdk::message_view message, const broker::addressing* address, broker::id_policy ids);
 // Counts the metadata that an envelope would have carried.
-void omit_metadata(sdk::message_view message, broker::omissions& left_out);
+void omit_metadata(sdk::message_view message, const config& settings, broker::omissions& left_out);
 
 }  // namespace mqb::mqtt

@@ -43,7 +43,7 @@ private:
 
 session::session(const config& with, const broker::url& server, const std::string& id, std::vector<std::string> filters,
                  broker::omissions& left_out, const std::function<bool()>& is_stopping)
-    : config_(with.for_server(server)), server_(server), address_(server.address()), id_(id), left_out_(left_out) {
+    : config_(with.for_server(server)), server_(server), address_(server.address()), id_(id), filters_(filters), left_out_(left_out) {
     [[maybe_unused]] static const int once = mosquitto_lib_init();
     handle_.reset(mosquitto_new(id.c_str(), with.clean_session, this));
     if (!handle_) throw sdk::retry_later("cannot create a client: ", std::generic_category().message(errno));
@@ -189,9 +189,12 @@ void session::take_message(const mosquitto_message& message, const mosquitto_pro
     incoming& one = messages.emplace_back();
     if (message.payload) one.payload.assign(static_cast<const char*>(message.payload), static_cast<std::size_t>(message.payloadlen));
     config_.is_v5() ? read_properties(properties, wall_time(), one.head, left_out_) : open_envelope(one, left_out_);
+    if (config_.plain_headers) broker::mark_headers(one.head);
     one.needs_acknowledgement = message.qos != 0;
+    if (!filters_.matches(message.topic)) one.stray_topic = message.topic;
     if (message.retain) one.head.flag(retain_key, true);
     if (config_.source_metadata) one.head.any("mqb.src.mqtt_topic", message.topic).number("mqb.src.mqtt_qos", message.qos);
+    if (config_.source_metadata) one.head.any(broker::keys::origin, message.topic);
 }
 
 pollfd session::watched(bool reads, bool writes) const noexcept {
@@ -257,11 +260,11 @@ int session::publish(const std::string& topic, int qos, bool retains, sdk::messa
     property_list properties;
     std::string envelope;
     if (config_.is_v5())
-        write_properties(message, address, config_.message_id_header, wall_time(), properties, left_out_);
+        write_properties(message, address, config_, wall_time(), properties, left_out_);
     else if (config_.envelope)
         envelope = envelope_of(message, address, config_.message_id_header);
     else
-        omit_metadata(message, left_out_);
+        omit_metadata(message, config_, left_out_);
     const std::string_view payload = envelope.empty() ? message.text() : envelope;
     if (payload.size() > config_.max_message_bytes)
         throw sdk::rejected(payload.size(), " bytes exceed max_message_bytes (", config_.max_message_bytes, ')');

@@ -3,6 +3,7 @@
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/pending_first.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
 #include <mqb/sdk/broker/url.hpp>
@@ -16,7 +17,7 @@ namespace broker = sdk::broker;
 
 enum class reply_subject_policy { association, always, never };
 
-struct config : broker::settings {
+struct config : broker::settings, broker::header_settings {
     std::string url, deliver_policy, stream_retention;
     sdk::name_field subject;
     std::optional<std::string> stream, durable, start, token, credentials_file, nkey, nkey_seed_file;
@@ -162,7 +163,7 @@ struct config : broker::settings {
                        .by_default(true)
                        .without_effect()
                        .doc("Accepted for compatibility with mq-bridge and has no effect. Each endpoint uses its own connection.")) +
-               settings::options();
+               header_options() + settings::options();
     }
 
     // All throw bad_config.

@@ -15,6 +15,18 @@ std::int64_t size_of(const message& received) { return static_cast<std::int64_t>
 // A limit of the consumer, where 0 is none.
 std::int64_t within(std::int64_t wanted, std::int64_t limit) { return limit > 0 ? std::min(wanted, limit) : wanted; }
 
+// Empty if no option selects the start.
+std::string start_setting(const config& options) {
+    if (options.start) return "start: " + *options.start;
+    return options.deliver_policy == "all" ? "" : "deliver_policy: " + options.deliver_policy;
+}
+
+std::string start_description(const config& options) {
+    if (options.start_policy() == "all") return "at the oldest message";
+    return sdk::join(options.start_policy() == "new" ? "after the existing messages (" : "within the stream (", start_setting(options),
+                     ')');
+}
+
 }  // namespace
 
 sdk::promises consumer::promise(const config& with) {
@@ -64,7 +76,9 @@ void consumer::open_jetstream() {
     const stream_info stream = jetstream_.emplace(*connection_, config_).require_stream(MQB_SIDE_CONSUMER);
     ids_ = broker::position_ids(stream.identity);
     if (stream.is_new) report_created(sdk::join("the stream '", *config_.stream, '\''));
-    consumer_ = jetstream_->require_consumer(gaps_->is_replacement(stream) && !config_.subscriber_mode);
+    const bool is_stream_replaced = gaps_->is_replacement(stream) && !config_.subscriber_mode;
+    consumer_ = jetstream_->require_consumer(is_stream_replaced);
+    log_start(is_stream_replaced);
     if (consumer_.is_new && !config_.subscriber_mode) report_created(sdk::join("the consumer '", consumer_.name, '\''));
     if (consumer_.max_deliver > 0 && connection_->is_driven()) reopen_without_driver();  // it can waste a delivery
     report_limits(stream);
@@ -75,6 +89,21 @@ void consumer::open_jetstream() {
     inbox_ = "_INBOX." + broker::unique_name() + '.';
     connection_->subscribe(inbox_ + '*');
     open_window();
+}
+
+void consumer::log_start(bool is_stream_replaced) {
+    const bool is_reconnect = std::exchange(has_logged_start_, true);
+    const std::string setting = start_setting(config_);
+    if (config_.subscriber_mode) {
+        host().info("starts ", start_description(config_), ", and saves no position");
+    } else if (consumer_.is_new) {
+        const std::string start = is_stream_replaced ? "at the oldest message" : start_description(config_);
+        host().info("starts ", start, ", because the consumer \"", consumer_.name, "\" is new");
+    } else if (!is_reconnect) {
+        const std::int64_t sequence = consumer_.ack_pending == 0 ? consumer_.delivered_sequence : consumer_.acknowledged_sequence;
+        host().info("continues after sequence ", sequence, ", the saved position of the consumer \"", consumer_.name, '"',
+                    setting.empty() ? "" : "; " + setting + " applies only to a new consumer");
+    }
 }
 
 // Well below the 64 MiB at which the server or nats.c drops a slow consumer's messages.
@@ -381,10 +410,12 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         const char* const reply = natsMsg_GetReply(one.get());
         const delivery as = jetstream_ ? delivery_of(reply) : delivery{};
         read_message(one, arrival_, left_out_);
+        if (config_.plain_headers) broker::mark_headers(arrival_);
         if (!arrival_.id && as.sequence != 0) arrival_.id = id_of(as);
         if (const auto named = arrival_.id ? "" : header_of(one, "Nats-Msg-Id"); !named.empty()) arrival_.id = sdk::id_from_text(named);
         if (reply && !jetstream_) arrival_.any(broker::keys::reply_to, reply);
         if (config_.source_metadata) arrival_.any("mqb.src.nats_subject", natsMsg_GetSubject(one.get()));
+        if (config_.source_metadata) arrival_.any(broker::keys::origin, natsMsg_GetSubject(one.get()));
         if (config_.source_metadata && jetstream_)
             arrival_.number("mqb.src.nats_stream_sequence", static_cast<std::int64_t>(as.sequence))
                 .time("mqb.src.nats_timestamp", sdk::time_point::from_ns(as.stored_ns));

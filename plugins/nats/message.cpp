@@ -90,13 +90,13 @@ message write_message(sdk::message_view from, const std::string& subject, const 
     const auto request_id = request ? request->metadata().get(broker::keys::correlation_id) : std::nullopt;
     if (request_id) add_entry(broker::keys::correlation_id, *request_id);
     broker::each_header(
-        dialect, from, [](const sdk::metadata_entry&) { return false; },
+        with, dialect, from, left_out, [](const sdk::metadata_entry&) { return false; },
         [&](std::string_view name, const sdk::metadata_entry& entry) {
             const bool is_replaced = (request && name == broker::keys::reply_to) || (request_id && name == broker::keys::correlation_id);
             if (!is_replaced) add_entry(name, entry);
         });
     if (broker::is_tombstone(from)) add(broker::keys::tombstone, "true");
-    if (broker::carries_id(from, with.message_id_header)) add(broker::id_header, broker::hex_of(from.id().data()));
+    broker::each_id_header(with, from, with.message_id_header, add);
     if (with.deduplicate && from.has_id() && !from.metadata().get(deduplication))
         add(deduplication, sdk::join(broker::hex_of(from.id().data()), '@', subject));
     return out;

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <mqb/sdk/broker/destination.hpp>
-#include <mqb/sdk/broker/headers.hpp>
 #include <mqb/sdk/broker/pending_first.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/url.hpp>
 #include <mqb/sdk/context.hpp>
@@ -39,7 +39,7 @@ struct server_settings : broker::settings {
     void warn_of_server_risks(sdk::host_ref host) const;
 };
 
-struct config : server_settings {
+struct config : server_settings, broker::header_settings {
     sdk::name_field stream;
     std::optional<std::string> group, consumer_name, start;
     bool pending_first, subscriber_mode, read_from_start, approx_trim;
@@ -119,7 +119,7 @@ struct config : server_settings {
                        .consumer_only()
                        .without_effect()
                        .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
-               server_options() + source_options();
+               server_options() + source_options() + header_options();
     }
 
     // These throw bad_config.

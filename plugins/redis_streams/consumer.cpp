@@ -35,6 +35,11 @@ std::string fields_as_json(reply_view fields) {
     return json + '}';
 }
 
+std::string start_description(const std::string& start_id) {
+    if (start_id == "$") return "after the existing entries (start: latest)";
+    return start_id == "0-0" ? "at the oldest entry" : "after the entry " + start_id;
+}
+
 }  // namespace
 
 consumer::consumer(const sdk::context& made, const config& with)
@@ -71,6 +76,8 @@ void consumer::open() {
     if (config_.subscriber_mode) {
         const server_reply newest = commands_->command({"XREVRANGE", config_.stream, "+", "-", "COUNT", last_read_ == "$" ? "1" : "0"});
         if (const std::string_view id = reply_view(newest.get())[0][0].text(); last_read_ == "$") last_read_ = id.empty() ? "0-0" : id;
+        if (!std::exchange(has_logged_start_, true))
+            host().info("starts ", start_description(config_.start_id()), ", and saves no position");
         return;
     }
     if (const std::string problem = durability_problem(*commands_); !problem.empty()) guarantee_.weakened(problem);
@@ -99,20 +106,33 @@ void consumer::require_group() {
     const std::string start = gaps_.knows_group() ? "0-0" : config_.start_id();
     commands_->queue({"XINFO", "GROUPS", config_.stream});
     const server_reply groups = commands_->await_reply();
-    if (find_group(groups, group_).size() != 0) return;
+    if (const reply_view group = find_group(groups, group_); group.size() != 0)
+        return log_saved_position(group.find("last-delivered-id").text());
     commands_->queue({"XGROUP", "CREATE", config_.stream, group_, start, "MKSTREAM"});
     const server_reply created = commands_->await_reply();
     const std::string_view outcome = reply_view(created.get()).text();
     if (created->type != REDIS_REPLY_ERROR) {
         if (reply_view(groups.get()).text().starts_with("ERR no such key")) report_created(sdk::join("the stream '", config_.stream, '\''));
         report_created(sdk::join("the group '", group_, '\''));
+        host().info("starts ", start_description(start), ", because the group \"", group_, "\" is new");
+        has_logged_start_ = true;
         return gaps_.note_created_group(*commands_);
     }
-    if (outcome.starts_with("BUSYGROUP")) return;
+    if (outcome.starts_with("BUSYGROUP")) return log_saved_position({});
     // A user without XINFO can still read an existing group, also on a server that is full.
     commands_->queue({"XPENDING", config_.stream, group_});
     const server_reply pending = commands_->await_reply();
     if (pending->type == REDIS_REPLY_ERROR) throw failure_of(outcome.starts_with("NOPERM") ? reply_view(pending.get()).text() : outcome);
+    log_saved_position({});
+}
+
+// `last_delivered` is empty if the server has not reported it.
+void consumer::log_saved_position(std::string_view last_delivered) {
+    if (std::exchange(has_logged_start_, true)) return;
+    const std::string entry = last_delivered.empty() ? "from" : sdk::join("after the entry ", last_delivered, ',');
+    const bool has_start = config_.start || config_.read_from_start;
+    host().info("continues ", entry, " the saved position of the group \"", group_, '"',
+                has_start ? "; start: " + config_.start.value_or("earliest") + " applies only to a new group" : "");
 }
 
 void consumer::finish_at_stop() noexcept {
@@ -434,11 +454,13 @@ sdk::added_message consumer::add_message(entry_id id, reply_view fields, sdk::ba
         else
             head_.header(redis_dialect, name, value, left_out_);
     }
+    if (config_.plain_headers) broker::mark_headers(head_);
     if (!head_.id) head_.id = sdk::id_from_text(sdk::join(config_.stream, ' ', id.text()));
     constexpr std::uint64_t year_10000_ms = 253'402'300'800'000;  // a producer can choose any id
     if (id.milliseconds < year_10000_ms && !head_.metadata().get(broker::keys::timestamp))
         head_.time(broker::keys::timestamp, sdk::time_point::from_ms(static_cast<std::int64_t>(id.milliseconds)));
     if (config_.source_metadata) head_.any("mqb.src.redis_stream", config_.stream).text("mqb.src.redis_id", id.text());
+    if (config_.source_metadata) head_.any(broker::keys::origin, config_.stream);
     return payload ? head_.add_to(to, *payload) : head_.add_to(to, fields_as_json(fields));
 }
 

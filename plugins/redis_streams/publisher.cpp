@@ -83,13 +83,15 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (size > max_value_bytes_) throw sdk::rejected("the message has ", size, " bytes, and the server accepts ", max_value_bytes_);
     fields_.clear();
     broker::each_header(
-        redis_dialect, message, [](const sdk::metadata_entry&) { return false; },
+        config_, redis_dialect, message, left_out_, [](const sdk::metadata_entry&) { return false; },
         [&](std::string_view name, const sdk::metadata_entry& entry) {
             if (name == payload_field || name == id_field)
                 left_out_.add(name, "an entry has a field of that name");
             else
                 fields_.emplace_back(name, entry);
         });
+    const sdk::metadata_block id_header = broker::plain_id_header(config_, message);
+    for (const sdk::metadata_entry id : id_header.view()) fields_.emplace_back(id.key(), id);
     const bool is_tombstone = broker::is_tombstone(message);
     if (uses_transactions_ && !std::exchange(is_transaction_open_, true)) {
         server_->queue({"MULTI"});

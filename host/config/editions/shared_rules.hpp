@@ -6,6 +6,16 @@
 namespace mqb::config {
 
 inline constexpr std::string_view shared_rules = R"json({
+  "on_no_response": [
+    {"edition": 2, "side": "output", "option": "on_no_response", "value": "fail",
+     "when": "request_reply == true and route.max_deliveries == 0 and not ('retry' in route.steps)",
+     "effect": "a request without a response becomes a dead letter"}
+  ],
+  "plain_headers": [
+    {"edition": 2, "option": "plain_headers", "value": true,
+     "when": "not some(place.within, # in ['dlq.endpoint', 'dead_letters.endpoint'])",
+     "effect": "headers and ids keep the sender's form, and the bridge's own metadata is not sent"}
+  ],
   "source_metadata": [
     {"edition": 2, "side": "input", "option": "source_metadata", "value": true,
      "when": "route.reads_source or 'reads_source' in route.output", "effect": "messages get the metadata mqb.src.…"},

@@ -1,6 +1,7 @@
 // The options that decide how a message is encoded.
 #pragma once
 
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 
 #include <map>
@@ -12,7 +13,7 @@ namespace broker = sdk::broker;
 // The first six have the numbers of the annotation x-opt-jms-msg-type.
 enum class body_type { none, object, map, bytes, stream, text, value, automatic };
 
-struct message_options {
+struct message_options : broker::header_settings {
     body_type body = body_type::automatic;
     bool no_persistence = false;
     std::map<std::string, std::string> property_types;

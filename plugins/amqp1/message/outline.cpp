@@ -45,7 +45,7 @@ std::optional<sdk::metadata_entry> if_symbol(const sdk::metadata_entry& entry) {
 
 }  // namespace
 
-void outline::read(sdk::message_view message) {
+void outline::read(sdk::message_view message, const broker::header_settings& settings) {
     fields = {};
     properties.clear();
     annotations.clear();
@@ -56,8 +56,8 @@ void outline::read(sdk::message_view message) {
         return true;
     };
     const auto read_property = [this](std::string_view name, const sdk::metadata_entry& entry) { properties.push_back({name, entry}); };
-    broker::each_header(dialect, message, read_field, read_property);
-    if (!properties.empty()) read_ibm_mq_fields(message.metadata());
+    broker::each_header(settings, dialect, message, omissions_, read_field, read_property);
+    if (!properties.empty() || settings.plain_headers) read_ibm_mq_fields(message.metadata());
     remove_repeated(properties);
     remove_repeated(annotations);
     remove_repeated(footer);

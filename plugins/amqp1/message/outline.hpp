@@ -25,7 +25,7 @@ class outline {
 public:
     explicit outline(broker::omissions& omissions) noexcept : omissions_(omissions) {}
 
-    void read(sdk::message_view message);
+    void read(sdk::message_view message, const broker::header_settings& settings);
 
     message_fields fields;
     std::vector<named_entry> properties, annotations, footer;  // each name occurs once

@@ -66,7 +66,7 @@ public:
 
     std::string_view encode(sdk::message_view message, const send_context& context) {
         constexpr std::size_t max_size = INT32_MAX;
-        outline_.read(message);
+        outline_.read(message, options_);
         values_.use_types(fields_.types);
         const auto client = context.request ? requester::of_request(*context.request) : requester::of_reply(message);
         const bool is_request = choose_addressing(message, context, client);
@@ -135,7 +135,8 @@ private:
         } else {
             std::erase_if(outline_.properties, [](const named_entry& named) { return named.name == broker::id_header; });
             fields_.message_id.reset();
-            if (sends_own_id) fields_.message_id = text_entry(own_id_);
+            const std::string_view sender_id = broker::plain_id_of(options_, message, id_policy_);
+            if (sends_own_id) fields_.message_id = text_entry(sender_id.empty() ? std::string_view(own_id_) : sender_id);
         }
     }
 

@@ -24,6 +24,11 @@ public:
 private:
     using step = http_sink::step;
 
+    bool needs_response() const noexcept {
+        if (!wants_replies()) return false;
+        return !sink_.session_.settings().reply_needs_address || !net::value_of(message(0).metadata(), sdk::broker::keys::reply_to).empty();
+    }
+
     step encode() override {
         const std::uint32_t first = message(0).index();
         try {
@@ -32,7 +37,7 @@ private:
         for (const auto& [index, reason] : sink_.builder_->refusals()) reject(index - first, reason);
         if (sink_.schema_) sink_.schema_->save();
         request.is_stream = sink_.stream_target_ != nullptr;
-        request.keeps_headers = wants_replies() || request.is_stream;
+        request.keeps_headers = needs_response() || request.is_stream;
         request.may_leave_curl = true;
         return step::send();
     }
@@ -45,7 +50,7 @@ private:
         if (response.status == 0) return step::incomplete();
         if (!response.is_success() && !sink_.session_.settings().pass_through_status) return step::by_status();
         // A status proves that the server has the message, so a broken body matters only if it is needed.
-        if (!wants_replies()) return step::confirm();
+        if (!needs_response()) return step::confirm();
         if (response.failure != http_client::fault::none) return step::incomplete();
         reply_with_response();
         return step::confirm();
@@ -60,7 +65,7 @@ private:
             restart_limits();
             return relay_->on_data(data);
         }
-        response.body += wants_replies() ? data : data.substr(0, error_body_bytes - response.body.size());
+        response.body += needs_response() ? data : data.substr(0, error_body_bytes - response.body.size());
         return true;
     }
 
@@ -109,7 +114,8 @@ http_sink::policy request_sink::policy(const config& settings) {
     return {.concurrency = settings.batch_concurrency.value_or(20),
             .responds = settings.returns_responses(),
             .max_concurrency = settings.batch_concurrency.value_or(128),
-            .starts_inline = !settings.format && !settings.stream_response_to};
+            .starts_inline = !settings.format && !settings.stream_response_to,
+            .waits_in_outage = settings.wait_in_outage};
 }
 
 std::unique_ptr<http_sink::batch> request_sink::make_batch() {

@@ -197,11 +197,13 @@ sdk::metadata_block request_builder::metadata_headers(sdk::message_view message)
     const sdk::metadata_view metadata = message.metadata();
     if (!settings_.metadata_headers || metadata.empty()) return {};
     sdk::metadata_block candidates;
-    add_outgoing_headers(candidates, metadata, generated_key(message).view(), left_out_);
+    const sdk::metadata_block plain = settings_.plain_headers ? plain_metadata(metadata, left_out_) : sdk::metadata_block();
+    add_outgoing_headers(candidates, settings_.plain_headers ? plain.view() : metadata, generated_key(message).view(), left_out_);
     sdk::metadata_block headers;
     headers.reserve(candidates.buffer().size);
     for (const sdk::metadata_entry header : candidates.view()) {
         if (is_custom(header.key())) continue;
+        if (settings_.plain_headers && sdk::broker::describes_http_response(header.key(), metadata)) continue;
         const bool is_masked = header.value() == net::masked_value && net::is_credential_name(header.key());
         const bool restores_url = forwards_credentials_ && header.value().find("=***") != std::string_view::npos &&
                                   metadata.get(sdk::join(keys::credential_prefix, header.key()));
@@ -229,6 +231,12 @@ void request_builder::add_metadata(sdk::message_view message, sdk::metadata_bloc
     drop_stale_digests(headers, to.body, left_out_);
     to.headers.append(headers.view());
     if (id_header_.empty() || !message.has_id() || to.headers.view().get(id_header_)) return;
+    constexpr std::size_t max_id_bytes = 1024;
+    const std::string_view sender_id = sdk::broker::plain_id_of(settings_, message);
+    if (!sender_id.empty() && sender_id.size() <= max_id_bytes && net::is_header_value(sender_id)) {
+        to.headers.text(id_header_, sender_id);
+        return;
+    }
     std::array<char, sdk::uuid_text_size> id;
     sdk::put_uuid(id.data(), message.id().data());
     to.headers.text(id_header_, {id.data(), id.size()});

@@ -52,7 +52,9 @@ response reply_writer::reply(sdk::message_view message, sdk::message_view reques
 
 void reply_writer::add_metadata(response& to, sdk::metadata_view metadata, sdk::metadata_view of_request) {
     sdk::metadata_block headers;
-    add_outgoing_headers(headers, metadata, of_request, left_out_);
+    const bool is_plain = service_.settings().plain_headers;
+    const sdk::metadata_block plain = is_plain ? plain_metadata(metadata, left_out_) : sdk::metadata_block();
+    add_outgoing_headers(headers, is_plain ? plain.view() : metadata, of_request, left_out_);
     // The connection sets the date, and the id is that of the request.
     to.headers.append_without(headers.view(), [&](std::string_view name) { return name == "date" || name == service_.id_header(); });
     std::string name;

@@ -175,6 +175,7 @@ net::incoming service::message_of(const request_head& head, std::string_view pat
     metadata.reserve(head.headers.buffer().size + head.target.size() + 128);
     if (const std::string_view id = net::value_of(head.headers.view(), id_header_); !id.empty()) message.id = sdk::id_from_text(id);
     headers_.add_request(metadata, head.headers.view(), access_.requires_authorization());
+    if (settings_.plain_headers) headers_.add_marks(metadata, head.headers.view(), id_header_);
     metadata.text(keys::method, head.method);
     net::add_value(metadata, keys::path, path);
     headers_.add_query(metadata, query);

@@ -72,6 +72,7 @@ void check_output(const config& output) {
     constexpr std::string_view conflict = "cannot be used with mirror, which copies records unchanged";
     refuse_if(output.partition.is_set(), "partition", conflict);
     refuse_if(output.partition_key.has_value(), "partition_key", conflict);
+    refuse_if(output.on_missing_key == missing_key_policy::fail, "on_missing_key", conflict);
     refuse_if(output.request_reply, "request_reply", conflict);
     check_target_names(options);
     check_groups(output);

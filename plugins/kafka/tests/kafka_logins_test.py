@@ -103,6 +103,9 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
     def test_M16_W02_scram(self):
         self.assert_round_trip(self.login(username="ada", password="sesame", **properties(sasl_mechanism="SCRAM-SHA-512")))
 
+    def test_Q10_the_option_sasl_mechanism(self):
+        self.assert_round_trip(self.login(username="ada", password="sesame", sasl_mechanism="scram-sha-512"))
+
     def test_W02_the_oidc_properties_of_librdkafka(self):
         self.assert_round_trip(self.oidc())
         self.assert_fails(self.oidc("hush"), "invalid_client")

@@ -1,0 +1,97 @@
+"""The common names of kafka, its defaults in edition 2, and its record keys."""
+
+import contextlib
+
+import bridge
+import confluent_kafka
+import edition_routes
+import editions
+import servers
+from confluent_kafka import admin
+
+SERVER = {"url": "localhost:9092"}
+TOPIC = SERVER | {"topic": "t"}
+LOGIN = {"username": "ada", "password": "sesame"}
+
+
+class Surface(edition_routes.Case):
+    def test_names_and_defaults(self):
+        cases = [
+            ("input", {}, {"group_id": self.name, "plain_headers": True}),
+            ("input", {"url": ["localhost:1", "localhost:2"], "group": "g"}, {"url": "localhost:1,localhost:2", "group_id": "g"}),
+            ("input", {"resume": False}, {"group_id": None, "start": "earliest"}),
+            ("input", {"resume": False, "group": "g"}, "remove one of them"),
+            ("input", LOGIN | {"sasl_mechanism": "SCRAM-SHA-512"}, {"sasl_mechanism": "scram-sha-512"}),
+            ("input", {"sasl_mechanism": "plain"}, "needs username and password"),
+            ("output", {}, {"partitioner": "murmur2", "on_missing_key": "no_key", "plain_headers": True}),
+            ("output", {"partition": 0}, {"partitioner": "crc32"}),
+            ("output", {"key": "user.id"}, {"partition_key": "${payload:user.id}"}),
+            ("output", {"key": "u-${metadata:user}"}, {"partition_key": "u-${metadata:user}"}),
+            ("output", {"partition_key": "id"}, "key_metadata"),
+            ("output", {"key": "{{ id }}"}, "another tool"),
+            ("output", {"compression": "zstd", "producer_options": {"compression.type": "lz4"}}, "remove one of them"),
+        ]
+        self.assert_cases("kafka", TOPIC, cases)
+        self.assert_cases("kafka", SERVER, [("input", {}, "name the topic")])
+        self.assert_reported(self.write_endpoint("output", {"kafka": TOPIC}, require=["ordered"]), "set a key")
+
+    def test_a_dead_letter_keeps_all_metadata_and_needs_no_key(self):
+        path = self.write_route(self.source_of(), require=["ordered"], dead_letters={"endpoint": {"kafka": TOPIC}})
+        self.assertIn("'plain_headers': False", str(editions.resolved(self, path)))
+
+    def test_an_upgrade_keeps_the_options(self):
+        keys = [("output", {"partition_key": key}) for key in ("id", "${payload:id}", "{{ id }}")]
+        self.assert_upgrades("kafka", SERVER, [("input", {}), ("input", {"topic": ["a", "b"], "group_id": "g"}), *keys])
+
+
+class Records(edition_routes.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Kafka.shared())
+        cls.settings = {"bootstrap.servers": cls.server.url(), "log_level": 0}
+
+    def setUp(self):
+        super().setUp()
+        client = admin.AdminClient(self.settings)
+        client.create_topics([admin.NewTopic(self.name, 1, 1)], operation_timeout=bridge.PATIENCE)[self.name].result()
+
+    def endpoint(self, **options):
+        return {"kafka": {"url": self.server.url(), "topic": self.name} | options}
+
+    def produce(self, value):
+        producer = confluent_kafka.Producer(self.settings)
+        producer.produce(self.name, value)
+        self.assertEqual(producer.flush(bridge.PATIENCE), 0)
+
+    def records(self, count):
+        with contextlib.closing(confluent_kafka.Consumer(self.settings | {"group.id": "unused", "enable.auto.commit": False})) as consumer:
+            consumer.assign([confluent_kafka.TopicPartition(self.name, 0, 0)])
+            return consumer.consume(count, bridge.PATIENCE)
+
+    def test_Q03_a_key_that_names_no_metadata_is_reported_and_counted(self):
+        source = self.source_of('{"id":1}', '{"id":1}')
+        running = self.drain_file(self.write_route(source, self.endpoint(partition_key="id"), edition=1, require=["ordered"]))
+        self.assertEqual(running.text.count("write ${payload:id}"), 1, running.text)
+        self.assertEqual(running.ledgers()[self.name]["counts"]["keys_missing"], 2)
+        self.assertEqual([len(record.key()) for record in self.records(2)], [16, 16])
+
+    def test_P01_a_key_is_a_field_or_null(self):
+        self.drain_file(self.write_route(self.source_of('{"id":1}', "{}"), self.endpoint(key="id", compression="zstd")))
+        self.assertEqual([(record.key(), record.headers()) for record in self.records(2)], [(b"1", None), (None, None)])
+
+    def test_a_missing_key_can_fail_its_message(self):
+        running = self.run_file(
+            self.write_route(self.source_of("{}", '{"id":1}'), self.endpoint(key="id", on_missing_key="fail")), "--drain"
+        )
+        running.end()
+        self.assertEqual(len(self.dead_letters(running)), 1)
+        self.assertEqual(self.records(1)[0].key(), b"1")
+
+    def test_Q08_a_group_resumes_after_an_upgrade_and_logs_where_it_starts(self):
+        first, last = self.assert_resumes_after_upgrade(self.endpoint(group_id=f"{self.name}-g", start="earliest"), self.produce)
+        self.assertIn("has no saved position, so the input starts at earliest", first)
+        self.assertIn("resumes at its saved position, which overrides start", last)
+
+
+if __name__ == "__main__":
+    bridge.main()
