@@ -17,6 +17,7 @@ struct config : http_sink::settings, write_settings, change_settings {
 
     // Only presets change these.
     std::string scheme = "http-bulk";  // SCHEME:// means http://, and SCHEME+https:// means https://
+    std::string_view server_key;       // for the log: the key that the server chooses, if any
     bool confirms_writes = true;
 
     static constexpr auto url_option() {

@@ -99,6 +99,21 @@ void capture::load_position() {
     else if (expected != 0)
         oplog_mark_ = saved_time_.number("oplog_mark");
     remember_saved(settled_["token"]);
+    if (!settled_["no_snapshot"].exists()) return;
+    settled_ = document{{"token", settled_["token"]}};
+    lacks_snapshot_ = config_.reading() == mode::capture_new;
+    if (!lacks_snapshot_) settled_.add("index", 0);
+}
+
+void capture::log_start() const {
+    const std::string_view reason = store_ ? "because no position is saved yet" : "because it saves no position";
+    if (!settled_.is_empty())
+        host_.info("continues from the saved position \"", config_.cursor_id.value_or(""), "\", with ",
+                   settled_["index"].exists() ? "the existing documents that it has not read" : "the changes since then");
+    else if (config_.reading() == mode::capture_new)
+        host_.info("starts with the changes from now on, ", reason, "; set start: earliest to read the existing documents too");
+    else
+        host_.info("starts with the existing documents, ", reason);
 }
 
 void capture::check_history() try {
@@ -133,7 +148,10 @@ void capture::open(const client& with) {
         throw sdk::bad_config("capturing changes needs a replica set: set consume: snapshot or consume: delete");
     if (follows && !filter_.is_empty()) read_collation();
     if (config_.cursor_id) store_ = open_checkpoint(context_, config_, with);
-    if (settled_.is_empty() && store_) load_position();
+    if (settled_.is_empty()) {
+        if (store_) load_position();
+        log_start();
+    }
     if (settled_.is_empty()) {
         const bool has_connector_format = config_.format == form::change_event || config_.format == form::debezium;
         if (store_ && has_connector_format && config_.reading() == mode::capture_new)
@@ -141,7 +159,8 @@ void capture::open(const client& with) {
                 config_.name(), " has no saved position, so its capture starts now. If it replaces a stopped connector, ",
                 "the changes since then are missing: stop the route, and set the connector's token with `mqbridge checkpoint set`");
         if (follows) settled_ = position_now(with);
-        if (config_.reading() != mode::capture_new) settled_.add("index", 0);
+        lacks_snapshot_ = config_.reading() == mode::capture_new;
+        if (!lacks_snapshot_) settled_.add("index", 0);
         is_saved_ = config_.reading() != mode::capture_new;  // a snapshot that has not begun may as well begin later
     }
     rewind();
@@ -354,7 +373,9 @@ void capture::give_back(receipt of) {
 
 void capture::flush() {
     if (store_ && !is_saved_) {
-        store_->save(encode_position(settled_));
+        document position = document::copy_of(settled_);
+        if (lacks_snapshot_) position.add("no_snapshot", true);
+        store_->save(encode_position(position));
         remember_saved(settled_["token"]);
     }
     is_saved_ = true;

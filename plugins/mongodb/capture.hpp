@@ -40,6 +40,7 @@ private:
     stream watch(value token) const;
     void read_collation();
     void load_position();
+    void log_start() const;
     void check_history();
     void mark_history();
     void remember_saved(value token);
@@ -81,6 +82,7 @@ private:
     std::int64_t oplog_mark_ = 0;
     bool can_read_oplog_ = true;         // on this connection
     bool has_reported_restore_ = false;  // and no change has been read since
+    bool lacks_snapshot_ = false;        // it began with capture_new; saved as the field `no_snapshot` of the position
     broker::pace idle_;
 };
 

@@ -4,13 +4,26 @@
 
 namespace mqb::clickhouse {
 
+namespace {
+
+void log_start(sdk::host_ref host, const std::optional<std::string>& name, const row_mark& mark) {
+    if (!name)
+        host.info("starts at the first row, because it saves no position");
+    else if (!mark.value)
+        host.info("starts at the first row, because no position is saved as \"", name.value(), '"');
+    else
+        host.info("continues from the saved position \"", name.value(), '"');
+}
+
+}  // namespace
+
 consumer::consumer(const sdk::context& context, const config& settings)
     : sdk::broker::consumer<row_receipt>(context), client_(context, settings) {
     if (!settings.cursor_id) return;
     const std::string& name = settings.cursor_id.value();
     const support::checkpoint_context place(context);
     auto storage = place.storage(settings.checkpoint_store, sdk::join(settings.table, ':', name));
-    if (!storage) throw sdk::bad_config("cursor_id: there is no state directory for the position; set checkpoint_store");
+    if (!storage) return;  // take() reports it, because `check --connect` has no state directory
     const support::checkpoint_source source{sdk::join("clickhouse:", settings.table, ':', settings.cursor_column),
                                             settings.common_parameters()["database"]};
     checkpoint_.emplace(place, name, std::move(storage), source, [](const std::string& text) { position::parse(text); });
@@ -43,6 +56,7 @@ void consumer::open() {
         saved_ = settled_.mark();
     }
     start_reader();
+    if (!has_opened_) log_start(host(), client_.settings().cursor_id, settled_.mark());
     has_opened_ = true;
 }
 
@@ -83,6 +97,8 @@ void consumer::poll(bool drains) {
 }
 
 void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, const sdk::receive_call& call) {
+    if (client_.settings().cursor_id && !checkpoint_)
+        throw sdk::bad_config("cursor_id: there is no state directory for the position; set checkpoint_store");
     if (waiting_.empty()) poll(call.drains());
     for (; !waiting_.empty() && messages.takes(call, waiting_.front().json.size()); waiting_.pop_front()) {
         auto& [json, mark] = waiting_.front();

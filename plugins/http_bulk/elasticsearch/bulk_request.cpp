@@ -79,6 +79,7 @@ bool bulk_request::add(const document_write& write, std::size_t message) {
     const std::size_t first_lookup = lookups_.size();
     if (has_gap && !add_lookups(write)) return false;
 
+    if (write.has_inferred_id) inferred_actions_.push_back(actions_.size());
     add_action(config_.mode, write, write.id, message);
     if (is_update) body_ += R"({"doc_as_upsert":true,"doc":)";
     body_ += write.document;
@@ -89,6 +90,10 @@ bool bulk_request::add(const document_write& write, std::size_t message) {
     body_ += is_update ? "}\n" : "\n";
     if (write.deletes_old_id) add_action(action::remove, write, write.old_id, message);
     return true;
+}
+
+std::int64_t bulk_request::merged_messages(std::span<const item_result> items) const {
+    return std::ranges::count_if(inferred_actions_, [&](std::size_t index) { return items[index].had_document; });
 }
 
 std::string bulk_request::lookup_body() const {

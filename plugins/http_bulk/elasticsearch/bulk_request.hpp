@@ -42,6 +42,8 @@ public:
     std::string& body() noexcept { return body_; }
     std::span<const action> actions() const noexcept { return actions_; }
     std::span<const std::size_t> messages() const noexcept { return messages_; }  // of each action
+    // The number of messages with an inferred id that met an existing document. `items` has the result of each action.
+    std::int64_t merged_messages(std::span<const item_result> items) const;
 
 private:
     struct gap {
@@ -61,6 +63,7 @@ private:
     std::string body_;
     std::vector<action> actions_;
     std::vector<std::size_t> messages_;
+    std::vector<std::size_t> inferred_actions_;                   // the indexes of the actions with an inferred id
     std::vector<std::pair<std::size_t, std::size_t>> addresses_;  // of each action: offset and size in the body
     std::vector<document_lookup> lookups_;
     std::vector<gap> gaps_;

@@ -21,7 +21,7 @@ struct config : http_sink::settings {
     http_auth::settings auth;
     action mode = action::index;
     changes::format format = changes::format::row;
-    bool mirror = false, generate_ids = false;
+    bool mirror = false, generate_ids = false, infer_id = true;
 
     static constexpr auto document_options() {
         using sdk::option;
@@ -43,7 +43,13 @@ struct config : http_sink::settings {
                     "What happens if the document exists: `index` replaces it, `create` keeps it, and `update` merges the fields into it."),
             option("id_field", &config::id_field)
                 .doc("The payload field, with dots between levels, or a template that gives the `_id`. The default is a change's key, else "
-                     "the field `id`, else the message's id."),
+                     "the field `id` if `infer_id` is set, else the message's id."),
+            option("infer_id", &config::infer_id)
+                .by_default(true)
+                .warns(R"([{"limit":true,"is":"true","without":["id_field","generate_ids","mirror"],"text":"messages with the same )"
+                       R"(field `id` become one document; set key to choose the field, or infer_id: false to keep each message"}])")
+                .doc("Takes the `_id` from the payload's field `id` if neither the route nor a capture declares a key. Messages with the "
+                     "same `id` are then one document."),
             option("generate_ids", &config::generate_ids)
                 .by_default(false)
                 .warns(R"([{"limit":true,"is":"false","without":["version_field"],"text":"the guarantee holds unless the server applies )"

@@ -40,13 +40,13 @@ verdict verdict_of(action kind, std::int64_t status, std::string_view type, std:
 }
 
 item_result read_item(std::int64_t status, const json::node& error, action kind) {
-    if (status / 100 == 2 && !error.is_object()) return {};
+    if (status / 100 == 2 && !error.is_object()) return {verdict::applied, {}, status == 200};
     const std::string_view type = error["type"].string();
     const std::string_view reason = error["reason"].string();
     const std::string_view cause = error["caused_by"]["reason"].string();
     std::string text = sdk::join("item status ", status, ", ", start_of(type), ": ", start_of(reason));
     if (!cause.empty()) text += ": " + start_of(cause);
-    return {verdict_of(kind, status, type, reason), std::move(text)};
+    return {verdict_of(kind, status, type, reason), std::move(text), status == 409};
 }
 
 }  // namespace

@@ -31,6 +31,7 @@ enum class verdict : std::uint8_t {
 struct item_result {
     verdict outcome = verdict::applied;
     std::string reason;
+    bool had_document = false;  // the index had a document with this id
 };
 
 // Of _bulk: one result for each action.

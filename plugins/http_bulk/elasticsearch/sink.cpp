@@ -104,6 +104,7 @@ private:
     // One result for each message. A skipped message has no item, and a key change has two.
     std::vector<item_result> message_results() {
         std::vector<item_result> items = read_items(response.body, bulk_.actions());
+        owner_.report_merges(bulk_.merged_messages(items));
         owner_.report_conflicts(std::ranges::count(items, verdict::conflict, &item_result::outcome));
         std::vector<item_result> results(size());
         for (std::size_t at = 0; at < items.size(); ++at) {
@@ -253,10 +254,19 @@ void sink::report_refused_journal(std::string_view reason) {
                          "), so a restart during a key change can lose unchanged values; grant create_index, read and write on it"));
 }
 
+void sink::report_merges(std::int64_t messages) {
+    if (messages == 0) return;
+    host_.count("messages_merged", messages);
+    if (std::exchange(has_reported_merges_, true)) return;
+    host_.warning("the field `id` merges messages: one ", config_.mode == action::create ? "was discarded for" : "has overwritten",
+                  " a document with the same `id`. Set key: id if that is intended, or infer_id: false to keep each message. Such "
+                  "messages, including redelivered ones, are counted as messages_merged");
+}
+
 void sink::report_conflicts(std::int64_t items) {
     if (items == 0) return;
     host_.count("version_conflicts", items);
-    if (std::exchange(has_reported_conflicts_, true)) return;
+    if (has_reported_merges_ || std::exchange(has_reported_conflicts_, true)) return;
     host_.warn(
         "a message had no effect, because the index already has its id or its version, as after a redelivery. Such messages are counted as "
         "version_conflicts");

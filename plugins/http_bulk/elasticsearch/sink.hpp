@@ -21,6 +21,7 @@ private:
     void report_lost_cells(std::int64_t documents);
     void report_refused_journal(std::string_view reason);
     void report_conflicts(std::int64_t items);
+    void report_merges(std::int64_t messages);
 
     sdk::host_ref host_;
     const config& config_;
@@ -30,7 +31,7 @@ private:
     write_mapper mapper_;
     moved_documents moved_;
     http_client::clock::time_point next_journal_upkeep_;
-    bool has_reported_lost_cells_ = false, has_reported_conflicts_ = false, has_reported_journal_ = false;
+    bool has_reported_lost_cells_ = false, has_reported_conflicts_ = false, has_reported_journal_ = false, has_reported_merges_ = false;
 };
 
 using publisher = http_sink::publisher<config, sink>;

@@ -229,6 +229,7 @@ std::string write_mapper::id_of_message_key(std::string_view key) {
 
 void write_mapper::assign_id(sdk::message_view message, const changes::row_values& values, const scanned_document& document) {
     std::string& id = write_.id;
+    write_.has_inferred_id = false;
     if (config_.id_field.has_tokens()) {
         render("id_field", config_.id_field, message, id);
         if (id.empty()) throw sdk::rejected("id_field: the template is empty for this message");
@@ -241,12 +242,19 @@ void write_mapper::assign_id(sdk::message_view message, const changes::row_value
         return;
     }
     if (config_.id_field.empty()) id += id_of_message_key(values.key);
-    if (id.empty()) id = document.id.value_or("");
-    if (id.empty() && document.id) id = id_at_path(json_, values.row, id_path_);
+    const bool reads_field = config_.infer_id || !config_.id_field.empty();
+    const bool has_field = reads_field && document.id;
+    if (id.empty() && has_field) {
+        id = document.id.value_or("");
+        if (id.empty()) id = id_at_path(json_, values.row, id_path_);
+        write_.has_inferred_id = is_new && !config_.needs_document_ids();
+    }
     if (id.empty() && config_.id_field.empty() && change_.server == changes::origin::mongodb) id = id_at_path(json_, values.row, "_id");
     if (!id.empty()) return;
 
-    if (!is_new || document.id || config_.needs_document_ids())
+    const bool needs_key = !is_new || config_.needs_document_ids();
+    if (needs_key && !reads_field) throw sdk::rejected("the document has no id; set key to the field that identifies it");
+    if (needs_key || has_field)
         throw sdk::rejected("the document has no id: the field \"", id_path_, "\" is missing, null or empty; id_field selects another");
     if (!message.has_id()) return;
     id.resize(sdk::uuid_text_size);
@@ -259,6 +267,7 @@ std::string write_mapper::old_id_of(const changes::row_values& values) {
         throw sdk::rejected("id_field: a template cannot name the old document of a key change; set split_key_change on the capture");
     }
     if (config_.id_field.empty() && !values.key.empty()) return values.old_key.empty() ? "" : id_of_key(json_, values.old_key);
+    if (config_.id_field.empty() && !config_.infer_id) return {};
     const std::string_view old_row = values.before.empty() ? values.old_key : values.before;
     return old_row.empty() ? "" : id_at_path(json_, old_row, id_path_);
 }

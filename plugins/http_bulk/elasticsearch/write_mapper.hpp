@@ -23,6 +23,7 @@ struct document_write {
     std::string journal_id;                  // the same for all messages of a key change, and on redelivery
     std::span<const std::string> unchanged;  // fields that `document` lacks, and that keep their stored values
     effect kind = effect::none;
+    bool has_inferred_id = false;  // it is the field `id`, and nothing in the route says that messages should merge
     bool deletes_old_id = false;
     bool precedes_new_key = false;  // a delete whose document follows under another id
 };

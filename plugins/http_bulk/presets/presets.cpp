@@ -74,7 +74,10 @@ config meilisearch_config::expand(std::string_view route) const {
         throw sdk::bad_config("compression: must be none or gzip");
     const std::string index_resource = meilisearch_index_path(index.value_or(std::string(route)));
     const std::string documents = index_resource + "/documents";
-    if (!primary_key) result.index_path = index_resource;
+    if (!primary_key) {
+        result.index_path = index_resource;
+        result.server_key = "the index's primary key, for which it infers a field such as `id`";
+    }
 
     upsert_settings& writing = result.upsert.emplace();
     writing.path = primary_key ? documents + "?primaryKey=" + base::percent_encoded(primary_key.value()) : documents;
@@ -97,6 +100,7 @@ config meilisearch_config::expand(std::string_view route) const {
 config typesense_config::expand(std::string_view /*route*/) const {
     config result = connection("typesense", "x-typesense-api-key");
     const std::string documents = collection_path(collection) + "/documents";
+    result.server_key = "the field `id`";
     result.has_string_ids = true;
     result.has_backtick_quotes = true;
 
@@ -117,6 +121,7 @@ config typesense_config::expand(std::string_view /*route*/) const {
 config qdrant_config::expand(std::string_view /*route*/) const {
     config result = connection("qdrant", "api-key");
     const std::string points = collection_path(collection) + "/points";
+    result.server_key = "the field `id`";
     result.confirms_writes = wait;
     result.stored_fields = {"id", "vector", "vectors", "payload"};
 

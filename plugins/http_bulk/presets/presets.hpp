@@ -21,7 +21,12 @@ struct preset_config : config {
                sdk::options(sdk::option("api_key", &preset_config::api_key).not_empty().secret().doc("The server's API key."));
     }
     static constexpr auto collection_option() {
-        return sdk::option("collection", &preset_config::collection).required().not_empty().uri_path().doc("The name of the collection.");
+        return sdk::option("collection", &preset_config::collection)
+            .required()
+            .not_empty()
+            .uri_path()
+            .warns(R"([{"limit":true,"sides":["publisher"],"text":"the server merges messages with the same field `id`"}])")
+            .doc("The name of the collection.");
     }
     static constexpr auto input_options(std::string_view limit_rule) {
         using sdk::option;
@@ -61,6 +66,9 @@ struct meilisearch_config : preset_config {
                    option("index", &self::index).not_empty().uri_path().doc("The name of the index. The default is the name of the route."),
                    option("primary_key", &self::primary_key)
                        .not_empty()
+                       .warns(
+                           R"([{"limit":true,"unset":true,"sides":["publisher"],"text":"the server merges messages by the index's primary )"
+                           R"(key, for which it infers a field such as `id`; set key to choose it"}])")
                        .doc("The field that identifies a document. The default is the index's primary key, which the server infers for a "
                             "new index."),
                    option("fields", &self::fields).not_empty().consumer_only().doc("The fields to read, separated by commas.")) +

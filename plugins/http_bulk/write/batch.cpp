@@ -42,6 +42,7 @@ write_context::write_context(sdk::host_ref owner, const config& options) : host(
     if (options.update) requests[write_kind::update] = list_request_of(options.update.value());
     if (options.remove) requests[write_kind::remove] = list_request_of(options.remove.value());
     if (options.truncate) requests[write_kind::truncate] = list_request_of(options.truncate.value());
+    if (!options.server_key.empty()) host.info("the server merges messages by ", options.server_key);
     log_order_limit(host, "only a server that checks document versions prevents that");
 }
 

@@ -8,6 +8,20 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+void log_slot_start(sdk::host_ref host, const std::string& name, const replication_slot::state& slot) {
+    const std::string place = sdk::join("replication slot ", broker::quoted(name), " at ", lsn_text(slot.position));
+    if (!slot.is_created)
+        host.info("continues from the position of the ", place);
+    else if (slot.needs_snapshot)
+        host.info("starts with the existing rows, and with the changes from the new ", place);
+    else
+        host.info("starts with the changes from the new ", place, "; set start: earliest to read the existing rows too");
+}
+
+}  // namespace
+
 change_source::change_source(const sdk::context& made, const capture_config& with)
     : host_(made.host()), config_(with), records_(support::checkpoint_context(made), with), slot_(made, config_, records_) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
@@ -55,6 +69,7 @@ replication_slot::state change_source::open_slot() {
     replication_slot::state found = slot_.open(*database_, *replication_);
     loss_ = found.loss;
     if (!loss_.empty() && !was_open_) throw sdk::bad_config(loss_);
+    if (!was_open_) log_slot_start(host_, config_.slot_name, found);
     was_open_ = true;
     if (std::exchange(timeline_, found.timeline) != found.timeline) history_ = {};
     const std::string context = sdk::join(timeline_, ' ', config_.publication, ' ', config_.message_count_signature(),

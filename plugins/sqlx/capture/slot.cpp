@@ -1,6 +1,7 @@
 #include "slot.hpp"
 
 #include "catalog.hpp"
+#include "snapshot/progress.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 
@@ -166,6 +167,7 @@ void replication_slot::create(postgres& replication, state& to) {
         throw sdk::disconnected("another connection has the replication slot ", broker::quoted(name));
     }
     if (!config_.temporary_slot) created_ = name;
+    if (!to.needs_snapshot) records_.snapshot.save(snapshots::progress_text({}));  // no table was copied
 }
 
 void replication_slot::finish_snapshot(postgres& database, postgres& replication) const {
@@ -190,6 +192,7 @@ void replication_slot::undo_creation(postgres& database) {
     records_.slot.save(used_in_);
     if (created_.empty()) return;
     drop_slot(database, std::exchange(created_, {}));
+    records_.snapshot.save({});
 }
 
 }  // namespace mqb::sqlx

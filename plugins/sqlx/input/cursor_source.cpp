@@ -19,6 +19,16 @@ void prefer_index_order(connection& database) {
     }
 }
 
+void log_cursor_start(sdk::host_ref host, const config& settings, const std::string& position) {
+    if (!settings.cursor_id)
+        host.info("starts at the first row, because it saves no position");
+    else if (position.empty())
+        host.info("starts at the first row, because no position is saved as ", broker::quoted(settings.cursor_id.value()));
+    else
+        host.info("continues from the saved position ", broker::quoted(settings.cursor_id.value()), ", after the cursor ",
+                  broker::quoted(printable(decode_position(position).front().view())));
+}
+
 }  // namespace
 
 cursor_source::cursor_source(const sdk::context& made, const config& with)
@@ -46,7 +56,10 @@ void cursor_source::open() {
     if (checkpoint_ && (!has_loaded_ || is_checkpoint_in_source(config_))) settled_ = saved_ = checkpoint_->load().value_or("");
     if (const std::string problem = cursor_mismatch(*database_, table, *cursor, settled_); !problem.empty())
         throw sdk::unusable_checkpoint(context_.route, problem);
-    if (!has_loaded_) report_null_rows();
+    if (!has_loaded_) {
+        log_cursor_start(host_, config_, settled_);
+        report_null_rows();
+    }
     has_loaded_ = true;
     rewind();
     is_watched_ = cursor->kind == type::integer && is_order_unique_ && order_.size() == 1;

@@ -1,6 +1,7 @@
 #include "capture_source.hpp"
 
 #include "change_stream.hpp"
+#include "snapshot/progress.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
@@ -79,7 +80,9 @@ public:
 
     void try_permissions() override {
         if (!loss_.empty()) host_.warning(loss_);
-        if (has_created_position_ && !is_receiving_) saved_position_.save({});
+        if (!has_created_position_ || is_receiving_) return;
+        saved_position_.save({});
+        saved_progress_.save({});
     }
 
     milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override {
@@ -207,14 +210,25 @@ private:
             return;
         }
         session_->announce(position_.context->id);
-        if (is_fresh_) saved_progress_.save({});
+        if (is_fresh_) saved_progress_.save(skips_existing_rows() ? snapshots::progress_text({}) : "");
         if (is_fresh_ || is_receiving_) save(position_);
-        if (is_fresh_) host_.info("a new capture begins after the GTIDs '", position_.gtids.text(), "'; earlier changes are not read");
+        if (is_fresh_ || !was_open_) log_start();
         using enum snapshots::history;
         const snapshots::history past = std::exchange(is_fresh_, false) ? fresh : unfinished;
         start_snapshots(position_.has_rows ? finished : past);
         stream_ = std::make_unique<change_stream>(host_, settings_, *session_, *reader_, encoder_.value(), *snapshot_, backlog_, position_,
                                                   incarnation_.get());
+    }
+
+    bool skips_existing_rows() const noexcept { return settings_.consume == capture_mode::capture_new && !position_.has_rows; }
+
+    void log_start() const {
+        if (is_fresh_)
+            host_.info("a new capture begins after the GTIDs '", position_.gtids.text(), "'; earlier changes are not read",
+                       skips_existing_rows() ? ". Set start: earliest to read the existing rows too" : "");
+        else
+            host_.info("continues from its saved position, after the GTIDs '", position_.gtids.text(), "'",
+                       settings_.start_gtids ? "; this overrides start_gtids" : "");
     }
 
     void load_position() {

@@ -257,8 +257,9 @@ struct config : server_settings {
                 .value("dmy")
                 .value("mdy")
                 .value("ymd")
+                .value("iso")
                 .publisher_only()
-                .doc("The order of day, month and year in dates that are not ISO 8601, such as 03.04.2026."),
+                .doc("The order of day, month and year in dates that are not ISO 8601, such as 03.04.2026. `iso` rejects such dates."),
             option("on_delete", &config::on_delete)
                 .schema(R"("type":"string","x-mqb-implied-default":"delete")")
                 .value("delete")

@@ -145,6 +145,9 @@ value field_converter::to_number(value given, const target& to, std::string& scr
 
 std::string_view field_converter::with_iso_date(std::string_view text, const target& to, std::string& scratch) {
     if (begins_with_year(text) || text.ends_with("infinity")) return text;
+    if (config_.date_order == "iso")
+        throw sdk::rejected(to.title, " needs a date in ISO 8601, not ", broker::quoted(text),
+                            "; set date_order to dmy, mdy or ymd, or convert it with parseDate");
     if (config_.date_order) {
         reordered_date date = reorder_date(text, *config_.date_order);
         if (date.text.empty())

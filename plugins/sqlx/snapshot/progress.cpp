@@ -34,6 +34,7 @@ void append_table(std::string& text, const progress::value_type& entry) {
     append_json_string(text.append(R"({"table":)"), entry.first);
     append_json_string(text.append(R"(,"identity":)"), table.identity);
     append_list(text.append(R"(,"unread":)"), table.unread, append_range);
+    if (table.lacks_snapshot) text.append(R"(,"no_snapshot":true)");
     if (!table.unread.empty()) {
         append_json_string(text.append(R"(,"snapshot":)"), table.snapshot_id);
         append_list(text.append(R"(,"key":)"), table.key, append_json_string);
@@ -58,6 +59,7 @@ table_progress parse_table(const sdk::json_value& entry) {
         for (const sdk::json_member& member : record_field(item, "equal", sdk::json_kind::object).members)
             range.equal[member.name] = member.value.text;
     }
+    table.lacks_snapshot = entry.find("no_snapshot") != nullptr;
     if (table.unread.empty()) return table;
     table.snapshot_id = record_field(entry, "snapshot").text;
     for (const sdk::json_value& name : record_field(entry, "key", sdk::json_kind::array).items) table.key.push_back(name.text);

@@ -25,6 +25,7 @@ struct table_progress {
     std::vector<key_range> unread = {};  // the last one is the rest of the table; the others hold rows that moved out of it
     bool is_pending = false;             // no row was delivered, and its changes carry pending_key
     bool is_requested = false;
+    bool lacks_snapshot = false;  // its existing rows were neither read nor scheduled, because only changes were wanted
 
     bool is_partly_read() const noexcept { return !unread.empty() && !unread.back().after.empty(); }
     bool operator==(const table_progress&) const = default;

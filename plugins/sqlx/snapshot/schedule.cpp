@@ -17,7 +17,7 @@ schedule::schedule(sdk::host_ref host, const settings& options, capture& source)
     sequence_ = max_sequence_ = saved.max_sequence;
     if (!options.copies_all)
         for (auto& [name, table] : saved.tables)
-            if (!table.is_requested) table = {table.identity};
+            if (!table.is_requested && !table.unread.empty()) table = {.identity = table.identity, .lacks_snapshot = true};
     journal_ = journal(saved.tables);
     is_listed_ = !options.copies_all && !has_unread_rows();
 }
@@ -46,7 +46,7 @@ void schedule::report_missing_record() const {
             "read its rows with `mqbridge snapshot ROUTE --table TABLE`");
 }
 
-// For a table that the record lacks, or that has another identity.
+// For a table that the record lacks, that has another identity, or whose omitted snapshot is now wanted.
 void schedule::adopt(const listed_table& table) {
     const std::string name = table.id.text();
     const table_progress* const known = find(name);
@@ -58,6 +58,7 @@ void schedule::adopt(const listed_table& table) {
         state.unread.emplace_back();
         if (known == nullptr && (has_record_ || options_.past == history::fresh)) undelivered_.push_back(name);
     }
+    state.lacks_snapshot = !is_complete && state.unread.empty();
     replace(name, state);
 }
 
@@ -75,7 +76,9 @@ bool schedule::list_tables() {
         const bool is_deferred = table.awaits_privilege && has_record_ && options_.copies_all && !is_complete;
         gone.erase(name);
         if (known != nullptr || !is_deferred) listed_.push_back(name);
-        if (is_deferred || (known != nullptr && known->identity == table.identity)) continue;
+        const bool is_same = known != nullptr && known->identity == table.identity;
+        const bool needs_snapshot = is_same && known->lacks_snapshot && options_.copies_all;
+        if (is_deferred || (is_same && !needs_snapshot)) continue;
         adopt(table);
         needs_plan = true;
     }
@@ -99,6 +102,7 @@ void schedule::request(const std::string& table) {
     state.snapshot_id = std::to_string(wall_clock_ns());
     state.unread.assign(1, key_range{});
     state.is_requested = true;
+    state.lacks_snapshot = false;
     replace(table, state);
 }
 

@@ -192,7 +192,8 @@ class Capture(Case):
 
     def test_two_publications_cannot_share_a_slot(self):
         self.sql("CREATE PUBLICATION {t}_b")
-        running = self.host(a=route(self.source(), None), b=route(self.source(publication=self.name + "_b"), None))
+        other = self.source(publication=self.name + "_b", url=self.server.url("localhost"))  # the loader would refuse an equal URL
+        running = self.host(a=route(self.source(), None), b=route(other, None))
         self.assertTrue(running.wait_for("give each route a slot of its own"))
 
     def test_the_sqlx_form_and_a_uri_create_the_publication(self):

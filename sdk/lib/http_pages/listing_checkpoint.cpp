@@ -26,8 +26,7 @@ std::optional<support::checkpoint> make_checkpoint(const sdk::context& context, 
     if (checkpoints.store == nullptr) checkpoints.store = context.store_child(sdk::join('/', plan.block, "/checkpoint_store"));
     const std::string name = "http:" + plan.cursor_id.value_or(checkpoints.route);
     std::unique_ptr<support::checkpoint_storage> storage = checkpoints.storage(plan.checkpoint_store, name);
-    if (!storage && (plan.cursor_id || plan.checkpoint_store))
-        throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
+    if (!storage && plan.checkpoint_store) throw sdk::bad_config("checkpoint_store: must be a path, file:///PATH or a store");
     if (!storage) return std::nullopt;
     return support::checkpoint(checkpoints, name, std::move(storage), source_of(plan),
                                [&plan](const std::string& text) { plan.parse_position(text); });

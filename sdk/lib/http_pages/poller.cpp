@@ -43,6 +43,14 @@ void poller::log_limit() const {
     host_.info("limit: ", rules.items.front().find("text")->text);
 }
 
+void poller::log_start(bool has_saved_position) const {
+    if (has_saved_position)
+        host_.info("continues from its saved position",
+                   plan_.cursor.start.is(sdk::json_kind::null) ? "" : ", which overrides cursor.start");
+    else
+        host_.info("starts at the beginning, because it has no saved position");
+}
+
 void poller::move_to(position place) {
     if (place.is_end) {
         host_.info("the listing has been read to its end; `mqbridge checkpoint reset` starts it again");

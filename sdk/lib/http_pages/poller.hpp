@@ -23,6 +23,7 @@ public:
            std::function<void()> on_progress);
 
     void log_limit() const;
+    void log_start(bool has_saved_position) const;
     void move_to(position place);
     bool is_due() const noexcept;
     void start(const request_pattern& pattern);

@@ -63,12 +63,18 @@ void source::load_position(sdk::operation<sdk::connect_call>& call) {
         const std::optional<std::string> text = checkpoint_ ? checkpoint_->load() : std::nullopt;
         saved_ = text ? plan_.parse_position(text.value()) : plan_.start();
         poller_.log_limit();
+        poller_.log_start(text.has_value());
         poller_.move_to(saved_.value());
     }
     call.complete(sdk::status::done);
 }
 
-void source::begin_receive(sdk::operation<sdk::receive_call>& call) { receiving_ = std::move(call); }
+// `check --connect` has no state directory, so its absence counts only now.
+void source::begin_receive(sdk::operation<sdk::receive_call>& call) {
+    if (plan_.cursor_id && !checkpoint_)
+        throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
+    receiving_ = std::move(call);
+}
 
 void source::record_settled(sdk::operation<sdk::settle_call>& call) {
     if (queue_.settle(*call)) {

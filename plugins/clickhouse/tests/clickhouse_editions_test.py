@@ -1,0 +1,49 @@
+"""The names and defaults of edition 2 for clickhouse, and where its input starts."""
+
+import bridge
+import clickhouse_server
+from database_editions import Case
+
+
+class Editions(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(clickhouse_server.RelayedClickHouse())
+
+    def setUp(self):
+        super().setUp()
+        self.server.sql(f"CREATE TABLE {self.name} (id Int32) ENGINE = MergeTree ORDER BY id")
+
+    def table(self, **options):
+        return {"clickhouse": {"url": self.server.url(), "database": "mqb", "table": self.name} | options}
+
+    def cursor(self, **options):
+        return self.table(cursor_column="id", single_writer=True, **options)
+
+    def insert(self, number):
+        self.server.sql(f"INSERT INTO {self.name} VALUES ({number})")
+        return {"id": number}
+
+    def test_names_and_defaults(self):
+        self.assert_defaults("input", [(self.cursor(), {"cursor_id": "r"}), (self.cursor(resume=False), {"cursor_id": None})])
+        self.assert_defaults("input", [(self.cursor(), "resume: true")], edition=1)
+        outputs = [(self.table(on_unknown_field="ignore"), {"skip_unknown_fields": True}), (self.table(columns=["id"]), "map each column")]
+        self.assert_defaults("output", outputs)
+        self.assert_upgradable((self.cursor(), self.table(table="u", skip_unknown_fields=True)))
+
+    def test_Q08_a_cursor_saves_its_position(self):
+        self.assert_reads_all_once(self.cursor(), self.insert)
+
+    def test_an_upgraded_cursor_continues(self):
+        self.assert_continues_after_upgrade(self.cursor(cursor_id="c"), self.insert)
+
+    def test_a_named_position_needs_a_place(self):
+        self.insert(1)
+        address = self.server.url().replace("http:", "clickhouse:")
+        result = self.bridge("copy", f"{address}?table=mqb.{self.name}&cursor_column=id&cursor_id=c", "-", "--drain")
+        self.assertEqual((result.returncode, result.stdout), (1, ""), result.stderr)
+        self.assertIn("no state directory", result.stderr)
+
+
+if __name__ == "__main__":
+    bridge.main()

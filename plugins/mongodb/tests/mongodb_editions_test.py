@@ -1,0 +1,74 @@
+"""The names and defaults of edition 2 for mongodb, and where its input starts."""
+
+import bridge
+import pymongo
+import servers
+from database_editions import SOURCE, Case
+
+
+class Editions(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.MongoDb())
+
+    def setUp(self):
+        super().setUp()
+        self.database = self.enterContext(pymongo.MongoClient(self.server.url(), w="majority")).d
+        self.collection = self.database.create_collection(self.name)
+
+    def endpoint(self, **options):
+        return {"mongodb": {"url": self.server.url(), "database": "d", "collection": self.name} | options}
+
+    def insert(self, number):
+        self.collection.insert_one({"_id": number})
+        return {"_id": number}
+
+    def test_names_and_defaults(self):
+        unnamed = {"mongodb": {"url": self.server.url(), "database": "d"}}
+        inputs = [
+            (self.endpoint(), {"cursor_id": "r", "change_timestamp": True}),
+            (self.endpoint(start="latest", resume=False), {"cursor_id": None, "consume": "capture_new"}),
+            (self.endpoint(consume="delete"), {"cursor_id": None}),
+            (unnamed, "name the collection"),
+        ]
+        self.assert_defaults("input", inputs)
+        outputs = [
+            (self.endpoint(), {"format": "raw", "on_delete": None}),
+            (self.endpoint(key="id"), {"id_field": "id", "on_delete": "delete"}),
+            (self.endpoint(key="id", format="envelope"), {"on_delete": None}),
+            (self.endpoint(key="id", on_duplicate="ignore"), {"on_delete": None}),
+            (self.endpoint(mirror=True), {"on_delete": "delete"}),
+            (self.endpoint(ttl="1h"), "created_at"),
+        ]
+        self.assert_defaults("output", outputs)
+        self.assert_upgradable((unnamed, self.endpoint(format="raw", id_field="id")), (SOURCE, self.endpoint(ttl_seconds=5)))
+
+    def test_Q08_the_input_saves_its_position(self):
+        self.assert_reads_all_once(self.endpoint(), self.insert)
+
+    def test_Q08_a_capture_takes_the_snapshot_that_it_omitted(self):
+        self.assert_takes_omitted_snapshot(lambda **options: self.endpoint(cursor_id="c", **options), self.insert)
+
+    def test_an_upgraded_capture_continues(self):
+        self.insert(1)
+        self.assert_continues_after_upgrade(self.endpoint(cursor_id="c", consume="capture_new"), self.insert)
+
+    def test_H01_messages_merge_only_by_a_declared_key(self):
+        events = [{"id": 7, "state": "created"}, {"id": 7, "state": "paid"}]
+        for options, expected in (({}, events), ({"key": "id"}, events[1:])):
+            self.collection.delete_many({})
+            self.store(events, self.endpoint(**options))
+            self.assertCountEqual(self.collection.find({}, {"_id": False}), expected)
+
+    def test_an_output_behind_a_capture_applies_its_changes(self):
+        self.collection.insert_many([{"_id": 1}, {"_id": 2}])
+        path = self.route_file(self.endpoint(), self.endpoint(collection="copy"))
+        self.run_file(path)
+        self.collection.replace_one({"_id": 1}, {"v": 5})
+        self.collection.delete_one({"_id": 2})
+        self.run_file(path)
+        self.assertEqual(list(self.database["copy"].find()), [{"_id": 1, "v": 5}])
+
+
+if __name__ == "__main__":
+    bridge.main()
