@@ -190,6 +190,7 @@ void consumer::report_action(const MQMD& of, bool is_positive) try {
 }
 
 void consumer::reply(const receipt& of, sdk::message_view request, sdk::message_view answer) {
+    if (text_in(of.descriptor.ReplyToQ).empty()) throw sdk::rejected(broker::no_reply_wanted);
     wire_message& made = writer_.of(answer, &of.descriptor, request.metadata());
     MQPMO options = put_options();
     exits_.before_put(made, options);

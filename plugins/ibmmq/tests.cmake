@@ -6,3 +6,5 @@ mqb_add_python_test(chaos.ibmmq chaos/brokers_test.py -k ibmmq PLUGINS ibmmq CON
 mqb_add_python_test(e2e.ibmmq_rpc_peers ibmmq_rpc_peers_test.py PLUGINS ibmmq http)
 mqb_add_python_test(e2e.ibmmq_rpc ibmmq_rpc_test.py PLUGINS ibmmq http)
 mqb_add_python_test(e2e.ibmmq_oracle ibmmq_oracle_test.py PLUGINS ibmmq)
+mqb_add_python_test(e2e.ibmmq_surface brokers/broker_surfaces_test.py Surfaces.test_ibmmq PLUGINS ibmmq)
+mqb_add_python_test(e2e.ibmmq_positions brokers/broker_positions_test.py IbmMq PLUGINS ibmmq)

@@ -86,6 +86,14 @@ void consumer::check_window() {
                               "), as Mosquitto 2.0.11 does: a crash may repeat many of them"));
 }
 
+void consumer::report_stray(std::string_view topic) {
+    host().count("messages_outside_filters", 1);
+    if (std::exchange(has_warned_of_stray_, true)) return;
+    host().warn(sdk::join(
+        "delivers a message of the topic ", broker::quoted(topic), ", which is outside its filters: the session \"", id_.text(),
+        "\" keeps the subscriptions of earlier clients. Give this input its own client_id; further such messages are only counted"));
+}
+
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     if (!may_read()) return;
     // A message that was read and did not fit holds up the acknowledgements of the batch before it: no more is read until they have left.
@@ -98,6 +106,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (!to.takes(call, messages.front().payload.size())) break;
         messages.front().head.add_to(to, messages.front().payload);
         if (messages.front().needs_acknowledgement) check_window();
+        if (!messages.front().stray_topic.empty()) report_stray(messages.front().stray_topic);
         messages.pop_front();
     }
     is_caught_up_ = to.size() == 0;

@@ -44,6 +44,7 @@ private:
 
     void check_session();
     void check_window();
+    void report_stray(std::string_view topic);
     session& reply_session();
     void await_replies();
 
@@ -58,7 +59,7 @@ private:
     std::optional<session> replies_;
     std::size_t unconfirmed_replies_ = 0;
     bool shares_session_ = false;  // the broker has refused that connection
-    bool had_session_ = false, has_warned_of_window_ = false;
+    bool had_session_ = false, has_warned_of_window_ = false, has_warned_of_stray_ = false;
     std::uint32_t unsettled_ = 0, unacknowledged_ = 0;  // the latter: given since the last write
     window_check window_check_;
     bool is_given_back_ = false, has_asked_for_end_ = false;

@@ -2,6 +2,7 @@
 // nothing but in write(): who does not call that has acknowledged nothing (C034).
 #pragma once
 
+#include "filter_set.hpp"
 #include "message.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
@@ -72,6 +73,7 @@ private:
     const config config_;
     const broker::url server_;
     const std::string address_, id_;
+    const filter_set filters_;
     broker::omissions& left_out_;
     broker::owned<mosquitto, mosquitto_destroy> handle_;
     std::exception_ptr thrown_;  // in a callback

@@ -5,3 +5,5 @@ mqb_add_python_test(chaos.mqtt chaos/brokers_test.py -k mqtt PLUGINS mqtt CONFIG
 mqb_add_python_test(e2e.mqtt_faults mqtt_faults_test.py PLUGINS mqtt COST 20)
 mqb_add_python_test(e2e.mqtt_replies mqtt_replies_test.py PLUGINS mqtt association nats)
 mqb_add_python_test(e2e.mqtt_window mqtt_window_test.py PLUGINS mqtt COST 30)
+mqb_add_python_test(e2e.mqtt_surface brokers/broker_surfaces_test.py Surfaces.test_mqtt PLUGINS mqtt)
+mqb_add_python_test(e2e.mqtt_positions brokers/broker_positions_test.py Mqtt PLUGINS mqtt)

@@ -52,6 +52,7 @@ private:
     void open_connection();
     void reopen_without_driver();
     void open_jetstream();
+    void log_start(bool is_stream_replaced);
     void report_limits(const stream_info& stream);
     unsettled_messages unsettled(bool includes_held) const;
     sdk::message_id id_of(const delivery& delivered) const;
@@ -98,6 +99,7 @@ private:
 
     std::optional<jetstream> jetstream_;
     consumer_info consumer_;
+    bool has_logged_start_ = false;
     broker::position_ids ids_;
     std::string inbox_;
     std::list<std::string> held_;    // given and not settled

@@ -6,3 +6,5 @@ mqb_add_python_test(clusters.nats chaos/clusters_test.py -k test_nats PLUGINS na
 mqb_add_python_test(e2e.nats_faults nats_faults_test.py PLUGINS nats COST 20)
 mqb_add_python_test(e2e.nats_replies nats_replies_test.py PLUGINS nats association)
 mqb_add_python_test(e2e.nats_distance nats_distance_test.py PLUGINS nats COST 20)
+mqb_add_python_test(e2e.nats_surface brokers/broker_surfaces_test.py Surfaces.test_nats PLUGINS nats)
+mqb_add_python_test(e2e.nats_positions brokers/broker_positions_test.py Nats PLUGINS nats)

@@ -60,6 +60,7 @@ private:
 
     void acknowledge(settlements::call& call);
     void require_group();
+    void log_saved_position(std::string_view last_delivered);
     void claim_in_order(const std::string& count);
     void fetch(const sdk::receive_call& call);
     void read_own_pending(const std::string& count);
@@ -95,6 +96,7 @@ private:
     broker::clock::time_point next_reclaim_;
     read_round round_;
     bool is_caught_up_ = false, may_be_behind_ = true, has_begun_reading_ = false, has_logged_wait_ = false;
+    bool has_logged_start_ = false;
     std::string reader_id_;  // the server's id of `reads_`; empty if its reads cannot be unblocked
     bool is_read_unblocked_ = false, has_warned_of_competitor_ = false;
     std::size_t read_count_ = 16;

@@ -72,8 +72,8 @@ class RabbitMqAndKafka(Chaos):
         example = (servers.HERE / "../../examples/associations/rabbitmq-kafka.yaml").read_text()
         example = example.replace("prices", self.name)
         # A static member takes its partitions over without waiting for a session timeout.
-        member = f"group_id: {self.name}, consumer_options: {{group.instance.id: one}}"
-        self.write("routes.yaml", example.replace("group_id: bridge", member))
+        member = f"group: {self.name}, consumer_options: {{group.instance.id: one}}"
+        self.write("routes.yaml", example.replace("group: bridge", member))
         for topic in (self.name, f"{self.name}.replies"):
             self.prepare(topic, kafka)
         channel = self.enterContext(pika.BlockingConnection(pika.URLParameters(rabbit.url() + "/?heartbeat=0"))).channel()

@@ -1,12 +1,14 @@
 """The MessageQ bridge, from imported configuration files, between the two stand-in libraries."""
 
 import contextlib
+import hashlib
 import os
 import pathlib
 import re
 import subprocess
 
 import bridge
+import editions
 import ibm_oracle
 import mqi
 import pams
@@ -18,6 +20,8 @@ HEADER = pathlib.Path(__file__).parent / "fuzz/corpus/qmb_header/definitions"
 HEADING = "!LSQ       LSQ     RSQ              RSQ\n!Name      Owner   Name             Association\n!\n"
 LISTING_2_3 = HEADING + "MQS_ECHO    D       MQS_ECHO_SERVER   S\n"
 LISTING_2_4 = HEADING + "DMQ_ECHO   M       DMQ_ECHO_SERVER   S\n"
+EVERY_KIND = "A D B S\nC M D S\nE D ? D\nF M G D\n"
+VARIANTS = ([], ["--binary"], ["--ccsid", "819", "--require-rsq", "--purge-interval", "7"])
 QMB, CANCEL = 9000, 9001
 DATAGRAM, REQUEST, REPLY, RTS_ERROR, PURGE, REGISTER = 9001, 9002, 9003, 9004, 9103, 9104
 MQMT_REQUEST, MQMT_REPLY, MQMT_DATAGRAM, MQMT_RTS = 1, 2, 8, 65537
@@ -383,6 +387,22 @@ class Import(bridge.Case):
             done = self.bridge("check", "routes.yaml")
             self.assertEqual((done.returncode, [line for line in done.stderr.splitlines() if "library" not in line]), (0, []))
 
+    def test_edition_1_is_the_former_output(self):
+        output = b"".join(imported(EVERY_KIND, "--edition", "1", *options).stdout for options in VARIANTS)
+        self.assertEqual(hashlib.sha256(output).hexdigest(), "bbbda71863e2d141f37e084c5b7908de60c0a117fb16ff7fe55c86c2e1aca6d9")
+
+    def test_the_editions_differ_only_as_intended(self):
+        intended = {
+            ("ibmmq", "plain_headers", True),
+            # These two state what edition 1 does, and only remove a warning.
+            ("ibmmq", "target", "mq"),
+            ("ibmmq", "reply_format", "none"),
+        }
+        for options in VARIANTS:
+            first = self.write("first.yaml", imported(EVERY_KIND, "--edition", "1", *options).stdout.decode())
+            second = self.write("second.yaml", imported(EVERY_KIND, *options).stdout.decode())
+            self.assertEqual(editions.differences(editions.resolved(self, first), editions.resolved(self, second)), intended)
+
     def test_S13_49_queues_share_their_settings_and_placeholders_are_reported(self):
         text = imported("".join(f"LSQ{n} M RSQ{n} S\n" for n in range(49))).stdout.decode()
         self.assertEqual([text.count(key) for key in (" url:", " version:", "# username:", "# password:", "# tls:")], [1] * 5)
@@ -424,6 +444,7 @@ class Import(bridge.Case):
         for data, options, text in (
             (HEADING, [], "has no association"),
             (LISTING_2_3, ["--ccsid", "x"], "must be a number"),
+            (LISTING_2_3, ["--edition", "3"], "from 1 to 2"),
             (LISTING_2_3, ["--other"], "not an option"),
             (LISTING_2_3, ["second"], "one configuration file"),
         ):

@@ -1,0 +1,119 @@
+"""The common names and the defaults of edition 2 of the smaller broker plugins. Nothing here connects."""
+
+import json
+
+import bridge
+import editions
+
+
+class Surfaces(bridge.Case):
+    def route_file(self, kind, side, options):
+        ends = {"input": {"static": "x"}, "output": {"null": {}}, "require": ["at_most_once"]} | {side: {kind: options}}
+        return self.write("routes.json", json.dumps({"edition": 2, "routes": {"a.b": ends}}))
+
+    def assert_rows(self, kind, base, *rows):
+        """A row has a side, the written options, and either the own options that they give or a part of the error."""
+        for side, written, wanted in rows:
+            with self.subTest(side=side, written=written):
+                path = self.route_file(kind, side, base | written)
+                done = self.bridge("check", "--strict", path)
+                if isinstance(wanted, str):
+                    self.assertEqual(done.returncode, 2)
+                    self.assertIn(wanted, done.stderr)
+                    continue
+                self.assertEqual(done.returncode, 0, done.stderr)
+                options = editions.resolved(self, path)["routes"]["a.b"][side]["options"]
+                self.assertEqual({name: options.get(name) for name in wanted}, wanted)
+
+    def test_nats(self):
+        stream = {"stream": "s", "subject": "s.x"}
+        self.assert_rows(
+            "nats",
+            {"url": ["localhost:1", "localhost:2"]},
+            ("input", stream, {"url": "localhost:1,localhost:2", "durable": "a~2Eb", "stream_timestamp": True}),
+            ("input", stream | {"group": "g"}, {"durable": "g"}),
+            ("input", stream | {"resume": False}, {"durable": None, "subscriber_mode": True}),
+            ("input", {"subject": "x", "jetstream": False}, {"durable": None, "stream": "a~2Eb", "stream_timestamp": False}),
+            ("output", stream, {"stream_retention": "limits"}),
+            ("output", {}, "name the subject"),
+        )
+
+    def test_redis_streams(self):
+        self.assert_rows(
+            "redis",
+            {"url": "redis://localhost"},
+            ("input", {"stream": "s"}, {"group": "a.b", "start": "earliest"}),
+            ("input", {"stream": "s", "read_from_start": True}, {"start": None}),
+            ("input", {"stream": "s", "resume": False}, {"group": None, "subscriber_mode": True}),
+            ("output", {}, "name the stream"),
+        )
+
+    def test_mqtt(self):
+        self.assert_rows(
+            "mqtt",
+            {"url": "mqtt://localhost"},
+            ("input", {"topic": "t", "group": "g", "session_expiry": "2h"}, {"client_id": "g", "session_expiry_interval": 7200}),
+            ("input", {"topic": "t", "resume": False}, {"clean_session": True}),
+            ("output", {"topic": "t", "protocol": "v3"}, {"envelope": False}),
+            ("output", {}, "name the topic"),
+        )
+
+    def test_aws(self):
+        self.assert_rows(
+            "aws",
+            {"url": "http://127.0.0.1:9/1/q", "region": "us-east-1"},
+            ("output", {"key": "id", "delay": "1m"}, {"message_group_id": "${payload:id}", "delay_seconds": "60"}),
+            ("output", {"key": "${metadata:k}"}, {"message_group_id": "${metadata:k}"}),
+        )
+
+    def test_zeromq(self):
+        self.assert_rows(
+            "zeromq",
+            {"listen": "tcp://127.0.0.1:5555"},
+            ("input", {}, {"url": "tcp://127.0.0.1:5555", "bind": True}),
+            ("input", {"username": None, "password": None}, "has no credentials"),
+        )
+
+    def test_grpc(self):
+        client = {"url": "http://127.0.0.1:50051"}
+        server = {"listen": "127.0.0.1:50051"}
+        self.assert_rows(
+            "grpc",
+            {},
+            ("input", client | {"headers": {"a": "b"}}, {"consumer_id": "a.b"}),
+            ("input", client | {"resume": False}, {"consumer_id": None}),
+            ("input", client | {"resume": False, "group": "g"}, "cannot be combined with resume"),
+            ("input", server, {"server_mode": True, "consumer_id": None}),
+            ("input", server | {"token": None}, "has no credentials"),
+        )
+
+    def test_ibmmq(self):
+        server = {"url": "localhost:1414", "queue_manager": "QM1", "channel": "C"}
+        self.assert_rows(
+            "ibmmq",
+            server,
+            ("input", {"topic": "t"}, {"subscription": "a.b"}),
+            ("input", {"topic": "t", "resume": False}, {"subscription": None}),
+            ("input", {"queue": "Q", "target": "mq"}, {"ebcdic_newline": "nel", "byte_order_mark": "keep"}),
+            ("input", {"queue": "Q", "target": "mq", "convert": False}, {"ebcdic_newline": None, "reply_correlation": "report_options"}),
+            ("input", {"queue": "Q", "target": "jms"}, {"reply_correlation": "correlation_id"}),
+            ("output", {"queue": "Q", "target": "mq"}, {"reply_format": "request", "ebcdic_newline": None}),
+            ("output", {"queue": "Q"}, "target: is missing"),
+            ("input", {}, "name the queue"),
+        )
+        self.assert_rows(
+            "ibmmq_rpc",
+            server | {"output_queue": "Q"},
+            ("output", {"fields": [{"name": "a", "length": 4}]}, {"length_unit": "bytes"}),
+            ("output", {"request_timeout": "2s"}, {"length_unit": None, "call_timeout_ms": 2000}),
+        )
+
+    def test_messageq(self):
+        self.assert_rows("messageq", {"queue": "Q"}, ("output", {"request_timeout": "2s"}, {"timeout_ms": 2000}))
+
+    def test_memory(self):
+        self.assert_rows("memory", {"topic": "t"}, ("output", {}, {"ack": True}), ("output", {"request_reply": True}, {"ack": False}))
+
+
+if __name__ == "__main__":
+    bridge.main()
