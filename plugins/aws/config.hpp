@@ -27,6 +27,7 @@ struct config : settings, broker::header_settings {
         return sdk::options(
                    option("queue_url", &config::queue_url).not_empty().address("path").doc("The URL of the SQS queue."),
                    option("queue", &config::queue)
+                       .address("name")
                        .not_empty()
                        .uri_authority()
                        .destination()
