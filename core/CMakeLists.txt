@@ -149,10 +149,13 @@ add_library(mqb_builtins STATIC
     middlewares/metadata.cpp
     middlewares/metrics.cpp
     middlewares/pacing/delay.cpp
+    middlewares/pacing/limited_consumer.cpp
+    middlewares/pacing/limited_publisher.cpp
     middlewares/pacing/limiter.cpp
     middlewares/pacing/pace.cpp
     middlewares/pacing/paced_consumer.cpp
     middlewares/pacing/paced_publisher.cpp
+    middlewares/pacing/rate_limit.cpp
     middlewares/random_panic.cpp
     middlewares/retry/ordered_retry_publisher.cpp
     middlewares/retry/retry.cpp
@@ -248,7 +251,7 @@ mqb_add_test(core_middlewares SINGLE_THREADED LABEL unit
 mqb_add_test(core_parallel_stage LABEL unit SOURCES middlewares/stage/parallel_stage_test.cpp middlewares/stage/read_ahead_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_cookies LABEL unit SOURCES middlewares/cookie_jar/cookie_jar_test.cpp middlewares/cookie_jar/cookie_text_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_pacing SINGLE_THREADED LABEL unit SOURCES middlewares/pacing/pace_test.cpp middlewares/pacing/paced_consumer_test.cpp middlewares/pacing/paced_publisher_test.cpp
-                     middlewares/random_panic_test.cpp middlewares/timeout_test.cpp
+                     middlewares/pacing/limiter_test.cpp middlewares/random_panic_test.cpp middlewares/timeout_test.cpp
              LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_handlers LABEL unit SOURCES handlers/function_handlers_test.cpp handlers/handling_publisher_test.cpp
                      handlers/json_binding_test.cpp handlers/typed_handlers_test.cpp owned_message_test.cpp

@@ -2,6 +2,7 @@
 
 #include "core/expressions/machine.hpp"
 #include "core/expressions/parser.hpp"
+#include "core/expressions/unread_variables.hpp"
 
 #include <re2/re2.h>
 #include <simdjson.h>
@@ -137,6 +138,7 @@ outcome<program> compile(std::string_view source, purpose meant_for) {
     } catch (const mistake& m) { return m; } catch (const arena::exhausted&) {
         return mistake{0, 1, "the strings in the expression are too long"};
     }
+    for (mistake& warning : unread_variables(*made)) made->warnings.push_back(std::move(warning));
     program out{made};
     made->reads_payload = !out.payload_paths().empty();
     return out;

@@ -8,6 +8,11 @@ std::string_view dlq_factory::schema() const noexcept {
     return R"({
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true, "takes_failures": true},
+  "x-mqb-surface": {
+    "summary": "Sends undeliverable messages to another endpoint.",
+    "common": ["endpoint"],
+    "examples": [{"options": {"endpoint": {"file": {"path": "failed.jsonl"}}}}]
+  },
   "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a retry middleware nearer to the output has used up its attempts.",
   "properties": {
     "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`."}

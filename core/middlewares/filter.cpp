@@ -59,6 +59,12 @@ std::string_view filter_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
   "x-mqb-traits": {"filters": true},
+  "x-mqb-surface": {
+    "summary": "Keeps the messages that meet a condition.",
+    "common": ["expression", "on_error"],
+    "examples": [{"options": {"expression": "total > 100"}}],
+    "shorthand": "expression"
+  },
   "description": "Passes the messages for which an expression is true, and counts the rest as filtered. A plain string is taken as the expression.",
   "properties": {
     "expression": {"type": "string", "description": "The condition that a message must meet. See docs/expressions.md."},

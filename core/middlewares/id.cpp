@@ -66,6 +66,12 @@ std::string_view id_factory::schema() const noexcept {
   "type": ["string", "object"],
   "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true},
   "x-mqb-template": true,
+  "x-mqb-surface": {
+    "summary": "Sets the identity of a message from its content.",
+    "common": ["template"],
+    "examples": [{"options": {"template": "${payload:order_id}"}}],
+    "shorthand": "template"
+  },
   "description": "Sets the metadata `mqb.id`, which deduplication and other programs use to identify a message. A plain string is taken as the template.",
   "properties": {
     "template": {"type": "string", "x-mqb-template": true, "description": "The template for `mqb.id`. It must contain at least one token. See docs/templates.md."}

@@ -58,6 +58,11 @@ std::string_view echo_guard_factory::schema() const noexcept {
     return R"({
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-surface": {
+    "summary": "Keeps a two-way bridge from sending messages back.",
+    "common": ["name"],
+    "examples": [{"options": {"name": "east-west"}}]
+  },
   "description": "Marks each message with a name, and filters out messages that already carry it. Use one name in both directions of a two-way bridge.",
   "properties": {
     "name": {"type": "string", "minLength": 1, "description": "The name of the bridge: letters, digits, _ and -. Each bridge that a message may cross needs its own."}
@@ -80,6 +85,11 @@ std::string_view hop_limit_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
   "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-surface": {
+    "summary": "Rejects a message that has looped too often.",
+    "common": ["max"],
+    "examples": [{"options": {"max": 10}}]
+  },
   "description": "Counts how often a message passes, in the metadata mqb.hops, and rejects it at the limit.",
   "properties": {
     "max": {"type": "integer", "minimum": 1, "maximum": 4294967295, "default": 10000, "description": "The maximum number of times that a message may pass a hop_limit middleware."}

@@ -98,6 +98,11 @@ std::string_view metadata_factory::schema() const noexcept {
     return R"({
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true},
+  "x-mqb-surface": {
+    "summary": "Sets, renames and removes metadata.",
+    "common": ["set", "rename", "remove"],
+    "examples": [{"options": {"set": {"customer": "${payload:customer.id}"}}}]
+  },
   "description": "Sets, renames and removes metadata entries.",
   "properties": {
     "set": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "The metadata keys to set, and their values. Each value is a template, evaluated on the unchanged message."},

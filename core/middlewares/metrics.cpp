@@ -8,6 +8,10 @@ std::string_view metrics_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
   "x-mqb-traits": {"keeps_payload": true, "warning": "exports nothing; every route is counted without it, and metrics_addr serves the metrics"},
+  "x-mqb-surface": {
+    "summary": "Has no effect; every route has metrics.",
+    "without_effect": true
+  },
   "description": "Accepted for compatibility with mq-bridge and has no effect. Every route always collects metrics.",
   "properties": {},
   "additionalProperties": false

@@ -10,6 +10,11 @@ namespace mqb::core {
 std::string_view random_panic_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
+  "x-mqb-surface": {
+    "summary": "Injects failures to test a route.",
+    "common": ["mode", "trigger_on_message", "enabled"],
+    "examples": [{"options": {"mode": "timeout", "trigger_on_message": 3, "enabled": false}}]
+  },
   "description": "Injects failures into receives or sends, to test a route's error handling. The route must set `allow_fault_injection: true`.",
   "properties": {
     "mode": {"type": "string", "enum": ["panic", "disconnect", "timeout", "json_format_error", "nack"], "default": "panic", "description": "The kind of failure to inject."},

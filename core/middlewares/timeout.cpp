@@ -25,6 +25,11 @@ std::string_view timeout_factory::schema() const noexcept {
     return R"({
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-surface": {
+    "summary": "Cancels a send that takes too long.",
+    "common": ["timeout"],
+    "examples": [{"options": {"timeout": "5s"}}]
+  },
   "description": "Cancels a send that does not complete in time, and reports a retryable failure for its messages.",
   "properties": {
     "timeout_ms": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "The time limit for each send, in milliseconds."}

@@ -370,7 +370,9 @@ void running_route::sent(flight& f, status answer) {
     const auto is_unsent = [](const outcome& o) { return o.sent() == send_result::unsent; };
     const bool may_precede_failure = keeps_order_ && is_first_failure;
     const bool adds_no_reason = why_left.empty() ? gathers_ || may_precede_failure : gathers_ && is_in_trouble_;
-    if (failed && !(adds_no_reason && std::ranges::all_of(f.outcomes, is_unsent))) tell_comes_again(why_left, failed, "sent again");
+    const bool returns_at_stop = shutdown_->is_hurrying() && answer == status::cancelled && why_left.empty();
+    if (failed && !returns_at_stop && !(adds_no_reason && std::ranges::all_of(f.outcomes, is_unsent)))
+        tell_comes_again(why_left, failed, "sent again");
     if (keeps_order_ && failed) gathers_ = true;
     if (shutdown_->is_hurrying() && failed && gap_ == order_gap::none) gap_ = order_gap::open;
     if (has_progress) f.tries = 0;
@@ -465,9 +467,11 @@ void running_route::tell_comes_again(std::string_view text, std::size_t how_many
     set_trouble(definition_.output.path + ": " + (text.empty() ? "sends are failing and being retried" : std::string{text}));
     if (told_at_ns_ != 0 && now - told_at_ns_ < quiet_ns) return;
     told_at_ns_ = now;
+    const bool is_endless = definition_.max_deliveries == 0 && text.find("Retries exhausted") != std::string_view::npos;
+    const char* const advice = is_endless ? "; to give up instead, set on_exhausted: fail on retry, or max_deliveries on the route" : "";
     log_.write(log_level::warning, definition_.name, definition_.output.path,
                (how_many == 1 ? "a message" : std::to_string(how_many) + " messages") + " will be " + std::string{what} +
-                   (text.empty() ? std::string{} : ": " + std::string{text}));
+                   (text.empty() ? std::string{} : ": " + std::string{text}) + advice);
 }
 
 // How a route tells its input what became of a batch.

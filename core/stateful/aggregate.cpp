@@ -57,11 +57,17 @@ std::string_view aggregate_factory::schema() const noexcept {
     "expression": {"type": "string", "description": "An expression that computes the new state from the message and `state`, which is initially null. An alternative to `fields`."},
     "output": {"type": "string", "description": "An expression that computes the result from the message and `state`. Requires `expression`. If unset, the result is the state."},
     "emit": {"type": "string", "enum": ["updated", "previous"], "default": "updated", "description": "Sets whether the result reflects the state after the message (`updated`) or before it (`previous`)."})json";
-    static const std::string all = R"({
+    static const std::string all = R"json({
   "type": "object",
   "x-mqb-traits": {"enriches": true, "counts": {"unless": {"read_only": true}}, "single_writer": {"if": {"consistency": "single_writer"}, "unless": {"read_only": true}}},
+  "x-mqb-surface": {
+    "summary": "Adds running totals for each key to the messages.",
+    "common": ["key", "into", "fields", "store", "on_error"],
+    "examples": [{"options": {"key": "${payload:customer}", "into": "totals", "fields": {"spent": "sum(amount)"}, "store": "./totals"}}],
+    "names": [{"name": "on_error", "option": "on_error", "values": {"pass": "skip"}, "description": "Sets what happens when a message cannot be aggregated. `fail` makes it a permanent failure, `drop` discards it, and `pass` forwards it without the result of the failing entry."}]
+  },
   "description": "Keeps a running state per key, updates it with each message and writes the result into the payload.",
-  "properties": {)" + entry + R"(,
+  "properties": {)json" + entry + R"(,
     "entries": {"type": "array", "description": "Additional aggregations that each message updates, each with its own `key` and `into`.", "items": {"type": "object", "additionalProperties": false, "properties": {)" +
                                    entry + R"(}}},
     "store": {"x-mqb-store": "aggregate", "description": "The store for the states: a directory path or a store URL (see docs/stores.md)."},

@@ -8,6 +8,11 @@ std::string_view deduplication_factory::schema() const noexcept {
     return R"({
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true, "lease_option": "key"},
+  "x-mqb-surface": {
+    "summary": "Drops messages whose key was already delivered.",
+    "common": ["key", "ttl", "store"],
+    "examples": [{"options": {"key": "${payload:id}", "ttl": "1d", "store": "./seen"}}]
+  },
   "description": "Passes one message per key and drops duplicates. A key is recorded only after the output has accepted its message.",
   "properties": {
     "store": {"x-mqb-store": "dedup", "x-mqb-aliases": ["sled_path"], "description": "The store for the keys: a directory path or a store URL (see docs/stores.md)."},

@@ -48,6 +48,11 @@ std::string_view lookup_factory::schema() const noexcept {
     static const std::string all = R"({
   "type": "object",
   "x-mqb-traits": {"enriches": true},
+  "x-mqb-surface": {
+    "summary": "Adds the response of another endpoint to each message.",
+    "common": ["from", "into", "payload", "cache_ttl", "concurrency"],
+    "examples": [{"options": {"from": {"http": {"url": "http://localhost:8080/customers/${payload:customer_id}"}}, "into": "customer"}}]
+  },
   "description": "Enriches each message by querying endpoints and writing their responses into the payload.",
   "properties": {)" + entry + R"(,
     "entries": {"type": "array", "description": "Additional lookups, which run concurrently, each with its own `from` and `into`.", "items": {"type": "object", "additionalProperties": false, "properties": {)" +

@@ -1,5 +1,6 @@
 #include "core/stateful/payload_path.hpp"
 
+#include "core/expressions/indexed_name.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/templates/text_forms.hpp"
 
@@ -15,10 +16,13 @@ std::optional<payload_path> payload_path::read(std::string_view text) {
     out.text_ = text;
     if (text == "$") return out;
     if (text.starts_with("$.")) text.remove_prefix(2);
-    if (text.find_first_of("[]") != text.npos || text.find("${") != text.npos) return {};
+    if (text.find("${") != text.npos) return {};
     for (std::size_t dot = 0; dot != text.npos; text.remove_prefix(dot + 1)) {
         dot = text.find('.');
-        if (out.names_.emplace_back(text.substr(0, dot)).empty()) return {};
+        const auto [name, indexes] = expressions::split_indexes(text.substr(0, dot));
+        if (name.empty() || name.find_first_of("[]") != name.npos) return {};
+        out.names_.emplace_back(name);
+        for (const std::uint32_t index : indexes) out.names_.push_back(std::to_string(index));
     }
     return out;
 }

@@ -1,6 +1,6 @@
 // payload_path: a place in a JSON payload, to be read or written.
 //
-//   path := "$" | ["$."] name ("." name)*        where it is read, a number names an element of a list too
+//   path := "$" | ["$."] name ("." name)*        where it is read, a number or name[number] names an element of a list too
 #pragma once
 
 #include "core/expressions/json_document.hpp"

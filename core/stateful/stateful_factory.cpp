@@ -67,6 +67,7 @@ payload_path config_part::target(std::vector<payload_path>& taken) const {
     if (!has("into")) complain("into", "missing: the payload field that receives the result");
     const auto path = path_at("into");
     if (!path) return {};
+    if (path->text().find('[') != std::string::npos) complain("into", "is not a valid path: an array element cannot be written");
     for (const payload_path& other : taken)
         if (other.meets(*path)) complain("into", "would overwrite \"" + other.text() + "\" of another entry, or be nested inside it");
     return taken.emplace_back(*path);

@@ -23,6 +23,11 @@ join_rules join_rules_of(std::string_view config) {
 std::string_view weak_join_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-surface": {
+    "summary": "Joins messages that share a metadata value.",
+    "common": ["group_by", "expected_count", "timeout", "branch_by", "on_timeout"],
+    "examples": [{"options": {"group_by": "correlation_id", "expected_count": 2, "timeout": "5s"}}]
+  },
   "description": "Combines messages that share a metadata value and arrive within a time window into one message.",
   "properties": {
     "group_by": {"type": "string", "minLength": 1, "description": "The metadata key to group by. Messages without it form the group `default`."},

@@ -24,6 +24,10 @@ std::size_t most_messages(const instance_context& context) {
 std::string_view fanout_factory::schema() const noexcept {
     return R"({
   "type": "array",
+  "x-mqb-surface": {
+    "summary": "Sends each message to several outputs.",
+    "examples": [{"options": [{"file": {"path": "first.jsonl"}}, {"file": {"path": "second.jsonl"}}]}]
+  },
   "description": "Sends each message to every endpoint in the list concurrently.",
   "items": {"x-mqb-endpoint": "publisher"}
 })";

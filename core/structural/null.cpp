@@ -19,7 +19,15 @@ public:
 }  // namespace
 
 std::string_view null_factory::schema() const noexcept {
-    return R"({"type": ["null", "object"], "description": "Discards every message.", "additionalProperties": false})";
+    return R"({
+  "type": ["null", "object"],
+  "x-mqb-surface": {
+    "summary": "Discards every message.",
+    "examples": [{"options": {}}]
+  },
+  "description": "Discards every message.",
+  "additionalProperties": false
+})";
 }
 
 result<promises> null_factory::promise(std::string_view, side) const {

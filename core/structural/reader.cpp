@@ -11,7 +11,14 @@ constexpr std::string_view wrapped{};  // the configuration is the endpoint
 }
 
 std::string_view reader_factory::schema() const noexcept {
-    return R"({"x-mqb-endpoint": "consumer", "description": "Responds to each request with the next message read from the given input endpoint."})";
+    return R"({
+  "x-mqb-endpoint": "consumer",
+  "x-mqb-surface": {
+    "summary": "Responds with the next message of an input.",
+    "examples": [{"options": {"file": {"path": "jobs.jsonl"}}}]
+  },
+  "description": "Responds to each request with the next message read from the given input endpoint."
+})";
 }
 
 result<promises> reader_factory::promise(std::string_view, side) const {

@@ -52,6 +52,13 @@ bool keep_order(const both_promises& p) noexcept { return p.to.has(promises::ord
 std::string_view request_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-surface": {
+    "summary": "Sends requests to one endpoint, and the responses to another.",
+    "common": ["to", "forward_to", "on_error"],
+    "examples": [{"options": {"to": {"http": {"url": "http://localhost:8080/quotes"}}, "forward_to": {"file": {"path": "quotes.jsonl"}}}}],
+    "names": [{"name": "on_error", "option": "on_error", "values": {"pass": "forward"}, "description": "Sets what happens when a request fails. `fail` applies the route's error policy. `pass` sends the original message to `forward_to`, with the error in the metadata `mqb.request.error`."}],
+    "rules": [{"edition": 2, "option": "on_error", "value": "fail", "effect": "a failed request is retried or dead-lettered, not forwarded as a result"}]
+  },
   "description": "Sends each message as a request to one endpoint and forwards the response to another.",
   "properties": {
     "to": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives the requests. It must return responses unless `forward_to` is null."},

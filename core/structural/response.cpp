@@ -25,7 +25,15 @@ public:
 }  // namespace
 
 std::string_view response_factory::schema() const noexcept {
-    return R"({"type": ["null", "object"], "description": "Sends each message back to the requester as the response.", "additionalProperties": false})";
+    return R"({
+  "type": ["null", "object"],
+  "x-mqb-surface": {
+    "summary": "Sends each message back to its requester.",
+    "examples": [{"options": {}}]
+  },
+  "description": "Sends each message back to the requester as the response.",
+  "additionalProperties": false
+})";
 }
 
 result<promises> response_factory::promise(std::string_view, side) const {

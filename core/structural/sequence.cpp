@@ -79,6 +79,12 @@ result<promises> promise_of_phases(const nested_promises& all) {
 std::string_view sequence_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-surface": {
+    "summary": "Reads several inputs in turn.",
+    "common": ["endpoints", "group", "checkpoint_store"],
+    "examples": [{"options": {"endpoints": [{"file": {"path": "history.jsonl"}}, {"file": {"path": "live.jsonl"}}]}}],
+    "rules": [{"option": "cursor_id", "when": "cursor_id != null and checkpoint_store != null", "position": "{name: cursor_id, source: checkpoint_store}"}]
+  },
   "description": "Reads several inputs in turn. Each is drained before the next starts, and the last is read for as long as the route runs.",
   "properties": {
     "endpoints": {"type": "array", "items": {"x-mqb-endpoint": "consumer"}, "description": "The input endpoints, in the order in which they are read."},

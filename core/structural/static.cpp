@@ -226,6 +226,16 @@ std::string_view static_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
   "x-mqb-template": true,
+  "x-mqb-surface": {
+    "summary": "Produces a fixed message, or responds with one.",
+    "common": ["body", "metadata", "count"],
+    "examples": [
+      {"side": "input", "options": {"body": "{\"n\": ${gen:counter}}", "count": 10}},
+      {"side": "output", "options": {"body": "accepted"}}
+    ],
+    "shorthand": "body",
+    "rules": [{"edition": 2, "side": "output", "option": "raw", "value": true, "effect": "the body is sent as it is, not as a JSON string"}]
+  },
   "description": "As an input, produces the same message repeatedly. As an output, responds with it. A plain string is shorthand for `body`.",
   "properties": {
     "body": {"type": "string", "x-mqb-template": true, "description": "The payload, as a template (see docs/templates.md). On an input there is no incoming message for the template to read."},

@@ -9,6 +9,11 @@ namespace mqb::core {
 std::string_view switch_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-surface": {
+    "summary": "Sends each message to one of several outputs.",
+    "common": ["when", "default", "metadata_key", "cases"],
+    "examples": [{"options": {"when": [{"if": "total > 100", "to": {"file": {"path": "large.jsonl"}}}], "default": {"file": {"path": "other.jsonl"}}}}]
+  },
   "description": "Sends each message to one of several endpoints, selected by a metadata value or by the first condition that is true.",
   "properties": {
     "metadata_key": {"type": "string", "default": "", "description": "The metadata key whose value is looked up in `cases`."},

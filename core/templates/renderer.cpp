@@ -1,5 +1,6 @@
 #include "core/templates/renderer.hpp"
 
+#include "core/expressions/indexed_name.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/metadata_edit.hpp"
 #include "core/random_id.hpp"
@@ -42,6 +43,15 @@ std::size_t escaped_size(std::string_view text) noexcept {
             out += 5;
     }
     return out;
+}
+
+// Reads `items[0]`. A member with exactly that name comes first.
+expressions::value indexed_member(const expressions::json_document& document, expressions::value parent, std::string_view segment) {
+    if (parent.is_object() && document.place_of_member(parent.at, segment) != 0) return document.member_of(parent.at, segment);
+    const auto [name, indexes] = expressions::split_indexes(segment);
+    if (!name.empty()) parent = parent.is_object() ? document.member_of(parent.at, name) : expressions::value{};
+    for (const std::uint32_t index : indexes) parent = parent.is_list() ? document.element_of(parent.at, index) : expressions::value{};
+    return parent;
 }
 
 }  // namespace
@@ -204,7 +214,9 @@ void renderer::write_field(task& t, const template_part& part) {
 expressions::value renderer::field_of(const template_part& part) const {
     expressions::value v = document_.at(0);
     for (const path_step& step : part.path) {
-        if (v.is_object())
+        if (step.name.ends_with(']'))
+            v = indexed_member(document_, v, step.name);
+        else if (v.is_object())
             v = document_.member_of(v.at, step.name);
         else if (v.is_list() && step.index != path_step::no_index)
             v = document_.element_of(v.at, step.index);

@@ -40,7 +40,7 @@ route_set read(const std::vector<std::string>& names, const std::vector<node_ptr
         unwrapped inside{roots[i] ? without_tests(roots[i]) : nullptr, ""};
         editions.push_back(inside.root ? take_edition(inside.root, to, default_edition) : default_edition);
         if (inside.root && editions.back() == 1) inside = unwrap(inside.root);
-        trees.push_back(inside.root ? expand_variables(inside.root, inside.path, from, to, secrets) : nullptr);
+        trees.push_back(inside.root ? expand_variables(inside.root, inside.path, from, to, secrets, editions.back()) : nullptr);
         paths.push_back(inside.path);
     }
     apply_overrides(trees, from, to);

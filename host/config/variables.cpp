@@ -5,6 +5,8 @@
 #include "host/config/rotated_secrets.hpp"
 #include "host/config/secret_file.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <simdjson.h>
 
 #include <algorithm>
@@ -62,9 +64,29 @@ reference read_reference(std::string_view inside) {
     return out;
 }
 
+// What to write in place of `${…}` that is neither a variable nor a token.
+std::string reference_advice(std::string_view written) {
+    std::string_view inside = base::trim(written.substr(2, written.size() - 3));
+    const bool is_bloblang = inside.starts_with('!');
+    if (is_bloblang) inside = base::trim(inside.substr(1));
+    const auto is_path_part = [](char c) { return is_name_part(c) || c == '.' || c == '-' || c == '[' || c == ']'; };
+    constexpr std::pair<std::string_view, std::string_view> prefixes[] = {
+        {"payload.", "payload"}, {"this.", "payload"}, {"metadata.", "metadata"}, {"meta.", "metadata"}, {"@", "metadata"},
+        {"message.", "message"}, {"env.", "env"}};
+    for (const auto& [prefix, space] : prefixes) {
+        if (!inside.starts_with(prefix)) continue;
+        const std::string_view selector = inside.substr(prefix.size());
+        if (std::ranges::all_of(selector, is_path_part))
+            return std::string{"write \"${"}.append(space).append(":").append(selector).append("}\"");
+    }
+    if (is_bloblang) return R"(write "${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}" in place of Bloblang)";
+    return R"(write "$${" for a literal "${")";
+}
+
 class expander {
 public:
-    expander(const environment& from, findings& to, std::vector<std::string>& secrets) : from_(from), to_(to), secrets_(secrets) {}
+    expander(const environment& from, findings& to, std::vector<std::string>& secrets, int edition)
+        : from_(from), to_(to), secrets_(secrets), edition_(edition) {}
 
     node_ptr all(const node_ptr& root, std::string_view path) {
         if (root->what == shape::map)
@@ -164,13 +186,18 @@ private:
     // False: an error was told.
     bool put(const reference& what, std::string_view as_written, node& into, const std::string& path) {
         if (what.space == "file") return put_file(std::string{what.name}, into, path);
+        if (what.space == "meta" && edition_ >= 2) {
+            into.text.append("${metadata:").append(what.name).append("}");
+            return true;
+        }
         if (!what.space.empty() && what.space != "env") {
+            warn_of_default_without_dash(what.space, into, path);
             into.text += as_written;
             return true;
         }
         if (!what.is_valid)
             return fail(into, path,
-                        '"' + std::string{as_written} + "\" is not a valid variable reference; write \"$${\" for a literal \"${\"");
+                        '"' + std::string{as_written} + "\" is not a valid variable reference; " + reference_advice(as_written));
         if (what.standard && what.standard->find("${") != std::string_view::npos)
             return fail(into, path, "the default of a variable cannot contain another variable");
         if (as_written.starts_with("${expr:-") && !is_set("expr"))
@@ -236,6 +263,19 @@ private:
         }
     }
 
+    // The default is not shown, because it may be a password.
+    void warn_of_default_without_dash(std::string_view name, const node& value, const std::string& path) {
+        const bool is_token = name == "payload" || name == "metadata" || name == "message" || name == "gen" || name == "expr";
+        const bool is_upper_case = std::ranges::none_of(name, [](char c) { return c >= 'a' && c <= 'z'; });
+        if (is_token || (!is_upper_case && !is_set(name))) return;
+        to_.warning(value.at, path,
+                    std::string{"\"${"}
+                        .append(name)
+                        .append(R"(:…}" is not expanded; write "${)")
+                        .append(name)
+                        .append(R"(:-…}" for a variable with a default)"));
+    }
+
     void warn_of(std::string_view name, const node& at, const std::string& path) {
         if (name.empty() || !is_set(name)) return;
         const std::string word{name};
@@ -253,6 +293,7 @@ private:
     const environment& from_;
     findings& to_;
     std::vector<std::string>& secrets_;
+    const int edition_;
     std::unordered_map<std::string, node_ptr> own_;
     std::unordered_map<std::string, core::result<std::string>> files_;
     std::vector<const node*> sources_;
@@ -263,8 +304,8 @@ private:
 }  // namespace
 
 node_ptr expand_variables(const node_ptr& root, std::string_view path, const environment& from, findings& to,
-                          std::vector<std::string>& secrets) {
-    return expander{from, to, secrets}.all(root, path);
+                          std::vector<std::string>& secrets, int edition) {
+    return expander{from, to, secrets, edition}.all(root, path);
 }
 
 }  // namespace mqb::config

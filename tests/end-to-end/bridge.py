@@ -54,11 +54,11 @@ def shown_on(terminal):
 class Running:
     """A mqbridge that runs: lines of its standard error as they come."""
 
-    def __init__(self, folder, arguments, summary=True, binary=None, plugins=PLUGINS, **how):
+    def __init__(self, folder, arguments, summary=True, binary=None, plugins=PLUGINS, stdin=subprocess.DEVNULL, **how):
         self.summary_file = folder / "summary.json"
         self.process = subprocess.Popen(
             [binary or BINARY, *map(str, arguments)] + (["--summary", str(self.summary_file)] if summary else []),
-            cwd=folder, env=environment() | {"MQB_PLUGIN_PATH": str(plugins)}, **how, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+            cwd=folder, env=environment() | {"MQB_PLUGIN_PATH": str(plugins)}, **how, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         self.text = ""
         self.output_size = 0
         self._selector = selectors.DefaultSelector()

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::uint32_t messages = 60;
 constexpr answers all_answers[] = {answers::at_once, answers::by_mail, answers::from_thread, answers::mixed};
-const core::middleware_definition limit{"limiter", R"({"messages_per_second": 20000.5})", "limit", {}};
+const core::middleware_definition limit{"limiter", R"({"messages_per_second": 20000.5, "burst": 2})", "limit", {}};
 const core::middleware_definition slow{"limiter", R"({"messages_per_second": 0.001})", "slow", {}};
 const core::middleware_definition delay{"delay", R"({"delay_ms": 1})", "delay", {}};
 
@@ -118,12 +118,12 @@ TEST_CASE("workers share a limit") {
     constexpr double rate = 2000;
     for (const std::uint32_t workers : {1u, 4u}) {
         auto r = make(source_named("lease", answers::by_mail), sink_named("pipelined", answers::by_mail), 9, {},
-                      {{"limiter", R"({"messages_per_second": 2000})", "limit", {}}});
+                      {{"limiter", R"({"messages_per_second": 2000, "burst": 1})", "limit", {}}});
         r->definition.concurrency = workers;
         run(*r);
         const auto end = r->end();
         r->check_end();
         CHECK(end.state == core::route_state::completed);
-        CHECK(end.seconds >= messages / rate);  // each with a limit of its own would take a quarter of it
+        CHECK(end.seconds >= (messages - 1) / rate);  // each with a limit of its own would take a quarter of it
     }
 }

@@ -112,7 +112,7 @@ class Shapes(shape_broker.Case, routes.Case):
         source = self.packed(routes.numbers(100))
         self.drain(source, file("out"), batch_size=7, max_in_flight_bytes=300)
         self.assertEqual(self.lines(), routes.numbers(100))
-        running = self.host(r=route(source, through(file("slow"), {"limiter": {"messages_per_second": 2}}), batch_size=1))
+        running = self.host(r=route(source, through(file("slow"), {"delay": {"delay_ms": 500}}), batch_size=1))
         self.until(lambda: self.lines("slow"))
         self.stop(running, 1)
         self.assertEqual([running.ledgers()["r"][name] for name in ("state", "returned", "in_flight")], ["stopped", 1, 0], running.text)

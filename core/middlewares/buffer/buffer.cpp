@@ -37,6 +37,12 @@ std::string_view buffer_factory::schema() const noexcept {
     return R"({
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-surface": {
+    "summary": "Combines small batches into larger ones.",
+    "common": ["max_messages", "every"],
+    "examples": [{"options": {"max_messages": 500, "every": "100ms"}}],
+    "names": [{"name": "every", "option": "max_delay_ms", "unit": "ms"}]
+  },
   "description": "Combines small batches into larger ones. On an output it merges concurrent sends. On an input it merges the batches of an in-process source.",
   "properties": {
     "max_messages": {"type": "integer", "minimum": 1, "maximum": 100000000, "description": "The number of buffered messages at which the batch is released immediately."},

@@ -45,6 +45,11 @@ std::string_view cookie_jar_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
   "x-mqb-traits": {"sides_differ": "keeps the session of one endpoint", "process_scope_option": "shared_scope"},
+  "x-mqb-surface": {
+    "summary": "Keeps the cookies of a session.",
+    "common": ["shared_scope", "capture_metadata_keys", "inject_metadata"],
+    "examples": [{"options": {"capture_metadata_keys": ["x-csrf-token"], "inject_metadata": {"x-csrf-token": "x-csrf-token"}}}]
+  },
   "description": "Stores the cookies and other values of a session, and adds them to later messages.",
   "properties": {
     "shared_scope": {"type": "string", "description": "A name under which cookie jars in this process share their contents. By default each configured jar is separate."},

@@ -8,6 +8,11 @@ std::string_view delay_factory::schema() const noexcept {
     return R"({
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-surface": {
+    "summary": "Waits before each batch.",
+    "common": ["delay"],
+    "examples": [{"options": {"delay": "100ms"}}]
+  },
   "description": "Waits for a fixed time before each receive or send, regardless of the batch size. The waits do not overlap.",
   "properties": {
     "delay_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "The delay before each batch, in milliseconds. 0 disables it."}

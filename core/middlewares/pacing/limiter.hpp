@@ -6,18 +6,20 @@
 
 namespace mqb::core {
 
+class rate_limit;
+
 // For inputs and outputs. The workers of a route have one limit together.
-class limiter_factory final : public paced_factory {
+class limiter_factory final : public middleware_factory {
 public:
+    [[nodiscard]] std::uint32_t sides() const noexcept override { return consumer_side | publisher_side; }
     [[nodiscard]] std::string_view schema() const noexcept override;
+    [[nodiscard]] result<promises> promise(std::string_view config, side which, promises inner) const override;
+    boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context context, std::string config, consumer& inner) override;
+    boost::asio::awaitable<result<std::unique_ptr<publisher>>> wrap(instance_context context, std::string config,
+                                                                    publisher& inner) override;
 
 private:
-    [[nodiscard]] result<std::shared_ptr<pace>> make(std::string_view config) const override;
-    [[nodiscard]] paced_consumer::waits when() const noexcept override { return paced_consumer::waits::after; }
-    [[nodiscard]] std::shared_ptr<pace> shared(const instance_context& context, std::shared_ptr<pace> own) override {
-        return paces_.get(context, std::move(own));
-    }
-    shared_by_place<pace> paces_;
+    shared_by_place<rate_limit> limits_;
 };
 
 }  // namespace mqb::core

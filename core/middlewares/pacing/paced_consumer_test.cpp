@@ -174,6 +174,6 @@ TEST_CASE("what a limit and a delay have to be") {
     }
     for (const char* wrong : {R"({"delay_ms": -1})", "{}"}) CHECK(!delay.promise(wrong, consumer_side, inner));
     for (const char* right : {R"({"messages_per_second": 1e-9})", R"({"messages_per_second": 2000.5})"})
-        CHECK(limit.promise(right, publisher_side, inner)->flags == promises::all_flags);
+        CHECK(limit.promise(right, publisher_side, inner)->flags == (promises::all_flags & ~std::uint32_t{promises::transactional}));
     CHECK(delay.promise(R"({"delay_ms": 0})", consumer_side, inner)->flags == promises::all_flags);
 }

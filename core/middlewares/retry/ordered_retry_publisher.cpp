@@ -121,6 +121,10 @@ void ordered_retry_publisher::go_on() {
 void ordered_retry_publisher::send_held() {
     resending_ = true;
     for (one_send* s : std::exchange(held_, {})) {
+        if (s->is_started && s->is_clean()) {  // its last failure has become permanent
+            finish(*s, status::ok);
+            continue;
+        }
         if (!held_.empty() || s->cancelled) {
             hold(*s);  // one in front of it has failed already
             continue;

@@ -60,6 +60,8 @@ result<retry_policy> retry_policy::read(std::string_view config) {
     out.initial_ns = initial * ns_per_ms;
     out.longest_ns = longest * ns_per_ms;
     out.max_elapsed_ns = static_cast<std::uint64_t>(elapsed * ns_per_ms);
+    const boost::json::value* const on_exhausted = value.is_object() ? value.get_object().if_contains("on_exhausted") : nullptr;
+    out.fails_when_exhausted = on_exhausted && *on_exhausted == "fail";
     return out;
 }
 

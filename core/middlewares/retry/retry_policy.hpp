@@ -13,8 +13,9 @@ struct retry_policy {
     double initial_ns = 100e6;
     double longest_ns = 5000e6;
     double multiplier = 2.0;
-    double jitter = 0.2;               // share of a pause by which it is longer or shorter
-    std::uint64_t max_elapsed_ns = 0;  // no try starts so long after the first; 0: no limit
+    double jitter = 0.2;                // share of a pause by which it is longer or shorter
+    std::uint64_t max_elapsed_ns = 0;   // no try starts so long after the first; 0: no limit
+    bool fails_when_exhausted = false;  // the last failed attempt is a permanent failure
 
     [[nodiscard]] static result<retry_policy> read(std::string_view config);
     // After so many tries. spread: -1 to 1, where in the jitter. Never less than a millisecond.

@@ -165,6 +165,8 @@ retry_send::verdict retry_send::judge(const retry_policy& policy, std::uint64_t 
 }
 
 void retry_send::failed(std::uint32_t i, const retry_policy& policy, std::uint64_t now, jitter_source& jitter) {
+    // The output has failed as a whole, which must not make a dead letter. The route sends the message again.
+    if (policy.fails_when_exhausted && upper->outcomes[i].sent() == send_result::unsent) return;
     try_state& t = states_[i];
     if (t.tries++ == 0) t.first_at = sent_at_;
     outcome& o = upper->outcomes[i];
@@ -172,7 +174,12 @@ void retry_send::failed(std::uint32_t i, const retry_policy& policy, std::uint64
     const std::uint64_t asked = o.sent() == send_result::again ? o.number : 0;
     t.due = later(now, std::max(policy.pause(t.tries, jitter.next()), asked));
     t.waits = !policy.is_over(t.tries, t.first_at, t.due);
-    if (!t.waits) exhaust(i);
+    if (t.waits) return;
+    exhaust(i);
+    if (!policy.fails_when_exhausted) return;
+    o.set(send_result::refused);
+    o.flags &= ~exhausted;
+    o.number = 0;
 }
 
 void retry_send::exhaust(std::uint32_t i) {

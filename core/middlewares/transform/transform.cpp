@@ -391,9 +391,17 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
 }  // namespace
 
 std::string_view transform_factory::schema() const noexcept {
-    return R"({
+    return R"json({
   "type": ["string", "object"],
   "x-mqb-traits": {"transforms": true},
+  "x-mqb-surface": {
+    "summary": "Rewrites the payload and the metadata.",
+    "common": ["expression", "metadata", "format", "schema", "schema_file", "on_error"],
+    "examples": [{"options": {"expression": "set($root, 'total', price * quantity)"}}],
+    "shorthand": "expression",
+    "names": [{"name": "on_error", "option": "on_error", "values": {"fail": "reject", "pass": "pass_through"}, "description": "Sets what happens when a message cannot be transformed. `fail` applies the route's error policy. `pass` forwards it unchanged, with the reason in the metadata `mqb.transform_error`. `drop` discards and counts it."}],
+    "rules": [{"edition": 2, "option": "validate", "value": true, "when": "(schema != null or schema_file != null) and on_error != 'pass_through'", "effect": "keywords such as minimum and pattern are enforced"}]
+  },
   "description": "Rewrites the payload and the metadata of each message. The payload passes the mapping, then the expression, then the schema. Without any of them it is not changed. A plain string is taken as the expression.",
   "properties": {
     "mapping": {"type": "object", "default": {}, "description": "Maps each field of the new payload to a source path, such as `$.a.b`, `items[0]` or `$` for the whole payload. Dots in a field name create nested objects. Unmapped fields are removed.",
@@ -422,7 +430,7 @@ std::string_view transform_factory::schema() const noexcept {
     "on_error": {"type": "string", "enum": ["reject", "pass_through", "drop"], "default": "reject", "description": "Sets what happens when a message cannot be transformed. `reject` applies the route's error policy. `pass_through` forwards it unchanged, with the reason in the metadata `mqb.transform_error`. `drop` discards and counts it."}
   },
   "additionalProperties": false
-})";
+})json";
 }
 
 // The field that a mistake begins with is its place in a file.

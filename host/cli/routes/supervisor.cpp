@@ -385,12 +385,13 @@ route_report supervisor::report_of(const watched& w) {
     if (w.restart_at) out.snapshot.next_try = std::chrono::system_clock::now() + (*w.restart_at - clock::now());
     out.is_paused_by_operator = w.starts_paused;
     out.has_ended = w.has_ended;
+    const bool has_stopped_at_limiter = out.snapshot.counts.contains("returned_by_limiter");
     add_counters(w.earlier, out.snapshot);
     out.returned_earlier = w.earlier.totals.returned;
     add_skipped(w.screen.get(), out);
     if (w.route) w.route->complete(out);
-    // An abort returns messages as a matter of course, and they are neither lost nor duplicated.
-    if (w.plan.definition.requires_exactly_once) out.returned_earlier = out.snapshot.totals.returned;
+    // An abort returns messages as a matter of course, and they are neither lost nor duplicated. A limiter does so at a stop.
+    if (w.plan.definition.requires_exactly_once || has_stopped_at_limiter) out.returned_earlier = out.snapshot.totals.returned;
     return out;
 }
 
