@@ -25,7 +25,7 @@ PUBLIC_NAMES = {
     "output-middleware": "OutputMiddlewareConfig",
     "file": "RouteFileConfig",
 }
-EMBEDDED_FILE_KEYS = ("routes", "endpoints", "env_vars", "envVars")
+EMBEDDED_FILE_KEYS = ("edition", "routes", "endpoints", "env_vars", "envVars")
 
 
 @dataclasses.dataclass
@@ -37,6 +37,7 @@ class Language:
     scalars: dict[str, str]
     variable: str  # a string with ${NAME}, which can stand for any scalar
     literal: str
+    number_literal: str
     array: str
     mapping: str
     optional_field: str
@@ -52,6 +53,7 @@ PYTHON = Language(
     scalars={"string": "_String", "integer": "int", "number": "float", "boolean": "bool", "null": "None", "any": "Any"},
     variable="",  # `str` would also accept every misspelt choice
     literal="Literal[{!r}]",
+    number_literal="Literal[{}]",
     array="Sequence[{}]",
     mapping="Mapping[str, {}]",
     optional_field='    "{}": "{}",\n',
@@ -65,6 +67,7 @@ TYPESCRIPT = Language(
     scalars={"string": "string", "integer": "number | bigint", "number": "number", "boolean": "boolean", "null": "null", "any": "unknown"},
     variable="Variable",
     literal='"{}"',
+    number_literal="{}",
     array="ReadonlyArray<{}>",
     mapping="Record<string, {}>",
     optional_field='  "{}"?: {};\n',
@@ -101,7 +104,7 @@ class Generator:
             return [text for form in schema["anyOf"] for text in self.alternatives(form, name)]
         if "enum" in schema or "const" in schema:
             choices = schema.get("enum") or [schema["const"]]
-            return [language.scalars["null"] if choice is None else language.literal.format(choice) for choice in choices]
+            return [self.literal(choice) for choice in choices]
         if schema.get("pattern") == r"\$\{":
             return [language.variable]
         kind = schema.get("type", "any")
@@ -115,6 +118,11 @@ class Generator:
         if values is False:
             return [self.record(schema, name)]
         return [language.mapping.format(self.type_of(True if "properties" in schema else values, name))]
+
+    def literal(self, value: str | int | None) -> str:
+        if value is None:
+            return self.language.scalars["null"]
+        return (self.language.literal if isinstance(value, str) else self.language.number_literal).format(value)
 
     def reference(self, key: str) -> list[str]:
         """Only public types are recursive, so their records are named here instead of being visited."""
@@ -151,6 +159,7 @@ def read_definitions(program: str, libraries: list[pathlib.Path]) -> dict[str, A
         command = [str(copy), "schema", *(f"--plugin={library}" for library in libraries)]
         schema = json.loads(subprocess.check_output(command, env=environment))
     file_keys = {key: schema["then"]["properties"][key] for key in EMBEDDED_FILE_KEYS}
+    schema["$defs"]["route"]["properties"]["edition"] = file_keys["edition"]  # a route can be a whole file
     return {**schema["$defs"], "file": {"type": "object", "properties": file_keys, "additionalProperties": False}}
 
 

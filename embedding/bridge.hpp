@@ -46,6 +46,7 @@ struct bridge_options {
     // message that can never be delivered stops its route.
     std::optional<std::filesystem::path> state_dir = {};
     unsigned threads = 0;  // for routes and endpoints; 0: twice the processors, at least 4
+    int edition = 1;       // of every route, route file and endpoint that does not give its own
 };
 
 // How an endpoint is used without a route.
@@ -57,7 +58,10 @@ struct open_options {
     // Of a consumer:
     std::size_t most_uncommitted = 10000;  // messages that the application has and has not committed
     std::uint64_t most_uncommitted_bytes = 64u << 20;
-    bool until_empty = false;  // ends when its source is empty
+    bool until_empty = false;         // ends when its source is empty
+    bool has_temporary_name = false;  // `name` can differ in the next run, so edition 2 names no position on a server after it
+
+    std::optional<int> edition = {};  // of the endpoint's options; none: that of the bridge
 };
 
 // Every function: any thread; those that wait, and the destructor: none of the bridge's own. Texts of failures are for people, several

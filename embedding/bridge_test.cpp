@@ -291,3 +291,17 @@ TEST_CASE("the log tells what happens, without secrets, and a function that thro
     CHECK(lines.front().starts_with("orders: static to null: "));
     CHECK(lines.back() == "orders: completed");
 }
+
+TEST_CASE("the edition of a route overrides that of its bridge") {
+    bridge_options options = own::alone();
+    options.edition = 3;
+    CHECK_FALSE(bridge::open(options).has_value());
+    options.edition = 2;
+    bridge second = own::opened(options);
+    route orders =
+        route{"orders"}.input(endpoint{"static", R"("a")"}.step(middleware{"delay", R"({"delay_ms": 1000})"})).output(endpoint{"null"});
+    const auto refused = second.check(orders);
+    REQUIRE_FALSE(refused.has_value());
+    CHECK(refused.error().text.find("steps[0].delay.delay_ms: is replaced in edition 2") != std::string::npos);
+    CHECK(second.check(orders.edition(1)).has_value());
+}

@@ -4,6 +4,17 @@
 
 namespace mqb::embedding {
 
+namespace {
+
+std::string list_entry(std::string_view key, const std::vector<middleware>& items) {
+    if (items.empty()) return {};
+    std::string list = "[";
+    for (const middleware& item : items) append_item(list, '{' + item.entry() + '}');
+    return ", " + in_quotes(key) + ": " + list + ']';
+}
+
+}  // namespace
+
 std::string typed_options::value() const {
     if (!items_.empty()) {
         std::string out = options_.empty() ? "[" : opened(options_, ']');
@@ -36,19 +47,17 @@ endpoint& endpoint::set(const std::string& key, const endpoint& inner) { return 
 endpoint& endpoint::add(const endpoint& inner) { return add_value(inner.json()), *this; }
 endpoint& endpoint::with(middleware one) { return middlewares_.push_back(std::move(one)), *this; }
 
-std::string endpoint::json() const {
-    std::string out = '{' + entry();
-    if (!middlewares_.empty()) {
-        std::string list = "[";
-        for (const middleware& m : middlewares_) append_item(list, '{' + m.entry() + '}');
-        out += ", \"middlewares\": " + list + ']';
-    }
-    return out + '}';
+endpoint& endpoint::step(middleware next) {
+    steps_.push_back(std::move(next));
+    return *this;
 }
+
+std::string endpoint::json() const { return '{' + entry() + list_entry("middlewares", middlewares_) + list_entry("steps", steps_) + '}'; }
 
 void endpoint::add_faults(const std::string& path, std::vector<std::string>& to) const {
     typed_options::add_faults(path, to);
     for (std::size_t i = 0; i < middlewares_.size(); ++i) middlewares_[i].add_faults(path + ".middlewares[" + std::to_string(i) + ']', to);
+    for (std::size_t i = 0; i < steps_.size(); ++i) steps_[i].add_faults(path + ".steps[" + std::to_string(i) + ']', to);
 }
 
 }  // namespace mqb::embedding

@@ -51,6 +51,8 @@ public:
     endpoint& add(const endpoint& inner);
     // Appends to the list of middlewares, which a message passes from the last to the first, as in a route file.
     endpoint& with(middleware one);
+    // Appends to the steps, which a message passes from the first to the last. Edition 2 needs this in place of with().
+    endpoint& step(middleware next);
 
     // As in a route file: {"TYPE": OPTIONS, "middlewares": […]}.
     [[nodiscard]] std::string json() const;
@@ -58,6 +60,7 @@ public:
 
 private:
     std::vector<middleware> middlewares_;
+    std::vector<middleware> steps_;
 };
 
 }  // namespace mqb::embedding

@@ -4,6 +4,11 @@
 
 namespace mqb::embedding {
 
+route& route::edition(int number) {
+    edition_ = number;
+    return *this;
+}
+
 route& route::handler(std::string name, std::string config) {
     handler_name_ = std::move(name);
     handler_config_ = std::move(config);
@@ -30,7 +35,8 @@ std::string route::json() const {
         append_item(out, "\"handler\": {\"name\": " + in_quotes(*handler_name_) +
                              ", \"config\": " + (handler_config_.empty() ? "null" : handler_config_) + '}');
     for (const auto& [key, value] : keys_) append_item(out, in_quotes(key) + ": " + value);
-    return "{\"routes\": {" + in_quotes(name_) + ": " + out + "}}}";
+    const std::string start = edition_ ? "{\"edition\": " + std::to_string(*edition_) + ", " : "{";
+    return start + "\"routes\": {" + in_quotes(name_) + ": " + out + "}}}";
 }
 
 std::vector<std::string> route::faults() const {

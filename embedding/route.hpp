@@ -19,6 +19,8 @@ class route {
 public:
     explicit route(std::string name) : name_(std::move(name)) {}
 
+    // Of its options. The default is that of the bridge.
+    route& edition(int number);
     route& input(endpoint from) { return input_ = std::move(from), *this; }
     // Without one, messages are discarded.
     route& output(endpoint to) { return output_ = std::move(to), *this; }
@@ -54,6 +56,7 @@ private:
     std::string handler_config_;
     std::shared_ptr<core::handler_factory> own_handler_;
     std::vector<std::pair<std::string, std::string>> keys_;
+    std::optional<int> edition_;
 };
 
 }  // namespace mqb::embedding

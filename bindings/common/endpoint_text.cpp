@@ -1,6 +1,7 @@
 #include "bindings/common/endpoint_text.hpp"
 
 #include "host/config/document.hpp"
+#include "host/config/route_file.hpp"
 #include "host/config/scalar.hpp"
 
 #include <algorithm>
@@ -37,10 +38,13 @@ const node* select(const node& root, const std::string& name) {
 
 }  // namespace
 
-core::result<embedding::endpoint> read_endpoint(const std::string& text, const std::string& file_name, const std::string& name) {
+core::result<written_endpoint> read_endpoint(const std::string& text, const std::string& file_name, const std::string& name,
+                                             int default_edition) {
     const auto mistake = [&](const std::string& what) { return core::failure{core::status::bad_config, file_name + ": " + what}; };
     config::findings found;
-    const config::node_ptr root = config::read_document(file_name, text, found);
+    config::node_ptr root = config::read_document(file_name, text, found);
+    const bool may_have_edition = root && root->entries.size() > 1;  // a lone key is the type
+    const int edition = may_have_edition ? config::take_edition(root, found, default_edition) : default_edition;
     if (!root) return core::failure{core::status::bad_config, found.sorted().front().line()};
     const node* const chosen = select(*root, name);
     if (chosen == nullptr) return mistake("no entry of endpoints is named \"" + name + '"');
@@ -52,15 +56,19 @@ core::result<embedding::endpoint> read_endpoint(const std::string& text, const s
         return mistake("expected one endpoint, such as {file: {path: out.jsonl}}, or the name of an entry of endpoints");
     const config::entry& type = chosen->entries[middlewares == chosen->entries.data() ? 1 : 0];
     embedding::endpoint out{type.key, json_of(*type.value)};
-    if (middlewares == nullptr) return out;
+    if (middlewares == nullptr) return written_endpoint{out, edition};
     if (middlewares->value->what != shape::list) return mistake(middlewares->key + ": must be a list");
     std::vector<config::node_ptr> items = middlewares->value->items;
-    if (has_steps) std::ranges::reverse(items);
+    if (has_steps && edition == 1) std::ranges::reverse(items);
     for (const config::node_ptr& one : items) {
         if (one->entries.size() != 1) return mistake(middlewares->key + ": each item must be a map with one key, such as {retry: {}}");
-        out.with(embedding::middleware{one->entries[0].key, json_of(*one->entries[0].value)});
+        const embedding::middleware item{one->entries[0].key, json_of(*one->entries[0].value)};
+        if (has_steps && edition >= 2)
+            out.step(item);
+        else
+            out.with(item);
     }
-    return out;
+    return written_endpoint{out, edition};
 }
 
 }  // namespace mqb::bindings

@@ -8,8 +8,13 @@
 
 namespace mqb::bindings {
 
+struct written_endpoint {
+    embedding::endpoint endpoint;
+    int edition = 1;
+};
+
 // Without a name, the document is the endpoint. With one, the endpoint is that entry of `endpoints`, `publishers` or `consumers`.
-[[nodiscard]] core::result<embedding::endpoint> read_endpoint(const std::string& text, const std::string& file_name,
-                                                              const std::string& name);
+[[nodiscard]] core::result<written_endpoint> read_endpoint(const std::string& text, const std::string& file_name, const std::string& name,
+                                                           int default_edition);
 
 }  // namespace mqb::bindings

@@ -105,9 +105,12 @@ private:
     }
 
     void open(const packet& request, bool publishes) {
-        const embedding::endpoint endpoint = checked(read_endpoint(request.text("text"), request.text("file"), request.text("name")));
+        const auto [endpoint, edition] =
+            checked(read_endpoint(request.text("text"), request.text("file"), request.text("name"), session_.edition_));
         embedding::open_options options;
         options.name = request.text("label");
+        options.has_temporary_name = true;
+        options.edition = edition;
         options.timeout = timeout_ = std::chrono::milliseconds(request.number("timeout_ms"));
         options.until_empty = request.is_set("until_empty");
         const std::shared_lock lock{session_.opening_};
@@ -178,6 +181,8 @@ session::session(std::string_view options_json, receiver deliver)
     };
     options.lowest = static_cast<core::log_level>(given.number("log_level"));
     options.plugin_dirs = paths_at(given, "plugin_dirs");
+    if (given.header.contains("edition")) edition_ = static_cast<int>(given.number("edition"));
+    options.edition = edition_;
     use_package(given.text("package"), options);
     if (!given.text("state_dir").empty()) options.state_dir = given.text("state_dir");
     bridge_ = checked(embedding::bridge::open(std::move(options)));

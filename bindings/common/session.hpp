@@ -29,6 +29,7 @@ private:
     class handle;
     std::shared_ptr<exchange> exchange_;
     std::shared_mutex opening_;  // held by handles while they use the bridge
+    int edition_ = 1;            // of texts that do not give their own
     std::optional<embedding::bridge> bridge_;
     std::map<std::uint64_t, std::unique_ptr<handle>> handles_;
 };

@@ -33,7 +33,7 @@ loading::describer describer_of(const bridge_options& options) {
 }  // namespace
 
 engine::engine(bridge_options options)
-    : log_(std::move(options.log), options.lowest),
+    : edition_(options.edition), log_(std::move(options.log), options.lowest),
       catalogue_(search_of(options), std::make_shared<loading::plugin_services>(), describer_of(options)),
       pool_(std::make_unique<host::thread_pool>(options.threads != 0 ? options.threads
                                                                      : std::max(4u, 2 * std::thread::hardware_concurrency()))) {
@@ -43,6 +43,7 @@ engine::engine(bridge_options options)
 engine::~engine() { end_threads(); }
 
 result<std::shared_ptr<engine>> engine::open(bridge_options options) {
+    if (options.edition != 1 && options.edition != 2) return core::failure{core::status::bad_config, "edition: must be 1 or 2"};
     const auto state_dir = options.state_dir;
     std::shared_ptr<engine> out{new engine{std::move(options)}};
     if (state_dir)

@@ -46,7 +46,8 @@ public:
     [[nodiscard]] core::result<checked_routes> check_text(const std::string& file_name, const std::string& text);
     [[nodiscard]] core::result<checked_routes> check_one(const std::string& file_name, const std::string& text, const std::string& name,
                                                          const std::shared_ptr<core::handler_factory>& own);
-    [[nodiscard]] core::result<checked_routes> check(const route& what);
+    [[nodiscard]] core::result<checked_routes> check(const route& what, bool has_lasting_name = true);
+    [[nodiscard]] int edition() const noexcept { return edition_; }
     // Replaces the one route with the replay of its dead letters.
     [[nodiscard]] core::result<checked_routes> replay_of(checked_routes checked);
 
@@ -69,7 +70,7 @@ public:
     [[nodiscard]] std::string instance_directory(std::string_view route, std::string_view path);
 
 private:
-    enum class origin : bool { code, text };
+    enum class origin : std::uint8_t { code, unnamed_code, text };
     explicit engine(bridge_options options);
     [[nodiscard]] core::result<void> open_state(const std::filesystem::path& path);
     [[nodiscard]] core::result<checked_routes> check(origin from, const std::string& file_name, const std::string& text,
@@ -77,6 +78,7 @@ private:
     void keep_limits();
     void end_threads();
 
+    const int edition_;
     function_log log_;
     std::optional<state::state_directory> directory_;
     std::unique_ptr<state::sqlite_dead_letters> letters_;

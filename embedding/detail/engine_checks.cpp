@@ -48,7 +48,10 @@ void refuse_services(const config::route_set& set, config::findings& to) {
 void select_route(config::route_file& file, const std::string& name, bool has_own_handler, config::findings& to) {
     std::string names;
     for (config::route_shape& one : file.routes) {
-        if (one.path.empty() && !name.empty()) one.definition.name = name;
+        if (one.path.empty() && !name.empty()) {
+            one.definition.name = name;
+            one.is_named = true;
+        }
         names += (names.empty() ? "" : ", ") + one.definition.name;
     }
     std::erase_if(file.routes, [&](const config::route_shape& one) { return !name.empty() && one.definition.name != name; });
@@ -81,17 +84,20 @@ result<checked_routes> engine::check_one(const std::string& file_name, const std
     return check(origin::text, file_name, text, own, &name);
 }
 
-result<checked_routes> engine::check(const route& what) {
+result<checked_routes> engine::check(const route& what, bool has_lasting_name) {
     const std::vector<std::string> faults = what.faults();
     if (!faults.empty()) return failure{status::bad_config, all_lines(faults)};
-    return check(origin::code, "route.json", what.json(), what.own_handler());
+    return check(has_lasting_name ? origin::code : origin::unnamed_code, "route.json", what.json(), what.own_handler());
 }
 
 result<checked_routes> engine::check(origin from, const std::string& file_name, const std::string& text,
                                      const std::shared_ptr<core::handler_factory>& own, const std::string* only) {
     config::findings found;
     std::vector<std::string> secrets;
-    config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets);
+    config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets, edition_);
+    if (from == origin::unnamed_code)
+        for (config::route_file& file : set.files)
+            for (config::route_shape& each : file.routes) each.is_named = false;
     if (only && !found.has_errors() && !set.files.empty()) select_route(set.files.front(), *only, own != nullptr, found);
     if (from == origin::text) refuse_settings(set.all_settings(), file_name, found);
     refuse_services(set, found);
@@ -111,7 +117,7 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
     log_.add_secrets(secrets);
     std::vector<std::string> errors;
     for (config::finding& f : found.sorted()) {
-        if (from == origin::code) f.file.clear(), f.at = {};  // no place that somebody has written
+        if (from != origin::text) f.file.clear(), f.at = {};  // no place that somebody has written
         if (f.how == config::severity::error)
             errors.push_back(log_.without_secrets(f.line()));
         else

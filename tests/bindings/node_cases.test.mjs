@@ -42,6 +42,14 @@ test("results are published in order, and messages outlive their batch", async (
   assert.deepEqual([source.commits, source.isClosed], [Array(5).fill("ack"), true]);
 });
 
+test("configure sets the default edition", () => {
+  const program = `const m = require("mqbridge");
+    m.configure({ stateDir: "second", edition: 2 });
+    m.Route.fromConfig({ input: { static: { body: "a", count: 1 } }, output: { file: { path: "edition.txt" } } }).run();`;
+  execFileSync(process.execPath, ["-e", program]);
+  assert.equal(fs.readFileSync("edition.txt", "utf8"), "a\n");
+});
+
 test("failures are retried or dead-lettered with the stack", async () => {
   let tries = 0;
   const failing = route("failures", ["throw", "hang", "good", "type", "later"]).withHandler(function troubled(message) {

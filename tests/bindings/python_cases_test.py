@@ -381,5 +381,27 @@ mqbridge._runtime.Runtime.request = interrupted
         self.assertEqual((process.returncode, "ack" in output.split(), "closed" in output.split()), (0, False, True), output)
 
 
+class Editions(unittest.TestCase):
+    def test_a_text_gives_its_edition(self):
+        steps = [{"transform": "{id: id + 1}"}, {"transform": "{id: id * 10}"}]
+        with Publisher.from_config({"edition": 2, "file": {"path": "edition.jsonl"}, "steps": steps}) as publisher:
+            publisher.send_json({"id": 1})
+        route = {"edition": 2, "input": {"file": {"path": "edition.jsonl"}}, "output": {"file": {"path": "edition.csv"}}}
+        for _ in range(2):
+            Route.from_config(route | {"exit_on_empty": True}, "edition").run()
+        self.assertEqual(pathlib.Path("edition.csv").read_text(), "id\n20\n")
+        with self.assertRaisesRegex(mqbridge.ConfigError, "must be 1 or 2"):
+            Publisher.from_config({"edition": 3, "null": {}})
+
+    def test_a_consumer_does_not_name_a_position_after_its_label(self):
+        source = json.loads(os.environ["MQB_TEST_ENDS"])[0]["nats"]
+        with self.assertRaisesRegex(mqbridge.ConfigError, "has no name"):
+            Consumer.from_config({"edition": 2, "nats": {"url": source["url"], "stream": "edition", "subject": "edition.a"}})
+
+    def test_configure_sets_the_default(self):
+        program = "import mqbridge as m; m.configure(state_dir='second', edition=2); m.Publisher.from_str('stdout: {}').send_json([1])"
+        self.assertEqual(subprocess.check_output([sys.executable, "-c", program], timeout=PATIENCE), b"[1]\n")
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -6,6 +6,8 @@ export interface _RouteConfigIsolation {
   "max_memory_bytes"?: number | bigint | string | Variable;
   "hang_timeout_ms"?: number | bigint | Variable;
   "stall_timeout_ms"?: number | bigint | Variable;
+  "hang_timeout"?: string | 0 | Variable;
+  "stall_timeout"?: string | 0 | Variable;
 }
 
 export interface _RouteConfigDeadLetters {
@@ -39,7 +41,8 @@ export interface RouteConfig {
   "on_error"?: "dead_letter" | "reject" | "stop" | Variable;
   "dead_letters"?: _RouteConfigDeadLetters;
   "required_delivery"?: "at_most_once" | "at_least_once" | "effectively_once" | "exactly_once" | Variable;
-  "require"?: ReadonlyArray<"at_least_once" | "ordered" | "effectively_once" | "exactly_once" | Variable>;
+  "require"?: ReadonlyArray<"at_least_once" | "ordered" | "effectively_once" | "exactly_once" | "at_most_once" | Variable>;
+  "ordered"?: boolean | Variable;
   "startup_timeout_ms"?: number | bigint | Variable;
   "reconnect_interval_ms"?: number | bigint | Variable;
   "empty_batch_delay_ms"?: number | bigint | Variable;
@@ -47,6 +50,11 @@ export interface RouteConfig {
   "exit_on_empty"?: boolean | Variable;
   "allow_fault_injection"?: boolean | Variable;
   "handler"?: _RouteConfigHandler;
+  "startup_timeout"?: string | 0 | Variable;
+  "reconnect_interval"?: string | 0 | Variable;
+  "empty_batch_delay"?: string | 0 | Variable;
+  "shutdown_timeout"?: string | 0 | Variable;
+  "edition"?: 1 | 2;
 }
 
 export interface _InputAbfsAzure {
@@ -74,7 +82,7 @@ export interface _InputAbfsCsv {
   "skip_rows"?: number | bigint | Variable;
   "trim"?: boolean | Variable;
   "drop_empty"?: boolean | Variable;
-  "on_mismatch"?: "warn" | "fail" | Variable;
+  "on_mismatch"?: "warn" | "fail" | Variable | null;
 }
 
 export interface _InputAbfsEncryption {
@@ -96,21 +104,21 @@ export interface _InputAbfsTls {
 export interface _InputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "csv"?: _InputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
   "encoding"?: string;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "cursor_id"?: string;
-  "checkpoint_store"?: string | Record<string, unknown>;
-  "skip_hidden"?: boolean | Variable;
+  "checkpoint_store"?: string | Record<string, unknown> | null;
+  "skip_hidden"?: boolean | Variable | null;
   "prefix_only"?: boolean | Variable;
-  "must_exist"?: boolean | Variable;
-  "partition_columns"?: boolean | Variable;
+  "must_exist"?: boolean | Variable | null;
+  "partition_columns"?: boolean | Variable | null;
   "polling_interval_ms"?: number | bigint | Variable;
   "rescan_interval_ms"?: number | bigint | Variable;
   "max_object_bytes"?: number | bigint | string | Variable;
@@ -123,14 +131,22 @@ export interface _InputAbfs {
   "session_token"?: string;
   "profile"?: string;
   "request_timeout_ms"?: number | bigint | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "group"?: string | null;
+  "poll_interval"?: string | 0 | Variable;
+  "rescan_interval"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputAmqp {
-  "url": string;
-  "queue"?: string;
+  "url": string | ReadonlyArray<string>;
+  "queue"?: string | null;
   "exchange"?: string;
   "exchange_type"?: string;
   "exchange_arguments"?: Record<string, boolean | number | bigint | string>;
@@ -144,12 +160,19 @@ export interface _InputAmqp {
   "pending_first"?: boolean | Variable;
   "no_persistence"?: boolean | Variable;
   "no_declare_queue"?: boolean | Variable;
+  "sasl_mechanism"?: "plain" | "external" | Variable;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
   "delayed_ack"?: boolean | Variable;
+  "resume"?: boolean | Variable;
+  "max_in_flight"?: number | bigint | Variable;
+  "persistent"?: boolean | Variable;
+  "create"?: boolean | Variable | null;
+  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputAmqp1AzureOauth2 {
@@ -166,13 +189,14 @@ export interface _InputAmqp1Azure {
   "token_lifetime_ms"?: number | bigint | Variable;
   "token"?: string;
   "oauth2"?: _InputAmqp1AzureOauth2;
+  "token_lifetime"?: string | 0 | Variable;
 }
 
 export interface _InputAmqp1 {
-  "url"?: string;
-  "queue"?: string;
+  "url"?: string | ReadonlyArray<string>;
+  "queue"?: string | null;
   "topic"?: string;
-  "subscription"?: string;
+  "subscription"?: string | null;
   "shared"?: boolean | Variable;
   "client_id"?: string;
   "selector"?: string;
@@ -184,12 +208,21 @@ export interface _InputAmqp1 {
   "azure"?: _InputAmqp1Azure;
   "body_type"?: "auto" | "text" | "bytes" | "map" | "stream" | "object" | "value" | Variable;
   "no_persistence"?: boolean | Variable;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
   "delayed_ack"?: boolean | Variable;
+  "group"?: string | null;
+  "max_in_flight"?: number | bigint | Variable;
+  "idle_timeout"?: string | 0 | Variable;
+  "persistent"?: boolean | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "oauth2"?: _InputAmqp1AzureOauth2;
+  "token"?: string;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputAws {
@@ -206,9 +239,15 @@ export interface _InputAws {
   "session_token"?: string;
   "profile"?: string;
   "request_timeout_ms"?: number | bigint | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "plain_headers"?: boolean | Variable | null;
+  "url"?: string;
+  "wait_time"?: string | 0 | Variable;
+  "concurrency"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputClickHouse {
@@ -227,7 +266,7 @@ export interface _InputClickHouse {
   "polling_interval_ms"?: number | bigint | Variable;
   "max_polling_interval_ms"?: number | bigint | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -237,6 +276,15 @@ export interface _InputClickHouse {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "group"?: string | null;
+  "min_age"?: string | 0 | Variable;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputDirSpool {
@@ -254,14 +302,18 @@ export interface _InputDirSpool {
   "stop_on_done"?: boolean | Variable;
   "poll_interval_ms"?: number | bigint | Variable;
   "max_record_bytes"?: number | bigint | string | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "poll_interval"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
 }
 
 export interface _InputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
-  "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable;
+  "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
+  "start"?: "earliest" | "latest" | Variable;
+  "recursive"?: boolean | Variable | null;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
@@ -270,20 +322,24 @@ export interface _InputFile {
   "csv"?: _InputAbfsCsv;
   "max_record_bytes"?: number | bigint | string | Variable;
   "delete"?: boolean | Variable;
-  "group_id"?: string;
-  "position_in_state_dir"?: boolean | Variable;
+  "group_id"?: string | null;
+  "position_in_state_dir"?: boolean | Variable | null;
   "read_from_tail"?: boolean | Variable;
-  "source_metadata"?: boolean | Variable;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
+  "resume"?: boolean | Variable | null;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "group"?: string | null;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface _InputGrpc {
-  "url": string;
-  "server_mode"?: boolean | Variable;
+  "url"?: string;
+  "server_mode"?: boolean | Variable | null;
   "topic"?: string;
-  "consumer_id"?: string;
-  "tls"?: _InputAbfsTls;
+  "consumer_id"?: string | null;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "bearer_token"?: string;
   "api_key"?: string;
   "api_key_name"?: string;
@@ -310,6 +366,20 @@ export interface _InputGrpc {
   "http2_keepalive_interval_ms"?: number | bigint | Variable;
   "http2_keepalive_timeout_ms"?: number | bigint | Variable;
   "shared"?: boolean | Variable;
+  "listen"?: string;
+  "group"?: string | null;
+  "token"?: string;
+  "headers"?: Record<string, string>;
+  "timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "idle_stream_timeout"?: string | 0 | Variable;
+  "overall_timeout"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "http2_keepalive_interval"?: string | 0 | Variable;
+  "http2_keepalive_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
+  "require_credentials"?: boolean | Variable | null;
 }
 
 export interface _InputHttpPagesCursor {
@@ -348,6 +418,8 @@ export interface _InputHttpPages {
   "read_ahead"?: boolean | Variable;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
+  "page_interval"?: string | 0 | Variable;
+  "group"?: string;
 }
 
 export interface _InputHttpHmac {
@@ -357,10 +429,11 @@ export interface _InputHttpHmac {
   "algorithm"?: "sha1" | "sha256" | "sha512" | Variable;
   "encoding"?: "hex" | "base64" | Variable;
   "tolerance_ms"?: number | bigint | Variable;
+  "tolerance"?: string | 0 | Variable;
 }
 
 export interface _InputHttp {
-  "url": string;
+  "url"?: string;
   "path"?: string;
   "method"?: string;
   "custom_headers"?: Record<string, string>;
@@ -370,14 +443,14 @@ export interface _InputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable;
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable | "lines";
   "format_options"?: Record<string, unknown>;
   "csv"?: _InputAbfsCsv;
   "encoding"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
-  "require_credentials"?: boolean | Variable;
+  "require_credentials"?: boolean | Variable | null;
   "mode"?: "listen" | "poll" | "sse" | Variable;
   "interval_ms"?: number | bigint | Variable;
   "pages"?: _InputHttpPages;
@@ -386,7 +459,7 @@ export interface _InputHttp {
   "receive_streamable"?: boolean | Variable;
   "fire_and_forget"?: boolean | Variable;
   "hmac"?: _InputHttpHmac;
-  "answer_head_and_options"?: boolean | Variable;
+  "answer_head_and_options"?: boolean | Variable | null;
   "server_protocol"?: "auto" | "http1_only" | "http2_only" | Variable;
   "concurrency_limit"?: number | bigint | Variable;
   "internal_buffer_size"?: number | bigint | Variable;
@@ -404,6 +477,23 @@ export interface _InputHttp {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "plain_headers"?: boolean | Variable | null;
+  "listen"?: string;
+  "headers"?: Record<string, string>;
+  "request_timeout"?: string | 0 | Variable;
+  "token"?: string;
+  "poll_interval"?: string | 0 | Variable;
+  "concurrency"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "header_read_timeout"?: string | 0 | Variable;
+  "idle_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "group"?: string;
+  "username"?: string | null;
+  "password"?: string | null;
 }
 
 export interface _InputHttpBulkRead {
@@ -425,6 +515,10 @@ export interface _InputHttpBulkRead {
   "read_ahead"?: boolean | Variable;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
+  "page_interval"?: string | 0 | Variable;
+  "group"?: string | null;
 }
 
 export interface _InputHttpBulkAuthAwsSigv4 {
@@ -456,7 +550,7 @@ export interface _InputHttpBulk {
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -466,6 +560,16 @@ export interface _InputHttpBulk {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "token"?: string;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
+  "group"?: string | null;
+  "username"?: string | null;
+  "password"?: string | null;
+  "oauth2"?: _InputAmqp1AzureOauth2;
 }
 
 export interface _InputIbmMqTls {
@@ -481,17 +585,17 @@ export interface _InputIbmMqTls {
 }
 
 export interface _InputIbmMq {
-  "url"?: string;
+  "url"?: string | ReadonlyArray<string>;
   "queue_manager": string;
   "channel"?: string;
   "ccdt_url"?: string;
   "bindings"?: boolean | Variable;
-  "tls"?: _InputIbmMqTls;
+  "tls"?: _InputIbmMqTls | boolean | Variable;
   "application_name"?: string;
   "token"?: string;
-  "queue"?: string;
+  "queue"?: string | null;
   "topic"?: string;
-  "subscription"?: string;
+  "subscription"?: string | null;
   "selector"?: string;
   "max_message_size"?: number | bigint | string | Variable;
   "wait_timeout_ms"?: number | bigint | Variable;
@@ -506,12 +610,12 @@ export interface _InputIbmMq {
   "action_reports"?: boolean | Variable;
   "format"?: string;
   "reply_format"?: "request" | "none" | Variable;
-  "reply_correlation"?: "report_options" | "correlation_id" | Variable;
+  "reply_correlation"?: "report_options" | "correlation_id" | Variable | null;
   "ccsid"?: number | bigint | Variable;
   "properties"?: boolean | Variable;
   "target"?: "mq" | "jms" | Variable;
-  "ebcdic_newline"?: "nel" | "lf" | Variable;
-  "byte_order_mark"?: "keep" | "remove" | Variable;
+  "ebcdic_newline"?: "nel" | "lf" | Variable | null;
+  "byte_order_mark"?: "keep" | "remove" | Variable | null;
   "parse_headers"?: ReadonlyArray<"dlh" | "cih" | "iih" | "rfh" | Variable>;
   "exit"?: string;
   "exit_data"?: string;
@@ -520,7 +624,12 @@ export interface _InputIbmMq {
   "internal_buffer_size"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "plain_headers"?: boolean | Variable | null;
+  "group"?: string | null;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "wait_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputKafkaMirror {
@@ -537,6 +646,8 @@ export interface _InputKafkaMirror {
   "exclude_groups"?: ReadonlyArray<string>;
   "group_interval_ms"?: number | bigint | Variable;
   "refresh_interval_ms"?: number | bigint | Variable;
+  "group_interval"?: string | 0 | Variable;
+  "refresh_interval"?: string | 0 | Variable;
 }
 
 export interface _InputKafkaOauth2 {
@@ -547,6 +658,7 @@ export interface _InputKafkaOauth2 {
   "parameters"?: Record<string, string>;
   "client_auth"?: "basic" | "body" | Variable;
   "ca_file"?: string;
+  "tls"?: Record<string, unknown>;
 }
 
 export interface _InputKafkaMskIam {
@@ -559,10 +671,10 @@ export interface _InputKafkaMskIam {
 
 export interface _InputKafka {
   "brokers"?: string;
-  "url"?: string;
-  "topic"?: string | ReadonlyArray<string>;
-  "group_id"?: string;
-  "start"?: string;
+  "url"?: string | ReadonlyArray<string>;
+  "topic"?: string | ReadonlyArray<string> | null;
+  "group_id"?: string | null;
+  "start"?: string | null;
   "max_uncommitted"?: number | bigint | Variable;
   "transactional_id"?: string;
   "transaction_interval_ms"?: number | bigint | Variable;
@@ -571,25 +683,32 @@ export interface _InputKafka {
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
   "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "sasl_mechanism"?: "plain" | "scram-sha-256" | "scram-sha-512" | Variable | string;
   "oauth2"?: _InputKafkaOauth2;
   "token_file"?: string;
   "msk_iam"?: _InputKafkaMskIam;
   "sasl_extensions"?: Record<string, string>;
   "shared"?: boolean | Variable;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
   "delayed_ack"?: boolean | Variable;
+  "group"?: string | null;
+  "transaction_interval"?: string | 0 | Variable;
+  "transaction_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputMariadb {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "table": string;
   "read_once"?: boolean | Variable;
   "reread_interval_ms"?: number | bigint | Variable;
-  "delete_after_read"?: boolean | Variable;
+  "delete_after_read"?: boolean | Variable | null;
   "lease_seconds"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
   "select_query"?: string;
@@ -600,20 +719,20 @@ export interface _InputMariadb {
   "cursor_delay_ms"?: number | bigint | Variable;
   "polling_interval_ms"?: number | bigint | Variable;
   "max_polling_interval_ms"?: number | bigint | Variable;
-  "timestamps"?: "text" | "rfc3339" | Variable;
-  "bits"?: "base64" | "number" | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable | null;
+  "bits"?: "base64" | "number" | Variable | null;
   "connect_record"?: "with_schema" | "without_schema" | Variable;
   "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
   "publication"?: string;
-  "slot_name"?: string;
+  "slot_name"?: string | null;
   "create_publication"?: boolean | Variable;
   "auto_create_table"?: boolean | Variable;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "query_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
   "max_connections"?: number | bigint | Variable;
   "min_connections"?: number | bigint | Variable;
   "acquire_timeout_ms"?: number | bigint | Variable;
@@ -621,12 +740,22 @@ export interface _InputMariadb {
   "max_lifetime_ms"?: number | bigint | Variable;
   "test_before_acquire"?: boolean | Variable;
   "shared"?: boolean | Variable;
+  "reread_interval"?: string | 0 | Variable;
+  "lease"?: string | 0 | Variable;
+  "group"?: string | null;
+  "cursor_delay"?: string | 0 | Variable;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
+  "create"?: boolean | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputMeilisearch {
   "url": string;
   "api_key"?: string;
-  "index"?: string;
+  "index"?: string | null;
   "primary_key"?: string;
   "fields"?: string;
   "cursor_id"?: string;
@@ -634,7 +763,7 @@ export interface _InputMeilisearch {
   "polling_interval_ms"?: number | bigint | Variable;
   "max_polling_interval_ms"?: number | bigint | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -644,6 +773,16 @@ export interface _InputMeilisearch {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "token"?: string;
+  "key"?: string;
+  "group"?: string | null;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputMemory {
@@ -655,6 +794,7 @@ export interface _InputMemory {
   "frame_timeout_ms"?: number | bigint | Variable;
   "subscribe_mode"?: boolean | Variable;
   "enable_nack"?: boolean | Variable;
+  "frame_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputMessageq {
@@ -674,17 +814,20 @@ export interface _InputMessageq {
   "undeliverable_action"?: number | bigint | Variable;
   "recoverable_delivery_mode"?: number | bigint | Variable;
   "recoverable_undeliverable_action"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "poll_interval"?: string | 0 | Variable;
 }
 
 export interface _InputMongodb {
   "url": string;
   "database": string;
-  "collection"?: string;
+  "collection"?: string | null;
   "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable;
   "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
   "consume"?: "delete" | "consumer" | "snapshot" | "capture_new" | "capture_all" | Variable;
   "change_stream"?: boolean | Variable;
-  "change_timestamp"?: boolean | Variable;
+  "change_timestamp"?: boolean | Variable | null;
   "receive_query"?: string;
   "polling_interval_ms"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
@@ -702,15 +845,22 @@ export interface _InputMongodb {
   "event_filter"?: string;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "start"?: "earliest" | "latest" | Variable;
+  "poll_interval"?: string | 0 | Variable;
+  "lease"?: string | 0 | Variable;
+  "group"?: string | null;
+  "on_gap"?: "fail" | "start_from_now" | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputMqtt {
-  "url": string;
-  "topic"?: string | ReadonlyArray<string>;
-  "client_id"?: string;
+  "url": string | ReadonlyArray<string>;
+  "topic"?: string | ReadonlyArray<string> | null;
+  "client_id"?: string | null;
   "qos"?: number | bigint | Variable;
   "protocol"?: "v5" | "v3" | Variable;
   "clean_session"?: boolean | Variable;
@@ -722,34 +872,41 @@ export interface _InputMqtt {
   "max_message_bytes"?: number | bigint | string | Variable;
   "psk_identity"?: string;
   "psk"?: string;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
   "delayed_ack"?: boolean | Variable;
+  "group"?: string | null;
+  "resume"?: boolean | Variable | null;
+  "session_expiry"?: string | 0 | Variable;
+  "keep_alive"?: string | 0 | Variable;
+  "max_in_flight"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputMysqlCdc {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "tables"?: ReadonlyArray<string>;
-  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable;
+  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable | null;
   "initial_snapshot"?: "beside_changes" | "before_changes" | Variable;
   "start_gtids"?: string;
   "on_history_lost"?: "fail" | "start_from_now" | Variable;
-  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable;
+  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable | null;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
   "deletes"?: "event" | "tombstone" | "both" | Variable;
   "truncates"?: "event" | "skip" | Variable;
-  "column_types"?: boolean | Variable;
+  "column_types"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
-  "split_key_change"?: boolean | Variable;
+  "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
   "transaction_id"?: boolean | Variable;
-  "timestamps"?: "text" | "rfc3339" | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable | null;
   "connect_schema"?: boolean | Variable;
   "decimal_handling"?: "precise" | "string" | "double" | Variable;
   "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
@@ -757,22 +914,27 @@ export interface _InputMysqlCdc {
   "bigint_unsigned_handling"?: "long" | "precise" | Variable;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "query_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "start"?: "earliest" | "latest" | Variable | null;
+  "on_gap"?: "fail" | "start_from_now" | Variable;
+  "group"?: string | null;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputNats {
-  "url": string;
-  "subject"?: string | ReadonlyArray<string>;
-  "stream"?: string;
+  "url": string | ReadonlyArray<string>;
+  "subject"?: string | ReadonlyArray<string> | null;
+  "stream"?: string | null;
   "no_jetstream"?: boolean | Variable;
   "subscriber_mode"?: boolean | Variable;
-  "durable"?: string;
+  "durable"?: string | null;
   "start"?: string;
   "deliver_policy"?: "all" | "last" | "new" | "last_per_subject" | Variable;
-  "stream_timestamp"?: boolean | Variable;
+  "stream_timestamp"?: boolean | Variable | null;
   "prefetch_count"?: number | bigint | Variable;
   "ack_wait_ms"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
@@ -787,43 +949,50 @@ export interface _InputNats {
   "nkey_seed_file"?: string;
   "tls_handshake_first"?: boolean | Variable;
   "shared"?: boolean | Variable;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
   "delayed_ack"?: boolean | Variable;
+  "jetstream"?: boolean | Variable;
+  "resume"?: boolean | Variable | null;
+  "group"?: string | null;
+  "max_in_flight"?: number | bigint | Variable;
+  "ack_wait"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputPgcdc {
-  "url": string;
-  "publication": string;
-  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable;
-  "initial_snapshot"?: "before_changes" | "beside_changes" | Variable;
+  "url": string | ReadonlyArray<string>;
+  "publication"?: string | null;
+  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable | null;
+  "initial_snapshot"?: "before_changes" | "beside_changes" | Variable | null;
   "snapshot_at_start"?: boolean | Variable;
-  "slot_name"?: string;
+  "slot_name"?: string | null;
   "create_slot"?: boolean | Variable;
   "temporary_slot"?: boolean | Variable;
   "failover_slot"?: boolean | Variable;
   "on_slot_lost"?: "fail" | "recreate" | Variable;
-  "create_publication"?: boolean | Variable;
+  "create_publication"?: boolean | Variable | null;
   "publication_tables"?: ReadonlyArray<string>;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "status_interval_ms"?: number | bigint | Variable;
   "logical_messages"?: boolean | Variable;
   "unchanged_values"?: "fetch" | "omit" | Variable;
-  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable;
+  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable | null;
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
   "deletes"?: "event" | "tombstone" | "both" | Variable;
   "truncates"?: "event" | "skip" | Variable;
-  "column_types"?: boolean | Variable;
+  "column_types"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
-  "split_key_change"?: boolean | Variable;
+  "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
   "transaction_id"?: boolean | Variable;
-  "timestamps"?: "text" | "rfc3339" | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable | null;
   "connect_schema"?: boolean | Variable;
   "decimal_handling"?: "precise" | "string" | "double" | Variable;
   "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
@@ -831,10 +1000,18 @@ export interface _InputPgcdc {
   "interval_handling"?: "numeric" | "string" | Variable;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "query_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "start"?: "earliest" | "latest" | Variable | null;
+  "group"?: string | null;
+  "resume"?: boolean | Variable | null;
+  "on_gap"?: "fail" | "recreate" | Variable;
+  "tables"?: ReadonlyArray<string> | null;
+  "status_interval"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputQdrant {
@@ -846,7 +1023,7 @@ export interface _InputQdrant {
   "polling_interval_ms"?: number | bigint | Variable;
   "max_polling_interval_ms"?: number | bigint | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -856,15 +1033,24 @@ export interface _InputQdrant {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "token"?: string;
+  "group"?: string | null;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputRedis {
-  "url": string;
-  "stream"?: string;
-  "group"?: string;
+  "url": string | ReadonlyArray<string>;
+  "stream"?: string | null;
+  "group"?: string | null;
   "consumer_name"?: string;
   "subscriber_mode"?: boolean | Variable;
-  "start"?: string;
+  "start"?: string | null;
   "read_from_start"?: boolean | Variable;
   "block_ms"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
@@ -873,16 +1059,23 @@ export interface _InputRedis {
   "reader_connections"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "command_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "plain_headers"?: boolean | Variable | null;
+  "resume"?: boolean | Variable | null;
+  "block"?: string | 0 | Variable;
+  "redelivery_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputSequence {
   "endpoints": ReadonlyArray<InputConfig>;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
+  "group"?: string;
 }
 
 export interface _InputSled {
@@ -890,6 +1083,7 @@ export interface _InputSled {
   "tree"?: string;
   "read_from_start"?: boolean | Variable;
   "delete_after_read"?: boolean | Variable;
+  "start"?: "earliest" | "latest" | Variable | null;
 }
 
 export interface _InputStatic {
@@ -906,6 +1100,7 @@ export interface _InputStreamBuffer {
   "capacity_bytes"?: number | bigint | string | Variable;
   "max_partitions"?: number | bigint | Variable;
   "idle_ttl_secs"?: number | bigint | Variable;
+  "idle_ttl"?: string | 0 | Variable;
 }
 
 export interface _InputTimer {
@@ -917,16 +1112,21 @@ export interface _InputTimer {
   "missed"?: "latest" | "all" | Variable;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
+  "interval"?: string | 0 | Variable;
+  "every"?: string | 0 | Variable;
+  "group"?: string | null;
+  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputWebsocketHeartbeat {
   "message": string;
-  "interval_ms": number | bigint | Variable;
+  "interval_ms"?: number | bigint | Variable;
   "reply"?: string;
+  "interval"?: string | 0 | Variable;
 }
 
 export interface _InputWebsocket {
-  "url": string;
+  "url"?: string;
   "mode"?: "listen" | "connect" | Variable;
   "path"?: string;
   "subprotocol"?: string;
@@ -943,10 +1143,17 @@ export interface _InputWebsocket {
   "max_connections"?: number | bigint | Variable;
   "backlog"?: number | bigint | Variable;
   "execution_mode"?: "auto" | "direct_only" | "routed" | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
-  "require_credentials"?: boolean | Variable;
+  "require_credentials"?: boolean | Variable | null;
+  "listen"?: string;
+  "headers"?: Record<string, string>;
+  "ping_interval"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "token"?: string;
+  "username"?: string | null;
+  "password"?: string | null;
 }
 
 export interface _InputZeromqCurve {
@@ -956,9 +1163,9 @@ export interface _InputZeromqCurve {
 }
 
 export interface _InputZeromq {
-  "url": string;
+  "url"?: string | ReadonlyArray<string>;
   "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
-  "bind"?: boolean | Variable;
+  "bind"?: boolean | Variable | null;
   "topic"?: string | ReadonlyArray<string>;
   "format"?: "raw_framed" | "raw" | "json" | "multipart" | Variable;
   "ack"?: boolean | Variable;
@@ -971,6 +1178,36 @@ export interface _InputZeromq {
   "backend"?: "try_omq" | "try-omq" | "omq" | "zmq" | Variable;
   "username"?: string;
   "password"?: string;
+  "listen"?: string | ReadonlyArray<string>;
+  "linger"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "require_credentials"?: boolean | Variable | null;
+}
+
+export interface _InputStdin {
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format_options"?: Record<string, unknown>;
+  "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
+  "start"?: "earliest" | "latest" | Variable;
+  "recursive"?: boolean | Variable | null;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_includes_rdw"?: boolean | Variable;
+  "delimiter"?: string;
+  "keep_empty_lines"?: boolean | Variable;
+  "encoding"?: string;
+  "csv"?: _InputAbfsCsv;
+  "max_record_bytes"?: number | bigint | string | Variable;
+  "delete"?: boolean | Variable;
+  "group_id"?: string | null;
+  "position_in_state_dir"?: boolean | Variable | null;
+  "read_from_tail"?: boolean | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
+  "encryption"?: _InputAbfsEncryption;
+  "resume"?: boolean | Variable | null;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "group"?: string | null;
 }
 
 export interface InputConfig {
@@ -1043,6 +1280,7 @@ export interface InputConfig {
   "wss"?: _InputWebsocket;
   "zeromq"?: _InputZeromq;
   "zmq"?: _InputZeromq;
+  "stdin"?: _InputStdin | null;
   "steps"?: ReadonlyArray<InputMiddlewareConfig>;
 }
 
@@ -1052,8 +1290,8 @@ export interface _OutputAbfsCsv {
   "header"?: boolean | Variable;
   "columns"?: ReadonlyArray<string>;
   "nested"?: "flatten" | "json" | Variable;
-  "escape_formulas"?: boolean | Variable;
-  "on_mismatch"?: "warn" | "fail" | Variable;
+  "escape_formulas"?: boolean | Variable | null;
+  "on_mismatch"?: "warn" | "fail" | Variable | null;
 }
 
 export interface _OutputAbfsRolling {
@@ -1064,19 +1302,19 @@ export interface _OutputAbfsRolling {
 export interface _OutputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "csv"?: _OutputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "key_prefix"?: string;
-  "escape_partitions"?: boolean | Variable;
+  "escape_partitions"?: boolean | Variable | null;
   "rolling"?: _OutputAbfsRolling;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
-  "position_index"?: boolean | Variable;
+  "position_index"?: boolean | Variable | null;
   "idempotency"?: boolean | Variable;
   "date_partition"?: boolean | Variable;
   "date_partition_style"?: "nested" | "hive" | Variable;
@@ -1094,13 +1332,17 @@ export interface _OutputAbfs {
   "session_token"?: string;
   "profile"?: string;
   "request_timeout_ms"?: number | bigint | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
+  "concurrency"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface _OutputAmqp {
-  "url": string;
-  "queue"?: string;
+  "url": string | ReadonlyArray<string>;
+  "queue"?: string | null;
   "exchange"?: string;
   "exchange_type"?: string;
   "exchange_arguments"?: Record<string, boolean | number | bigint | string>;
@@ -1111,20 +1353,27 @@ export interface _OutputAmqp {
   "no_persistence"?: boolean | Variable;
   "no_declare_queue"?: boolean | Variable;
   "mandatory"?: boolean | Variable;
+  "sasl_mechanism"?: "plain" | "external" | Variable;
   "max_destinations"?: number | bigint | Variable;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
   "delayed_ack"?: boolean | Variable;
+  "persistent"?: boolean | Variable;
+  "create"?: boolean | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputAmqp1 {
-  "url"?: string;
-  "queue"?: string;
+  "url"?: string | ReadonlyArray<string>;
+  "queue"?: string | null;
   "topic"?: string;
   "client_id"?: string;
   "reply_queue"?: string;
@@ -1138,14 +1387,23 @@ export interface _OutputAmqp1 {
   "property_types"?: Record<string, string>;
   "message_id"?: string;
   "group_id"?: string;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
   "delayed_ack"?: boolean | Variable;
+  "idle_timeout"?: string | 0 | Variable;
+  "persistent"?: boolean | Variable;
+  "key"?: string;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "oauth2"?: _InputAmqp1AzureOauth2;
+  "token"?: string;
 }
 
 export interface _OutputAssociationControlNumbers {
@@ -1188,8 +1446,15 @@ export interface _OutputAws {
   "session_token"?: string;
   "profile"?: string;
   "request_timeout_ms"?: number | bigint | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
+  "plain_headers"?: boolean | Variable | null;
+  "url"?: string;
+  "key"?: string;
+  "delay"?: string | 0 | Variable;
+  "concurrency"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputClickHouse {
@@ -1210,7 +1475,7 @@ export interface _OutputClickHouse {
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -1220,6 +1485,11 @@ export interface _OutputClickHouse {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "on_unknown_field"?: "reject" | "ignore" | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputDirSpool {
@@ -1243,6 +1513,7 @@ export interface _OutputElasticsearch {
   "index": string;
   "mode"?: "index" | "create" | "update" | Variable;
   "id_field"?: string;
+  "infer_id"?: boolean | Variable | null;
   "generate_ids"?: boolean | Variable;
   "version_field"?: string;
   "version_type"?: "external" | "external_gte" | Variable;
@@ -1252,7 +1523,7 @@ export interface _OutputElasticsearch {
   "format"?: "row" | "debezium" | Variable;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
-  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "api_key"?: string;
   "auth"?: _InputHttpBulkAuth;
@@ -1261,7 +1532,7 @@ export interface _OutputElasticsearch {
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -1271,6 +1542,15 @@ export interface _OutputElasticsearch {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "key"?: string;
+  "token"?: string;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "username"?: string | null;
+  "password"?: string | null;
+  "oauth2"?: _InputAmqp1AzureOauth2;
 }
 
 export interface _OutputFileRolling {
@@ -1281,7 +1561,7 @@ export interface _OutputFileRolling {
 
 export interface _OutputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -1292,18 +1572,20 @@ export interface _OutputFile {
   "fsync_interval_ms"?: number | bigint | Variable;
   "max_open_files"?: number | bigint | Variable;
   "rolling"?: _OutputFileRolling;
-  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
+  "fsync_interval"?: string | 0 | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface _OutputGrpc {
-  "url": string;
-  "server_mode"?: boolean | Variable;
+  "url"?: string;
+  "server_mode"?: boolean | Variable | null;
   "topic"?: string;
   "subscribers"?: ReadonlyArray<string>;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "bearer_token"?: string;
   "api_key"?: string;
   "api_key_name"?: string;
@@ -1329,12 +1611,24 @@ export interface _OutputGrpc {
   "http2_keepalive_interval_ms"?: number | bigint | Variable;
   "http2_keepalive_timeout_ms"?: number | bigint | Variable;
   "shared"?: boolean | Variable;
+  "listen"?: string;
+  "token"?: string;
+  "headers"?: Record<string, string>;
+  "timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "idle_stream_timeout"?: string | 0 | Variable;
+  "overall_timeout"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "http2_keepalive_interval"?: string | 0 | Variable;
+  "http2_keepalive_timeout"?: string | 0 | Variable;
+  "require_credentials"?: boolean | Variable | null;
 }
 
 export interface _OutputHttp {
   "url": string;
   "path"?: string;
-  "method"?: string;
+  "method"?: string | null;
   "custom_headers"?: Record<string, string>;
   "message_id_header"?: string;
   "keep_names"?: ReadonlyArray<string>;
@@ -1342,10 +1636,10 @@ export interface _OutputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable;
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable | "lines";
   "format_options"?: Record<string, unknown>;
   "csv"?: _OutputAbfsCsv;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
   "oauth2"?: _InputAmqp1AzureOauth2;
@@ -1362,12 +1656,25 @@ export interface _OutputHttp {
   "expect_continue"?: boolean | Variable;
   "metadata_headers"?: boolean | Variable;
   "allow_metadata_override"?: boolean | Variable;
-  "forward_method"?: boolean | Variable;
-  "forward_credentials"?: boolean | Variable;
+  "forward_method"?: boolean | Variable | null;
+  "forward_credentials"?: boolean | Variable | null;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
   "ignore_response"?: boolean | Variable;
+  "reply_needs_address"?: boolean | Variable | null;
+  "wait_in_outage"?: boolean | Variable | null;
   "stream_response_to"?: null | "null" | OutputConfig;
   "shared"?: boolean | Variable;
+  "plain_headers"?: boolean | Variable | null;
+  "headers"?: Record<string, string>;
+  "request_timeout"?: string | 0 | Variable;
+  "token"?: string;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "concurrency"?: number | bigint | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "username"?: string | null;
+  "password"?: string | null;
 }
 
 export interface _OutputHttpBulkUpsertResultLines {
@@ -1402,6 +1709,7 @@ export interface _OutputHttpBulkUpsertResultJob {
   "retry_codes"?: ReadonlyArray<string>;
   "accepted_codes"?: ReadonlyArray<string>;
   "timeout_ms"?: number | bigint | Variable;
+  "timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputHttpBulkUpsertResult {
@@ -1466,12 +1774,12 @@ export interface _OutputHttpBulk {
   "format"?: "row" | "debezium" | Variable;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
-  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -1481,18 +1789,26 @@ export interface _OutputHttpBulk {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "token"?: string;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "username"?: string | null;
+  "password"?: string | null;
+  "oauth2"?: _InputAmqp1AzureOauth2;
 }
 
 export interface _OutputIbmMq {
-  "url"?: string;
+  "url"?: string | ReadonlyArray<string>;
   "queue_manager": string;
   "channel"?: string;
   "ccdt_url"?: string;
   "bindings"?: boolean | Variable;
-  "tls"?: _InputIbmMqTls;
+  "tls"?: _InputIbmMqTls | boolean | Variable;
   "application_name"?: string;
   "token"?: string;
-  "queue"?: string;
+  "queue"?: string | null;
   "target_queue_manager"?: string;
   "topic"?: string;
   "reject_if_missing"?: boolean | Variable;
@@ -1502,7 +1818,7 @@ export interface _OutputIbmMq {
   "parse_rfh2"?: boolean | Variable;
   "map_messages"?: "xml" | "json" | Variable;
   "format"?: string;
-  "reply_format"?: "request" | "none" | Variable;
+  "reply_format"?: "request" | "none" | Variable | null;
   "ccsid"?: number | bigint | Variable;
   "properties"?: boolean | Variable;
   "persistent"?: boolean | Variable;
@@ -1513,9 +1829,9 @@ export interface _OutputIbmMq {
   "reply_queue"?: string;
   "reply_queue_manager"?: string;
   "correlation"?: "correlation_id" | "message_id" | Variable;
-  "target"?: "mq" | "jms" | Variable;
-  "ebcdic_newline"?: "nel" | "lf" | Variable;
-  "byte_order_mark"?: "keep" | "remove" | Variable;
+  "target"?: "mq" | "jms" | Variable | null;
+  "ebcdic_newline"?: "nel" | "lf" | Variable | null;
+  "byte_order_mark"?: "keep" | "remove" | Variable | null;
   "parse_headers"?: ReadonlyArray<"dlh" | "cih" | "iih" | "rfh" | Variable>;
   "exit"?: string;
   "exit_data"?: string;
@@ -1525,6 +1841,11 @@ export interface _OutputIbmMq {
   "password"?: string;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
+  "plain_headers"?: boolean | Variable | null;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "wait_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputIbmmqRpcFields {
@@ -1534,12 +1855,12 @@ export interface _OutputIbmmqRpcFields {
 }
 
 export interface _OutputIbmmqRpc {
-  "url"?: string;
+  "url"?: string | ReadonlyArray<string>;
   "queue_manager": string;
   "channel"?: string;
   "ccdt_url"?: string;
   "bindings"?: boolean | Variable;
-  "tls"?: _InputIbmMqTls;
+  "tls"?: _InputIbmMqTls | boolean | Variable;
   "application_name"?: string;
   "token"?: string;
   "output_queue"?: string;
@@ -1547,7 +1868,7 @@ export interface _OutputIbmmqRpc {
   "reply_queues"?: ReadonlyArray<string>;
   "payload"?: "text" | "xml" | "bytes" | Variable;
   "fields"?: ReadonlyArray<_OutputIbmmqRpcFields>;
-  "length_unit"?: "characters" | "bytes" | Variable;
+  "length_unit"?: "characters" | "bytes" | Variable | null;
   "xml_root"?: string;
   "ccsid"?: number | bigint | Variable;
   "persistent"?: boolean | Variable;
@@ -1567,16 +1888,22 @@ export interface _OutputIbmmqRpc {
   "exit_data"?: string;
   "username"?: string;
   "password"?: string;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "max_wait"?: string | 0 | Variable;
+  "conversation_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputKafka {
   "brokers"?: string;
-  "url"?: string;
-  "topic"?: string | ReadonlyArray<string>;
+  "url"?: string | ReadonlyArray<string>;
+  "topic"?: string | ReadonlyArray<string> | null;
   "exactly_once_scope"?: string;
   "partition_key"?: string;
+  "on_missing_key"?: "message_id" | "no_key" | "fail" | Variable | null;
+  "compression"?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | Variable;
   "partition"?: string;
-  "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable;
+  "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable | null;
   "create_topic"?: boolean | Variable;
   "partitions"?: number | bigint | Variable;
   "max_destinations"?: number | bigint | Variable;
@@ -1585,27 +1912,35 @@ export interface _OutputKafka {
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
   "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
+  "sasl_mechanism"?: "plain" | "scram-sha-256" | "scram-sha-512" | Variable | string;
   "oauth2"?: _InputKafkaOauth2;
   "token_file"?: string;
   "msk_iam"?: _InputKafkaMskIam;
   "sasl_extensions"?: Record<string, string>;
   "shared"?: boolean | Variable;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
   "delayed_ack"?: boolean | Variable;
+  "key"?: string | null;
+  "key_metadata"?: string | null;
+  "create"?: boolean | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMariadb {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "table": string;
-  "timestamps"?: "text" | "rfc3339" | Variable;
-  "bits"?: "base64" | "number" | Variable;
-  "columns"?: "auto" | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable | null;
+  "bits"?: "base64" | "number" | Variable | null;
+  "columns"?: "auto" | Variable | null;
   "key"?: string | ReadonlyArray<string>;
   "key_from"?: "message_key" | "kafka_position" | "none" | Variable;
   "fields"?: ReadonlyArray<string>;
@@ -1617,13 +1952,13 @@ export interface _OutputMariadb {
   "trust_topic_order"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;
   "version_column"?: string;
-  "schemas"?: ReadonlyArray<string>;
+  "schemas"?: ReadonlyArray<string> | null;
   "extra_column"?: string;
-  "on_unknown_field"?: "warn" | "reject" | Variable;
-  "on_rounding"?: "warn" | "reject" | Variable;
+  "on_unknown_field"?: "warn" | "reject" | Variable | null;
+  "on_rounding"?: "warn" | "reject" | Variable | null;
   "on_invalid_value"?: "reject" | "replace" | Variable;
-  "date_order"?: "dmy" | "mdy" | "ymd" | Variable;
-  "on_delete"?: "delete" | "ignore" | Variable;
+  "date_order"?: "dmy" | "mdy" | "ymd" | "iso" | Variable | null;
+  "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "insert_query"?: string;
   "lookup_query"?: string;
@@ -1635,7 +1970,7 @@ export interface _OutputMariadb {
   "max_destinations"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "query_timeout_ms"?: number | bigint | Variable;
   "max_connections"?: number | bigint | Variable;
@@ -1645,22 +1980,26 @@ export interface _OutputMariadb {
   "max_lifetime_ms"?: number | bigint | Variable;
   "test_before_acquire"?: boolean | Variable;
   "shared"?: boolean | Variable;
+  "create"?: boolean | Variable;
+  "stall_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMeilisearch {
   "url": string;
   "api_key"?: string;
-  "index"?: string;
+  "index"?: string | null;
   "primary_key"?: string;
   "format"?: "row" | "debezium" | Variable;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
-  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -1670,6 +2009,12 @@ export interface _OutputMeilisearch {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "token"?: string;
+  "key"?: string | null;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMemory {
@@ -1677,10 +2022,11 @@ export interface _OutputMemory {
   "topic"?: string;
   "capacity"?: number | bigint | Variable;
   "capacity_bytes"?: number | bigint | string | Variable;
-  "ack"?: boolean | Variable;
+  "ack"?: boolean | Variable | null;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
   "subscribe_mode"?: boolean | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMessageq {
@@ -1700,14 +2046,16 @@ export interface _OutputMessageq {
   "undeliverable_action"?: number | bigint | Variable;
   "recoverable_delivery_mode"?: number | bigint | Variable;
   "recoverable_undeliverable_action"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMongodb {
   "url": string;
   "database": string;
-  "collection"?: string;
+  "collection"?: string | null;
   "max_destinations"?: number | bigint | Variable;
-  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable;
+  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable | null;
   "extended_json"?: "exact" | "relaxed" | "canonical" | Variable;
   "id_field"?: string;
   "on_duplicate"?: "auto" | "ignore" | "refuse" | Variable;
@@ -1723,25 +2071,31 @@ export interface _OutputMongodb {
   "update_batch_field"?: string;
   "meta_collection"?: string;
   "mirror"?: boolean | Variable;
-  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "id_from"?: "value" | "key" | "whole_key" | Variable;
   "overwrite_id"?: boolean | Variable;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
+  "key"?: string;
+  "ttl"?: string | 0 | Variable;
+  "reply_polling"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMqtt {
-  "url": string;
-  "topic"?: string | ReadonlyArray<string>;
+  "url": string | ReadonlyArray<string>;
+  "topic"?: string | ReadonlyArray<string> | null;
   "client_id"?: string;
   "qos"?: number | bigint | Variable;
   "protocol"?: "v5" | "v3" | Variable;
-  "envelope"?: boolean | Variable;
+  "envelope"?: boolean | Variable | null;
   "clean_session"?: boolean | Variable;
   "session_expiry_interval"?: number | bigint | Variable;
   "keep_alive_seconds"?: number | bigint | Variable;
@@ -1752,19 +2106,26 @@ export interface _OutputMqtt {
   "reply_topic"?: string;
   "psk_identity"?: string;
   "psk"?: string;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
   "delayed_ack"?: boolean | Variable;
+  "session_expiry"?: string | 0 | Variable;
+  "keep_alive"?: string | 0 | Variable;
+  "max_in_flight"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputNats {
-  "url": string;
-  "subject"?: string | ReadonlyArray<string>;
+  "url": string | ReadonlyArray<string>;
+  "subject"?: string | ReadonlyArray<string> | null;
   "stream"?: string;
   "no_jetstream"?: boolean | Variable;
   "reply_subject"?: "association" | "always" | "never" | Variable;
@@ -1781,14 +2142,19 @@ export interface _OutputNats {
   "nkey_seed_file"?: string;
   "tls_handshake_first"?: boolean | Variable;
   "shared"?: boolean | Variable;
+  "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_reply"?: boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
   "delayed_ack"?: boolean | Variable;
+  "jetstream"?: boolean | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export type _OutputNull = Record<string, never>;
@@ -1801,12 +2167,12 @@ export interface _OutputQdrant {
   "format"?: "row" | "debezium" | Variable;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
-  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -1816,30 +2182,46 @@ export interface _OutputQdrant {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "token"?: string;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "key"?: "id" | Variable | null;
 }
 
 export interface _OutputRedis {
-  "url": string;
-  "stream"?: string;
+  "url": string | ReadonlyArray<string>;
+  "stream"?: string | null;
   "maxlen"?: number | bigint | Variable;
   "approx_trim"?: boolean | Variable;
   "max_destinations"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "command_timeout_ms"?: number | bigint | Variable;
+  "plain_headers"?: boolean | Variable | null;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputRequest {
   "to": null | "null" | OutputConfig;
   "forward_to": null | "null" | OutputConfig;
-  "on_error"?: "forward" | "fail" | Variable;
+  "on_error"?: "forward" | "fail" | Variable | "pass" | null;
 }
 
 export interface _OutputSled {
   "path": string;
   "tree"?: string;
+}
+
+export interface _OutputStatic {
+  "body": string;
+  "raw"?: boolean | Variable | null;
+  "metadata"?: Record<string, string>;
+  "count"?: number | bigint | Variable;
 }
 
 export interface _OutputSwitchWhen {
@@ -1861,12 +2243,12 @@ export interface _OutputTypesense {
   "format"?: "row" | "debezium" | Variable;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
-  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
   "proxy"?: string;
@@ -1876,6 +2258,12 @@ export interface _OutputTypesense {
   "pool_idle_timeout_ms"?: number | bigint | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "token"?: string;
+  "request_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
+  "key"?: "id" | Variable | null;
 }
 
 export interface _OutputWebsocket {
@@ -1889,15 +2277,21 @@ export interface _OutputWebsocket {
   "connect_timeout_ms"?: number | bigint | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "wait_for_pong"?: boolean | Variable;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
+  "headers"?: Record<string, string>;
+  "ping_interval"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "token"?: string;
+  "username"?: string | null;
+  "password"?: string | null;
 }
 
 export interface _OutputZeromq {
-  "url": string;
+  "url"?: string | ReadonlyArray<string>;
   "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
-  "bind"?: boolean | Variable;
+  "bind"?: boolean | Variable | null;
   "topic"?: string | ReadonlyArray<string>;
   "format"?: "raw_framed" | "raw" | "json" | "multipart" | Variable;
   "ack"?: boolean | Variable;
@@ -1913,6 +2307,31 @@ export interface _OutputZeromq {
   "backend"?: "try_omq" | "try-omq" | "omq" | "zmq" | Variable;
   "username"?: string;
   "password"?: string;
+  "listen"?: string | ReadonlyArray<string>;
+  "linger"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "require_credentials"?: boolean | Variable | null;
+}
+
+export interface _OutputStdout {
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format_options"?: Record<string, unknown>;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_includes_rdw"?: boolean | Variable;
+  "delimiter"?: string;
+  "csv"?: _OutputAbfsCsv;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "fsync"?: "auto" | "off" | "batch" | "periodic" | Variable;
+  "fsync_interval_ms"?: number | bigint | Variable;
+  "max_open_files"?: number | bigint | Variable;
+  "rolling"?: _OutputFileRolling;
+  "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
+  "encryption"?: _InputAbfsEncryption;
+  "name_by"?: "auto" | "write_time" | "source_position" | Variable;
+  "idempotency"?: boolean | Variable;
+  "fsync_interval"?: string | 0 | Variable;
 }
 
 export interface OutputConfig {
@@ -1980,7 +2399,7 @@ export interface OutputConfig {
   "spool"?: _OutputDirSpool;
   "sqlite"?: _OutputMariadb;
   "sqlx"?: _OutputMariadb;
-  "static"?: string | _InputStatic;
+  "static"?: string | _OutputStatic;
   "stream_buffer"?: _InputStreamBuffer;
   "switch"?: _OutputSwitch | null;
   "typesense"?: _OutputTypesense;
@@ -1991,6 +2410,7 @@ export interface OutputConfig {
   "wss"?: _OutputWebsocket;
   "zeromq"?: _OutputZeromq;
   "zmq"?: _OutputZeromq;
+  "stdout"?: _OutputStdout | null;
   "steps"?: ReadonlyArray<OutputMiddlewareConfig>;
 }
 
@@ -2016,7 +2436,7 @@ export interface _InputMiddlewareAggregate {
   "max_keys"?: number | bigint | Variable;
   "max_bytes"?: number | bigint | string | Variable;
   "time"?: string;
-  "on_error"?: "fail" | "drop" | "skip" | Variable;
+  "on_error"?: "fail" | "drop" | "skip" | Variable | "pass";
   "read_only"?: boolean | Variable;
 }
 
@@ -2038,6 +2458,7 @@ export interface _OutputMiddlewareAssociation {
   "purge_interval_ms"?: number | bigint | Variable;
   "dynamic_name"?: string;
   "initial_target"?: string;
+  "purge_interval"?: string | 0 | Variable;
 }
 
 export interface _OutputMiddlewareAssociationReply {
@@ -2046,11 +2467,13 @@ export interface _OutputMiddlewareAssociationReply {
   "index_key"?: string;
   "unmarked"?: "last" | "partial" | Variable;
   "linger_ms"?: number | bigint | Variable;
+  "linger"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareBuffer {
   "max_messages": number | bigint | Variable;
-  "max_delay_ms": number | bigint | Variable;
+  "max_delay_ms"?: number | bigint | Variable;
+  "every"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareCacheGet {
@@ -2067,8 +2490,8 @@ export interface _InputMiddlewareCacheSet {
   "field"?: string;
   "value"?: string;
   "ttl"?: string;
-  "on_delete"?: "delete" | "store" | Variable;
-  "forward"?: boolean | Variable;
+  "on_delete"?: "delete" | "store" | Variable | null;
+  "forward"?: boolean | Variable | null;
   "key"?: string;
   "when"?: string;
 }
@@ -2125,18 +2548,21 @@ export interface _InputMiddlewareCopybook {
   "ignore_unknown_keys"?: boolean | Variable;
   "max_bytes"?: number | bigint | string | Variable;
   "on_error"?: "fail" | "drop" | Variable;
+  "on_unknown_field"?: "reject" | "ignore" | Variable;
 }
 
 export interface _InputMiddlewareDeduplication {
   "sled_path"?: string | Record<string, unknown>;
   "store"?: string | Record<string, unknown>;
-  "ttl_seconds": number | bigint | Variable;
+  "ttl_seconds"?: number | bigint | Variable;
   "key"?: string;
   "replay_response"?: boolean | Variable;
+  "ttl"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareDelay {
-  "delay_ms": number | bigint | Variable;
+  "delay_ms"?: number | bigint | Variable;
+  "delay"?: string | 0 | Variable;
 }
 
 export interface _OutputMiddlewareDlq {
@@ -2164,11 +2590,12 @@ export interface _InputMiddlewareJsonSchema {
   "schema"?: Record<string, unknown>;
   "schema_file"?: string;
   "decoded_content"?: boolean | Variable;
-  "on_error"?: "reject" | "drop" | Variable;
+  "on_error"?: "reject" | "drop" | Variable | "fail";
 }
 
 export interface _InputMiddlewareLimiter {
   "messages_per_second": number | Variable;
+  "burst"?: number | bigint | Variable;
 }
 
 export interface _InputMiddlewareLineProtocol {
@@ -2193,6 +2620,7 @@ export interface _InputMiddlewareLookupEntries {
   "payload"?: string;
   "metadata"?: Record<string, string>;
   "cache_ttl_ms"?: number | bigint | Variable;
+  "cache_ttl"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareLookup {
@@ -2204,6 +2632,7 @@ export interface _InputMiddlewareLookup {
   "entries"?: ReadonlyArray<_InputMiddlewareLookupEntries>;
   "concurrency"?: number | bigint | Variable;
   "cache_max_bytes"?: number | bigint | string | Variable;
+  "cache_ttl"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareMetadata {
@@ -2219,6 +2648,8 @@ export interface _InputMiddlewareOtel {
   "ca_file"?: string;
   "sample_ratio"?: number | Variable;
   "parent_based"?: boolean | Variable;
+  "url"?: string;
+  "tls"?: Record<string, unknown>;
 }
 
 export interface _OutputMiddlewarePack {
@@ -2241,6 +2672,10 @@ export interface _OutputMiddlewareRetry {
   "multiplier"?: number | Variable;
   "jitter"?: number | Variable;
   "max_elapsed_ms"?: number | bigint | Variable;
+  "on_exhausted"?: "redeliver" | "fail" | Variable | null;
+  "initial_interval"?: string | 0 | Variable;
+  "max_interval"?: string | 0 | Variable;
+  "max_elapsed"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareSplit {
@@ -2253,10 +2688,12 @@ export interface _InputMiddlewareSplit {
   "max_decoded_bytes"?: number | bigint | string | Variable;
   "path"?: string;
   "on_error"?: "fail" | "drop" | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface _OutputMiddlewareTimeout {
-  "timeout_ms": number | bigint | Variable;
+  "timeout_ms"?: number | bigint | Variable;
+  "timeout"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareTransformMapping {
@@ -2274,11 +2711,11 @@ export interface _InputMiddlewareTransform {
   "on_tombstone"?: "transform" | "pass" | "filter" | Variable;
   "schema"?: Record<string, unknown>;
   "schema_file"?: string;
-  "validate"?: boolean | Variable;
+  "validate"?: boolean | Variable | null;
   "coerce"?: boolean | Variable;
   "apply_defaults"?: boolean | Variable;
   "coerce_empty_as_null"?: boolean | Variable;
-  "on_error"?: "reject" | "pass_through" | "drop" | Variable;
+  "on_error"?: "reject" | "pass_through" | "drop" | Variable | "fail" | "pass";
 }
 
 export interface _InputMiddlewareUniqueId {
@@ -2295,11 +2732,12 @@ export interface _InputMiddlewareUnpack {
 export interface _InputMiddlewareWeakJoin {
   "group_by": string;
   "expected_count": number | bigint | Variable;
-  "timeout_ms": number | bigint | Variable;
+  "timeout_ms"?: number | bigint | Variable;
   "branch_by"?: string;
   "required"?: ReadonlyArray<string>;
   "on_timeout"?: "fire" | "discard" | Variable;
   "ack"?: "on_join" | "on_receive" | Variable;
+  "timeout"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareWindow {
@@ -2407,14 +2845,16 @@ export interface _InputMiddlewareSchemaRegistry {
   "url": string;
   "parts"?: "value" | "key" | "both" | Variable;
   "connect_schema"?: boolean | Variable;
-  "avro_bytes_length"?: boolean | Variable;
+  "avro_bytes_length"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "bearer_token"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
   "cache_size"?: number | bigint | Variable;
   "on_error"?: "fail" | "drop" | Variable;
+  "token"?: string;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface InputMiddlewareConfig {
@@ -2461,7 +2901,7 @@ export interface _OutputMiddlewareSchemaRegistry {
   "url": string;
   "parts"?: "value" | "key" | "both" | Variable;
   "connect_schema"?: boolean | Variable;
-  "avro_bytes_length"?: boolean | Variable;
+  "avro_bytes_length"?: boolean | Variable | null;
   "topic"?: string;
   "subject_strategy"?: "topic_name" | "record_name" | "topic_record_name" | Variable;
   "record_name"?: string;
@@ -2476,10 +2916,13 @@ export interface _OutputMiddlewareSchemaRegistry {
   "username"?: string;
   "password"?: string;
   "bearer_token"?: string;
-  "tls"?: _InputAbfsTls;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
   "cache_size"?: number | bigint | Variable;
   "on_error"?: "fail" | "drop" | Variable;
+  "refresh"?: string | 0 | Variable;
+  "token"?: string;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface OutputMiddlewareConfig {
@@ -2515,6 +2958,7 @@ export interface OutputMiddlewareConfig {
 }
 
 export interface RouteFileConfig {
+  "edition"?: 1 | 2;
   "routes"?: Record<string, RouteConfig> | null;
   "endpoints"?: Record<string, InputConfig | null | "null" | OutputConfig>;
   "env_vars"?: Record<string, unknown>;

@@ -23,6 +23,8 @@ export interface Options {
   log?: (entry: LogEntry) => void;
   /** How JSON integers beyond Number.MAX_SAFE_INTEGER are read. The default is "number", with a warning. */
   largeIntegers?: LargeIntegers;
+  /** The edition of configurations that give none. The default is 1. */
+  edition?: 1 | 2;
 }
 
 /** @internal The fields of a header; bindings/common/README.md says which ones each operation has. */
@@ -78,7 +80,8 @@ export function refuseUnknown(given: object, known: string[]): void {
 /** Call it before anything else of the package. */
 export function configure(given: Options): void {
   if (isOpen) throw new BridgeError("call configure before the first route, publisher, consumer or registration");
-  refuseUnknown(given, ["stateDir", "pluginDirs", "log", "logLevel", "largeIntegers"]);
+  refuseUnknown(given, ["stateDir", "pluginDirs", "log", "logLevel", "largeIntegers", "edition"]);
+  if (![undefined, 1, 2].includes(given.edition)) throw new TypeError("edition must be 1 or 2");
   checkLargeIntegers(given.largeIntegers);
   if (given.logLevel && !LEVELS.includes(given.logLevel)) throw new TypeError(`logLevel must be one of ${LEVELS.join(", ")}`);
   options = given;
@@ -130,6 +133,7 @@ function deliver(text: string, messages: Buffer): void {
 
 function open(): void {
   const settings = {
+    edition: options.edition,
     log_level: LEVELS.indexOf(options.logLevel ?? "warning") + 1,
     package: path.join(__dirname, "../native"),
     plugin_dirs: options.pluginDirs ?? [],

@@ -139,10 +139,16 @@ def runtime() -> Runtime:
         return _started[0]
 
 
-def configure(*, state_dir: StrPath | None = None, plugin_dirs: Iterable[StrPath] = ()) -> None:
-    """Sets where dead letters are stored and where plugins are searched first. Call it before anything else of the package."""
+def configure(*, state_dir: StrPath | None = None, plugin_dirs: Iterable[StrPath] = (), edition: int | None = None) -> None:
+    """Sets where dead letters are stored, where plugins are searched first, and the edition of configurations that give none.
+
+    Call it before anything else of the package."""
     if _started:
         raise BridgeError("call configure before the first route, publisher, consumer or registration")
+    if edition not in (None, 1, 2):
+        raise ValueError(f"the edition must be 1 or 2, not {edition!r}")
+    if edition is not None:
+        _options["edition"] = int(edition)
     _options["plugin_dirs"] = [os.fspath(path) for path in plugin_dirs]
     if state_dir is not None:
         _options["state_dir"] = os.fspath(state_dir)
