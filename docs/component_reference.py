@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from option_tables import SIDES, Schema, code_list, table
+from option_tables import SIDES, Schema, code_list, table, with_common_names
 
 KINDS = {
     "endpoint": "Endpoints",
@@ -64,7 +64,7 @@ def find_components(root: Path, program: str) -> list[Component]:
     for argument, plugin in offered_names(root, program):
         description = query(program, "describe", argument, "--json")
         sides = [SIDES[side] for side in description["sides"]]
-        component = Component(argument.removesuffix("://"), description["kind"], plugin, sides, description["schema"])
+        component = Component(argument.removesuffix("://"), description["kind"], plugin, sides, with_common_names(description))
         identity = json.dumps([plugin or argument, component.kind, sides, component.schema])
         if identity in components:
             components[identity].aliases.append(component.name)
@@ -116,7 +116,7 @@ def component_page(root: Path, component: Component) -> str:
 def component_pages(root: Path, program: str) -> dict[str, str]:
     """Returns the index and a page for each component, by their paths in the site."""
     components = find_components(root, program)
-    index = ["# All components", "", "Each page lists the options that `mqbridge describe NAME` prints."]
+    index = ["# All components", "", "Each page lists all options with their edition 1 defaults; `mqbridge describe NAME` shows edition 2."]
     for kind, title in KINDS.items():
         rows = [
             f"| [`{component.name}`]({component.page}) | {', '.join(component.sides) or '–'} | {package(root, component)} |"

@@ -64,9 +64,44 @@ def has_no_effect(option: Schema) -> bool:
     return any(list(rule) == ["text"] and rule["text"].startswith("has no effect; it is accepted") for rule in rules)
 
 
+def with_common_names(description: Schema) -> Schema:
+    """The component's schema, in which each map lists the common names of its level under `common_names`."""
+    schema: Schema = description["schema"]
+    declared = schema.get("x-mqb-surface", {}).get("names", [])
+    negated = [name["option"] for name in declared if name.get("values", {}).get("false") in (True, "true")]
+    for name in description["common_names"]:
+        name["negates"] = name.get("option") in negated or name.get("option", "").startswith("no_")
+        *parents, key = name["name"].split(".")
+        own_path = name.get("option", "").split(".")
+        level = schema
+        for parent in own_path[: len(parents)] if "option" in name else parents:
+            inner = level.get("properties", {}).get(parent.removesuffix("[]")) or level.get("additionalProperties") or {}
+            level = inner.get("items", inner)
+        level.setdefault("common_names", []).append(name | {"name": key, "option": ".".join(own_path[len(parents) :])})
+    return schema
+
+
+def common_form(name: Schema, option: Schema) -> str:
+    """A sentence on how the option is written under a common name; empty if that makes no difference."""
+    values = [value for value in name.get("enum", []) if value not in option.get("enum", [])]
+    if name["name"] == name["option"]:
+        if values:
+            return f" It also takes {code_list(values)}."
+        return " It also takes a list." if "list" in name["type"] and "list" not in type_text(option) else ""
+    form = ""
+    if values:
+        form = f" ({code_list(name['enum'])})"
+    elif name["negates"]:
+        form = ", with the opposite value"
+    elif name["type"] in ("duration", "boolean") and name["type"] != type_text(option):
+        form = f", a {name['type']}"
+    return f" {'Edition 2' if name['replaces'] else 'Common name'}: `{name['name']}`{form}."
+
+
 def table(schema: Schema, has_both_sides: bool) -> str:
     options: dict[str, Schema] = schema["properties"]
     ignored = [name for name, option in options.items() if has_no_effect(option)]
+    common_names: list[Schema] = schema.get("common_names", [])
     rows = [["Option", "Type", "Default", "Side", "Meaning"]]
     for name, option in options.items():
         if name in ignored:
@@ -75,7 +110,11 @@ def table(schema: Schema, has_both_sides: bool) -> str:
         title = f"`{name}` (also {code_list(aliases)})" if aliases else f"`{name}`"
         default = "required" if name in schema.get("required", []) else default_text(option)
         side = SIDES[option["x-mqb-sides"][0]] if "x-mqb-sides" in option else "both"
-        rows.append([title, type_text(option), default, side, meaning(option)])
+        forms = dict.fromkeys(common_form(common, option) for common in common_names if common["option"] == name)
+        rows.append([title, type_text(option), default, side, meaning(option) + "".join(forms)])
+    for common in common_names:
+        if common["option"] not in options:
+            rows.append([f"`{common['name']}`", common["type"], "–", SIDES.get(common.get("side", ""), "both"), meaning(common)])
     if not has_both_sides or len({row[3] for row in rows[1:]}) == 1:
         for row in rows:
             del row[3]
@@ -91,7 +130,7 @@ def block(program: str, selector: str) -> str:
     process = subprocess.run([program, "describe", name, "--json"], stdout=subprocess.PIPE, check=True)
     description = json.loads(process.stdout)
     has_both_sides = len(description["sides"]) == 2
-    schema = description["schema"]
+    schema = with_common_names(description)
     for option in path:
         schema = schema["properties"][option]
     return f"<!-- options: {selector} -->\n{table(schema, has_both_sides)}\n\n<!-- end -->"

@@ -1,5 +1,6 @@
 // @NAME@: an endpoint with one message per line of a file. Replace the file I/O with your protocol.
 #include <mqb/sdk.hpp>
+#include <mqb/sdk/surface.hpp>
 
 #include <fstream>
 
@@ -91,4 +92,4 @@ struct publisher : sdk::publisher {
     std::ofstream out;
 };
 
-MQB_PLUGIN("@NAME@", "0.1.0", "MIT", sdk::offer_endpoint<"@NAME@", config, consumer, publisher>);
+MQB_PLUGIN("@NAME@", "0.1.0", "MIT", sdk::offer_endpoint<"@NAME@", config, consumer, publisher>, sdk::offer_surface);

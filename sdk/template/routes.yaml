@@ -1,5 +1,7 @@
 # Prints the lines of in.txt that have not been read yet. Delete in.txt.position to read them again.
-print:
-  exit_on_empty: true
-  input: {@NAME@: {path: in.txt}}
-  output: {file: {path: "-", format: raw}}
+edition: 2
+routes:
+  print:
+    exit_on_empty: true
+    input: {@NAME@: {path: in.txt}}
+    output: {stdout: {}}

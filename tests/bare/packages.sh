@@ -39,7 +39,7 @@ seq 100000 | sed 's/.*/{"id":"&","name":"row &"}/' | cmp - orders.jsonl
 echo "packages: 100000 rows went through NATS and back, in order"
 
 mkdir /opt/tarball && tar -xzf /packages/*.tar.gz -C /opt/tarball --strip-components=1
-/opt/tarball/bin/mqbridge plugins | grep -c '^/opt/tarball/lib/mqbridge/plugins/'
+/opt/tarball/bin/mqbridge plugins --all | grep -c '^/opt/tarball/lib/mqbridge/plugins/'
 
 install /packages/mqbridge-dev_*.deb g++
 cd /root

@@ -63,7 +63,7 @@ step_install() {
     'mqb_add_plugin(tiny SOURCES tiny.c)' >"$project/CMakeLists.txt"
   with_tools cmake -S "$project" -B "$project/build" -G Ninja -DCMAKE_INSTALL_PREFIX="$prefix" >/dev/null
   with_tools cmake --build "$project/build" --target install >/dev/null
-  MQB_PLUGIN_PATH='' "$prefix/bin/mqbridge" plugins >"$build/plugins.txt"
+  MQB_PLUGIN_PATH='' "$prefix/bin/mqbridge" plugins --all >"$build/plugins.txt"
   for name in tiny parquet; do
     grep -qF "$prefix/$pkglibdir/plugins/libmqb_$name.so" "$build/plugins.txt" || die "the installed host does not find the plugin $name."
   done

@@ -148,7 +148,7 @@ class CommandLine(bridge.Case):
         shown = self.bridge("describe", "file")
         self.assertEqual(shown.returncode, 0, shown.stderr)
         self.assertIn("libmqb_file.so", shown.stdout)
-        self.assertRegex(shown.stdout, r"path +string +required")
+        self.assertRegex(shown.stdout, r"path +template +required")
         told = json.loads(self.bridge("describe", "file", "--json").stdout)
         self.assertEqual((told["name"], told["kind"], told["sides"]), ("file", "endpoint", ["consumer", "publisher"]))
         self.assertIn("path", told["schema"]["properties"])

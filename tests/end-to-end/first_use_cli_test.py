@@ -161,7 +161,8 @@ class BrokerUris(CliCase):
 
 class GeneratedRoutes(CliCase):
     def generate(self, source, target):
-        return self.write("r.yaml", self.succeed("new", "route", "r", "-", "--from", source, "--to", target).stdout).read_text()
+        done = self.succeed("new", "route", "r", "-", "--from", source, "--to", target, "--edition", "1")
+        return self.write("r.yaml", done.stdout).read_text()
 
     def test_U31_a_generated_route_is_at_least_once_or_says_that_it_is_not(self):
         for kind in ("amqp", "amqp1", "dir_spool", "file", "ibmmq", "kafka", "memory", "mongodb", "mqtt", "nats", "zeromq"):

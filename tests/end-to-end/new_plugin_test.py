@@ -46,6 +46,7 @@ class NewPlugin(bridge.Case):
         self.assertEqual(self.bridge("--plugin", library, "describe", "pulsar", "--json").stdout, told.stdout)
         self.assertEqual(told.returncode, 0, told.stderr)
         self.assertEqual(json.loads(told.stdout)["sides"], ["consumer", "publisher"])
+        self.assertIn("input:\n  pulsar:\n    path: in.txt\n", self.bridge("describe", "pulsar", "--plugin", library).stdout)
         self.run_both_ways(library)
 
     def run_both_ways(self, library):

@@ -93,6 +93,29 @@ class Schema(bridge.Case):
             self.assertTrue(f"input-{name}" in defs or f"output-{name}" in defs, name)
         self.assertIn("output-middleware-retry", defs)
 
+    def test_edition_2_and_the_common_names(self):
+        kafka = {"url": ["a:1", "b:1"], "topic": "t", "tls": True, "partitioner": None}
+        route = {"input": {"stdin": {"format": "lines", "max_message_bytes": "10MB"}}, "steps": [{"retry": {"max_interval": "1m30s"}}],
+                 "output": {"fanout": [{"stdout": None}, {"kafka": kafka}]}, "reconnect_interval": "5s"}
+        good = {"edition": 2, "shutdown_timeout": "1m", "routes": {"r": route}}
+        for document, is_valid in ((good, True), (good | {"edition": 3}, False), (good | {"shutdown_timeout": 5}, False),
+                                   ({"edition": 2} | route | {"input": {"stdin": {"path": "x"}}}, False),
+                                   ({"edition": {"input": {"static": "x"}, "output": None}}, True)):
+            with self.subTest(document):
+                self.assertEqual(self.mistakes(document) == [], is_valid)
+                self.assertEqual(self.bridge("check", self.write("r.json", json.dumps(document))).returncode == 0, is_valid)
+
+    def test_the_examples_of_describe_have_no_mistake(self):
+        for key in self.schema["$defs"]:
+            side, *names = key.split("-")
+            if names in ([], ["middleware"]):
+                continue
+            surface = json.loads(self.bridge("describe", names[-1], "--json").stdout)["schema"].get("x-mqb-surface", {})
+            validator = jsonschema.Draft202012Validator({"$ref": f"#/$defs/{key}", "$defs": self.schema["$defs"]})
+            fitting = [one for one in surface.get("examples", []) if one.get("side", side) == side and names[-1] in one.get("types", names)]
+            if fitting and names[-1] not in ("stdin", "stdout"):
+                self.assertEqual([error.message for error in validator.iter_errors(fitting[0]["options"])], [], key)
+
     def test_into_a_file(self):
         self.assertEqual(self.bridge("schema", "--output", "s.json").returncode, 0)
         self.assertEqual((self.folder / "s.json").read_text(), self.text)

@@ -219,7 +219,7 @@ class OtherTools(StepsCase):
         self.assertIn('"switch" is built in', done.stderr)
 
     def test_N16_U36_a_new_route_is_short(self):
-        text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres").stdout
+        text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres", "--edition", "1").stdout
         self.assertLess(text.count("\n"), 45, text)
         self.assertNotIn("no effect", text)
         self.assertIn('\n        columns: "auto"', text)

@@ -125,7 +125,7 @@ constexpr const char* starter_steps = R"(    # steps:                           
 )";
 
 constexpr const char* starter_rest = R"(      steps:
-        - retry: {max_attempts: 5}
+        - retry: {max_attempts: 5, on_exhausted: fail}
 
 tests:
   - name: a message is delivered after the output fails once

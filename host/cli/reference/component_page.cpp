@@ -42,11 +42,18 @@ Values:
   variable        ${NAME}, ${NAME:-default} and ${file:/path} are replaced when the file is loaded.
   template        ${payload:a.b} and ${metadata:key} are replaced for each message.
   expression      a.b[0] is a payload field, $root the payload, and meta["key"] metadata. `mqbridge eval` tries one.
-  store           A URL such as redis://localhost, or embedded://seen.db for a local file.
+  store           A URL such as redis://localhost. `mqbridge plugins` lists the schemes.
 
 The route's name identifies its saved position. An input or an output can have `steps` of its own beside its type.
 For several outputs, use `fanout` or `switch`. `mqbridge plugins` lists the endpoints and steps.
 )text";
+
+std::string edition_note(const config::surface_rule& rule, bool applies) {
+    if (rule.edition != 2) return {};
+    if (rule.what == config::surface_rule::action::ask)
+        return applies ? " Edition 2 requires it." : " Edition 2 requires it in some cases.";
+    return fmt::format(" The default of edition 2{}: {}.", applies ? "" : ", where it applies", rule.text);
+}
 
 // Finds the default of an option by resolving the example without it, so that it is the one that the loader gives.
 class example_defaults {
@@ -65,12 +72,17 @@ public:
         if (rules.empty()) return;
         row.has_varying_default = rules.front()->condition || rules.front()->expression;
         const config::node_ptr options = resolve_without(row);
-        if (const config::entry* const value = config::find_entry(*options, row.own_name)) {
+        const config::entry* const value = config::find_entry(*options, row.own_name);
+        if (value) {
             row.option.value.standard = row.option.spelling_of(*value->value);
             row.is_required = false;
+            row.has_default_by_rule = row.option.value.standard.has_value();
         } else if (has_error_at(row.name)) {
             row.is_required = true;
         }
+        // The plugin's own description states the default of edition 1.
+        const bool is_rewritten = row.option.common && !row.option.common->description.empty();
+        if (!is_rewritten) row.option.value.description += edition_note(*rules.front(), row.is_required || (value && rules.size() == 1));
     }
 
 private:

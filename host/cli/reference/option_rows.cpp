@@ -58,7 +58,10 @@ std::string description_cell(const option_row& row, std::uint32_t side, bool is_
     std::string text = value.description;
     if (!item.choices.empty())
         text += fmt::format(" [{}{}]", fmt::join(item.choices, ", "), value.names_format ? ", or a format plugin" : "");
-    if (!is_complete && !item.properties.empty()) text += fmt::format(" Keys: {}.", fmt::join(config::preferred_names(item, side), ", "));
+    const std::vector<std::string> keys = config::preferred_names(item, side);
+    const bool names_keys =
+        std::ranges::all_of(keys, [&](const std::string& key) { return text.find('`' + key + '`') != std::string::npos; });
+    if (!is_complete && !names_keys) text += fmt::format(" Keys: {}.", fmt::join(keys, ", "));
     if ((value.sides & side) != side) text += value.sides == core::consumer_side ? " (input only)" : " (output only)";
     if (value.is_secret) text += " (secret)";
     if (value.is_deprecated) text += " (deprecated)";
@@ -70,7 +73,7 @@ std::string description_cell(const option_row& row, std::uint32_t side, bool is_
 
 bool is_nested_row(const option_row& row) { return row.name != row.option.name; }
 
-// Returns the top-level names that it has removed.
+// Returns the top-level names that it has removed, with the defaults that rules give them.
 std::vector<std::string> keep_common_rows(std::vector<option_row>& rows, const std::vector<std::string>& common) {
     const auto rank = [&](const option_row& row) { return std::ranges::find(common, row.name) - common.begin(); };
     std::ranges::stable_sort(rows, {}, rank);
@@ -81,7 +84,7 @@ std::vector<std::string> keep_common_rows(std::vector<option_row>& rows, const s
         if (rank(row) < std::ssize(common) || (row.is_required && !is_nested_row(row) && !is_covered))
             kept.push_back(std::move(row));
         else if (!is_nested_row(row) && !row.option.value.is_deprecated)
-            others.push_back(row.name);
+            others.push_back(row.has_default_by_rule && !is_covered ? fmt::format("{} ({})", row.name, default_cell(row)) : row.name);
     }
     rows = std::move(kept);
     return others;
@@ -107,9 +110,13 @@ std::string option_table(std::vector<option_row> rows, const std::vector<std::st
         text += fmt::format("  {:{}}  {:14}  {:11}  {}\n", name, width, type, value, description);
     };
     add_line("option", "type", "default", "description");
-    for (const option_row& row : rows)
-        add_line(row.name, type_cell(row.option), default_cell(row), description_cell(row, side, common.empty()));
-    if (std::ranges::any_of(rows, &option_row::has_varying_default))
+    for (const option_row& row : rows) {
+        const option_row& first = *std::ranges::find(rows, row.own_name, &option_row::own_name);
+        const std::string value = row.is_required && &first != &row ? "or " + first.name : default_cell(row);
+        add_line(row.name, type_cell(row.option), value, description_cell(row, side, common.empty()));
+    }
+    const bool marks_others = std::ranges::any_of(others, [](const std::string& other) { return other.ends_with("*)"); });
+    if (marks_others || std::ranges::any_of(rows, &option_row::has_varying_default))
         text += "  * In this example. The default depends on the other options or on the route.\n";
     if (!others.empty()) text += fmt::format("\n  --all also describes: {}\n", fmt::join(others, ", "));
     return text;

@@ -10,6 +10,7 @@ struct option_row {
     std::string name;      // with dots between levels, and [] for the items of a list
     std::string own_name;  // in the same form
     bool is_required = false;
+    bool has_default_by_rule = false;
     bool has_varying_default = false;
 };
 

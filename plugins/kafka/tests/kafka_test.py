@@ -279,7 +279,7 @@ class Kafka(contract.Contract, routes.Case):
         self.produce([{"key": key, "value": key} for key in numbers(100)], partitioner="murmur2_random")
         self.drain(self.server.input(self.name), self.server.output(self.topic("-out", 6), partitioner="murmur2"))
         self.assertEqual(self.placed(self.name + "-out"), self.placed(self.name))
-        self.assertEqual(self.bridge("new", "route", "made", "--to", "kafka").returncode, 0)
+        self.assertEqual(self.bridge("new", "route", "made", "--to", "kafka", "--edition", "1").returncode, 0)
         self.assertRegex((self.folder / "made.yaml").read_text(), r'\n +partitioner: "murmur2"')
 
     def test_F01_topics_are_created_up_to_a_limit_and_the_key_is_a_template(self):
