@@ -168,6 +168,17 @@ class Contract(Queues, bridging.Maintenance):
         self.until(lambda: len(self.lines("asked")) >= 2)
         self.assertEqual((self.lines("asked"), self.lines("dead")), (["x", "x"], ["x"]))
 
+    def test_Q05_Q12_an_unanswered_request_is_a_dead_letter_and_an_unwanted_reply_is_no_warning(self):
+        self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
+        responder = self.host(r=route(self.subscriber(1) | {"middlewares": [{"filter": "n == 1"}]}, {"response": {}}))
+        self.until_subscribed(self.until_state(responder), ["r"])
+        self.send(['{"n":1}'], self.asker())
+        asker = self.send(['{"n":2}'], self.asker(request_reply=True, request_timeout_ms=300, on_no_response="fail"))
+        self.assertEqual([letter["error"] for letter in self.dead_letters(asker)], ["no response within 300 ms"])
+        self.until(lambda: self.status(responder)["replied"] == 1)
+        self.stop(responder)
+        self.assertNotIn("a reply was dropped", responder.text)
+
     def test_C036_a_stop_does_not_wait_for_a_server_that_never_answers(self):
         with socket.create_server(("127.0.0.1", 0)) as mute:
             url = self.server.url(port=mute.getsockname()[1])

@@ -49,6 +49,7 @@ void dispatcher::hold(const batch& failed, const std::string& reason) {
 // The host is the same for every message, so the rest of the batch would fail in the same way.
 void dispatcher::decide_unsent(const batch& failed) {
     if (failed.lacks_token()) return decide_refused_login(failed);
+    if (policy_.waits_in_outage && !has_callers_) return hold(failed, describe_failure(failed));
     withdraw(*failed.parts_.back().send, retry_outcome_of(failed));
     conclude(failed, retry_outcome_of(failed));
 }
@@ -81,7 +82,8 @@ void dispatcher::decide_refused_own_login(const batch& failed) {
 
 // An unsent message does not count towards max_deliveries. A component that waits for the response needs the failure instead.
 void dispatcher::return_unsent(const batch& failed, std::string reason) {
-    if (has_callers_ || failed.wants_replies()) return conclude(failed, retry_outcome(std::move(reason), failed.response.retry_after));
+    const bool needs_failure = has_callers_ || (failed.wants_replies() && !policy_.waits_in_outage);
+    if (needs_failure) return conclude(failed, retry_outcome(std::move(reason), failed.response.retry_after));
     first_undecided_send(failed).unsent_reason = std::move(reason);
     conclude(failed, {});
 }

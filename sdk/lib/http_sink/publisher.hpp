@@ -21,6 +21,8 @@ struct policy {
     // Without keeps_order: an idle output may encode and start a small message on the route's thread. The sink must not block in
     // make_batch, encode or on_data. Its functions still run one at a time.
     bool starts_inline = false;
+    // A failed connection is an outage, and no outage counts as an attempt, even if the route uses the responses.
+    bool waits_in_outage = false;
 
     std::uint32_t concurrency_limit() const noexcept { return keeps_order ? 1 : std::max({concurrency, max_concurrency, 1U}); }
     sdk::promises promises() const noexcept;

@@ -4,6 +4,7 @@
 
 #include <mqb/sdk/batch_pool.hpp>
 #include <mqb/sdk/broker/endpoint.hpp>
+#include <mqb/sdk/broker/headers.hpp>
 
 namespace mqb::sdk::broker {
 
@@ -85,6 +86,7 @@ protected:
     // For one that is refused after reply() has returned.
     void drop_reply(std::string_view why) {
         host().count("replies_dropped", 1);
+        if (why == no_reply_wanted) return;
         if (!std::exchange(has_dropped_, true)) host().warn(join("a reply was dropped: ", why, "; further ones are only counted"));
     }
 

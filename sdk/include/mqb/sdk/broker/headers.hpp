@@ -122,10 +122,14 @@ struct addressing {
     }
 };
 
+// The reason for a dropped reply that is counted without a warning.
+inline constexpr std::string_view no_reply_wanted = "the request has no reply_to";
+
 // Where the answer to it goes. Throws rejected.
 inline std::string reply_address(message_view question) {
     const auto to = question.metadata().get(keys::reply_to);
-    if (!to || to->value().empty()) throw rejected("the request has no reply_to");
+    if (!to) throw rejected(no_reply_wanted);
+    if (to->value().empty()) throw rejected("the request has an empty reply_to");
     return std::string(to->value());
 }
 

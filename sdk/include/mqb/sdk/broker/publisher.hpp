@@ -21,7 +21,9 @@ using ticket = std::uint64_t;
 class publisher : public endpoint<sdk::publisher> {
 public:
     publisher(const context& made, const settings& with)
-        : endpoint(made), asks_(with.request_reply), timeout_(with.request_timeout_ms), name_(unique_name()) {}
+        : endpoint(made), asks_(with.request_reply),
+          timeout_result_(with.on_no_response == no_response_policy::fail ? MQB_REFUSED : MQB_UNCERTAIN), timeout_(with.request_timeout_ms),
+          name_(unique_name()) {}
     ~publisher() override {
         if (late_ + repeated_ > 0) host().warning("responses dropped: ", late_, " late, ", repeated_, " duplicate");
     }
@@ -227,16 +229,17 @@ private:
     }
     void complete_decided() {
         for (open_send& one : sends_) {
-            if (one.deadline && clock::now() >= *one.deadline) give_up(one, join("no response within ", timeout_.count(), " ms"));
+            if (one.deadline && clock::now() >= *one.deadline)
+                give_up(one, timeout_result_, join("no response within ", timeout_.count(), " ms"));
             if (one.undecided == 0) one.call.complete(status::done);
         }
         std::erase_if(sends_, [](const open_send& one) { return !one.call; });
     }
-    void give_up(open_send& one, std::string_view why) {
+    void give_up(open_send& one, std::int32_t result, std::string_view why) {
         constexpr std::size_t most_remembered = 16384;  // an answer that is later still counts as repeated
         for (ticket number = one.first; asks_ && number < one.first + one.published; ++number) {
             if (one.is_decided[one.index(number)]) continue;
-            uncertain(number, why);
+            decide(number, result, why);
             given_up_.insert(number);
             if (given_up_.size() > most_remembered) given_up_.erase(given_up_.begin());
         }
@@ -251,7 +254,7 @@ private:
     void abandon(std::uint64_t id) final {
         const auto found = std::ranges::find(sends_, id, [](const open_send& one) { return one.call.id(); });
         if (found == sends_.end()) return;
-        give_up(*found, {});
+        give_up(*found, MQB_UNCERTAIN, {});
         resends_.remove(found->first, found->published);
         found->call.complete(status::cancelled);
         sends_.erase(found);
@@ -265,6 +268,7 @@ private:
     }
 
     const bool asks_;
+    const std::int32_t timeout_result_;
     const std::chrono::milliseconds timeout_;
     const std::string name_;
     std::vector<open_send> sends_;  // as many as the window of the route

@@ -32,6 +32,8 @@ struct tls_settings {
     bool is_on() const noexcept { return required || ca_file || cert_file; }
 };
 
+enum class no_response_policy { retry, fail };
+
 struct settings {
     std::optional<std::string> username, password;
     tls_settings tls;
@@ -40,6 +42,7 @@ struct settings {
     std::uint32_t request_timeout_ms = 0;
     id_policy message_id_header = id_policy::automatic;
     json_value secret_files = {};  // for reread_secrets
+    no_response_policy on_no_response = no_response_policy::retry;
 
     // In groups, for a protocol that has not all of them.
     static constexpr auto login_options() {
@@ -70,7 +73,13 @@ struct settings {
                                 .by_default(30000)
                                 .at_least(1)
                                 .publisher_only()
-                                .doc("How long a request waits for its response before it is retried."));
+                                .doc("How long a request waits for its response."),
+                            option("on_no_response", &settings::on_no_response)
+                                .by_default("retry")
+                                .value("retry", no_response_policy::retry)
+                                .value("fail", no_response_policy::fail)
+                                .publisher_only()
+                                .doc("Sets what happens to a request that times out. `fail` applies the route's error policy."));
     }
     static constexpr auto options() {
         return login_options() + connection_options() + source_options() + request_options() +
