@@ -282,6 +282,14 @@ class Kafka(contract.Contract, routes.Case):
         self.assertEqual(self.bridge("new", "route", "made", "--to", "kafka", "--edition", "1").returncode, 0)
         self.assertRegex((self.folder / "made.yaml").read_text(), r'\n +partitioner: "murmur2"')
 
+    def test_Q04_a_copy_in_edition_2_prints_lines_and_moves_no_position(self):
+        self.topic(partitions=1)
+        self.produce(["a", "b"])
+        source = f"kafka://{self.server.input(self.name)['kafka']['url']}/{self.name}"
+        for _ in range(2):
+            done = self.bridge("copy", "--edition", "2", source, "-", "--drain")
+            self.assertEqual((done.returncode, done.stdout), (0, "a\nb\n"), done.stderr)
+
     def test_F01_topics_are_created_up_to_a_limit_and_the_key_is_a_template(self):
         lines = bridging.orders("a", "b", "c", "a")
         (letter,) = self.dead_letters(self.send(lines, self.templated_output(max_destinations=2, partition_key="${payload:app}")))
