@@ -68,6 +68,7 @@ class Scratch(bridge.Case):
         """Drains the routes of a route file, however that ends."""
         self.write("routes.yaml", text)
         self.transcript += textwrap.indent(f"$ cat routes.yaml\n{text.rstrip()}\n", "    ")
+        self.assertIn(self.command("upgrade", "routes.yaml").code, (0, 2), "a valid file must resolve as before in edition 2")
         return self.command("run", "routes.yaml", "--drain", "--summary", "summary.json")
 
     def attempt(self, source, target, **keys):
