@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "edition.hpp"
 #include "kafka/endpoints.hpp"
 #include "providers.hpp"
 #include "translators.hpp"
@@ -142,7 +143,7 @@ node route_node(const route& source, bool is_paused) {
 
 class importer {
 public:
-    explicit importer(std::optional<definition> worker) : worker_(std::move(worker)) {
+    importer(std::optional<definition> worker, int edition) : worker_(std::move(worker)), edition_(edition) {
         if (worker_) report("worker", worker_->notes, ignored_worker_keys(*worker_));
     }
 
@@ -164,7 +165,8 @@ public:
 
     import_result finish() {
         if (!result_.refusals.empty()) return result_;
-        const auto body = node::map({{"routes", routes_}}).yaml();
+        const std::string edition_line = edition_ == 2 ? "edition: 2\n" : "";
+        const auto body = edition_line + node::map({{"routes", routes_}}).yaml();
         variables_.insert(providers_.variables().begin(), providers_.variables().end());
         std::string list;
         for (const auto& [name, meaning] : variables_)
@@ -180,6 +182,7 @@ private:
             if (routes_.find(source.name) != nullptr) is_unique = false;
             node& target = routes_[source.name];
             target = route_node(source, is_paused);
+            if (edition_ == 2) rewrite_in_edition_2(target);
             if (&source != &subject.routes.front()) continue;
             for (const auto& sentence : subject.notes) add_wrapped_comment(target, sentence);
         }
@@ -194,6 +197,7 @@ private:
     }
 
     std::optional<definition> worker_;
+    int edition_;
     provider_variables providers_;
     std::map<std::string, std::string> variables_;
     std::set<std::string> variable_prefixes_;
@@ -203,8 +207,8 @@ private:
 
 }  // namespace
 
-import_result import_connectors(definitions inputs) {
-    importer session(extract_worker(inputs));
+import_result import_connectors(definitions inputs, int edition) {
+    importer session(extract_worker(inputs), edition);
     fold_mirror_connectors(inputs);
     const auto mirror_sources = mirrored_clusters(inputs);
     for (auto& input : inputs) session.add(std::move(input), mirror_sources);

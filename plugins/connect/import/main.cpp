@@ -10,12 +10,13 @@
 namespace mqb::connect_import {
 namespace {
 
-constexpr const char* usage = R"(usage: mqbridge-connect-import FILE... [--worker FILE] > routes.yaml
+constexpr const char* usage = R"(usage: mqbridge-connect-import FILE... [--worker FILE] [--edition 1|2] > routes.yaml
 
 Prints the routes that replace Kafka Connect connectors or MirrorMaker 2. It connects to nothing.
 
   FILE           connector JSON, a properties file, or Strimzi resources; - is standard input
   --worker FILE  the worker's properties or KafkaConnect resource, for its converters, servers and login
+  --edition 1|2  the edition of the route file; the default is 2
 
 Assumptions and ignored properties are listed on standard error. If a property that changes the data
 cannot be honoured, it is named, no route is printed, and the exit code is 2.
@@ -40,8 +41,18 @@ definitions read_worker(const std::string& path) {
     return workers;
 }
 
-definitions read_arguments(const std::vector<std::string>& arguments) {
+int edition_of(std::string_view text) {
+    if (text != "1" && text != "2") throw std::runtime_error("--edition must be 1 or 2");
+    return text == "1" ? 1 : 2;
+}
+
+struct import_request {
     definitions inputs;
+    int edition = 2;
+};
+
+import_request read_arguments(const std::vector<std::string>& arguments) {
+    import_request request;
     for (auto argument = arguments.begin(); argument != arguments.end(); ++argument) {
         definitions found;
         if (*argument == "--worker") {
@@ -49,14 +60,20 @@ definitions read_arguments(const std::vector<std::string>& arguments) {
             found = read_worker(*argument);
         } else if (argument->starts_with("--worker=")) {
             found = read_worker(argument->substr(argument->find('=') + 1));
+        } else if (*argument == "--edition") {
+            if (++argument == arguments.end()) throw std::runtime_error("--edition must be 1 or 2");
+            request.edition = edition_of(*argument);
+        } else if (argument->starts_with("--edition=")) {
+            request.edition = edition_of(argument->substr(argument->find('=') + 1));
         } else if (argument->starts_with('-') && *argument != "-") {
             throw std::runtime_error("unknown option " + *argument + "; see --help");
         } else {
             found = read_file(*argument);
         }
-        inputs.insert(inputs.end(), found.begin(), found.end());
+        request.inputs.insert(request.inputs.end(), found.begin(), found.end());
     }
-    return inputs;
+    if (request.inputs.empty()) throw std::runtime_error("name a connector's file; see --help");
+    return request;
 }
 
 void print_diagnostic(const char* level, std::string_view message) { std::fprintf(stderr, "%s: %s\n", level, printable(message).c_str()); }
@@ -70,7 +87,8 @@ int run(const std::vector<std::string>& arguments) {
         std::printf("%s\nConnector classes:\n  %s\n", usage, join(supported_classes(), "\n  ").c_str());
         return 0;
     }
-    const auto result = import_connectors(read_arguments(arguments));
+    auto request = read_arguments(arguments);
+    const auto result = import_connectors(std::move(request.inputs), request.edition);
     for (const auto& notice : result.notices) print_diagnostic("note", notice);
     for (const auto& refusal : result.refusals) print_diagnostic("error", refusal);
     if (!result.refusals.empty()) return 2;

@@ -36,6 +36,8 @@ public:
     node& operator[](std::string_view key);
     [[nodiscard]] const node* find(std::string_view key) const;
     void erase(std::string_view key);
+    /// The entry keeps its position and its comments.
+    void rename(std::string_view key, std::string_view new_key);
     /// Both turn an empty map into a list, and return the new item.
     node& append(const node& item);
     node& prepend(const node& item);

@@ -108,7 +108,7 @@ class Routes(Broker):
         self.produce(self.name, *numbers[:4321], "{bad", *numbers[4321:])
         sink = {"name": self.name, "connector.class": "FileStreamSink", "file": "out", "topics": self.name, "value.converter": JSON}
         routes = self.imported(sink | {"value.converter.schemas.enable": False}, self.client | STRINGS)
-        group = {"group.id": routes[self.name]["input"]["kafka"]["group_id"]}
+        group = {"group.id": routes[self.name]["input"]["kafka"]["group"]}
         consumer = self.enterContext(contextlib.closing(confluent_kafka.Consumer(self.client | group)))
         output = self.write("out", "")
         running = self.start("run", "routes.yaml", "--drain")
@@ -119,7 +119,7 @@ class Routes(Broker):
         self.assertLessEqual(position.offset, len(written))
         self.assertRegex(running.text, "offset 4321: .*`on_error: dead_letter`; moving the offset can skip")
         routes[self.name]["on_error"] = "dead_letter"
-        self.write("routes.yaml", json.dumps({"routes": routes}))
+        self.write("routes.yaml", json.dumps({"edition": 2, "routes": routes}))
         self.drain_routes()
         self.assertEqual(output.read_text().split(), written + numbers[max(position.offset, 0) :])
 

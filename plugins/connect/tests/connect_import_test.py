@@ -32,7 +32,7 @@ class Files(Case):
         expected = {
             "require": ["ordered"],
             "on_error": "stop",
-            "input": {"kafka": {"url": "${KAFKA_URL}", "topic": "orders", "group_id": "connect-out"} | UNCOMMITTED},
+            "input": {"kafka": {"url": "${KAFKA_URL}", "topic": "orders", "group": "connect-out"} | UNCOMMITTED},
         }
         first = self.imported(SINK)
         self.assertEqual({key: first["out"][key] for key in expected}, expected)
@@ -72,8 +72,12 @@ class Files(Case):
             with self.subTest(message):
                 (error,) = self.refused(text, name=name).splitlines()
                 self.assertIn(message, error)
-        for arguments in ([], ["missing"], ["."], ["--worker"], ["--other"]):
+        for arguments in ([], ["missing"], ["."], ["--worker"], ["--other"], ["--edition"], ["--edition", "1"]):
             self.assertEqual(self.run_import(*arguments).returncode, 2)
+
+    def test_an_unknown_edition_is_refused(self):
+        done = self.run_import("-", "--edition=3", stdin=json.dumps(SINK))
+        self.assertEqual((done.returncode, done.stdout, done.stderr), (2, "", "error: --edition must be 1 or 2\n"))
 
 
 class Refusals(Case):
@@ -128,7 +132,7 @@ class Worker(Case):
     def test_a_connector_overrides_the_workers_client(self):
         worker = WORKER | {"consumer.group.id": "all", "consumer.auto.offset.reset": "latest"}
         kafka = self.imported(SINK | {"consumer.override.group.id": "mine"}, worker)["out"]["input"]["kafka"]
-        self.assertEqual(kafka, {"url": "k1:9092,k2:9092", "topic": "orders", "group_id": "mine", "start": "latest"} | UNCOMMITTED)
+        self.assertEqual(kafka, {"url": "k1:9092,k2:9092", "topic": "orders", "group": "mine", "start": "latest"} | UNCOMMITTED)
 
     def test_logins_keep_their_mechanism_and_lose_their_secrets(self):
         oauth = {"token_url": "https://idp/t", "client_id": "ada", "client_secret": "${KAFKA_CONSUMER_CLIENTSECRET}"}
@@ -165,7 +169,7 @@ class Worker(Case):
 
     def test_a_topic_is_not_created_without_its_settings(self):
         kafka = self.imported(SOURCE | {"topic.creation.default.cleanup.policy": "compact"})["in"]["output"]["kafka"]
-        self.assertIs(kafka["create_topic"], False)
+        self.assertIs(kafka["create"], False)
         self.assertIn("cannot apply topic.creation.default.cleanup.policy", self.result.stderr)
 
     def test_a_strimzi_worker_supplies_its_cluster(self):
@@ -182,7 +186,7 @@ class MirrorMaker(Case):
             properties(FLOW | {"b->a.enabled": "true", "topics": "x, y.*", "b->a.topics": "z", "a.security.protocol": "SSL"})
         )
         position = {"exclude": [r"(.*\.)?b\..*"], "mirrormaker_alias": "a"}
-        reading = {"url": "a:9092", "group_id": "mirror-a-to-b", "topic": "^(x|y.*)$", "mirror": position, "tls": {"required": True}}
+        reading = {"url": "a:9092", "group": "mirror-a-to-b", "topic": "^(x|y.*)$", "mirror": position, "tls": {"required": True}}
         writing = {"url": "b:9092", "mirror": {"prefix": "a.", "origin_header": False, "replication_factor": 2}}
         self.assertEqual([routes["a-to-b"][side]["kafka"] for side in ("input", "output")], [reading, writing])
         self.assertEqual(routes["b-to-a"]["input"]["kafka"]["topic"], "^z$")
