@@ -9,10 +9,10 @@ replicaCount: 1
 
 # The `routes` key of a route file. A change is reloaded without restarting the pods.
 routes: {}
-# Other top-level keys of a route file, such as `endpoints` and `log`.
+# Other top-level keys of a route file, such as `edition: 2`, `endpoints` and `log`.
 settings: {}
 
-# Sets group.instance.id on the Kafka input of each route that has a group_id and is not exclusive.
+# Sets group.instance.id on the Kafka input of each route that has a group and is not exclusive.
 stableKafkaInstanceIds: true
 # For routes with `exclusive: true`.
 leaseSeconds: 15

@@ -119,5 +119,21 @@ class Kubernetes(failover.Case):
         self.assertEqual(self.bridge("check", "--connect", "a.json").returncode, 1)
 
 
+class Chart(bridge.Case):
+    def test_every_form_of_a_group_gets_an_instance_id(self):
+        forms = {"default": {}, "named": {"group": "g"}, "none": {"resume": False}, "resumed": {"resume": True}}
+        inputs = {name: {"kafka": {"url": "127.0.0.1:9", "topic": "t"} | options} for name, options in forms.items()}
+        definitions = {name: {"input": source, "output": {"null": {}}} for name, source in inputs.items()}
+        definitions["exclusive"] = definitions["named"] | {"exclusive": True}
+        self.enterContext(mock.patch.dict(os.environ, POD_NAME="test-mqbridge-0"))
+        for settings, expected in (({}, ["named", "resumed"]), ({"edition": 2}, ["default", "named", "resumed"])):
+            values = self.write("values.json", json.dumps({"routes": definitions, "settings": settings}))
+            command = [f"{PROGRAMS}/helm", "template", CHART, "--values", values, "--show-only=templates/configmap.yaml"]
+            text = yaml.safe_load(subprocess.check_output(command, env={"HOME": self.folder}))["data"]["routes.yaml"]
+            self.assertEqual([name for name, one in yaml.safe_load(text)["routes"].items() if "group.instance.id" in str(one)], expected)
+            done = self.bridge("check", self.write("routes.yaml", text))
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+
 if __name__ == "__main__":
     bridge.main()

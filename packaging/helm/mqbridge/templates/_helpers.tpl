@@ -19,10 +19,13 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{- define "mqbridge.routeFile" -}}
 {{- $routes := deepCopy (.Values.routes | default nil | required "set `routes` to at least one route") }}
+{{- $isEdition2 := eq (toString .Values.settings.edition) "2" }}
 {{- range $name, $route := $routes }}
   {{- $kafka := dig "input" "kafka" dict $route }}
   {{- $options := $kafka.consumer_options | default dict }}
-  {{- if and $.Values.stableKafkaInstanceIds $kafka.group_id (not $route.exclusive) (not (contains "group.instance.id" (toJson $options))) }}
+  {{- $hasDefaultGroup := and $isEdition2 $kafka (not (pick $kafka "group" "group_id" "resume")) }}
+  {{- $hasGroup := or $kafka.group $kafka.group_id (eq (toString $kafka.resume) "true") $hasDefaultGroup }}
+  {{- if and $.Values.stableKafkaInstanceIds $hasGroup (not $route.exclusive) (not (contains "group.instance.id" (toJson $options))) }}
     {{- $id := printf "${POD_NAME}.%s" (regexReplaceAll "[^A-Za-z0-9._-]" $name "_") }}
     {{- if kindIs "map" $options }}
       {{- $_ := set $kafka "consumer_options" (set $options "group.instance.id" $id) }}
