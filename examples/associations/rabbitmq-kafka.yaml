@@ -1,7 +1,8 @@
+edition: 2
 routes:
   requests:
     input:
-      amqp: {url: "${AMQP_URL:-amqp://localhost}", queue: prices}
+      amqp: {url: "${AMQP_URL:-amqp://localhost}", queue: prices, create: true}
     output:
       kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: prices}
       steps:
@@ -12,7 +13,7 @@ routes:
               amqp: &requester {url: "${AMQP_URL:-amqp://localhost}", routing_key: "${metadata:mqb.src.association_to}"}
   replies:
     input:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: prices.replies, group_id: bridge}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: prices.replies, group: bridge}
     output:
       amqp: *requester
       steps:

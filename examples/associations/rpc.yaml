@@ -1,8 +1,9 @@
+edition: 2
 routes:
   rpc:
     batch_size: 1
     input:
-      http: {url: "${LISTEN:-127.0.0.1:8080}", path: /orders, method: POST}
+      http: {listen: "${LISTEN:-127.0.0.1:8080}", path: /orders, method: POST}
     output:
       ibmmq_rpc:
         url: "${IBMMQ_URL:-localhost(1414)}"

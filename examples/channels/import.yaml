@@ -1,5 +1,7 @@
 # The reading process. It listens on the socket, and exits when the writer disconnects.
-import:
-  exit_on_empty: true
-  input: { memory: { topic: "unix://${SCRATCH}/orders.sock", ack: true } }
-  output: { file: { path: imported.jsonl, format: raw } }
+edition: 2
+routes:
+  import:
+    exit_on_empty: true
+    input: { memory: { topic: "unix://${SCRATCH}/orders.sock", ack: true } }
+    output: { file: { path: imported.jsonl } }

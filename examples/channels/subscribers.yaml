@@ -1,13 +1,15 @@
 # Every subscriber receives every message.
-orders:
-  exit_on_empty: true
-  input: { file: { path: orders.csv, format: csv } }
-  output: { memory: { topic: news, subscribe_mode: true } }
-bill:
-  exit_on_empty: true
-  input: { memory: { topic: news, subscribe_mode: true } }
-  output: { file: { path: billed.jsonl, format: raw } }
-ship:
-  exit_on_empty: true
-  input: { memory: { topic: news, subscribe_mode: true } }
-  output: { file: { path: shipped.jsonl, format: raw } }
+edition: 2
+routes:
+  orders:
+    exit_on_empty: true
+    input: { file: { path: orders.csv, resume: false } }
+    output: { memory: { topic: news, subscribe_mode: true } }
+  bill:
+    exit_on_empty: true
+    input: { memory: { topic: news, subscribe_mode: true } }
+    output: { file: { path: billed.jsonl } }
+  ship:
+    exit_on_empty: true
+    input: { memory: { topic: news, subscribe_mode: true } }
+    output: { file: { path: shipped.jsonl } }

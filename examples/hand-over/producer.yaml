@@ -1,5 +1,7 @@
 # The producer writes each line of a file to the spool. After a crash, it resumes at its saved position.
-export:
-  exit_on_empty: true
-  input: { file: { path: customers.jsonl, format: raw, mode: group_subscribe, group_id: export } }
-  output: { dir_spool: { path: spool, shard_depth: 1, shard_width: 6, emit_done: success } }
+edition: 2
+routes:
+  export:
+    exit_on_empty: true
+    input: { file: { path: customers.jsonl } }
+    output: { dir_spool: { path: spool, shard_depth: 1, shard_width: 6, emit_done: success } }

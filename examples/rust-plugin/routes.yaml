@@ -1,6 +1,8 @@
-put:
-  input: {file: {path: Cargo.toml, format: raw}}
-  output: {shelf: {name: lines}}
-take:
-  input: {shelf: {name: lines}}
-  output: {file: {path: /dev/stdout, format: raw}}
+edition: 2
+routes:
+  put:
+    input: {file: {path: Cargo.toml, format: lines, resume: false}}
+    output: {shelf: {name: lines}}
+  take:
+    input: {shelf: {name: lines}}
+    output: {stdout: {}}

@@ -1,3 +1,5 @@
-collect:
-  input: {udp: {address: "127.0.0.1:9514"}}
-  output: {file: {path: received.txt, format: raw}}
+edition: 2
+routes:
+  collect:
+    input: {udp: {address: "127.0.0.1:9514"}}
+    output: {file: {path: received.txt}}

@@ -101,7 +101,7 @@ class Example(exchange.Case):
         self.start_service(self.name)
         self.enterContext(mock.patch.dict(os.environ, AMQP_URL=self.front.server.url(), KAFKA_URL=self.back.server.url()))
         example = (manual.ROOT / "examples/associations/rabbitmq-kafka.yaml").read_text()
-        example = example.replace("prices", self.name).replace("group_id: bridge", f"group_id: {self.name}")
+        example = example.replace("prices", self.name).replace("group: bridge", f"group: {self.name}")
         self.running = self.start("run", self.write("routes.yaml", example))
         for caller in map(self.add_caller, self.front.clients.STYLES):
             for _ in range(50):

@@ -1,4 +1,6 @@
-receive:
-  input:
-    amqp: { url: "amqp://127.0.0.1:${PORT}", queue: orders }
-  output: { file: { path: orders.jsonl, format: raw } }
+edition: 2
+routes:
+  receive:
+    input:
+      amqp: { url: "amqp://127.0.0.1:${PORT}", queue: orders, create: true }
+    output: { file: { path: orders.jsonl } }

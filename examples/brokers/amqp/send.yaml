@@ -1,4 +1,6 @@
-send:
-  input: { file: { path: orders.csv, format: csv } }
-  output:
-    amqp: { url: "amqp://127.0.0.1:${PORT}", queue: orders }
+edition: 2
+routes:
+  send:
+    input: { file: { path: orders.csv } }
+    output:
+      amqp: { url: "amqp://127.0.0.1:${PORT}", queue: orders }

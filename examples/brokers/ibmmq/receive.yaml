@@ -1,4 +1,6 @@
-receive:
-  input:
-    ibmmq: { url: "127.0.0.1(${PORT})", queue_manager: QM1, channel: APP.SVRCONN, queue: ORDERS }
-  output: { file: { path: orders.jsonl, format: raw } }
+edition: 2
+routes:
+  receive:
+    input:
+      ibmmq: { url: "127.0.0.1(${PORT})", queue_manager: QM1, channel: APP.SVRCONN, queue: ORDERS }
+    output: { file: { path: orders.jsonl } }

@@ -1,4 +1,6 @@
-receive:
-  input:
-    kafka: { url: "127.0.0.1:${PORT}", topic: orders, group_id: billing }
-  output: { file: { path: orders.jsonl, format: raw } }
+edition: 2
+routes:
+  receive:
+    input:
+      kafka: { url: "127.0.0.1:${PORT}", topic: orders }
+    output: { file: { path: orders.jsonl } }

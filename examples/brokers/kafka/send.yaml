@@ -1,4 +1,6 @@
-send:
-  input: { file: { path: orders.csv, format: csv } }
-  output:
-    kafka: { url: "127.0.0.1:${PORT}", topic: orders }
+edition: 2
+routes:
+  send:
+    input: { file: { path: orders.csv } }
+    output:
+      kafka: { url: "127.0.0.1:${PORT}", topic: orders }

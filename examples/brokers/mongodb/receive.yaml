@@ -1,4 +1,6 @@
-receive:
-  input:
-    mongodb: { url: "mongodb://127.0.0.1:${PORT}", database: shop, collection: orders, consume: capture_all, cursor_id: archive }
-  output: { file: { path: orders.jsonl, format: raw } }
+edition: 2
+routes:
+  receive:
+    input:
+      mongodb: { url: "mongodb://127.0.0.1:${PORT}", database: shop, collection: orders }
+    output: { file: { path: orders.jsonl } }

@@ -1,4 +1,6 @@
-send:
-  input: { file: { path: orders.csv, format: csv } }
-  output:
-    mongodb: { url: "mongodb://127.0.0.1:${PORT}", database: shop, collection: orders, format: json }
+edition: 2
+routes:
+  send:
+    input: { file: { path: orders.csv } }
+    output:
+      mongodb: { url: "mongodb://127.0.0.1:${PORT}", database: shop, collection: orders, format: envelope_json }

@@ -1,4 +1,6 @@
-receive:
-  input:
-    mqtt: { url: "mqtt://127.0.0.1:${PORT}", topic: "orders/#" }
-  output: { file: { path: orders.jsonl, format: raw } }
+edition: 2
+routes:
+  receive:
+    input:
+      mqtt: { url: "mqtt://127.0.0.1:${PORT}", topic: "orders/#" }
+    output: { file: { path: orders.jsonl } }

@@ -1,4 +1,6 @@
-send:
-  input: { file: { path: orders.csv, format: csv } }
-  output:
-    mqtt: { url: "mqtt://127.0.0.1:${PORT}", topic: orders/new }
+edition: 2
+routes:
+  send:
+    input: { file: { path: orders.csv } }
+    output:
+      mqtt: { url: "mqtt://127.0.0.1:${PORT}", topic: orders/new }

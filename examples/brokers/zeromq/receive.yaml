@@ -1,4 +1,6 @@
-receive:
-  input:
-    zeromq: { url: "tcp://127.0.0.1:${PORT}", socket_type: router, bind: true, ack: true }
-  output: { file: { path: orders.jsonl, format: raw } }
+edition: 2
+routes:
+  receive:
+    input:
+      zeromq: { listen: "tcp://127.0.0.1:${PORT}", socket_type: router, ack: true }
+    output: { file: { path: orders.jsonl } }

@@ -1,4 +1,6 @@
-send:
-  input: { file: { path: orders.csv, format: csv } }
-  output:
-    zeromq: { url: "tcp://127.0.0.1:${PORT}", socket_type: dealer, ack: true }
+edition: 2
+routes:
+  send:
+    input: { file: { path: orders.csv } }
+    output:
+      zeromq: { url: "tcp://127.0.0.1:${PORT}", socket_type: dealer, ack: true }

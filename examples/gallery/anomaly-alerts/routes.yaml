@@ -1,7 +1,8 @@
+edition: 2
 routes:
   readings:
     input:
-      file: {path: readings.jsonl, format: raw, mode: group_subscribe, group_id: alerts}
+      file: {path: readings.jsonl}
     steps:
       - aggregate:
           store: statistics
@@ -14,4 +15,4 @@ routes:
             spread: ema_stddev(celsius, 0.1)
       - filter: usual.count >= 4 and abs(celsius - usual.mean) > 4 * usual.spread
     output:
-      file: {path: alerts.jsonl, format: raw}
+      file: {path: alerts.jsonl}

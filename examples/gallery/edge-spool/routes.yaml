@@ -1,3 +1,4 @@
+edition: 2
 routes:
   collect:
     input:
@@ -5,10 +6,10 @@ routes:
     output:
       dir_spool: {path: spool}
   upload:
-    require: [at_least_once, ordered]
+    require: [ordered]
     input:
       dir_spool: {path: spool}
     output:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: readings}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: readings, partition: 0}   # Kafka keeps the order only within a partition
       steps:
         - limiter: {messages_per_second: 500}

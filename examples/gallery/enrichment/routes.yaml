@@ -1,3 +1,4 @@
+edition: 2
 routes:
   orders:
     input:
@@ -12,10 +13,10 @@ routes:
               find: '{"_id": {"$in": ["${message:payload}"]}}'
           payload: "${payload:customer_id}"
           into: customer
-          cache_ttl_ms: 60000
+          cache_ttl: 1m
     output:
       switch:
         metadata_key: lookup.found
         cases:
           "true": {nats: {url: "${NATS_URL:-nats://localhost:4222}", stream: enriched, subject: enriched.orders}}
-        default: {file: {path: unknown-customers.jsonl, format: raw}}
+        default: {file: {path: unknown-customers.jsonl}}

@@ -1,7 +1,8 @@
+edition: 2
 routes:
   orders:
     input:
-      file: {path: orders.csv, format: csv}
+      file: {path: orders.csv}
     steps:
       - filter: status != "cancelled"
       - transform:
@@ -11,7 +12,7 @@ routes:
             required: [id, total]
             properties: {id: {type: integer}, total: {type: number}}
     output:
-      file: {path: orders.jsonl, format: raw}
+      file: {path: orders.jsonl}
     dead_letters:
-      endpoint: {file: {path: rejected.jsonl, format: json}}
+      endpoint: {file: {path: rejected.jsonl, format: envelope_json}}
       stop_after: 100             # this many consecutive failures suggest that the file format has changed

@@ -1,3 +1,4 @@
+edition: 2
 routes:
   requeue:
     batch_size: 1  # a stop at a full queue would repeat the earlier messages of a batch
@@ -23,6 +24,7 @@ routes:
               queue: "${metadata:ibmmq.dlh.queue}"
               target_queue_manager: "${metadata:ibmmq.dlh.queue_manager}"
               pass_context: true
+              target: mq
           "2051": *destination  # MQRC_PUT_INHIBITED
         default:
           file: {path: parked.jsonl, format: envelope, fsync: batch}

@@ -1,10 +1,11 @@
+edition: 2
 routes:
   invoices:
     require: [effectively_once]
     input:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: invoices, group_id: load}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: invoices}
     output:
-      mongodb: {url: "${MONGODB_URL:-mongodb://localhost:27017}", database: shop, collection: invoices, format: raw, id_field: number}
+      mongodb: {url: "${MONGODB_URL:-mongodb://localhost:27017}", database: shop, collection: invoices, key: number}
       steps:
         - transform:
             schema:

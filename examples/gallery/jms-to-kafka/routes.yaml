@@ -1,3 +1,4 @@
+edition: 2
 routes:
   requests:
     input:
@@ -20,7 +21,7 @@ routes:
                 queue: "${metadata:mqb.src.association_to}"
   replies:
     input:
-      kafka: {url: *kafka, topic: quotes.replies, group_id: jms-bridge}
+      kafka: {url: *kafka, topic: quotes.replies, group: jms-bridge}
     output:
       amqp1: *requester
       steps:

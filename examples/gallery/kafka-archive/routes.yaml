@@ -1,7 +1,8 @@
+edition: 2
 routes:
   archive:
     require: [effectively_once]
     input:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: clicks, group_id: archive, source_metadata: true}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: clicks}
     output:
-      s3: {url: "s3://${BUCKET:-archive}/clicks", format: json, compression: zstd, name_by: source_position, rolling: {every: 1m}}
+      s3: {url: "s3://${BUCKET:-archive}/clicks", format: envelope_json, compression: zstd, name_by: source_position, rolling: {every: 1m}}

@@ -1,8 +1,9 @@
+edition: 2
 routes:
   transfers:
     max_deliveries: 1
     input:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: transfers, group_id: core-banking}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: transfers, group: core-banking}
     output:
       request:
         to:
@@ -13,9 +14,9 @@ routes:
             queue: TRANSFERS
             format: MQSTR
             request_reply: true
-            request_timeout_ms: 30000
+            request_timeout: 30s
+            target: mq
         forward_to:
           kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: transfer-results}
           steps:
             - retry: {max_attempts: 100}
-        on_error: fail

@@ -1,8 +1,9 @@
+edition: 2
 routes:
   archive:
     require: [effectively_once]
     input:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: views, group_id: lake, source_metadata: true}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: views, group: lake}
     output:
       s3:
         url: "s3://${BUCKET:-lake}/views"

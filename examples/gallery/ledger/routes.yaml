@@ -1,8 +1,9 @@
+edition: 2
 routes:
   ledger:
     require: [exactly_once]
     input:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: postings, group_id: ledger}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: postings}
     steps:
       - transform:
           schema:

@@ -1,13 +1,8 @@
+edition: 2
 routes:
   customers:
-    require: [effectively_once, ordered]
+    require: [effectively_once]
     input:
-      postgres_cdc:
-        url: "${POSTGRES_URL:-postgres://localhost/shop}"
-        publication: customers
-        create_publication: true
-        publication_tables: [customers]
-        slot_name: customers_mirror
-        consume: capture_all
+      postgres_cdc: {url: "${POSTGRES_URL:-postgres://localhost/shop}", tables: [customers]}
     output:
-      sqlite: {url: "sqlite://mirror.db", table: customers, columns: auto, key: id, on_truncate: delete}
+      sqlite: {url: "sqlite://mirror.db", table: customers, key: id, on_truncate: delete}

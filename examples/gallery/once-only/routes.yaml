@@ -1,11 +1,12 @@
+edition: 2
 routes:
   events:
     input:
-      file: {path: events.jsonl, format: raw}
+      file: {path: events.jsonl, resume: false}
     steps:
       - deduplication:
           store: seen           # a directory
           key: "${payload:source}/${payload:id}"
-          ttl_seconds: 604800   # a week
+          ttl: 7d
     output:
-      file: {path: notifications.jsonl, format: raw}
+      file: {path: notifications.jsonl}

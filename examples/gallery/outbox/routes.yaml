@@ -1,6 +1,6 @@
+edition: 2
 routes:
   outbox:
-    require: [at_least_once]
     input:
       postgres: {url: "${POSTGRES_URL:-postgres://localhost/shop}", table: outbox, delete_after_read: true}
     steps:

@@ -1,8 +1,9 @@
+edition: 2
 routes:
   signups:
     input:
-      redis: {url: "${REDIS_URL:-redis://localhost}", stream: signups, group: welcome, start: earliest}
+      redis: {url: "${REDIS_URL:-redis://localhost}", stream: signups, group: welcome}
     steps:
-      - deduplication: {store: "${REDIS_URL:-redis://localhost}", key: "${payload:mail}", ttl_seconds: 86400}
+      - deduplication: {store: "${REDIS_URL:-redis://localhost}", key: "${payload:mail}", ttl: 1d}
     output:
       redis: {url: "${REDIS_URL:-redis://localhost}", stream: welcome-mails, maxlen: 1000000}

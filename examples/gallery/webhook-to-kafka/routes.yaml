@@ -1,15 +1,16 @@
+edition: 2
 routes:
   webhooks:
     input:
       http:
-        url: "${LISTEN:-127.0.0.1:8080}"
+        listen: "${LISTEN:-127.0.0.1:8080}"
         path: /github
         method: POST
         hmac: {secret: "${WEBHOOK_SECRET:-example-secret}"}
         message_id_header: x-github-delivery   # a redelivered webhook keeps its id
-        max_body_bytes: 25 MiB
+        max_message_bytes: 25 MiB
     steps:
       - filter: "meta['x-github-event'] != 'ping'"
     output:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: github-events, partition_key: "${payload:repository.full_name}"}
+      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: github-events, key: repository.full_name}
     require: [at_least_once]
