@@ -1,5 +1,7 @@
 #include "core/route/component_traits.hpp"
 
+#include "core/route/parsed_schema.hpp"
+
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -42,10 +44,8 @@ boost::json::object object_in(std::string_view json) {
 }
 
 boost::json::object declared_traits(std::string_view type, std::string_view schema, std::span<const released_traits> released) {
-    constexpr std::string_view keyword = "x-mqb-traits";
-    if (schema.find(keyword) != std::string_view::npos) {
-        const boost::json::object keywords = object_in(schema);
-        const boost::json::value* const traits = keywords.if_contains(keyword);
+    if (const boost::json::object* const keywords = parsed_schema(schema).if_object()) {
+        const boost::json::value* const traits = keywords->if_contains("x-mqb-traits");
         if (traits != nullptr && traits->is_object()) return traits->get_object();
     }
     const auto entry = std::ranges::find(released, type, &released_traits::type);

@@ -37,11 +37,12 @@ class Defaults(Case):
         return editions.resolved(self, "r.json")["routes"]["r"]["output"]
 
     def test_steps(self):
-        schema = {"schema": {"type": "object"}}
+        schema = {"schema": {"properties": {"n": {"minimum": 1}}}}
         for step, options, name, values in (
             (RETRY, {}, "on_exhausted", ["redeliver", "fail"]),
             (RETRY, {"max_deliveries": 2}, "on_exhausted", ["redeliver"] * 2),
             ({"transform": schema}, {}, "validate", [False, True]),
+            ({"transform": {"schema": {"type": "object", "required": ["minimum"]}}}, {}, "validate", [False] * 2),
             ({"transform": schema | {"on_error": "pass"}}, {}, "validate", [False] * 2),
             ({"transform": {"expression": "a", "on_error": "fail"}}, {}, "on_error", ["reject"] * 2),
             ({"aggregate": TOTALS | {"on_error": "pass"}}, {}, "on_error", ["skip"] * 2),

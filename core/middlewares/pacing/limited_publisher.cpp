@@ -62,7 +62,7 @@ bool limited_publisher::release(open_send& whole) {
             break;
         }
         const std::uint64_t now = clock_.now_steady();
-        const bool has_room = whole.parts == 0 || parts_in_flight_ < settings_.max_parts;
+        const bool has_room = has_room_for(whole);
         const std::uint64_t due = has_room ? next_part_due(whole, now) : now;
         if (stop_deadline_ && due >= *stop_deadline_) {
             stop_deadline_ = 0;  // no later send may overtake this one
@@ -81,6 +81,12 @@ bool limited_publisher::release(open_send& whole) {
         }
     }
     return true;
+}
+
+bool limited_publisher::has_room_for(const open_send& whole) const {
+    if (parts_in_flight_ < settings_.max_parts) return true;
+    const auto has_messages = [](const open_send& other) { return !other.request->messages.empty(); };
+    return whole.parts == 0 && std::cmp_less(parts_in_flight_, std::ranges::count_if(sends_, has_messages));
 }
 
 std::uint64_t limited_publisher::next_part_due(const open_send& whole, std::uint64_t now) {

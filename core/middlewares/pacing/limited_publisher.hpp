@@ -23,7 +23,7 @@ class limited_publisher final : public passing_publisher, private pausing {
 public:
     struct settings {
         bool keeps_retry_order = false;
-        std::size_t max_parts = 1;  // in flight; each send may have one regardless
+        std::size_t max_parts = 1;  // in flight, unless the caller has more sends than that
         // How long a stop keeps the rate before it abandons the rest. None: the source cannot redeliver, so a stop lifts the limit.
         std::optional<std::uint64_t> stop_grace_ns = {};
     };
@@ -65,6 +65,7 @@ private:
     void advance();
     // False: the send has to wait.
     [[nodiscard]] bool release(open_send& whole);
+    [[nodiscard]] bool has_room_for(const open_send& whole) const;
     [[nodiscard]] std::uint64_t next_part_due(const open_send& whole, std::uint64_t now);
     void start_part(open_send& whole, std::uint32_t count);
     void finish_part(send_part& part, status result);

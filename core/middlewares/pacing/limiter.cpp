@@ -32,8 +32,8 @@ limited_publisher::settings limiter_settings(const instance_context& context) {
     limited_publisher::settings chosen;
     chosen.keeps_retry_order = context.inner.has(promises::ordered_retry);
     // A worker learns of a failure late, so its next part could overtake the failed one.
-    const bool may_overlap = chosen.keeps_retry_order ? context.concurrency == 1 : context.inner.has(promises::concurrent);
-    if (may_overlap) chosen.max_parts = context.concurrency > 1 ? context.concurrency : context.send_window;
+    const bool may_overlap = context.concurrency == 1 && context.inner.has(promises::concurrent | promises::ordered_retry);
+    if (may_overlap) chosen.max_parts = context.send_window;
     if (redelivers_after_stop({.flags = context.input_flags}))
         chosen.stop_grace_ns = std::uint64_t{context.shutdown_timeout_ms} * 1'000'000 / 5;
     return chosen;

@@ -15,7 +15,7 @@ std::string_view retry_factory::schema() const noexcept {
     "examples": [{"options": {"max_attempts": 5}}],
     "rules": [
       {"edition": 2, "option": "on_exhausted", "value": "fail", "when": "route.max_deliveries == 0 and not ('dlq.endpoint' in place.within or 'dead_letters.endpoint' in place.within)", "effect": "a message becomes a dead letter after its last attempt"},
-      {"edition": 1, "side": "output", "option": "max_attempts", "when": "max_attempts != null and on_exhausted == null and route.max_deliveries == 0 and 'retry' in route.steps and not ('dlq' in route.steps or 'http_listener' in route.input or 'request.to' in place.within) and not ('dlq.endpoint' in place.within or 'dead_letters.endpoint' in place.within)", "warning": "does not end the retries, because the route then delivers the message again; set on_exhausted: fail, or max_deliveries on the route"}
+      {"edition": 1, "side": "output", "option": "max_attempts", "when": "type(max_attempts) == 'number' and on_exhausted == null and route.max_deliveries == 0 and 'retry' in route.steps and not ('dlq' in route.steps or 'http_listener' in route.input or 'request.to' in place.within) and not ('dlq.endpoint' in place.within or 'dead_letters.endpoint' in place.within)", "warning": "does not end the retries, because the route then delivers the message again; set on_exhausted: fail, or max_deliveries on the route"}
     ]
   },
   "description": "Resends messages after a retryable failure, with exponential backoff. Permanent failures are not retried, and reconnecting uses no attempts.",
