@@ -243,7 +243,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
                                    : "must be the last entry of the list, because on an input it must run first");
             out_.is_complete = false;
         }
-        if (const std::string warning = core::step_traits(what.type, types_.middlewares).warning; !warning.empty())
+        if (const std::string warning = core::step_traits(what.type, types_.middlewares).warning; !warning.empty() && !what.is_refused)
             to_.warning(what.at, what.path, warning);
         into.one_for_all_workers |= which == core::publisher_side && factory->serves_all_workers();
         made.config = config(what, "", factory->schema(), factory->sides(), which);
@@ -404,7 +404,9 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         out_.is_complete = false;
         return out;
     }
+    if (wanted_) return out;
     if (!what.rule_fault.empty() && what.edition >= 2) break_route('"' + what.type + "\": a rule of its schema failed: " + what.rule_fault);
+    for (const finding& warning : what.rule_warnings) to_.warning(warning.at, warning.path, warning.text);
     warn_of_content(what, out, to_);
     if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters)
         warn_of_filter(*what.config, where, *input_, to_);
@@ -421,12 +423,14 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
 
 void endpoint_planner::note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain) {
     const auto schema = schema_of(schema_text);
-    if (schema && !chain.empty()) chain.front().loss_cause = loss_cause(what.config ? *what.config : node{}, **schema, which);
+    if (!schema || chain.empty()) return;
+    const std::string cause = loss_cause(what.config ? *what.config : node{}, **schema, which);
+    chain.front().loss_cause = what.edition == 1 || cause.empty() ? cause : with_common_names(cause, **schema, which);
 }
 
 void endpoint_planner::note_options(const typed_config& what, std::string_view schema_text, core::side which, const std::string& path) {
     const auto schema = schema_of(schema_text);
-    if (!schema) return;
+    if (!schema || wanted_) return;
     const node options = what.config ? *what.config : node{};
     for (const std::string& note : limit_notes(options, **schema, which)) out_.limits.push_back(path + '.' + what.type + ": " + note);
     if (auto address = listening_address(options, **schema, which)) out_.listeners[path] = std::move(*address);

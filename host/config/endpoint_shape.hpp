@@ -24,8 +24,9 @@ struct typed_config {
     // Set by the resolver, which also replaces `config`.
     std::shared_ptr<const schema> options = {};
     std::uint32_t side = 3;
-    bool is_refused = false;      // an error was reported
-    std::string rule_fault = {};  // to report if the configuration is valid
+    bool is_refused = false;                  // an error was reported
+    std::string rule_fault = {};              // to report if the configuration is valid
+    std::vector<finding> rule_warnings = {};  // likewise
 };
 
 struct endpoint_shape {

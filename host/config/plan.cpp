@@ -1,5 +1,6 @@
 #include "host/config/plan.hpp"
 
+#include "core/route/parsed_schema.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/config/declared_ids.hpp"
 #include "host/config/endpoint_planner.hpp"
@@ -120,7 +121,7 @@ void apply_held_defaults(core::endpoint_definition& input, const known_types& ty
     const auto factory = types.endpoints.find(input.type);
     if (!factory) return;
     boost::system::error_code invalid;
-    const boost::json::value description = boost::json::parse(factory->schema(), invalid);
+    const boost::json::value& description = core::parsed_schema(factory->schema());
     const boost::json::value* const properties = description.find_pointer("/properties", invalid);
     boost::json::value options = boost::json::parse(input.config, invalid);
     if (properties == nullptr || !properties->is_object() || !options.is_object()) return;

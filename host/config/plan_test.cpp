@@ -346,7 +346,8 @@ TEST_CASE("C092: each unknown or misplaced key is told with its place, its path 
 }
 
 TEST_CASE("wrong types in every place are one clear error each") {
-    CHECK(complaints("r: {input: [1]}") == lines{"f.yaml:1:12: r.input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
+    CHECK(complaints("r: {input: [1]}").at(0).find("not a list; put several outputs under \"fanout\"") != std::string::npos);
+    CHECK(complaints("r: {input: 1}") == lines{"f.yaml:1:12: r.input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
     CHECK(complaints("r: {input: {file: 5}}") == lines{"f.yaml:1:19: r.input.file: \"5\" is not valid here; expected map"});
     CHECK(complaints("r: {input: {file: [5]}}") == lines{"f.yaml:1:19: r.input.file: a list is not valid here; expected map"});
     CHECK(complaints("r: {input: {file: {path: {}}}}") ==

@@ -19,8 +19,9 @@ TEST_CASE("sizes have decimal and binary units") {
     CHECK(read_size("10k") == 10'000u);
     CHECK(read_size("1 G") == 1'000'000'000u);
     CHECK(read_size("2 KiB") == 2048u);
+    CHECK(read_size("10MB") == 10'000'000u);
     CHECK(read_size("17") == 17u);
-    for (const char* text : {"", "MiB", "-1", "1.5 MiB", "1 mib", "1 MB", "99999999999999999999", "99999999999 GiB"})
+    for (const char* text : {"", "MiB", "-1", "1.5 MiB", "1 mib", "1 Mb", "99999999999999999999", "99999999999 GiB"})
         CHECK_FALSE(read_size(text));
 }
 

@@ -54,16 +54,16 @@ TEST_CASE("a scalar is what the schema wants") {
 }
 
 TEST_CASE("all that is wrong is told at once, each with its place") {
-    const checked out = check(typed, "s: [1]\ni: many\nn: 0x1\nb: yes\nz: 5 MB\nl: {}\nm:\n  k: [2]\nq: 1\n");
+    const checked out = check(typed, "s: [1]\ni: many\nn: 0x1\nb: yes\nz: 5 Mb\nl: {}\nm:\n  k: [2]\nq: 1\n");
     CHECK(out.lines ==
           lines{"a.yaml:1:4: r.input.x.s: a list is not valid here; expected string",
                 "a.yaml:2:4: r.input.x.i: \"many\" is not valid here; expected integer",
                 "a.yaml:3:4: r.input.x.n: \"0x1\" is not valid here; expected number",
                 "a.yaml:4:4: r.input.x.b: \"yes\" is not valid here; expected boolean (true or false)",
-                "a.yaml:5:4: r.input.x.z: \"5 MB\" is not a size; expected a number of bytes, optionally with k, M, G, KiB, MiB or GiB",
+                "a.yaml:5:4: r.input.x.z: \"5 Mb\" is not a size; expected a number of bytes, optionally with k, M, G, KiB, MiB or GiB",
                 "a.yaml:6:1: r.input.x.l: a map is not valid here; expected list",
                 "a.yaml:8:6: r.input.x.m.k: a list is not valid here; expected string",
-                "a.yaml:9:1: r.input.x.q: unknown key; expected s, i, n, b, z, l, u, m or any"});
+                "a.yaml:9:1: r.input.x.q: unknown key; expected an option such as s, i, n, b or z"});
 }
 
 TEST_CASE("bounds hold") {

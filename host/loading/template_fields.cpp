@@ -2,6 +2,7 @@
 #include "core/expressions/code.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/expressions/json_text.hpp"
+#include "core/route/parsed_schema.hpp"
 #include "core/templates/expression_token.hpp"
 #include "core/templates/renderer.hpp"
 #include "host/loading/host_object.hpp"
@@ -150,9 +151,8 @@ std::string_view take_template_warning() {
 core::result<prepared_config> prepare_templates(std::string_view schema, std::string_view config) {
     if (schema.find("x-mqb-template") == schema.npos && schema.find("x-mqb-expressions") == schema.npos)
         return prepared_config{std::string{config}, {}};
-    boost::system::error_code failed;
-    const json::value s = json::parse(json::string_view{schema.data(), schema.size()}, failed);
-    if (failed) return core::failure{core::status::bad_config, "its schema is not valid JSON"};
+    const json::value& s = core::parsed_schema(schema);
+    if (s.is_null()) return core::failure{core::status::bad_config, "its schema is not valid JSON"};
     json_document document;
     if (!document.read(config).empty()) return core::failure{core::status::bad_config, "its configuration is not valid JSON"};
     search fields{document};

@@ -93,7 +93,9 @@ std::size_t hash_of_credentials(const config& settings, rd_kafka_type_t type) {
 bool is_warning(int level, std::string_view facility, std::string_view text) {
     const bool is_about_own_setting =
         facility == "CONFWARN" && text.find("enable.gapless.guarantee is experimental") != std::string_view::npos;
-    return level == 4 && !is_about_own_setting;
+    // A new cluster answers its first producer in this way, and the library retries.
+    const bool is_starting = facility == "GETPID" && text.find("Coordinator load in progress") != std::string_view::npos;
+    return level == 4 && !is_about_own_setting && !is_starting;
 }
 
 void forward_log(sdk::host_ref host, int level, std::string_view facility, std::string_view text) {

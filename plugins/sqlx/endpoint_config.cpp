@@ -17,7 +17,8 @@ void check_name_size(std::string_view name) {
 void check_input(const endpoint_config& with) {
     const bool is_queue = with.select_query || with.delete_after_read || with.auto_create_table;
     require_option(!with.read_once || !(is_queue || with.cursor_column || with.publication),
-                   "read_once: cannot be combined with cursor_column, publication, select_query, delete_after_read or auto_create_table");
+                   "read_once: cannot be combined with cursor_column, publication, select_query, delete_after_read or auto_create_table; "
+                   "to read the result of a query, name a view as the table");
     require_option(!with.publication || !with.cursor_column, "publication: cannot be combined with cursor_column");
     require_option(!with.select_query || !(with.publication || with.cursor_column),
                    "select_query: applies only to a queue table; to filter a cursor, read from a view");

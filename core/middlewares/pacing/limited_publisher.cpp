@@ -66,7 +66,8 @@ bool limited_publisher::release(open_send& whole) {
         const std::uint64_t due = has_room ? next_part_due(whole, now) : now;
         if (stop_deadline_ && due >= *stop_deadline_) {
             stop_deadline_ = 0;  // no later send may overtake this one
-            if (events_) events_->on_count("returned_by_limiter", remaining);
+            unreported_returns_ += remaining;
+            report_returns();
             whole.abandon(status::cancelled);
         } else if (!has_room) {
             if (stop_deadline_) wake_at(*stop_deadline_);
@@ -145,6 +146,14 @@ void limited_publisher::finish_part(send_part& part, status result) {
     --whole.parts;
     --parts_in_flight_;
     parts_.give_back(part);
+    if (has_failed && stop_deadline_) has_failed_in_stop_ = true;
+    report_returns();
+}
+
+// The host takes this count for an orderly stop, so it is left out if the output hangs or fails.
+void limited_publisher::report_returns() {
+    if (unreported_returns_ == 0 || parts_in_flight_ != 0 || has_failed_in_stop_ || !events_) return;
+    events_->on_count("returned_by_limiter", std::exchange(unreported_returns_, 0));
 }
 
 void limited_publisher::block_behind(open_send& failed) {

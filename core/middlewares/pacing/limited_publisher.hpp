@@ -70,6 +70,7 @@ private:
     void start_part(open_send& whole, std::uint32_t count);
     void finish_part(send_part& part, status result);
     void block_behind(open_send& failed);
+    void report_returns();
     void wake_at(std::uint64_t time);
     void end_paces() override;
 
@@ -84,6 +85,8 @@ private:
     rate_limit::grant grant_;  // reserved and not yet used
     bool is_unlimited_ = false;
     std::optional<std::uint64_t> stop_deadline_;
+    std::uint32_t unreported_returns_ = 0;
+    bool has_failed_in_stop_ = false;
     wait_timer timer_;
     call* closing_ = nullptr;
 };

@@ -41,7 +41,9 @@ Values:
   duration, size  A number with a unit: 500ms, 5s, 10m, 2h, 7d; 64kB, 10MB, 1GiB.
   variable        ${NAME}, ${NAME:-default} and ${file:/path} are replaced when the file is loaded.
   template        ${payload:a.b} and ${metadata:key} are replaced for each message.
-  expression      a.b[0] is a payload field, $root the payload, and meta["key"] metadata. `mqbridge eval` tries one.
+  expression      a.b[0] is a payload field, $root the JSON payload, $text any payload as text, and meta["key"] metadata.
+                  Functions include contains($text, "a"), lower(name), merge($root, {a: 1}) and omit($root, ["a"]).
+                  `mqbridge eval` tries an expression.
   store           A URL such as redis://localhost. `mqbridge plugins` lists the schemes.
 
 The route's name identifies its saved position. An input or an output can have `steps` of its own beside its type.
@@ -53,6 +55,17 @@ std::string edition_note(const config::surface_rule& rule, bool applies) {
     if (rule.what == config::surface_rule::action::ask)
         return applies ? " Edition 2 requires it." : " Edition 2 requires it in some cases.";
     return fmt::format(" The default of edition 2{}: {}.", applies ? "" : ", where it applies", rule.text);
+}
+
+void remove_stated_default(std::string& description) {
+    constexpr std::string_view remark = " (the default)";
+    if (const std::size_t at = description.find(remark); at != std::string::npos) description.erase(at, remark.size());
+    for (const std::string_view start : {"; the default is ", ". The default is ", ". By default", ". Without it, ", ". If unset, "}) {
+        const std::size_t at = description.find(start);
+        if (at == std::string::npos) continue;
+        const std::size_t full_stop = std::min(description.find(". ", at + 1), description.size() - 1);
+        description.erase(at, full_stop - at);
+    }
 }
 
 // Finds the default of an option by resolving the example without it, so that it is the one that the loader gives.
@@ -82,7 +95,9 @@ public:
         }
         // The plugin's own description states the default of edition 1.
         const bool is_rewritten = row.option.common && !row.option.common->description.empty();
-        if (!is_rewritten) row.option.value.description += edition_note(*rules.front(), row.is_required || (value && rules.size() == 1));
+        if (is_rewritten) return;
+        if (rules.front()->edition == 2 && (row.is_required || value)) remove_stated_default(row.option.value.description);
+        row.option.value.description += edition_note(*rules.front(), row.is_required || (value && rules.size() == 1));
     }
 
 private:

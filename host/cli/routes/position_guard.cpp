@@ -123,7 +123,8 @@ private:
         const recorded_position& before = old.position;
         const bool is_chosen = !now.is_default && now.name != before.name;
         if (is_chosen) return false;
-        if (reader.route != old.route) return now.file == before.file && !continuing_routes_.contains(old.route);
+        const bool is_file_renamed = now.edition >= 2 && !before.file.empty() && !is_existing_file(before.file);
+        if (reader.route != old.route) return (now.file == before.file || is_file_renamed) && !continuing_routes_.contains(old.route);
         if (now.file != before.file && is_existing_file(before.file)) return false;
         if (now.edition != before.edition) return true;
         // Within an edition, only an option moves a position. A default of edition 1 follows what the input selects.

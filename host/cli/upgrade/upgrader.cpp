@@ -83,7 +83,7 @@ loaded_routes upgrader::load(const config::environment& variables, config::upgra
 std::vector<source_file> upgrader::run() {
     if (std::ranges::none_of(files_, needs_upgrade)) return {};
     // An override hides the value in the file, and the pins that the file needs without it.
-    if (!overrides_.empty()) (void)load(switched_off(overrides_), &notes_);
+    const loaded_routes without_overrides = overrides_.empty() ? loaded_routes{} : load(switched_off(overrides_), &notes_);
     for (const config::planned_route& route : original_.routes) route_paths_[route.definition.name] = "routes." + route.definition.name;
     for (source_file& file : files_) {
         if (!needs_upgrade(file)) continue;
@@ -92,7 +92,8 @@ std::vector<source_file> upgrader::run() {
         file.new_text = draft.print();
     }
     for (source_file& file : files_) edit_tests(file);
-    verify(new_overrides());
+    verify(original_, new_overrides());
+    if (!overrides_.empty() && !without_overrides.found.has_errors()) verify(without_overrides, switched_off(overrides_));
     for (const config::finding& warning : original_.found.sorted())
         if (warning.text == "no route refers to it")
             remarks_.push_back(warning.line() + "; if another file does, upgrade both together, because its defaults depend on the route");
@@ -152,7 +153,7 @@ config::environment upgrader::new_overrides() {
     return variables;
 }
 
-void upgrader::verify(const config::environment& variables) {
+void upgrader::verify(const loaded_routes& before, const config::environment& variables) {
     const loaded_routes upgraded = load(variables, nullptr);
     for (const config::finding& problem : upgraded.found.sorted())
         if (problem.how == config::severity::error)
@@ -161,11 +162,11 @@ void upgrader::verify(const config::environment& variables) {
     for (const config::planned_route& route : upgraded.routes)
         if (route.is_enabled && !route.broken.empty())
             throw refusal(fmt::format("the route {} would fail in edition 2: {}", route.definition.name, route.broken));
-    if (const auto moved = first_difference(resolved_options(original_, identities::all), resolved_options(upgraded, identities::all)))
+    if (const auto moved = first_difference(resolved_options(before, identities::all), resolved_options(upgraded, identities::all)))
         remarks_.push_back("warning: " + *moved +
                            " changes, because steps are renumbered. Stores keep their content, but a third-party "
                            "plugin in such a step starts with an empty directory");
-    const auto difference = first_difference(resolved_options(original_), resolved_options(upgraded));
+    const auto difference = first_difference(resolved_options(before), resolved_options(upgraded));
     if (!difference) return;
     std::string text = *difference + " of `explain --resolved` would change in edition 2";
     if (difference->ends_with(".identity"))

@@ -20,7 +20,7 @@ private:
     void edit(route_draft& draft, std::uint32_t source);
     void edit_tests(source_file& file) const;
     [[nodiscard]] config::environment new_overrides();
-    void verify(const config::environment& variables);
+    void verify(const loaded_routes& before, const config::environment& variables);
 
     plugin_options plugins_;
     config::findings found_;  // every load starts from it, so a file has the same source number in all

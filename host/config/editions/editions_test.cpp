@@ -140,10 +140,10 @@ TEST_CASE("an unknown edition and each form that edition 2 replaces give one err
         {"2, input: {broker: {}}, output: {sink: {}}", "input.broker.group_id: is named after the route"},
     };
     for (const auto& row : rows) {
-        const fakes::lines lines = plan_files({{"f.yaml", "{edition: " + row.first + '}'}}).lines;
-        CAPTURE(lines);
-        REQUIRE(lines.size() == 1);
-        CHECK(lines.front().starts_with(row.second));
+        const fakes::lines texts = plan_files({{"f.yaml", "{edition: " + row.first + '}'}}).lines;
+        CAPTURE(texts);
+        REQUIRE(texts.size() == 1);
+        CHECK(texts.front().starts_with(row.second));
     }
 }
 
@@ -152,9 +152,9 @@ TEST_CASE("an upgrade pins the defaults that apply, and those that a variable de
         upgrade_notes notes;
         notes.is_variable = [has_variables](position) { return has_variables; };
         (void)plan_route(1, "broker: {url: a}", "output: {sink: {}}", &notes);
-        fakes::lines lines;
-        for (const pinned_default& pin : notes.components.at(0).pins) lines.push_back(pin.option + ": " + pin.json);
-        return lines;
+        fakes::lines texts;
+        for (const pinned_default& pin : notes.components.at(0).pins) texts.push_back(pin.option + ": " + pin.json);
+        return texts;
     };
     CHECK(pins(false) == fakes::lines{"group_id: null", "create: true"});
     CHECK(pins(true) == fakes::lines{"group_id: null", "create: true", "split: null"});

@@ -6,6 +6,7 @@
 #include "host/config/schema_validator.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace mqb::config {
 
@@ -15,14 +16,22 @@ namespace {
 constexpr std::size_t max_surveyed_endpoints = 10'000;
 constexpr std::size_t max_surveyed_depth = 64;
 
-constexpr std::string_view source_key_prefix = "mqb.src.";
+// Whether the text names a key that needs `source_metadata`. Steps and captures set the others by themselves.
+bool has_source_key(std::string_view text) {
+    constexpr std::string_view prefix = "mqb.src.";
+    constexpr std::array independent{"association", "cdc", "connect", "http", "reply", "schema", "split", "stamp"};
+    for (std::size_t at = text.find(prefix); at != std::string_view::npos; at = text.find(prefix, at + 1)) {
+        const std::string_view name = text.substr(at + prefix.size());
+        if (std::ranges::none_of(independent, [name](std::string_view start) { return name.starts_with(start); })) return true;
+    }
+    return false;
+}
 
 bool mentions_source(const node_ptr& value) {
     if (!value) return false;
-    const auto has_prefix = [](const std::string& text) { return text.find(source_key_prefix) != std::string::npos; };
-    return has_prefix(value->text) || std::ranges::any_of(value->items, mentions_source) ||
+    return has_source_key(value->text) || std::ranges::any_of(value->items, mentions_source) ||
            std::ranges::any_of(value->entries,
-                               [&](const entry& member) { return has_prefix(member.key) || mentions_source(member.value); });
+                               [&](const entry& member) { return has_source_key(member.key) || mentions_source(member.value); });
 }
 
 template <class Texts>
@@ -55,7 +64,7 @@ void resolver::start_route(const route_shape* route) {
     nested_inputs_ = 0;
     positions_.clear();
     if (!route || wanted_) return;
-    facts_.reads_source = route->options.limits.order_by.find(source_key_prefix) != std::string::npos;
+    facts_.reads_source = has_source_key(route->options.limits.order_by);
     survey(route->input, core::consumer_side, facts_.input, {});
     survey(route->output, core::publisher_side, facts_.output, {});
     survey_steps(route->options.steps);
@@ -154,6 +163,7 @@ void resolver::resolve(typed_config& component, std::string_view schema_text, co
     rule_runner rules{component, **options, context_of(component, which, place)};
     rules.apply(found_, positions_);
     component.config = rules.options();
+    component.rule_warnings = rules.warnings();
     component.rule_fault = rules.fault();
     component.is_refused = found_.error_count() != errors;
 }

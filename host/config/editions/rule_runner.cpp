@@ -73,19 +73,25 @@ std::vector<pinned_default> rule_runner::pins(const upgrade_notes& notes) {
         return given && has_variable(*given->value, notes);
     };
     std::vector<pinned_default> result;
-    for (const surface_rule& rule : surface_.rules) {
-        if (!fills_option(rule) || !is_in_scope(rule, 2) || !is_open(rule)) continue;
-        const bool applies = holds(rule) && (rule.what == rule_action::ask || !default_of(rule).is_null());
-        if (rule.edition == 0) {
-            if (applies) set(rule.option, node_of_json(default_of(rule), component_.at));
-            continue;
-        }
-        if (!applies && std::ranges::none_of(rule.sources, is_variable)) continue;
-        const node_ptr former = node_of_json(former_default(applies ? find_dotted(against_, rule.option) : nullptr), component_.at);
-        pinned_default& pin = result.emplace_back(pin_of(rule.option, *former));
-        pin.effect = rule.what == rule_action::ask ? "edition 2 asks for a value" : rule.text;
+    const auto pin = [&](const surface_rule& rule, const boost::json::value& value) {
+        const node_ptr former = node_of_json(value, component_.at);
+        result.push_back(pin_of(rule.option, *former));
+        result.back().effect = rule.what == rule_action::ask ? "edition 2 asks for a value" : rule.text;
         set(rule.option, former);
+    };
+    for (const surface_rule& rule : surface_.rules) {
+        if (!fills_option(rule) || !is_in_scope(rule, 2) || !is_open(rule) || !holds(rule)) continue;
+        if (rule.what == rule_action::set_default && default_of(rule).is_null()) continue;
+        if (rule.edition == 0)
+            set(rule.option, node_of_json(default_of(rule), component_.at));
+        else
+            pin(rule, former_default(find_dotted(against_, rule.option)));
     }
+    // These rules may apply in another environment.
+    for (const surface_rule& rule : surface_.rules)
+        if (fills_option(rule) && rule.edition == 2 && is_in_scope(rule, 2) && is_open(rule) &&
+            std::ranges::any_of(rule.sources, is_variable))
+            pin(rule, nullptr);
     return result;
 }
 
@@ -160,13 +166,13 @@ void rule_runner::apply_default(const surface_rule& rule, findings& found) {
     set(rule.option, node_of_json(value, component_.at));
 }
 
-void rule_runner::report(const surface_rule& rule, severity level, std::string text, findings& found) const {
+void rule_runner::report(const surface_rule& rule, severity level, std::string text, findings& found) {
     const entry* const given = find_entry(options_, rule.option);
     const position at = given ? given->at : component_.at;
     std::string name = component_.edition == 1 ? rule.option : shown_name(rule.option);
     if (given && !given->written_key.empty()) name = given->written_key;
     const std::string path = name.empty() ? component_.path : joined(component_.path, name);
-    if (level == severity::warning) return found.warning(at, path, std::move(text));
+    if (level == severity::warning) return warnings_.push_back({level, {}, at, path, std::move(text)});
     found.error(at, path, std::move(text));
 }
 
@@ -174,10 +180,12 @@ void rule_runner::add_position(const surface_rule& rule, std::vector<reader_posi
     const boost::json::value value = default_of(rule);
     if (!value.is_object()) return;
     const entry* const given = component_.config ? find_entry(*component_.config, rule.option) : nullptr;
+    const common_name* const group = surface_.find("group", context_.side);
+    const bool is_group = group && group->option == rule.option && component_.edition >= 2;
     positions.push_back({.source = member_text(value.get_object(), "source"),
                          .name = member_text(value.get_object(), "name"),
                          .selection = member_text(value.get_object(), "selection"),
-                         .option = shown_name(rule.option),
+                         .option = is_group ? group->name : shown_name(rule.option),
                          .is_default = !given || given->value->what == shape::null,
                          .edition = component_.edition,
                          .type = component_.type,

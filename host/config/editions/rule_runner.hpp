@@ -28,6 +28,7 @@ public:
 
     // Without the names that only rules read.
     [[nodiscard]] node_ptr options() const;
+    [[nodiscard]] const std::vector<finding>& warnings() const noexcept { return warnings_; }
     // Of the first rule that could not be evaluated. An option of the wrong type is the usual cause.
     [[nodiscard]] const std::string& fault() const noexcept { return fault_; }
 
@@ -41,7 +42,7 @@ private:
     [[nodiscard]] pinned_default pin_of(const std::string& name, const node& former) const;
     void set(const std::string& option, node_ptr value);
     void apply_default(const surface_rule& rule, findings& found);
-    void report(const surface_rule& rule, severity level, std::string text, findings& found) const;
+    void report(const surface_rule& rule, severity level, std::string text, findings& found);
     void add_position(const surface_rule& rule, std::vector<reader_position>& positions);
 
     const typed_config& component_;
@@ -51,6 +52,7 @@ private:
     node options_;
     bool has_defaults_ = false;
     std::string json_;  // of the options and the context; empty after a change
+    std::vector<finding> warnings_;
     std::string fault_;
 };
 

@@ -64,6 +64,9 @@ shown_option option_of_name(const common_name& name, const schema& map) {
     if (name.name == own->name)
         std::erase_if(value.choices, [&](const std::string& choice) { return is_replaced_choice(choice, *own, map, name.sides); });
     if (value.description.empty()) value.description = own->what.description;
+    for (const std::string_view unit : {", in milliseconds", ", in seconds"})
+        if (const std::size_t at = value.description.find(unit); name.unit_ms != 0 && at != std::string::npos)
+            value.description.erase(at, unit.size());
     if (is_negation(name) && value.description == own->what.description) value.description.insert(0, "If false: ");
     if (own->what.standard) value.standard = option.spelling_of(*node_of_json(boost::json::parse(*own->what.standard), {}));
     return option;

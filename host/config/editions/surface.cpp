@@ -24,7 +24,8 @@ std::string plain_text(const boost::json::value& value) {
 // Unknown keys are ignored, so that a plugin for a later host still loads.
 class keyword_reader {
 public:
-    explicit keyword_reader(const boost::json::value& keywords) : keywords_(keywords.as_object()) {}
+    explicit keyword_reader(const boost::json::value& keywords, const boost::json::value* terms = nullptr)
+        : keywords_(keywords.as_object()), terms_(terms) {}
 
     [[nodiscard]] const boost::json::value* find(std::string_view key) const { return keywords_.if_contains(key); }
     [[nodiscard]] std::string text(std::string_view key) const { return find(key) ? plain_text(*find(key)) : std::string{}; }
@@ -50,13 +51,28 @@ public:
 
     [[nodiscard]] optional_expression expression(std::string_view key, purpose use = purpose::transform) const {
         if (!find(key)) return std::nullopt;
-        const auto compiled = core::expressions::compile(text(key), use);
+        const auto compiled = core::expressions::compile(with_terms(text(key)), use);
         if (!compiled) refuse_surface(text(key) + ": " + compiled.error().text);
         return *compiled;
     }
 
 private:
+    // A term can use those before it.
+    [[nodiscard]] std::string with_terms(std::string source) const {
+        if (!terms_) return source;
+        const boost::json::object& terms = terms_->as_object();
+        for (std::size_t count = terms.size(); count > 0; --count) {
+            const boost::json::key_value_pair& term = terms.begin()[count - 1];
+            const std::string token = '<' + std::string{term.key()} + '>';
+            const std::string meaning = '(' + plain_text(term.value()) + ')';
+            for (std::size_t at = source.find(token); at != std::string::npos; at = source.find(token, at + meaning.size()))
+                source.replace(at, token.size(), meaning);
+        }
+        return source;
+    }
+
     const boost::json::object& keywords_;
+    const boost::json::value* terms_;
 };
 
 std::uint32_t sides_of_option(const schema& options, const std::string& name) {
@@ -153,7 +169,8 @@ surface read_declared(const keyword_reader& from, const schema& options) {
     for (const boost::json::value& item : from.list("names")) result.names.push_back(read_name(keyword_reader{item}, options));
     add_vocabulary(options, result.names);
     const auto add_rules = [&](const boost::json::array& rules) {
-        for (const boost::json::value& item : rules) result.rules.push_back(read_surface_rule(keyword_reader{item}, options, result));
+        for (const boost::json::value& item : rules)
+            result.rules.push_back(read_surface_rule(keyword_reader{item, from.find("terms")}, options, result));
     };
     static const boost::json::value shared = boost::json::parse(shared_rules);
     for (const auto& group : shared.as_object())

@@ -132,11 +132,14 @@ std::string with_common_names(std::string text, const schema& options, std::uint
     if (options.appearance)
         for (const common_name& name : options.appearance->names) {
             const bool is_ordinary_word = name.option.find('_') == std::string::npos;
-            if (!name.replaces || (name.sides & side) == 0 || is_ordinary_word) continue;
-            if (name.values.empty()) replace_word(text, name.option, name.name);
+            if (!name.replaces || (name.sides & side) == 0) continue;
+            if (name.values.empty() && !is_ordinary_word) replace_word(text, name.option, name.name);
             for (const auto& [common, own] : name.values) {
                 replace_word(text, name.option + ": " + own, name.name + ": " + common);
-                if (own == "true") replace_word(text, name.option, name.name + ": " + common);
+                replace_word(text, name.option + " is " + own, name.name + " is " + common);
+            }
+            for (const auto& [common, own] : name.values) {
+                if (own == "true" && !is_ordinary_word) replace_word(text, name.option, name.name + ": " + common);
             }
         }
     for (const property& option : options.properties) text = with_common_names(std::move(text), option.what, side);

@@ -142,9 +142,9 @@ inline std::string zone_file(std::string_view name) {
     const char* const directory = std::getenv("TZDIR");
     std::string path = directory != nullptr && *directory != '\0' ? directory : "/usr/share/zoneinfo";
     path.append("/").append(name);
-    std::string content(std::size_t{1} << 16, '\0');
     std::FILE* const file = std::fopen(path.c_str(), "rbe");
     if (file == nullptr) return {};
+    std::string content(std::size_t{1} << 16, '\0');
     content.resize(std::fread(content.data(), 1, content.size(), file));
     (void)std::fclose(file);
     return content;
