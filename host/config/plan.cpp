@@ -138,8 +138,13 @@ void fix_window_if_held(core::route_definition& route, const known_types& types)
     if (promised && promised->input.holds_messages != 0) apply_held_defaults(route.input, types);
 }
 
-planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to,
-                   std::vector<const endpoint_shape*>& omitted_outputs) {
+// For the checks that need all routes.
+struct route_notes {
+    std::vector<const endpoint_shape*> omitted_outputs;
+    std::set<std::string> awaiting_reader;  // the names of the routes whose output has the fact `awaits_reader`
+};
+
+planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to, route_notes& notes) {
     planned_route out;
     out.definition = from.definition;
     out.is_enabled = from.options.enabled;
@@ -154,7 +159,8 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     if (ends.lacks_output && from.edition >= 2)
         to.error(from.output.what.at, from.output.path,
                  R"(is missing or empty; name an endpoint, or write "null: {}" to discard the messages)");
-    if (ends.lacks_output && out.is_enabled) omitted_outputs.push_back(&from.output);
+    if (ends.lacks_output && out.is_enabled) notes.omitted_outputs.push_back(&from.output);
+    if (ends.facts.output.contains("awaits_reader")) notes.awaiting_reader.insert(out.definition.name);
     out.definition.input = std::move(ends.input);
     out.definition.output = std::move(ends.output);
     out.definition.dead_letters.endpoint = std::move(ends.dead_letters);
@@ -193,6 +199,13 @@ bool has_loop_guard(const core::endpoint_definition& endpoint) {
     return std::ranges::any_of(endpoint.middlewares, is_guard);
 }
 
+void refuse_deadlocks(std::vector<endpoint_address> addresses, const std::set<std::string>& awaiting_reader, findings& to) {
+    std::erase_if(addresses, [&](const endpoint_address& one) { return !awaiting_reader.contains(one.route); });
+    for (const route_cycle& cycle : find_cycles(addresses))
+        to.error(cycle.output->at, cycle.output->path,
+                 R"(closes a cycle in which each route would wait for the next; set "ack: false" on one of its outputs)");
+}
+
 // Warns of each cycle that no route guards, and gives its routes a hop limit.
 void limit_cycles(std::vector<endpoint_address> addresses, std::vector<planned_route>& routes, const known_types& types, findings& to) {
     std::map<std::string, core::route_definition*> unguarded;
@@ -224,11 +237,11 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     std::vector<planned_route> out;
     endpoint_planner each{types, set.names, to, secrets};
     each.note_upgrade_in(upgrade);
-    std::vector<const endpoint_shape*> omitted_outputs;
+    route_notes notes;
     scope_owners scopes;
     for (const route_file& file : set.files)
         for (const route_shape& route : file.routes) {
-            const planned_route& planned = out.emplace_back(plan(route, each, types, to, omitted_outputs));
+            const planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
             if (!planned.is_enabled || !planned.has) continue;
             if (const std::string text = scopes.claim(planned.definition, types); !text.empty()) to.error(route.at, route.path, text);
         }
@@ -237,11 +250,12 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     refuse_split_resources(each.process_resources(), out, to);
     check_shared_positions(out, to);
     if (to.has_errors()) return out;
-    for (const endpoint_shape* output : omitted_outputs)
+    for (const endpoint_shape* output : notes.omitted_outputs)
         to.warning(output->what.at, output->path,
                    "is missing or empty, so all messages will be acknowledged and discarded; name an endpoint, or write \"null: {}\" to "
                    "discard them");
-    limit_cycles(each.addresses(), out, types, to);
+    refuse_deadlocks(each.addresses(), notes.awaiting_reader, to);
+    if (!to.has_errors()) limit_cycles(each.addresses(), out, types, to);
     return out;
 }
 

@@ -113,9 +113,9 @@ class Surfaces(bridge.Case):
 
     def test_memory(self):
         self.assert_rows("memory", {"topic": "t"}, ("output", {}, {"ack": True}), ("output", {"request_reply": True}, {"ack": False}))
-        loop = {"input": {"memory": {"topic": "t"}, "steps": [{"hop_limit": {}}]}, "output": {"memory": {"topic": "t"}}}
+        loop = {"input": {"memory": {"topic": "t"}}, "output": {"memory": {"topic": "t"}}}
         (self.folder / "loop.json").write_text(json.dumps({"edition": 2, "routes": {"loop": loop}}))
-        self.assertIn("ack: is missing in a route that guards a cycle", self.bridge("check", "loop.json").stderr)
+        self.assertIn("each route would wait for the next; set \"ack: false\"", self.bridge("check", "loop.json").stderr)
 
 
 if __name__ == "__main__":
