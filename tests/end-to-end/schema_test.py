@@ -28,11 +28,13 @@ class Schema(bridge.Case):
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.text = done.stdout
         self.schema = json.loads(self.text)
-        jsonschema.Draft202012Validator.check_schema(self.schema)
         self.validator = jsonschema.Draft202012Validator(self.schema)
 
     def mistakes(self, value):
         return [error.message for error in self.validator.iter_errors(value)]
+
+    def test_it_is_a_valid_json_schema(self):
+        self.assertIsNone(jsonschema.Draft202012Validator.check_schema(self.schema))
 
     def test_S15_plugins_without_their_vendor_library_are_included(self):
         for name in ("ibmmq", "ibmmq_rpc", "messageq"):
@@ -66,7 +68,7 @@ class Schema(bridge.Case):
 
     def test_custom_is_the_long_spelling_of_endpoints_and_middlewares(self):
         good = {"r": {"input": {"custom": {"name": "file", "config": {"path": "x"}}, "middlewares": [{"custom": {"name": "metrics"}}]},
-                      "output": {"file": {"path": "y"}, "middlewares": [{"custom": {"name": "retry", "config": {"max_attempts": 2}}}]}}}
+                      "output": {"file": {"path": "y"}, "middlewares": [{"custom": {"name": "retry", "config": {"multiplier": 3}}}]}}}
         self.assertEqual(self.mistakes(good), [])
         self.write("good.json", json.dumps(good))
         done = self.bridge("check", "good.json")
