@@ -5,19 +5,32 @@
 #include <boost/asio/bind_executor.hpp>
 #include <boost/asio/post.hpp>
 
-#include <system_error>
-#include <thread>
+#include <pthread.h>
+
+#include <memory>
 #include <utility>
 
 namespace mqb::loading {
 
-bool run_detached(std::function<void()> work) try {
-    std::thread([w = std::move(work)] {
+// The thread is created detached. glibc's pthread_detach reads a thread's descriptor after releasing it, and crashes if the thread has
+// ended and its stack has been unmapped in between.
+bool run_detached(std::function<void()> work) {
+    const auto run = [](void* argument) -> void* {
+        const std::unique_ptr<std::function<void()>> own{static_cast<std::function<void()>*>(argument)};
         this_thread_entry().is_disposable.store(true, std::memory_order_relaxed);
-        w();
-    }).detach();
-    return true;
-} catch (const std::system_error&) { return false; }
+        (*own)();
+        return nullptr;
+    };
+    auto handed = std::make_unique<std::function<void()>>(std::move(work));
+    pthread_attr_t attributes;
+    if (::pthread_attr_init(&attributes) != 0) return false;
+    ::pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
+    pthread_t thread{};
+    const bool is_started = ::pthread_create(&thread, &attributes, run, handed.get()) == 0;
+    ::pthread_attr_destroy(&attributes);
+    if (is_started) (void)handed.release();  // the thread owns it
+    return is_started;
+}
 
 std::string limit_text(std::chrono::milliseconds limit) {
     return limit.count() % 1000 ? std::to_string(limit.count()) + " ms" : std::to_string(limit.count() / 1000) + " s";
