@@ -9,7 +9,7 @@ std::string_view dlq_factory::schema() const noexcept {
   "type": "object",
   "x-mqb-traits": {"keeps_payload": true, "takes_failures": true},
   "x-mqb-surface": {
-    "summary": "Sends undeliverable messages to another endpoint.",
+    "summary": "Sends failed messages to another endpoint; list it above `retry`.",
     "common": ["endpoint"],
     "examples": [{"options": {"endpoint": {"file": {"path": "failed.jsonl"}}}}]
   },

@@ -117,7 +117,7 @@ class Order(StepsCase):
 class Diagnostics(StepsCase):
     def test_a_misplaced_step_gets_one_error(self):
         for document, text in (
-            (route(steps=[RETRY, {"split": {}}]), 'steps[1].split: "split" works on the input; move it above "retry"'),
+            (route(steps=[{"retry": {}}, {"split": {}}]), 'steps[1].split: "split" works on the input; move it above "retry"'),
             (route(steps=[{"compression": {}}]), "decompresses on an input and compresses on an output; move it"),
             (route(steps=[{"encryption": {}}]), "decrypts on an input and encrypts on an output; move it"),
             (route(input=SOURCE | {"steps": [RETRY, LARGE]}), 'input.steps[0].retry: "retry" cannot be used on an input'),

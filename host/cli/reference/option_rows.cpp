@@ -18,7 +18,8 @@ namespace {
 // Rows point into their schemas, so this avoids the copy in the option.
 const config::schema& lasting_schema(const config::shown_option& option) {
     if (option.common && option.common->value_schema) return *option.common->value_schema;
-    return option.own->what;
+    static const config::schema anything;
+    return option.own ? option.own->what : anything;
 }
 
 void add_option_rows(const config::schema& map, const std::string& path, const std::string& own_path, std::uint32_t side,

@@ -92,7 +92,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         self.server.client("sqs").send_message(QueueUrl=source, MessageBody="x", MessageAttributes=attributes)
         self.drain(self.server.input(self.name), self.server.output(self.name + "2"))
         (message,) = self.sqs_messages(target)
-        self.assertEqual(message["MessageAttributes"], attributes | {"timestamp": mock.ANY, "mqb.hops": mock.ANY})
+        self.assertEqual(message["MessageAttributes"], attributes | {"timestamp": mock.ANY})
 
     def test_D26_a_declared_number_matches_a_numeric_filter_policy(self):
         subscription = {"RawMessageDelivery": "true", "FilterPolicy": '{"price": [{"numeric": [">", 10]}]}'}
