@@ -109,7 +109,7 @@ void capture::log_start() const {
     const std::string_view reason = store_ ? "because no position is saved yet" : "because it saves no position";
     if (!settled_.is_empty())
         host_.info("continues from the saved position \"", config_.cursor_id.value_or(""), "\", with ",
-                   settled_["index"].exists() ? "the existing documents that it has not read" : "the changes since then");
+                   settled_["index"].exists() ? "the remaining existing documents" : "the changes since then");
     else if (config_.reading() == mode::capture_new)
         host_.info("starts with the changes from now on, ", reason, "; set start: earliest to read the existing documents too");
     else

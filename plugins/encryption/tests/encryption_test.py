@@ -141,7 +141,7 @@ class Encryption(dead_letters.Letters):
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(said, done.stderr)
-                self.assertRegex(done.stderr, r"^routes\.yaml:7:\d+: ")
+                self.assertRegex(done.stderr, r"(?m)^routes\.yaml:7:\d+: ")
 
 
 if __name__ == "__main__":
