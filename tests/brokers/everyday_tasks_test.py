@@ -15,6 +15,7 @@ import bridge
 import confluent_kafka
 import confluent_kafka.admin
 import databases
+import mirroring
 import paho.mqtt.publish
 import pika
 import servers
@@ -79,7 +80,7 @@ class EverydayTasks(web.Case):
         with contextlib.closing(confluent_kafka.Consumer(options)) as consumer:
             numbers = consumer.list_topics(self.name, bridge.PATIENCE).topics[self.name].partitions
             partitions = [confluent_kafka.TopicPartition(self.name, number, 0) for number in numbers]
-            count = sum(consumer.get_watermark_offsets(one, bridge.PATIENCE)[1] for one in partitions)
+            count = sum(mirroring.end_offset(consumer, one) for one in partitions)
             consumer.assign(partitions)
             return consumer.consume(count, bridge.PATIENCE)
 

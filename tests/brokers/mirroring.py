@@ -10,6 +10,19 @@ from confluent_kafka import admin
 import servers
 
 
+def end_offset(consumer, partition):
+    """A broker lists a new partition before it leads it, and the client does not retry this request."""
+    transient = (confluent_kafka.KafkaError.NOT_LEADER_FOR_PARTITION, confluent_kafka.KafkaError.LEADER_NOT_AVAILABLE)
+    deadline = time.monotonic() + 60
+    while True:
+        try:
+            return consumer.get_watermark_offsets(partition, 60)[1]
+        except confluent_kafka.KafkaException as error:
+            if error.args[0].code() not in transient or time.monotonic() > deadline:
+                raise
+        time.sleep(0.05)
+
+
 class Cluster(servers.Kafka):
     def __init__(self, letter, extra=""):
         super().__init__(extra)

@@ -10,6 +10,7 @@ import confluent_kafka as kafka
 from confluent_kafka import admin
 
 import bridge
+import mirroring
 import routes
 import servers
 from routes import LONG, file, numbers, route
@@ -75,7 +76,7 @@ class Case(routes.Case):
 
     def written(self, topic):
         """The sum of the end offsets, which includes open transactions."""
-        return sum(self.reader.get_watermark_offsets(one, bridge.PATIENCE)[1] for one in self.partitions[topic])
+        return sum(mirroring.end_offset(self.reader, one) for one in self.partitions[topic])
 
     def committed(self):
         return sum(max(one.offset, 0) for one in self.reader.committed(self.partitions[self.name], bridge.PATIENCE))

@@ -262,7 +262,7 @@ class Faults(Case):
         observer = self.enterContext(consumer(self.target, "observer"))
 
         def written():
-            return sum(observer.get_watermark_offsets(position, bridge.PATIENCE)[1] for position in self.positions(self.target))
+            return sum(mirroring.end_offset(observer, position) for position in self.positions(self.target))
 
         generator, moves = random.Random(1), []
         for kill in range(10):
