@@ -7,6 +7,8 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 
@@ -58,6 +60,12 @@ core::result<std::string> read_secret_file(const std::string& path, std::size_t 
     return text;
 }
 
+// Elsewhere a login without a password may be a token. `prefix` ends with the URL's scheme.
+static bool has_named_logins(std::string_view prefix) {
+    constexpr std::array sql_schemes{"postgres", "postgresql", "mysql", "mariadb"};
+    return std::ranges::any_of(sql_schemes, [&](std::string_view scheme) { return prefix.ends_with(scheme); });
+}
+
 // scheme://user:password@host, for each URL of a list.
 void collect_password(std::string_view text, std::vector<std::string>& into) {
     // Drivers also take one as a parameter, such as password= or tlsCertificateKeyFilePassword=.
@@ -73,6 +81,7 @@ void collect_password(std::string_view text, std::vector<std::string>& into) {
         if (at == std::string_view::npos) continue;
         const std::string_view user = authority.substr(0, at);
         const std::size_t colon = user.find(':');
+        if (colon == std::string_view::npos && has_named_logins(text.substr(0, scheme))) continue;
         const std::string_view password = colon == std::string_view::npos ? user : user.substr(colon + 1);
         if (!password.empty()) into.emplace_back(password);
     }

@@ -347,5 +347,15 @@ class Sqlite(Tables, Case):
         self.assertEqual(self.ids(self.cursor("ts")), list(range(100)))
 
 
+class Redaction(Case):
+    def test_X12_a_user_name_stays_in_errors_and_a_password_does_not(self):
+        server = self.enterContext(databases.Postgres())
+        for login, shown in ("capture", "capture"), ("capture:capture", "***"):
+            source = {"postgres": {"url": f"postgres://{login}@127.0.0.1:{server.port}/postgres", "table": "t", "read_once": True}}
+            routes = self.write("routes.json", json.dumps({"r": route(source, file("out"))}))
+            done = self.bridge("check", "--connect", routes)
+            self.assertIn(f'role "{shown}" does not exist', done.stdout + done.stderr)
+
+
 if __name__ == "__main__":
     bridge.main()
