@@ -86,7 +86,7 @@ class Streams(NamedByRoute):
         self.define(2, self.name, **self.advised_option(refusal))
         self.run_routes()
         self.assertEqual(self.lines(self.name), numbers(5))
-        self.define(2, self.name, **dict(re.findall(r'To start anew, set "(\w+): ([^"]+)"', refusal)))
+        self.define(2, self.name, **dict(re.findall(r'To start with a new position, set "(\w+): ([^"]+)"', refusal)))
         self.run_routes()
         self.assertEqual(self.lines(self.name), numbers(5) * 2)
 

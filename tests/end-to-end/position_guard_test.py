@@ -24,7 +24,7 @@ class Guard(bridge.Case):
         self.drain(self.define("old"))
         for _ in range(2):
             refusal = self.drain(self.define("new"), code=2)
-            self.assertRegex(refusal, r'routes.json:1:\d+: .*name the route "old" again. To start anew, set "group\w*: new"')
+            self.assertRegex(refusal, r'routes.json:1:\d+: .*name the route "old" again. To start with a new position, set "group\w*: new"')
         self.drain(self.define("new", group="old"), code=2)  # the position is in the directory of the old route
         self.assertFalse((self.folder / "new.txt").exists())
         self.drain(self.define("new", group="new"))

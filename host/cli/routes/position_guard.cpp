@@ -157,7 +157,8 @@ void report_abandoned(const config::reader_position& reader, const std::string& 
     const std::string text = fmt::format(R"(the position "{}" of the route "{}", and may skip or repeat messages. To continue from it, {})",
                                          old.position.name, old.route, way_back(reader, route, old));
     if (reader.edition == 1) return found.warning(reader.at, reader.path, "abandons " + text);
-    found.error(reader.at, reader.path, fmt::format("would abandon {}. To start anew, {}", text, way_forward(reader, old.position.name)));
+    found.error(reader.at, reader.path,
+                fmt::format("would abandon {}. To start with a new position, {}", text, way_forward(reader, old.position.name)));
 }
 
 // The loader passes a default of edition 2 as an option, while a plugin derives that of edition 1 by itself.
@@ -212,7 +213,7 @@ void position_guard::check_unrecorded(const config::planned_route& route, config
         if (is_renamed && has_state)
             found.error(reader.at, reader.path,
                         fmt::format("would abandon the position that this route had under an earlier release, and may skip or repeat "
-                                    "messages. To continue from it, {}. To start anew, {}",
+                                    "messages. To continue from it, {}. To start with a new position, {}",
                                     upgrade_advice, way_forward(reader, {})));
         else if (is_renamed || is_moved)
             found.warning(reader.at, reader.path,
