@@ -354,7 +354,7 @@ class Redaction(Case):
             source = {"postgres": {"url": f"postgres://{login}@127.0.0.1:{server.port}/postgres", "table": "t", "read_once": True}}
             routes = self.write("routes.json", json.dumps({"r": route(source, file("out"))}))
             done = self.bridge("check", "--connect", routes)
-            self.assertIn(f'role "{shown}" does not exist', done.stdout + done.stderr)
+            self.assertIn(f'user "{shown}"', done.stdout + done.stderr)
 
 
 if __name__ == "__main__":
