@@ -13,7 +13,7 @@ std::string_view dlq_factory::schema() const noexcept {
     "common": ["endpoint"],
     "examples": [{"options": {"endpoint": {"file": {"path": "failed.jsonl"}}}}]
   },
-  "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a retry middleware nearer to the output has used up its attempts.",
+  "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a retry middleware nearer to the output has used up its attempts. In `steps`, list `dlq` above `retry`.",
   "properties": {
     "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`."}
   },
