@@ -11,7 +11,8 @@ add_library(file_parts OBJECT
     packed/batch_packer.cpp packed/byte_pieces.cpp packed/packed_input.cpp packed/sealed_pieces.cpp small_file.cpp
     whole/destination.cpp whole/file_bytes.cpp whole/file_series.cpp whole/growing_file.cpp whole/input.cpp whole/journal.cpp
     whole/output.cpp whole/part_series.cpp whole/progress_command.cpp whole/progress_table.cpp whole/single_file.cpp
-    input/path_tree.cpp whole/timed_series.cpp checkpoint/incarnation.cpp checkpoint/incarnation_table.cpp input/record_stamps.cpp)
+    input/path_tree.cpp whole/timed_series.cpp checkpoint/incarnation.cpp checkpoint/incarnation_table.cpp input/record_stamps.cpp
+    input/gap_finder.cpp)
 target_link_libraries(file_parts PUBLIC mqb::formats Boost::json ZLIB::ZLIB)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

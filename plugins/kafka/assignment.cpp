@@ -4,19 +4,22 @@ namespace mqb::kafka {
 
 namespace {
 
-std::span<const rd_kafka_topic_partition_t> elements(const rd_kafka_topic_partition_list_t& list) {
-    return {list.elems, static_cast<std::size_t>(list.cnt)};
-}
-
 void append(partition_list& to, const partition& one, std::int64_t offset) {
     if (!to) to.reset(rd_kafka_topic_partition_list_new(4));
     rd_kafka_topic_partition_list_add(to.get(), one.topic.c_str(), one.number)->offset = offset;
 }
 
+// The list frees the copy.
+void set_metadata(rd_kafka_topic_partition_t& offset, std::string_view text) {
+    if (text.empty()) return;
+    offset.metadata = rd_kafka_mem_malloc(nullptr, text.size());
+    offset.metadata_size = text.copy(static_cast<char*>(offset.metadata), text.size());
+}
+
 }  // namespace
 
-partition* assignment::named(const rd_kafka_topic_partition_t& name) noexcept {
-    return find([&](const partition& one) { return one.number == name.partition && one.topic == name.topic; });
+partition* assignment::named(std::string_view topic, std::int32_t number) noexcept {
+    return find([&](const partition& one) { return one.number == number && one.topic == topic; });
 }
 
 void assignment::add(const client& of, const rd_kafka_topic_partition_list_t& all, rd_kafka_queue_t* records) {
@@ -57,8 +60,11 @@ partition_list assignment::take_rewound() {
 
 partition_list assignment::uncommitted() const {
     partition_list list;
-    for (const partition& one : all_)
-        if (one.position() >= 0 && one.position() != one.committed) append(list, one, one.position());
+    for (const partition& one : all_) {
+        if (one.position() < 0 || (one.position() == one.committed && !one.has_new_metadata)) continue;
+        append(list, one, one.position());
+        set_metadata(list->elems[list->cnt - 1], one.metadata);
+    }
     return list;
 }
 
@@ -70,8 +76,16 @@ partition_list assignment::with_group_offset() const {
 }
 
 void assignment::set_committed(const rd_kafka_topic_partition_list_t& all) {
-    for (const auto& name : elements(all))
-        if (partition* one = name.err ? nullptr : named(name)) one->committed = name.offset;
+    for (const auto& name : elements(all)) {
+        partition* const one = name.err ? nullptr : named(name);
+        if (one == nullptr) continue;
+        one->committed = name.offset;
+        if (one->metadata == metadata_of(name)) one->has_new_metadata = false;
+    }
+}
+
+void assignment::clear_metadata() noexcept {
+    for (partition& one : all_) one.metadata.clear();
 }
 
 void assignment::set_resumed_at(const rd_kafka_topic_partition_list_t& committed) {

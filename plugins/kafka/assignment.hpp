@@ -7,6 +7,14 @@
 
 namespace mqb::kafka {
 
+inline std::span<const rd_kafka_topic_partition_t> elements(const rd_kafka_topic_partition_list_t& list) {
+    return {list.elems, static_cast<std::size_t>(list.cnt)};
+}
+
+inline std::string_view metadata_of(const rd_kafka_topic_partition_t& offset) {
+    return {static_cast<const char*>(offset.metadata), offset.metadata_size};
+}
+
 // Offsets are those of the next record; -1: none yet.
 struct partition {
     std::string topic;
@@ -15,11 +23,13 @@ struct partition {
     broker::position_ids ids;
     std::uint64_t lane = 0;
     std::int64_t given = -1, settled = -1, committed = -1;
-    std::int64_t end = -1;         // where the client has found its end, behind markers of transactions; -1: records came since
-    std::int64_t resumed_at = -1;  // the group's offset when the partition was assigned
-    bool is_revoked = false;       // nothing more of it is given
-    bool is_rewound = false;       // it is to be read again from `settled`
-    sdk::log_position floor{};     // with stamps: the position of the last settled record
+    std::int64_t end = -1;          // where the client has found its end, behind markers of transactions; -1: records came since
+    std::int64_t resumed_at = -1;   // the group's offset when the partition was assigned
+    bool is_revoked = false;        // nothing more of it is given
+    bool is_rewound = false;        // it is to be read again from `settled`
+    sdk::log_position floor{};      // with stamps: the position of the last settled record
+    std::string metadata{};         // of each commit
+    bool has_new_metadata = false;  // which needs a commit even at the same offset
 
     // Behind the markers too, so that no tool shows a lag for them (C014).
     std::int64_t position() const noexcept { return settled == given && !is_rewound && end >= 0 ? end : settled; }
@@ -50,7 +60,8 @@ public:
         return find([&](const partition& one) { return one.number == record.partition && one.handle.get() == record.rkt; });
     }
 
-    partition* named(const rd_kafka_topic_partition_t& name) noexcept;
+    partition* named(std::string_view topic, std::int32_t number) noexcept;
+    partition* named(const rd_kafka_topic_partition_t& name) noexcept { return named(name.topic, name.partition); }
     const std::vector<partition>& all() const noexcept { return all_; }
 
     // Null: none.
@@ -59,6 +70,7 @@ public:
     partition_list uncommitted() const;
     void set_resumed_at(const rd_kafka_topic_partition_list_t& committed);
     void set_committed(const rd_kafka_topic_partition_list_t& all);
+    void clear_metadata() noexcept;
 
     bool is_empty() const noexcept { return all_.empty(); }
     bool is_at_end() const noexcept;

@@ -28,7 +28,7 @@ void adapt_fetch_size(properties& defaults, const properties& options) {
 }  // namespace
 
 consumer::consumer(const sdk::context& made, config with)
-    : broker::consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
+    : broker::log_consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
       names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()),
       gaps_(made, config_.group_id.value_or("")) {
     warn_of_login_risks(host(), config_);
@@ -92,7 +92,7 @@ void consumer::open() {
 }
 
 void consumer::free_batch(void* raw) {
-    broker::consumer<receipt>::free_batch(raw);
+    broker::log_consumer<receipt>::free_batch(raw);
     if (transaction_) post([this] { transaction_->batch_freed(); });
 }
 
@@ -127,6 +127,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
                 throw sdk::disconnected("cannot seek back to redeliver records: ", rd_kafka_err2str(rewound->elems[i].err));
     }
     if (transaction_ ? !transaction_->admits_records() : is_at_commit_limit()) return;
+    if (marks_.awaits_check()) return;
     queued_ = std::max(queued_, rd_kafka_queue_length(records_.get()));
     if (!fetched_.empty() || fetch()) require_same_topics();
     for (; !fetched_.empty() || fetch(); fetched_.pop_front()) {
@@ -276,6 +277,24 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
     }
     if (error) throw sdk::rejected("topic \"", name, "\": ", rd_kafka_err2str(error));
     replies_in_flight_.insert(last_reply_);
+}
+
+void consumer::go_back(std::span<const sdk::position_gap> gaps) {
+    for (const sdk::position_gap& gap : gaps) {
+        const std::optional<partition_log> log = partition_log::parse(gap.log);
+        const auto may_select = [&](const std::string& topic) { return topic == log->topic || topic.starts_with('^'); };
+        if (!log || std::ranges::none_of(topics_, may_select)) throw sdk::rejected("the input no longer reads ", gap.log);
+        if (count_partitions(*client_, log->topic, config_.connect_timeout_ms) <= log->number) throw sdk::rejected(gap.log, " was deleted");
+        if (stamper_ && !gap.incarnation.empty() && gap.incarnation != stamper_->incarnation_of(*client_, log->topic))
+            throw sdk::rejected("the topic \"", log->topic, "\" was recreated");
+        rewinds_.add(*client_, *log, gap);
+    }
+}
+
+std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::commit_mark> changed) {
+    if (!config_.group_id) return {};
+    if (!marks_.is_loaded()) marks_.load(*client_, topics_, config_.connect_timeout_ms);
+    return marks_.exchange(changed, partitions_);
 }
 
 std::optional<std::uint64_t> consumer::lag() { return assigned_at_ ? partitions_.lag(*client_) : std::nullopt; }

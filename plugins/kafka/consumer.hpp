@@ -5,11 +5,13 @@
 #include "commit_window.hpp"
 #include "gap_tracker.hpp"
 #include "mirror/input.hpp"
+#include "offset_marks.hpp"
 #include "record.hpp"
 #include "record_stamper.hpp"
+#include "rewind_plan.hpp"
 #include "transaction_cycle.hpp"
 
-#include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/broker/log_consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 
 #include <deque>
@@ -22,7 +24,7 @@ struct receipt {
     sdk::log_position position;  // with stamps
 };
 
-class consumer final : public broker::consumer<receipt> {
+class consumer final : public broker::log_consumer<receipt> {
 public:
     consumer(const sdk::context& made, config with);
     ~consumer() override { stop(); }
@@ -42,6 +44,9 @@ private:
     void reply(const receipt& of, sdk::message_view question, sdk::message_view answer) override;
     void give_back(const receipt& of) override;
     std::optional<std::uint64_t> lag() override;
+    bool can_go_back() const noexcept override { return !transaction_ && !mirror_; }
+    void go_back(std::span<const sdk::position_gap> gaps) override;
+    std::vector<sdk::commit_mark> exchange_marks(std::span<const sdk::commit_mark> changed) override;
 
     bool must_commit_start(partition& of, std::int64_t first_offset);
     bool fetch();
@@ -85,6 +90,8 @@ private:
     std::optional<transaction_cycle> transaction_;  // with exactly_once it commits the offsets
     std::optional<record_stamper> stamper_;
     gap_tracker gaps_;
+    offset_marks marks_{host()};
+    rewind_plan rewinds_{host(), config_};
     std::optional<mirror::input> mirror_;
     broker::clock::time_point offsets_trusted_until_, commit_started_;
     bool has_lost_offsets_ = false;  // this connection's positions belong to a deleted topic, and must not be committed

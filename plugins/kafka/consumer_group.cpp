@@ -117,6 +117,7 @@ void consumer::rebalance(event change) {
             if (stamper_) stamper_->assign(*client_, list);
             if (list.cnt != 0 && (config_.group_id || config_.start)) position(list);
             if (list.cnt != 0 && !config_.group_id) log_start(0, list.cnt);
+            rewinds_.apply(*client_, list, partitions_);
         } catch (const sdk::failure&) {
             apply(change.get());  // nothing of it is read, but leaving the group would wait for it
             throw;
@@ -145,10 +146,11 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
     try {
         if (config_.group_id) committed = committed_offsets(*client_, assigned, config_.connect_timeout_ms);
     } catch (const sdk::failure&) {
-        if (config_.start || mirror_) throw;
+        if (config_.start || mirror_ || marks_.is_loaded()) throw;
         return;  // librdkafka fetches them itself; only a gap would go unreported
     }
     if (committed) partitions_.set_resumed_at(*committed);
+    if (committed) marks_.adopt(*committed, partitions_);
     std::optional<mirror::start_offsets> takeover;
     int resumed = 0;
     for (rd_kafka_topic_partition_t& entry : std::span(assigned.elems, static_cast<std::size_t>(assigned.cnt))) {
@@ -229,6 +231,7 @@ void consumer::require_same_topics() {
 
 void consumer::note_commit(broker::clock::time_point started) {
     offsets_trusted_until_ = started + offset_trust_period;
+    rewinds_.note_commit(partitions_);
     for (const partition& source : partitions_.all())
         if (source.has_group_offset()) gaps_.note_group_offset(source);
 }
@@ -298,11 +301,13 @@ void consumer::await_commits(int timeout_ms) {
 void consumer::finish_commit(rd_kafka_event_t* answer) {
     const auto error = rd_kafka_event_error(answer);
     const auto started = commit_window_.finish(reinterpret_cast<std::uintptr_t>(rd_kafka_event_opaque(answer)), !error);
+    const auto* const offsets = rd_kafka_event_topic_partition_list(answer);
+    if (offsets) marks_.note_commit(*offsets, partitions_);
     if (error)
         return host().log(error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS ? MQB_LOG_DEBUG : MQB_LOG_WARNING,
                           "an offset commit failed: ", rd_kafka_err2str(error));
     if (!started) return;
-    if (const auto* offsets = rd_kafka_event_topic_partition_list(answer)) partitions_.set_committed(*offsets);
+    if (offsets) partitions_.set_committed(*offsets);
     note_commit(*started);
 }
 

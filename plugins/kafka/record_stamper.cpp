@@ -1,6 +1,9 @@
 #include "record_stamper.hpp"
 
+#include "partition_log.hpp"
 #include "topic_id.hpp"
+
+#include <mqb/sdk/log_source.hpp>
 
 namespace mqb::kafka {
 
@@ -31,12 +34,17 @@ std::uint64_t record_fingerprint(const rd_kafka_message_t& record, std::uint64_t
 
 void record_stamper::assign(const client& consumer, const rd_kafka_topic_partition_list_t& partitions) {
     for (const auto& entry : std::span(partitions.elems, static_cast<std::size_t>(partitions.cnt))) {
-        const std::string name = sdk::join("kafka:", entry.topic, '/', entry.partition, '/', config_.group_id.value_or(""));
-        log& assigned = logs_.try_emplace({entry.topic, entry.partition}, log{name}).first->second;
-        const std::string& topic_id = verify_topic(consumer, entry.topic, topic_id_trust_period);
-        const bool has_id = topic_id.find_first_not_of('A') != std::string::npos;
-        assigned.incarnation = has_id ? topic_id : consumer.cluster_id();
+        const std::string source = partition_log{entry.topic, entry.partition}.name();
+        const std::string name = sdk::join(source, '/', config_.group_id.value_or(""));
+        log& assigned = logs_.try_emplace({entry.topic, entry.partition}, log{name, sdk::reader_flags(source)}).first->second;
+        assigned.incarnation = incarnation_of(consumer, entry.topic);
     }
+}
+
+std::string record_stamper::incarnation_of(const client& consumer, const std::string& topic_name) {
+    const std::string& topic_id = verify_topic(consumer, topic_name, topic_id_trust_period);
+    const bool has_id = topic_id.find_first_not_of('A') != std::string::npos;
+    return has_id ? topic_id : consumer.cluster_id();
 }
 
 const std::string& record_stamper::verify_topic(const client& consumer, const std::string& name, broker::clock::duration max_age) {
@@ -68,7 +76,9 @@ sdk::log_position record_stamper::stamp(const client& consumer, const rd_kafka_m
         begin = previous;
     const std::uint64_t time = zero_if_unknown(rd_kafka_message_timestamp(&record, nullptr));
     const std::uint64_t fingerprint = record_fingerprint(record, time);
-    writer_.write(message, sdk::position_stamp(current_->name, current_->incarnation, begin, end, source.floor, time, fingerprint));
+    sdk::stamp value = sdk::position_stamp(current_->name, current_->incarnation, begin, end, source.floor, time, fingerprint);
+    value.flags = current_->flags;
+    writer_.write(message, value);
     return end;
 }
 

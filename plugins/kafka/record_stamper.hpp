@@ -18,6 +18,7 @@ public:
 
     // Call it before the partitions are fetched.
     void assign(const client& consumer, const rd_kafka_topic_partition_list_t& partitions);
+    std::string incarnation_of(const client& consumer, const std::string& topic_name);
     void close() noexcept { topics_.clear(); }
     // Returns the record's position.
     sdk::log_position stamp(const client& consumer, const rd_kafka_message_t& record, const partition& source, sdk::added_message message);
@@ -29,6 +30,7 @@ private:
     };
     struct log {
         std::string name;
+        std::uint16_t flags = 0;
         std::string incarnation{};
         std::uint64_t lane = 0;
         sdk::log_position previous{};  // in that lane

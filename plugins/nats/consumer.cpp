@@ -1,6 +1,9 @@
 #include "consumer.hpp"
 
+#include "consumer_rewind.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/carried_marks.hpp>
 
 namespace mqb::nats {
 
@@ -43,7 +46,7 @@ sdk::promises consumer::promise(const config& with) {
 
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name && gaps_ && !config_.subscriber_mode) return gaps_->control(call);
-    return broker::consumer<receipt>::control(call);
+    return broker::log_consumer<receipt>::control(call);
 }
 
 void consumer::open_connection() {
@@ -82,13 +85,44 @@ void consumer::open_jetstream() {
     if (consumer_.is_new && !config_.subscriber_mode) report_created(sdk::join("the consumer '", consumer_.name, '\''));
     if (consumer_.max_deliver > 0 && connection_->is_driven()) reopen_without_driver();  // it can waste a delivery
     report_limits(stream);
+    attach_consumer(stream);
+    inbox_ = "_INBOX." + broker::unique_name() + '.';
+    connection_->subscribe(inbox_ + '*');
+    open_window();
+}
+
+void consumer::attach_consumer(const stream_info& stream) {
     gaps_->attach(*jetstream_, stream, consumer_);
     if (stamper_) stamper_->attach(stream, consumer_, jetstream_->pin_identity(consumer_.name, stream.identity));
     is_redelivering_ = consumer_.ack_pending != 0;
     if (requires_order_) recovery_.emplace(host(), consumer_.name);
-    inbox_ = "_INBOX." + broker::unique_name() + '.';
-    connection_->subscribe(inbox_ + '*');
-    open_window();
+}
+
+void consumer::go_back(std::span<const sdk::position_gap> gaps) {
+    for (const sdk::position_gap& gap : gaps) stamper_->require_own(gap);
+    const auto after = static_cast<std::int64_t>(std::ranges::min_element(gaps, {}, &sdk::position_gap::begin)->begin.low);
+    const auto last = static_cast<std::int64_t>(std::ranges::max_element(gaps, {}, &sdk::position_gap::end)->end.low);
+    const stream_info stream = jetstream_->stream();
+    if (!needs_rewind(host(), stream, jetstream_->consumer(consumer_.name), after, last)) return;
+    jetstream_->rewind(consumer_.name, after);
+    consumer_ = jetstream_->consumer(consumer_.name);
+    attach_consumer(stream);
+}
+
+// An update of a consumer involves the whole cluster, so it is rare.
+std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::commit_mark> changed) {
+    sdk::merge_marks(unstored_marks_, changed);
+    if (marks_stored_.is_due(std::chrono::minutes(1))) store_marks();
+    if (consumer_.marks.empty()) return {};
+    return sdk::carried_marks(std::exchange(consumer_.marks, {}));
+}
+
+void consumer::store_marks() {
+    constexpr std::size_t max_bytes = 3000;  // a description has at most 4096
+    if (unstored_marks_.empty()) return;
+    const std::string stored = jetstream_->consumer(consumer_.name).marks;
+    jetstream_->store_marks(consumer_.name, sdk::with_carried_marks(stored, unstored_marks_, max_bytes));
+    unstored_marks_.clear();
 }
 
 void consumer::log_start(bool is_stream_replaced) {
@@ -212,6 +246,7 @@ void consumer::close() noexcept {
         if (connection_ && is_stopping()) {
             if (jetstream_) return_read_ahead();
             connection_->round_trip();
+            if (jetstream_) store_marks();
         }
     } catch (const std::exception& failed) { host().warning("the last acknowledgements and replies may be lost: ", failed.what()); }
     backlog_.clear();

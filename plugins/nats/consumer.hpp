@@ -9,8 +9,8 @@
 #include "release_batch.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
-#include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/log_consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 #include <mqb/sdk/route_settings.hpp>
 
@@ -21,10 +21,10 @@ namespace mqb::nats {
 // The subject for the acknowledgement; nothing in core NATS.
 using receipt = std::list<std::string>::const_iterator;
 
-class consumer final : public broker::consumer<receipt> {
+class consumer final : public broker::log_consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made),
+        : broker::log_consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made),
           requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)), byte_budget_(made.byte_budget()),
           send_window_(sdk::send_window_of(made)) {
         if (!config_.no_jetstream) gaps_.emplace(made, config_);
@@ -47,11 +47,16 @@ private:
     void flush() override;
     bool can_run_inline(broker::inline_call call) noexcept override;
     std::optional<std::uint64_t> lag() override;
+    bool can_go_back() const noexcept override { return stamper_.has_value(); }
+    void go_back(std::span<const sdk::position_gap> gaps) override;
+    std::vector<sdk::commit_mark> exchange_marks(std::span<const sdk::commit_mark> changed) override;
     void unsubscribe() override;
 
     void open_connection();
     void reopen_without_driver();
     void open_jetstream();
+    void attach_consumer(const stream_info& stream);
+    void store_marks();
     void log_start(bool is_stream_replaced);
     void report_limits(const stream_info& stream);
     unsettled_messages unsettled(bool includes_held) const;
@@ -118,6 +123,8 @@ private:
     std::optional<pending_recovery> recovery_;
     std::optional<gap_monitor> gaps_;
     std::optional<delivery_stamper> stamper_;
+    std::vector<sdk::commit_mark> unstored_marks_;
+    broker::pace marks_stored_;
 };
 
 }  // namespace mqb::nats

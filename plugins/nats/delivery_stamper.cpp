@@ -6,7 +6,7 @@
 namespace mqb::nats {
 
 delivery_stamper::delivery_stamper(const config& options)
-    : log_(sdk::join("nats:", options.stream.value_or(""), '/', durable_of(options))) {}
+    : source_("nats:" + options.stream.value_or("")), log_(sdk::join(source_, '/', durable_of(options))) {}
 
 void delivery_stamper::attach(const stream_info& stream, const consumer_info& reader, std::string_view pinned_identity) {
     std::vector<std::string> filters = reader.filters;
@@ -28,6 +28,8 @@ void delivery_stamper::note_arrival(const delivery& delivered) {
     const bool is_next = delivered.number == previous_.number + 1 && delivered.sequence > previous_.sequence;
     begins_.emplace_hint(begins_.end(), delivered.sequence, are_first_deliveries && is_next ? previous_.sequence : delivered.sequence - 1);
     if (delivered.number <= previous_.number) trusted_until_ = {};
+    const bool is_rewound = delivered.count == 1 && delivered.sequence <= floor_.floor();  // by another replica
+    if (is_rewound) floor_ = sdk::floor_tracker();
     previous_ = delivered;
 }
 
@@ -54,7 +56,14 @@ void delivery_stamper::verify(const consumer_info& reader, const stream_info& st
 void delivery_stamper::stamp(const delivery& delivered, sdk::added_message added) {
     const auto time = static_cast<std::uint64_t>(delivered.stored_ns);
     const std::uint64_t begin = begins_.try_emplace(delivered.sequence, delivered.sequence - 1).first->second;
-    writer_.write(added, sdk::position_stamp(log_, incarnation_, begin, delivered.sequence, floor_.floor(), time, time));
+    sdk::stamp value = sdk::position_stamp(log_, incarnation_, begin, delivered.sequence, floor_.floor(), time, time);
+    value.flags = flags_;
+    writer_.write(added, value);
+}
+
+void delivery_stamper::require_own(const sdk::position_gap& gap) const {
+    if (gap.log != source_) throw sdk::rejected("the input no longer reads ", gap.log);
+    if (gap.incarnation != incarnation_) throw sdk::rejected("the stream was recreated, or the input's subjects have changed");
 }
 
 }  // namespace mqb::nats

@@ -3,7 +3,8 @@
 
 #include "jetstream.hpp"
 
-#include <mqb/sdk/stamp.hpp>
+#include <mqb/sdk/log_source.hpp>
+#include <mqb/sdk/positions_control.hpp>
 
 namespace mqb::nats {
 
@@ -27,8 +28,12 @@ public:
     // `reader` must be older than `stream`, and the messages that arrived before it must have been noted.
     void verify(const consumer_info& reader, const stream_info& stream);
     void stamp(const delivery& delivered, sdk::added_message added);
+    // Throws rejected if the gap is in another log.
+    void require_own(const sdk::position_gap& gap) const;
 
 private:
+    std::string source_;
+    std::uint16_t flags_ = sdk::reader_flags(source_);
     std::string log_;
     std::string stream_identity_;
     std::string incarnation_;

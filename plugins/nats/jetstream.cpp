@@ -2,6 +2,8 @@
 
 #include "support/json_of.hpp"
 
+#include <mqb/base/url.hpp>
+
 namespace mqb::nats {
 
 namespace {
@@ -9,6 +11,7 @@ namespace {
 using sdk::json_value;
 
 constexpr std::string_view identity_label = "mqbridge-incarnation=";
+constexpr std::string_view marks_label = "mqbridge-marks=";
 
 // The value at a path of member names; null if it is missing.
 const json_value& at(const json_value& in, std::string_view path) {
@@ -92,10 +95,45 @@ stream_info read_stream(const json_value& info) {
     return out;
 }
 
+void erase_setting(json_value& settings, std::string_view name) {
+    std::erase_if(settings.members, [name](const sdk::json_member& member) { return member.name == name; });
+}
+
+void set_setting(json_value& settings, const std::string& name, std::string_view json) {
+    erase_setting(settings, name);
+    settings.members.push_back({name, sdk::parse_json(json)});
+}
+
+// A label begins a word of a consumer's description. Empty if it has none.
+std::string label_value(const json_value& settings, std::string_view label) {
+    for (const std::string& word : broker::split(at(settings, "description").text, ' '))
+        if (word.starts_with(label)) return word.substr(label.size());
+    return {};
+}
+
+json_value with_label(json_value settings, std::string_view label, std::string_view value) {
+    std::string description = at(settings, "description").text;
+    if (description.find(label) == std::string::npos) description += sdk::join(description.empty() ? "" : " ", label);
+    const std::size_t start = description.find(label) + label.size();
+    description.replace(start, description.find(' ', start) - start, value);
+    set_setting(settings, "description", json_of(description));
+    return settings;
+}
+
+// The sequence up to which nothing is pending. A server can report 0 for a consumer that started later and has acknowledged nothing.
+std::int64_t settled_sequence(const json_value& info) {
+    const std::int64_t floor = std::max(number_at(info, "ack_floor.stream_seq"), number_at(info, "config.opt_start_seq") - 1);
+    const bool is_floor_unknown =
+        floor == 0 && at(info, "config.deliver_policy").text != "all" && number_at(info, "config.opt_start_seq") == 0;
+    const std::int64_t pending = number_at(info, "num_ack_pending");
+    return pending == 0 || is_floor_unknown ? number_at(info, "delivered.stream_seq") - pending : floor;
+}
+
 consumer_info read_consumer(const json_value& info) {
     const json_value& config = at(info, "config");
     consumer_info out;
     out.name = at(info, "name").text;
+    out.marks = base::percent_decoded(label_value(config, marks_label));
     out.filters = texts_of(at(config, "filter_subjects"));
     if (const std::string& filter = at(config, "filter_subject").text; !filter.empty()) out.filters.push_back(filter);
     out.ack_wait = std::chrono::nanoseconds(number_at(config, "ack_wait"));
@@ -292,36 +330,86 @@ consumer_info jetstream::require_consumer(bool from_start) {
     return found;
 }
 
-// A server can report another creation time after a stream update and a restart. A consumer never outlives its stream.
-std::string jetstream::pin_identity(const std::string& consumer_name, const std::string& current) {
-    const std::string path = *config_.stream + '.' + consumer_name;
-    const json_value info = request("CONSUMER.INFO." + path);
-    require(info, "consumer of the stream");
-    const std::string& description = at(info, "config.description").text;
-    for (const std::string& word : broker::split(description, ' '))
-        if (word.starts_with(identity_label)) return word.substr(identity_label.size());
-    json_value settings = at(info, "config");
-    std::erase_if(settings.members, [](const sdk::json_member& member) { return member.name == "description"; });
-    const std::string label = sdk::join(identity_label, current);
-    settings.members.push_back(
-        {"description", {sdk::json_kind::text, false, description.empty() ? label : description + ' ' + label, {}, {}}});
-    const std::string body = sdk::join(R"({"stream_name":)", json_of(*config_.stream), R"(,"config":)", support::json_of(settings), '}');
-    try {
-        require(request("CONSUMER.DURABLE.CREATE." + path, body), "consumer of the stream");
-    } catch (const sdk::failure& error) {
-        throw sdk::failure(error.answer, sdk::join("exactly_once needs \"", label, "\" in the description of the consumer \"",
-                                                   consumer_name, "\"; add it, or let this user update the consumer: ", error.what()));
-    }
-    return current;
+// The server does not respond to a request that it denies. A malformed one has no effect, and shows a denial without a timeout.
+bool jetstream::may_request(const std::string& operation) {
+    const std::string subject = "$JS.API." + operation;
+    on_.tolerate_denial_of("$JS.API.");
+    on_.publish(subject.c_str(), "{");
+    on_.round_trip();
+    on_.tolerate_denial_of({});
+    return !on_.was_last_denied(subject);
 }
 
-consumer_info jetstream::consumer(const std::string& name) {
-    const json_value info = request("CONSUMER.INFO." + *config_.stream + '.' + name);
+json_value jetstream::describe_consumer(const std::string& name) {
+    json_value info = request("CONSUMER.INFO." + *config_.stream + '.' + name);
     // It existed: connecting again finds out what is wrong.
     if (info.find("error"))
         throw sdk::disconnected("consumer of the stream \"", *config_.stream, "\": ", at(info, "error.description").text);
-    return read_consumer(info);
+    return info;
 }
+
+json_value jetstream::put_consumer(const std::string& name, const json_value& settings) {
+    const std::string body = sdk::join(R"({"stream_name":)", json_of(*config_.stream), R"(,"config":)", support::json_of(settings), '}');
+    return request("CONSUMER.DURABLE.CREATE." + *config_.stream + '.' + name, body);
+}
+
+// The oldest one; empty if there is none.
+std::string jetstream::identity_of_other_consumers() {
+    const std::string operation = "CONSUMER.LIST." + *config_.stream;
+    if (stream().consumers < 2 || !may_request(operation)) return {};
+    const json_value list = request(operation);
+    std::string oldest;
+    for (const json_value& info : at(list, "consumers").items) {
+        const std::string identity = label_value(at(info, "config"), identity_label);
+        if (!identity.empty() && (oldest.empty() || identity < oldest)) oldest = identity;
+    }
+    return oldest;
+}
+
+// A server can report another creation time after a stream update and a restart. A consumer never outlives its stream.
+std::string jetstream::pin_identity(const std::string& consumer_name, const std::string& current) {
+    const json_value info = describe_consumer(consumer_name);
+    std::string identity = label_value(at(info, "config"), identity_label);
+    if (!identity.empty()) return identity;
+    identity = identity_of_other_consumers();
+    if (identity.empty()) identity = current;
+    try {
+        require(put_consumer(consumer_name, with_label(at(info, "config"), identity_label, identity)), "consumer of the stream");
+    } catch (const sdk::failure& error) {
+        throw sdk::failure(error.answer,
+                           sdk::join("exactly_once needs \"", identity_label, identity, "\" in the description of the consumer \"",
+                                     consumer_name, "\"; add it, or let this user update the consumer: ", error.what()));
+    }
+    return identity;
+}
+
+void jetstream::store_marks(const std::string& consumer_name, std::string_view text) {
+    if (!may_request("CONSUMER.DURABLE.CREATE." + *config_.stream + '.' + consumer_name)) return;
+    const json_value info = describe_consumer(consumer_name);
+    const std::string word = base::percent_encoded(text, R"({}[]":,/)");
+    put_consumer(consumer_name, with_label(at(info, "config"), marks_label, word));
+}
+
+// The server cannot change where a consumer starts. Another replica may create it between the two requests, and then this is repeated.
+void jetstream::rewind(const std::string& consumer_name, std::int64_t after) {
+    const std::string path = *config_.stream + '.' + consumer_name;
+    const json_value info = describe_consumer(consumer_name);
+    const std::int64_t first = std::min(after, settled_sequence(info)) + 1;
+    json_value settings = at(info, "config");
+    erase_setting(settings, "opt_start_time");
+    set_setting(settings, "deliver_policy", json_of("by_start_sequence"));
+    set_setting(settings, "opt_start_seq", std::to_string(first));
+    if (!may_request("CONSUMER.DURABLE.CREATE." + path) || !may_request("CONSUMER.DELETE." + path))
+        throw sdk::rejected("this user may not delete and create the consumer \"", consumer_name, "\"; recreate it at sequence ", first);
+    const auto require_success = [&](const json_value& response) {
+        if (!response.find("error")) return;
+        throw sdk::disconnected("cannot recreate the consumer \"", consumer_name, "\": ", at(response, "error.description").text);
+    };
+    require_success(request("CONSUMER.DELETE." + path));
+    require_success(put_consumer(consumer_name, settings));
+}
+
+consumer_info jetstream::consumer(const std::string& name) { return read_consumer(describe_consumer(name)); }
 
 delivery delivery_of(std::string_view rest) noexcept {
     const auto next = [&] {

@@ -23,6 +23,7 @@ struct stream_info {
 // A limit of 0 is none.
 struct consumer_info {
     std::string name;
+    std::string marks;  // see jetstream::store_marks
     std::vector<std::string> filters;
     std::chrono::nanoseconds ack_wait{};  // the shortest backoff, if it has any
     bool has_backoff = false, is_new = false;
@@ -48,8 +49,14 @@ public:
     bool may_store(const std::string& subject);
     // An existing consumer is checked and never changed. `from_start` overrides where a new one starts.
     consumer_info require_consumer(bool from_start);
-    // The identity that the consumer's description records for its stream. If it has none, `current` is added to it.
+    // The identity that the consumer's description records for its stream. If it has none, it gets that of another consumer,
+    // or else `current`.
     std::string pin_identity(const std::string& consumer_name, const std::string& current);
+    // Keeps the text in the consumer's description, if it fits and this user may update the consumer.
+    void store_marks(const std::string& consumer_name, std::string_view text);
+    // Replaces the consumer with an equal one that delivers the messages after this sequence, and the unacknowledged ones before it.
+    // Throws rejected if this user may not.
+    void rewind(const std::string& consumer_name, std::int64_t after);
     // Sends `word` for each sequence from `first` to the last delivered one, and waits until the server has processed them.
     void acknowledge_from(const consumer_info& reader, std::int64_t first, const std::string& word);
     consumer_info consumer(const std::string& name);
@@ -59,6 +66,10 @@ public:
 private:
     sdk::json_value request(const std::string& operation, const std::string& body = {});
     void require(const sdk::json_value& response, std::string_view what) const;
+    bool may_request(const std::string& operation);
+    sdk::json_value describe_consumer(const std::string& name);
+    sdk::json_value put_consumer(const std::string& name, const sdk::json_value& settings);
+    std::string identity_of_other_consumers();
     std::string stream_config() const;
     std::string consumer_config(const std::string& durable, bool from_start) const;
     bool has_messages_of(const std::string& subject);

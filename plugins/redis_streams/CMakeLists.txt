@@ -8,4 +8,4 @@ mqb_add_room(sdk/lib/support)
 # Of sdk/lib/net only the client socket and the TLS contexts are needed, which do not depend on Boost.
 mqb_add_plugin(redis_streams SURFACE surface.json LIBS mqb::support PkgConfig::hiredis OpenSSL::SSL
     SOURCES config.cpp connection.cpp consumer.cpp entry_stamper.cpp gap_monitor.cpp plain_keys.cpp plugin.cpp publisher.cpp socket.cpp
-        store.cpp ../../sdk/lib/net/client_socket.cpp ../../sdk/lib/net/tls.cpp)
+        group_rewind.cpp store.cpp stream_marks.cpp ../../sdk/lib/net/client_socket.cpp ../../sdk/lib/net/tls.cpp)

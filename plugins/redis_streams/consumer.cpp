@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include "group_rewind.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
 
 #include <climits>
@@ -43,7 +45,7 @@ std::string start_description(const std::string& start_id) {
 }  // namespace
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::consumer<entry_id>(made), config_(with.in_route(made)), group_(with.group.value_or("mq-bridge-" + config_.stream)),
+    : broker::log_consumer<entry_id>(made), config_(with.in_route(made)), group_(with.group.value_or("mq-bridge-" + config_.stream)),
       name_(with.consumer_name.value_or(default_consumer_name(made))),
       claims_in_order_(made.requires_order() && with.pending_first && with.redelivery_timeout_ms > 0),
       max_backlog_bytes_(made.byte_budget() == 0 ? 16 << 20 : made.byte_budget() / 4 + 1), duplicates_(made),
@@ -66,7 +68,7 @@ sdk::promises consumer::promise(const config& with) {
 
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name && !config_.subscriber_mode) return gaps_.control(call);
-    return broker::consumer<entry_id>::control(call);
+    return broker::log_consumer<entry_id>::control(call);
 }
 
 void consumer::open() {
@@ -497,7 +499,7 @@ void consumer::acknowledge(settlements::call& call) {
 
 void consumer::cancel(std::uint64_t id) {
     if (has_settled_) post([this, id] { settlements_.cancel(id); });
-    broker::consumer<entry_id>::cancel(id);
+    broker::log_consumer<entry_id>::cancel(id);
 }
 
 bool consumer::record(const entry_id& of, const sdk::settle_entry& /*entry*/) {
@@ -522,6 +524,20 @@ void consumer::flush() {
     gaps_.report_deleted(set_idle_time(idle_when_returned, std::exchange(returned_, {})).size());
     reclaim_from_ = "0-0";
     next_reclaim_ = {};
+}
+
+void consumer::go_back(std::span<const sdk::position_gap> gaps) {
+    const auto id_at = [](sdk::log_position position) { return entry_id{position.high, position.low}; };
+    for (const sdk::position_gap& gap : gaps) {
+        stamper_->require_own(gap);
+        require_entries(host(), *commands_, config_.stream, id_at(gap.begin), id_at(gap.end));
+    }
+    const auto earliest = std::ranges::min_element(gaps, {}, &sdk::position_gap::begin);
+    rewind_group(*commands_, config_.stream, group_, id_at(earliest->begin));
+}
+
+std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::commit_mark> changed) {
+    return marks_.exchange(*commands_, changed);
 }
 
 std::optional<std::uint64_t> consumer::lag() {

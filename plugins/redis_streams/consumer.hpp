@@ -5,11 +5,12 @@
 #include "entry_stamper.hpp"
 #include "gap_monitor.hpp"
 #include "settlements.hpp"
+#include "stream_marks.hpp"
 #include "support/duplicate_bound.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
-#include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/log_consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 
 #include <map>
@@ -21,7 +22,7 @@ namespace mqb::redis_streams {
 //
 // Reads are sent in rounds, one round at a time. While the stream has a backlog, a round has as many reads as the window allows, and
 // overlaps with the route's work. Each read is at most a batch, so replies can stay in the socket if entries suddenly grow.
-class consumer final : public broker::consumer<entry_id> {
+class consumer final : public broker::log_consumer<entry_id> {
 public:
     consumer(const sdk::context& made, const config& with);
     ~consumer() override { stop(); }
@@ -44,6 +45,9 @@ private:
     void give_back(const entry_id& of) override;
     void flush() override;
     std::optional<std::uint64_t> lag() override;
+    bool can_go_back() const noexcept override { return stamper_.has_value(); }
+    void go_back(std::span<const sdk::position_gap> gaps) override;
+    std::vector<sdk::commit_mark> exchange_marks(std::span<const sdk::commit_mark> changed) override;
 
     using server_reply = redis_streams::reply;
     struct read_round {
@@ -113,6 +117,7 @@ private:
     broker::omissions left_out_{host()};
     gap_monitor gaps_;
     std::optional<entry_stamper> stamper_;
+    stream_marks marks_{config_.stream, group_};
 };
 
 }  // namespace mqb::redis_streams

@@ -28,7 +28,7 @@ std::uint64_t fingerprint_of(reply_view fields) {
 }  // namespace
 
 entry_stamper::entry_stamper(const sdk::context& context, std::string_view stream, std::string group)
-    : stream_(stream), group_(std::move(group)), guard_(context.host(), context.directory(), sdk::join("redis:", stream_, '/', group_)) {
+    : stream_(stream), group_(std::move(group)), guard_(context.host(), context.directory(), sdk::join(source_, '/', group_)) {
     if (group_ == marker_group) throw sdk::bad_config("group: exactly_once reserves the name \"", marker_group, "\"; choose another");
 }
 
@@ -93,8 +93,15 @@ void entry_stamper::stamp(const backlog::entry& entry, sdk::added_message messag
     const sdk::log_position begin = entry.predecessor ? position_of(*entry.predecessor) : position_before(entry.id);
     const std::uint64_t fingerprint = fingerprint_of(entry.fields);
     guard_.admit(end, fingerprint);
-    writer_.write(message, sdk::position_stamp(guard_.log(), incarnation_, begin, end, floor_, 0, fingerprint));
+    sdk::stamp value = sdk::position_stamp(guard_.log(), incarnation_, begin, end, floor_, 0, fingerprint);
+    value.flags = flags_;
+    writer_.write(message, value);
     ++stamped_;
+}
+
+void entry_stamper::require_own(const sdk::position_gap& gap) const {
+    if (gap.log != source_) throw sdk::rejected("the input no longer reads ", gap.log);
+    if (gap.incarnation != incarnation_) throw sdk::rejected("the stream was recreated");
 }
 
 }  // namespace mqb::redis_streams

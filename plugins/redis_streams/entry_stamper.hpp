@@ -4,6 +4,9 @@
 #include "backlog.hpp"
 #include "reuse_guard.hpp"
 
+#include <mqb/sdk/log_source.hpp>
+#include <mqb/sdk/positions_control.hpp>
+
 namespace mqb::redis_streams {
 
 // A position is an entry's id. A stream has no identity, so the first input gives it one: a group that reads nothing, at a random
@@ -23,6 +26,8 @@ public:
     void begin_batch(connection& server, entry_id oldest_held);
     void stamp(const backlog::entry& entry, sdk::added_message message);
     void finish_batch() { guard_.save(); }
+    // Throws rejected if the gap is in another log.
+    void require_own(const sdk::position_gap& gap) const;
 
 private:
     bool require_marker(connection& server);
@@ -30,6 +35,8 @@ private:
 
     const std::string stream_;
     const std::string group_;
+    const std::string source_ = "redis:" + stream_;
+    const std::uint16_t flags_ = sdk::reader_flags(source_);
     reuse_guard guard_;
     std::string incarnation_;
     sdk::log_position floor_;

@@ -21,11 +21,6 @@ std::uint64_t file_key(std::uint64_t inode, std::uint64_t creation_time) { retur
 
 std::uint64_t file_key(const input_file& input) { return file_key(input.inode(), input.born()); }
 
-std::uint64_t file_key_at(const std::string& path) {
-    const file_look status = look_at_path(path).value_or(file_look{});
-    return file_key(status.inode, status.born);
-}
-
 // Whether `path` is `original` with a suffix such as .1 or -20260131.
 bool has_rotated_name(std::string_view path, std::string_view original) {
     return path.size() > original.size() && path.starts_with(original) &&
@@ -64,6 +59,11 @@ void lock_byte(int descriptor, const std::string& path, std::uint64_t file) {
 }
 
 }  // namespace
+
+std::uint64_t file_key_at(const std::string& path) {
+    const file_look status = look_at_path(path).value_or(file_look{});
+    return file_key(status.inode, status.born);
+}
 
 incarnation_table::incarnation_table(std::filesystem::path directory, std::string followed_path)
     : directory_(std::move(directory)), followed_path_(std::move(followed_path)) {

@@ -11,6 +11,9 @@
 
 namespace mqb::file {
 
+// The value of `incarnation::file` for the file that has this path now.
+std::uint64_t file_key_at(const std::string& path);
+
 // A file has at most one incarnation that is not truncated. All routes and hosts that read a folder share the directory, so they agree
 // on the names. A link for each file leads them to its latest entry. The other calls need the file's lock().
 // Threads: one at a time. Errors: sdk::failure.

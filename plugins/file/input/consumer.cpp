@@ -8,6 +8,7 @@
 #include "file_look.hpp"
 #include "formats/intake/file_start.hpp"
 #include "formats/intake/raw_intake.hpp"
+#include "gap_finder.hpp"
 #include "line_counter.hpp"
 #include "path_pattern.hpp"
 #include "small_file.hpp"
@@ -49,6 +50,7 @@ consumer::consumer(const sdk::context& made, config chosen)
       files_(make_file_order(config_, host(), drains_)), intake_(configured_intake(config_)) {
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
     if (sdk::must_give_stamps(made) && record_stamps::are_possible(config_)) stamps_ = std::make_unique<record_stamps>(made, config_);
+    if (stamps_ && config_.is_group()) marks_.emplace(config_, stamps_->directory());
     for (const std::string& text : config_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", config_.path, "': ", text);
 }
 
@@ -443,11 +445,34 @@ void consumer::free_batch(void* raw) {
     batches_.recycle(raw);
 }
 
+void consumer::exchange_positions(sdk::control_call& call) {
+    const std::optional<sdk::position_report> request = sdk::decode_report(call.request());
+    if (!request) throw sdk::rejected("the request is not a report of positions");
+    if (!request->gaps.empty()) go_back(request->gaps);
+    sdk::position_report response;
+    if (marks_) response.marks = marks_->exchange(request->marks);
+    call.answer(sdk::encode_report(response));
+}
+
+void consumer::go_back(std::span<const sdk::position_gap> gaps) {
+    const gap_finder finder(config_, stamps_->directory());
+    std::vector<lost_records> lost(gaps.size());
+    std::ranges::transform(gaps, lost.begin(), [&](const sdk::position_gap& gap) { return finder.find(gap); });
+    if (!files_->is_open()) files_->open();
+    files_->go_back(lost);
+    has_begun_ = false;
+    readings_ = 0;
+}
+
 // "lag": the bytes behind what was given out. Only a file has an end to count to.
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name)
         return checkpoints_.start(call,
                                   [this](const sdk::checkpoint_request& request) { return handle_position_request(config_, request); });
+    if (call.name() == sdk::positions_control && stamps_) {
+        exchange_positions(call);
+        return sdk::status::done;
+    }
     if (call.name() != "lag" || !files_->is_open() || !input().has_end()) return sdk::status::unsupported;
     // Of a packed file: what was read of it.
     const std::uint64_t passed = rewinds_ ? files_->current().settled : packed_ ? input().position() : reached();

@@ -14,6 +14,7 @@
 #include <mqb/sdk/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 
+#include "checkpoint/group_marks.hpp"
 #include "config.hpp"
 #include "file_order.hpp"
 #include "formats/intake/block.hpp"
@@ -77,6 +78,8 @@ private:
     std::uint64_t position() noexcept { return packed_ ? packed_->position() : input().position(); }
 
     bool needs_ends() const noexcept { return files_->keeps_place() || stamps_; }
+    void exchange_positions(sdk::control_call& call);
+    void go_back(std::span<const sdk::position_gap> gaps);
     void begin_file();
     void resume(std::uint64_t position);
     void go_on(sdk::batch& to, std::vector<std::uint64_t>& ends);
@@ -116,6 +119,7 @@ private:
     std::uint64_t undecoded_size_ = 0;  // if the decoder converts: the size in the file of the block and of what is held back
     std::unique_ptr<intake> intake_;
     std::unique_ptr<record_stamps> stamps_;  // null unless the route requires exactly_once
+    std::optional<group_marks> marks_;       // with stamps and a group
     sdk::batch_pool<given> batches_;
     std::uint64_t lane_ = 0;     // another one after a batch was freed unsettled
     std::uint64_t begin_ = 0;    // where reading of this file began

@@ -8,6 +8,11 @@
 
 namespace mqb::file {
 
+void lost_records::open(input_file& input) const {
+    input.open(false);
+    if (input.device() != device || input.inode() != inode) throw sdk::retry_later("'", path, "' is being rotated");
+}
+
 bool reads_pattern(const config& chosen) {
     struct stat is {};
     // A file may have such a name.

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 
 #include <mqb/sdk/host.hpp>
 
@@ -11,6 +12,17 @@
 #include "read_file.hpp"
 
 namespace mqb::file {
+
+// The records of a file after `position`, which an output has lost.
+struct lost_records {
+    std::string path;
+    std::uint64_t device = 0, inode = 0;
+    std::uint64_t position = 0;
+    std::uint64_t sequence = 0;  // a file that was first read later has a greater one
+
+    // Throws retry_later if the path names another file by now.
+    void open(input_file& input) const;
+};
 
 // One thread at a time. Failures are thrown as sdk::failure.
 class file_order {
@@ -45,6 +57,8 @@ public:
     virtual void settle(std::uint64_t number, std::uint64_t end, std::uint32_t messages) = 0;
     // Reading goes on behind what is settled: current() is to be read from its position on.
     virtual void rewind() = 0;
+    // Before anything is given: reading, and the saved position, move back as far as these need. It may not be open afterwards.
+    virtual void go_back(std::span<const lost_records> lost) = 0;
     // The bytes from there to the end of what there is to read.
     virtual std::uint64_t behind(std::uint64_t place) = 0;
 };

@@ -1,5 +1,6 @@
 #include "followed_path.hpp"
 
+#include "file_look.hpp"
 #include "formats/intake/csv_intake.hpp"
 #include "formats/intake/file_start.hpp"
 #include "small_file.hpp"
@@ -277,6 +278,34 @@ void followed_path::rewind() {
     while (files_.size() > 1 && files_.front()->lost) files_.pop_front();
     for (const file& one : files_) one->bytes.go_back(one->settled - one->removed);
     go_over();
+}
+
+bool followed_path::comes_after(std::uint64_t device, std::uint64_t inode, const lost_records& later) const {
+    const auto is_it = [&](const rotated_file& one) { return one.device == later.device && one.inode == later.inode; };
+    return later.path == std::string_view(config_.path) || std::ranges::any_of(since(device, inode).files, is_it);
+}
+
+// The files after the oldest one are read from their beginning, as after any rotation.
+void followed_path::go_back(std::span<const lost_records> lost) {
+    const auto order = [](const lost_records& one) { return std::pair(one.sequence, one.position); };
+    const lost_records& oldest = *std::ranges::min_element(lost, {}, order);
+    for (const lost_records& one : lost)
+        if (one.sequence != oldest.sequence && !comes_after(oldest.device, oldest.inode, one))
+            throw sdk::rejected("'", one.path, "' was read after '", oldest.path, "', but no longer follows it by name and time");
+    const input_file& next = current().bytes;
+    const bool is_same_file = next.device() == oldest.device && next.inode() == oldest.inode;
+    if (is_same_file ? next.position() <= oldest.position : comes_after(next.device(), next.inode(), oldest)) return;
+    file first = make(oldest.path);
+    oldest.open(first->bytes);
+    first->beside = is_same_file ? current().beside : look_at_path(oldest.path).value_or(file_look{}).changed;
+    if (place_) {
+        first->bytes.go_to(oldest.position);
+        first->settled = oldest.position;
+        place_->start_at(first->bytes, oldest.position, first->beside, false);
+    }
+    files_.clear();
+    files_.push_back(std::move(first));
+    reading_ = 0;
 }
 
 std::uint64_t followed_path::behind(std::uint64_t place) {

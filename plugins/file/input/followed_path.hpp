@@ -36,6 +36,7 @@ public:
     bool keeps_place() const noexcept override { return place_.has_value() || config_.remove; }
     void settle(std::uint64_t number, std::uint64_t end, std::uint32_t messages) override;
     void rewind() override;
+    void go_back(std::span<const lost_records> lost) override;
     std::uint64_t behind(std::uint64_t place) override;
 
 private:
@@ -60,6 +61,7 @@ private:
     file open_seen(const rotated_file& seen);
     bool open_all(const std::vector<rotated_file>& seen, std::deque<file>& to);
     rotations since(std::uint64_t device, std::uint64_t inode) const;
+    bool comes_after(std::uint64_t device, std::uint64_t inode, const lost_records& later) const;
     void follow_after(const input_file& read);
     bool follow_copy(std::uint64_t unread);
     void add_at_path();

@@ -303,6 +303,25 @@ void matched_files::rewind() {
     }
 }
 
+// A file without a saved position is read from its beginning anyway.
+void matched_files::go_back(std::span<const lost_records> lost) {
+    if (!table_) return;
+    for (const lost_records& one : lost) {
+        input_file bytes(one.path);
+        one.open(bytes);
+        bool is_other = false;
+        const std::optional<saved_place> saved = table_->place_of(bytes, is_other);
+        if (!saved || saved->place <= one.position) continue;
+        bytes.go_to(one.position);
+        if (!table_->save(bytes, one.position)) throw sdk::rejected("'", one.path, "' was truncated");
+    }
+    files_.clear();
+    all_.clear();
+    read_paths_.clear();
+    reading_ = 0;
+    list();
+}
+
 std::uint64_t matched_files::behind(std::uint64_t place) {
     std::uint64_t bytes = 0;
     const auto add = [&](std::uint64_t size, std::uint64_t from) { bytes += size > from ? size - from : 0; };

@@ -27,6 +27,7 @@ public:
     bool keeps_place() const noexcept override { return table_.has_value(); }
     void settle(std::uint64_t number, std::uint64_t end, std::uint32_t messages) override;
     void rewind() override;
+    void go_back(std::span<const lost_records> lost) override;
     std::uint64_t behind(std::uint64_t place) override;
 
 private:

@@ -24,6 +24,7 @@ public:
     // `ends` has the position after each record. Returns the incarnation whose floor the caller raises as they are settled.
     std::shared_ptr<incarnation> stamp(sdk::batch& batch, std::span<const std::uint64_t> ends, input_file& input);
     void require_intact() const;
+    [[nodiscard]] const std::filesystem::path& directory() const noexcept { return directory_; }
 
 private:
     incarnation_table& table();
