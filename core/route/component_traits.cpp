@@ -112,6 +112,7 @@ component_traits read_traits(boost::json::object declared, std::string_view conf
     traits.channel_option = reader.text("channel_option");
     traits.channel_scheme = reader.text("channel_scheme");
     traits.broadcasts = reader.holds("broadcasts");
+    traits.pair_option = reader.text("pair_option");
     return traits;
 }
 

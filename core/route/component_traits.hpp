@@ -37,6 +37,7 @@ struct component_traits {
     std::string channel_option;
     std::string channel_scheme;
     bool broadcasts = false;
+    std::string pair_option;
 };
 
 // A type that is not in the registry, or whose schema lacks the keyword, has the traits of the released plugin of that name, if any.

@@ -4,8 +4,11 @@
 
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/surface.hpp>
+#include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
 using namespace mqb::kafka;
 
-MQB_PLUGIN("kafka", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>, mqb::sdk::offer_surface);
+using kafka_offer = mqb::sdk::with_traits<mqb::sdk::offer_endpoint<"kafka", config, consumer, publisher>, R"({"pair_option":"mirror"})">;
+
+MQB_PLUGIN("kafka", MQB_SDK_VERSION, "Apache-2.0", kafka_offer, mqb::sdk::offer_surface);

@@ -1,5 +1,6 @@
 #include "host/cli/commands/check_connect.hpp"
 
+#include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/cli/admin/client.hpp"
 #include "host/cli/commands/check_coordinator.hpp"
@@ -114,6 +115,7 @@ public:
         d.dead_letters.endpoint.reset();
         d.input = which == core::consumer_side ? std::move(what) : placeholder(core::consumer_side);
         d.output = which == core::publisher_side ? std::move(what) : placeholder(core::publisher_side);
+        if (which == core::publisher_side) keep_partner(of, d);
         if (of.requires_exactly_once) keep_role(of, d, which);
         // One connection tells what there is to tell.
         d.concurrency = 1;
@@ -146,6 +148,27 @@ public:
     }
 
 private:
+    [[nodiscard]] bool is_paired(const core::endpoint_definition& endpoint) const {
+        const std::string option = core::endpoint_traits(endpoint, types_.endpoints).pair_option;
+        if (option.empty()) return false;
+        boost::system::error_code ignored;
+        const boost::json::value options = boost::json::parse(endpoint.config, ignored);
+        const boost::json::value* const setting = options.find_pointer('/' + option, ignored);
+        return setting != nullptr && !setting->is_null();
+    }
+
+    // The input's own trial may not have begun, or may have ended, when the output looks for it.
+    void keep_partner(const core::route_definition& route, core::route_definition& trial) const {
+        visit_endpoints(trial.output, [&](const core::endpoint_definition& output) {
+            if (!is_paired(output)) return;
+            visit_endpoints(route.input, [&](const core::endpoint_definition& input) {
+                if (input.type != output.type || !is_paired(input)) return;
+                trial.input = input;
+                trial.input.middlewares.clear();
+            });
+        });
+    }
+
     // The placeholder must not change how an endpoint takes part in exactly once. Whether servers with different URLs can share a
     // transaction shows only when both ends are open.
     void keep_role(const core::route_definition& route, core::route_definition& trial, core::side which) const {

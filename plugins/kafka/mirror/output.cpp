@@ -75,7 +75,22 @@ std::string_view output::origin_of_copy(const source_position& record) {
     return origin_;
 }
 
+void output::watch_for_loss(sdk::message_view message, const rd_kafka_message_t& copy) {
+    if (copy.offset < 0) return;  // a broker may confirm a retried batch without its offset
+    const std::string_view topic = rd_kafka_topic_name(copy.rkt);
+    auto known = ends_.find(topic);
+    if (known == ends_.end()) known = ends_.try_emplace(std::string(topic)).first;
+    const auto partition = static_cast<std::size_t>(copy.partition);
+    if (known->second.size() <= partition) known->second.resize(partition + 1);
+    const std::int64_t end = std::exchange(known->second[partition], copy.offset + 1);
+    if (copy.offset >= end) return;
+    host_.warning("the target has lost confirmed records, as after a restore, an unclean election or a deletion: topic \"", topic,
+                  "\", partition ", copy.partition, ", offsets ", copy.offset, " to ", end - 1, ". They precede the source's offset ",
+                  position_of(message).offset, "; to copy them again, stop the route and move its group back");
+}
+
 void output::note_copy(sdk::message_view message, const rd_kafka_message_t& copy) {
+    watch_for_loss(message, copy);
     if (!groups()) return;
     const source_position source = position_of(message);
     groups_->note_copy(source.topic, source.offset, copy);

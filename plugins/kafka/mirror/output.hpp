@@ -38,6 +38,7 @@ public:
 private:
     const hop& hop_of(const source_position& record);
     group_sync* groups();
+    void watch_for_loss(sdk::message_view message, const rd_kafka_message_t& copy);
 
     const sdk::host_ref host_;
     const config& target_;
@@ -46,8 +47,9 @@ private:
     std::optional<topic_sync> topics_;  // none in a replay, which writes to existing topics
     std::string target_cluster_;
     std::optional<config> group_source_;
-    std::optional<group_sync> groups_;              // outlives reconnections
-    std::map<std::string, hop, std::less<>> hops_;  // by source topic
+    std::optional<group_sync> groups_;                                    // outlives reconnections
+    std::map<std::string, hop, std::less<>> hops_;                        // by source topic
+    std::map<std::string, std::vector<std::int64_t>, std::less<>> ends_;  // behind the last copy, by target topic and partition
     std::string origin_;
     bool has_skipped_ = false;
 };
