@@ -15,6 +15,16 @@ bool reads_only_changes(const auto& settings) {
     return settings.consume == capture_mode::capture_new && settings.schema_change_policy() != schema_change_action::snapshot;
 }
 
+std::unique_ptr<carried_marks> marks_of(const sdk::context& context, const capture_config& settings) {
+    const std::string key = "postgres_cdc_marks:" + settings.cursor_id.value_or(settings.slot_name);
+    return std::make_unique<carried_marks>(context, settings.checkpoint_store, key);
+}
+
+std::unique_ptr<carried_marks> marks_of(const sdk::context& context, const mysql::capture_settings& settings) {
+    const std::string key = "mysql_cdc_marks:" + settings.cursor_id.value_or(std::string(context.route()));
+    return std::make_unique<carried_marks>(context, settings.checkpoint_store, key);
+}
+
 }  // namespace
 
 consumer::consumer(const sdk::context& made, const endpoint_config& with) : broker::consumer<receipt>(made) {
@@ -25,15 +35,16 @@ consumer::consumer(const sdk::context& made, const endpoint_config& with) : brok
         source_ = std::make_unique<cursor_source>(made, with);
     else
         source_ = std::make_unique<queue_source>(made, with);
+    if (with.publication) marks_ = marks_of(made, with.as_capture());
 }
 
 consumer::consumer(const sdk::context& made, const capture_config& with)
-    : broker::consumer<receipt>(made), source_(std::make_unique<change_source>(made, with)) {
+    : broker::consumer<receipt>(made), source_(std::make_unique<change_source>(made, with)), marks_(marks_of(made, with)) {
     with.warn_of_server_risks(host());
 }
 
 consumer::consumer(const sdk::context& context, const mysql::capture_settings& settings)
-    : broker::consumer<receipt>(context), source_(mysql::make_capture_source(context, settings)) {
+    : broker::consumer<receipt>(context), source_(mysql::make_capture_source(context, settings)), marks_(marks_of(context, settings)) {
     settings.warn_of_server_risks(host());
 }
 
@@ -122,10 +133,30 @@ void consumer::request_snapshot(sdk::operation<sdk::control_call>& call) {
     call.complete(sdk::status::done);
 }
 
+void consumer::exchange_positions(sdk::operation<sdk::control_call>& call) {
+    const sdk::position_report request = sdk::decode_report(call->request()).value_or(sdk::position_report());
+    sdk::position_report response;
+    std::string obstacle;
+    if (why_closed() != nullptr) return call.complete(*why_closed());
+    guarded([&] {
+        response.marks = marks_->exchange(request.marks);
+        if (!request.gaps.empty()) obstacle = source_->go_back(request.gaps);
+    });
+    if (why_closed() != nullptr) return call.complete(*why_closed());
+    if (!obstacle.empty()) return call.complete(sdk::rejected(obstacle));
+    call->answer(sdk::encode_report(response));
+    call.complete(sdk::status::done);
+}
+
 // The base class can report a lag only in messages.
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name)
-        return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return source_->handle_checkpoint(request); });
+        return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) {
+            if (marks_) marks_->handle(request);
+            return source_->handle_checkpoint(request);
+        });
+    if (call.name() == sdk::positions_control && marks_)
+        return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) { exchange_positions(taken); });
     if (call.name() == "snapshot") return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) { request_snapshot(taken); });
     if (call.name() != "lag") return broker::consumer<receipt>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {

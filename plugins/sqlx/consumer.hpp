@@ -3,6 +3,7 @@
 
 #include "endpoint_config.hpp"
 #include "mysql/settings.hpp"
+#include "source/carried_marks.hpp"
 #include "source/source.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -27,6 +28,7 @@ private:
     using broker::endpoint<sdk::consumer>::turn;
 
     void request_snapshot(sdk::operation<sdk::control_call>& call);
+    void exchange_positions(sdk::operation<sdk::control_call>& call);
     void open() override;
     void close() noexcept override { source_->close(); }
     void interrupt() noexcept override { source_->interrupt(); }
@@ -42,6 +44,7 @@ private:
     void flush() override { source_->flush(); }
 
     std::unique_ptr<source> source_;
+    std::unique_ptr<carried_marks> marks_;  // only of a capture
     sdk::checkpoint_control checkpoints_;
 };
 

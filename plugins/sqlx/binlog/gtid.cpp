@@ -48,6 +48,14 @@ std::string uuid_text(std::string_view bytes) {
 
 std::string gtid::text() const { return server_id ? sdk::join(origin, '-', *server_id, '-', number) : sdk::join(origin, ':', number); }
 
+std::string gtid::series() const { return server_id ? sdk::join(origin, '-', *server_id) : origin; }
+
+gtid gtid::in_series(std::string_view series, std::uint64_t number) {
+    const std::size_t dash = series.find('-');
+    const auto server = sdk::broker::number_in<std::uint64_t>(series.substr(dash + 1));
+    return {std::string(server ? series.substr(0, dash) : series), number, server};
+}
+
 gtid_set gtid_set::parse(std::string_view text) {
     std::string compact;
     for (const char character : text)
@@ -98,6 +106,28 @@ void gtid_set::add(const gtid& id) {
         domains_[id.origin] = id;
     else
         add_interval(id.origin, id.number, id.number);
+}
+
+// MariaDB accepts a position that it never logged, and continues with that server's next transaction in the domain.
+void gtid_set::remove_from(const gtid& id) {
+    if (id.server_id && contains(id)) {
+        domains_.erase(id.origin);
+        if (id.number > 1) add({id.origin, id.number - 1, id.server_id});
+    }
+    const auto found = origins_.find(id.origin);
+    if (found == origins_.end()) return;
+    intervals& known = found->second;
+    known.erase(known.lower_bound(id.number), known.end());
+    if (known.empty())
+        origins_.erase(found);
+    else
+        known.rbegin()->second = std::min(known.rbegin()->second, id.number - 1);
+}
+
+std::uint64_t gtid_set::run_start(const gtid& id) const {
+    if (id.server_id) return 0;
+    if (!contains_interval(id.origin, id.number - 1, id.number - 1)) return id.number;
+    return std::prev(origins_.at(id.origin).lower_bound(id.number))->first;
 }
 
 void gtid_set::add_interval(const std::string& origin, std::uint64_t first, std::uint64_t last) {

@@ -14,6 +14,9 @@ struct gtid {
     std::optional<std::uint64_t> server_id;  // only on MariaDB
 
     std::string text() const;
+    // Names the sequence of its number. After a failover, MariaDB can reuse the numbers of a domain under another server id.
+    std::string series() const;
+    static gtid in_series(std::string_view series, std::uint64_t number);
 };
 
 // MySQL lists intervals for each origin. MariaDB names the last transaction of each domain, which implies those before it.
@@ -23,6 +26,10 @@ public:
     static gtid_set parse(std::string_view text);
 
     void add(const gtid& id);
+    // Removes this transaction and the later ones of its origin.
+    void remove_from(const gtid& id);
+    // The lowest number from which the set has all transactions of this origin before `id`.
+    std::uint64_t run_start(const gtid& id) const;
     bool contains(const gtid& id) const;
     bool contains(const gtid_set& other) const;
     // The lowest number of this origin that the set lacks.

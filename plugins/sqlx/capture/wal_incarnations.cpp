@@ -28,6 +28,7 @@ void wal_incarnations::begin_transaction(const replication_event& event, transac
     follow(timeline, event);
     const auto later = std::ranges::lower_bound(history_.restores, event.time_us);
     const std::int64_t restore = later == history_.restores.begin() ? 0 : *std::prev(later);
+    stamps.set_source(std::string_view(log_).substr(0, log_.rfind('/')));
     stamps.begin(log_, sdk::join(system_, '/', timeline, '/', restore, '/', options_), event.commit, true);
     stamps.set_time(static_cast<std::uint64_t>(std::max<std::int64_t>(event.time_us, 0)));
 }

@@ -85,6 +85,7 @@ struct log_position {
     std::string_view file = {};         // MySQL
     std::uint64_t server_id = 0;        // MySQL
     std::string_view snapshot_id = {};  // replaces `text` in the id of a snapshot row, which may be read again elsewhere
+    std::string_view gtid_place = {};   // MySQL: the value of binlog_change_key, up to its last field
 };
 
 // A row is empty or has a cell for each column, in the text form that a query returns in UTC. MySQL's BIT and geometry cells are binary.

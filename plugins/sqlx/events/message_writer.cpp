@@ -1,6 +1,7 @@
 #include "message_writer.hpp"
 
 #include "json_text.hpp"
+#include "sql/source_lineage.hpp"
 #include "table_metadata.hpp"
 
 #include <mqb/sdk/uuid.hpp>
@@ -63,8 +64,14 @@ void message_writer::push(const change& event, message_part part, std::string_vi
         order_ += static_cast<char>(part);
         metadata_.text(keys::position, order_).text(keys::direct, "true");
     }
+    const sdk::message_id id = message_id();
+    if (!event.position.gtid_place.empty()) {
+        gtid_place_ = event.position.gtid_place;
+        append(gtid_place_, folded_id(id.data()));
+        metadata_.text(binlog_change_key, gtid_place_);
+    }
     metadata_.append(event.metadata);
-    backlog_.push(payload, metadata_.view(), message_id());
+    backlog_.push(payload, metadata_.view(), id);
 }
 
 // One position can hold many rows. The commit time keeps the ids apart from those of a rebuilt server.

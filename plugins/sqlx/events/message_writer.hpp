@@ -55,7 +55,7 @@ private:
     backlog& backlog_;
     sdk::metadata_block metadata_;
     row_encoder row_{settings_.timestamps == timestamp_format::rfc3339};
-    std::string run_id_, identity_, order_, payload_, column_names_;
+    std::string run_id_, identity_, order_, payload_, column_names_, gtid_place_;
     std::optional<std::string> last_position_;
     std::int64_t ordinal_ = 0;  // among the messages with the same position
     std::set<std::string> warnings_;

@@ -2,6 +2,7 @@
 
 #include "change_stream.hpp"
 #include "snapshot/progress.hpp"
+#include "sql/source_lineage.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
@@ -136,6 +137,29 @@ public:
 
     snapshots::engine* snapshot_engine() override { return stream_ ? snapshot_.get() : nullptr; }
 
+    // It reads whole transactions again, and the outputs skip what they have.
+    std::string go_back(std::span<const sdk::position_gap> gaps) override {
+        if (!stream_) return is_finite() ? "the input reads only a snapshot" : loss_;
+        const std::string_view history = incarnation_ ? incarnation_->text() : lineage_of(position_.context->id);
+        position earlier = position_;
+        for (const sdk::position_gap& gap : gaps) {
+            if (gap.incarnation != history) return "the capture's checkpoint or options have changed since";
+            const std::string series = gap.log.substr(gap.log.rfind('/') + 1);
+            earlier.go_back_to(binlog::gtid::in_series(series, gap.begin.high));
+        }
+        try {
+            open_reader(earlier);
+        } catch (const history_lost& error) {
+            return sdk::join("the binary log does not continue after '", earlier.gtids.text(), "': ", error.what());
+        }
+        close();
+        position_ = std::move(earlier);
+        name_stream(*position_.context, true);
+        save(position_);
+        open();
+        return loss_;
+    }
+
     // The progress of snapshots belongs to the position: `reset` removes both, and `set` keeps it.
     sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override {
         if (!saved_position_.checkpoint()) return {};
@@ -192,6 +216,11 @@ private:
         open();
     }
 
+    std::unique_ptr<transaction_reader> open_reader(const position& start) {
+        const bool is_mariadb = session_->origin.is_mariadb();
+        return std::make_unique<transaction_reader>(session_->connect(log_cancellation_), is_mariadb, start, *session_, context_.directory);
+    }
+
     // The base class retries a failed reconnection for ever, so a loss that happens later is reported by take().
     void open_stream() {
         if (!was_open_) load_position();
@@ -200,9 +229,7 @@ private:
             if (position_.context->id.empty()) is_new_stream_ = true;
             renew_context();
             if (incarnation_) incarnation_->open(*session_, position_, is_new_stream_, log_cancellation_);
-            const bool is_mariadb = session_->origin.is_mariadb();
-            reader_ = std::make_unique<transaction_reader>(session_->connect(log_cancellation_), is_mariadb, position_, *session_,
-                                                           context_.directory);
+            reader_ = open_reader(position_);
         } catch (const history_lost& error) {
             loss_ =
                 sdk::join("the binary log does not continue after '", position_.gtids.text(), "', so changes are missing: ", error.what());
@@ -251,9 +278,16 @@ private:
             sdk::join(settings_.message_count_signature(), ' ', session_->origin.default_database(), ' ', joined(settings_.tables, ","));
         if (position_.context->server == server_id && position_.context->options == options) return;
         if (position_.context->server != server_id) position_.mark = {};
+        const bool continues = position_.context->options == options;
+        const std::string id = continues ? position_.context->id : sdk::join(server_id, '/', session_->origin.default_database(), '/');
+        name_stream({id, server_id, options, position_.context->dropped}, continues);
+    }
+
+    // Completes the context's id, and makes it the current one.
+    void name_stream(stream_context context, bool continues) {
         std::random_device entropy;
-        const std::string id = sdk::join(server_id, '/', session_->origin.default_database(), '/', entropy(), entropy());
-        position_.context = std::make_shared<stream_context>(stream_context{id, server_id, options, position_.context->dropped});
+        context.id = sdk::join(lineage_of(context.id), continues ? "+" : "", entropy(), entropy());
+        position_.context = std::make_shared<stream_context>(std::move(context));
         position_.partial_messages = 0;
     }
 

@@ -1,6 +1,7 @@
 #include "change_stream.hpp"
 
 #include "binlog/scalars.hpp"
+#include "events/json_text.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 
@@ -40,6 +41,12 @@ bool change_stream::read(std::size_t max_messages) {
 
 void change_stream::update_floor() {
     if (incarnation_ != nullptr && transaction_) backlog_.stamps().set_floor(ledger_.floor(transaction_->start.id));
+}
+
+void change_stream::describe_place(std::uint64_t seconds) {
+    const binlog::gtid& id = transaction_.value().start.id;
+    gtid_place_.clear();
+    events::append(gtid_place_, id.series(), ' ', reached_.gtids.run_start(id), ' ', id.number, ' ', seconds, ' ');
 }
 
 bool change_stream::step() {
@@ -88,6 +95,7 @@ void change_stream::begin_transaction(const binlog::transaction& current) {
 
 void change_stream::follow_definitions(const binlog::transaction& current) {
     auto context = std::make_shared<stream_context>(*reached_.context);
+    describe_place(0);
     std::set<table_name> renamed;
     for (const binlog::table_effect& change : current.effects) {
         const table_name name = session_.tables.folded(change.name);
@@ -135,6 +143,7 @@ void change_stream::use_table_map(std::string_view body) {
 
 void change_stream::begin_rows(const binlog::event& source) {
     backlog_.stamps().set_time(source.seconds);  // a MariaDB replica keeps this time, but not that of the commit
+    describe_place(source.seconds);
     table_ = mapped_[binlog::table_id(source.body)].get();
     binlog::require_valid(table_ != nullptr, "table id");
     if (table_->encoder) rows_.emplace(source, table_->layout.map());
@@ -208,6 +217,7 @@ void change_stream::encode(events::table_encoder& table, events::change change) 
     binlog::append_integer(order_, changes_++, change_digits);
     change.position = origin_;
     change.position.order = order_;
+    change.position.gtid_place = gtid_place_;
     if (change.what != events::operation::alter) change.metadata = snapshot_.observe(table.table(), change);
     if (ignores_foreign_keys_) {
         metadata_.clear();

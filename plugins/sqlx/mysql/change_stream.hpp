@@ -44,6 +44,7 @@ private:
 
     bool step();
     void update_floor();
+    void describe_place(std::uint64_t seconds);
     void begin_transaction(const binlog::transaction& current);
     void follow_definitions(const binlog::transaction& current);
     void end_transaction();
@@ -76,7 +77,7 @@ private:
     // Of the current transaction:
     std::optional<binlog::transaction> transaction_;
     std::map<std::uint64_t, std::shared_ptr<known_table>> mapped_;
-    std::string gtid_, order_;
+    std::string gtid_, order_, gtid_place_;
     std::uint64_t changes_ = 0;
     events::log_position origin_;
 

@@ -6,7 +6,9 @@ namespace mqb::sqlx::mysql {
 
 namespace {
 
-// A record is a position, a line feed and the name.
+constexpr std::string_view stamps_key_prefix = "mysql_cdc_stamps:";
+
+// The lines of a record are a position, the name and, if it differs from the present one, the first cursor_id.
 position furthest_in(const std::string& record) {
     const std::size_t size = record.find('\n');
     if (size == std::string::npos) throw std::runtime_error("it has only one line");
@@ -19,13 +21,32 @@ std::string first_name(const position& start) { return std::to_string(mqb_get_le
 }  // namespace
 
 log_incarnation::log_incarnation(const support::checkpoint_context& context, const capture_settings& settings)
-    : record_(context, settings, "mysql_cdc_stamps:", furthest_in),
-      log_prefix_(sdk::join("mysql_cdc/", settings.cursor_id.value_or(""), '/')) {}
+    : context_(context), settings_(settings), record_(context, settings, stamps_key_prefix, furthest_in),
+      last_cursor_(context, settings, "mysql_cdc_reader:", {}, context.route), cursor_(settings.cursor_id.value_or("")) {}
+
+// Empty unless this stream would repeat transactions that the route has stamped under that name.
+std::string log_incarnation::record_of_previous_cursor(const session& link, const position& start, support::interrupter& cancellation) {
+    const std::string previous = last_cursor_.load();
+    if (previous.empty() || !start.has_rows) return {};
+    std::string record = saved_text(context_, settings_, stamps_key_prefix, furthest_in, previous).load();
+    if (record.empty()) return {};
+    const position furthest = furthest_in(record);
+    if (start.gtids.contains(furthest.gtids) || furthest.context->options != start.context->options) return {};
+    try {
+        link.require_history(furthest, cancellation);
+    } catch (const history_lost&) { return {}; }
+    if (std::ranges::count(record, '\n') == 1) record += '\n' + previous;
+    return record;
+}
 
 void log_incarnation::open(const session& link, const position& start, bool is_new_stream, support::interrupter& cancellation) {
     is_saved_ = true;
-    const std::string record = record_.load();
-    name_ = record.empty() ? first_name(start) : record.substr(record.find('\n') + 1);
+    std::string record = record_.load();
+    if (record.empty()) record = record_of_previous_cursor(link, start, cancellation);
+    const std::string names = record.substr(record.find('\n') + 1);
+    const std::size_t name_size = names.find('\n');
+    name_ = record.empty() ? first_name(start) : names.substr(0, name_size);
+    first_cursor_ = name_size == std::string::npos ? cursor_ : names.substr(name_size + 1);
     furthest_ = record.empty() || name_.empty() ? start : furthest_in(record);
     if (name_.empty()) name_ = start.context->id;
     const bool starts_at_end = is_new_stream && !start.has_rows;
@@ -42,7 +63,6 @@ void log_incarnation::open(const session& link, const position& start, bool is_n
     is_saved_ = false;
 }
 
-// After a failover, MariaDB can reuse the numbers of a domain under another server id.
 void log_incarnation::begin_transaction(const binlog::gtid& id, const position& reached, transaction_stamps& stamps) {
     has_gone_back_ = reached.gtids.contains(id);
     if (has_gone_back_)
@@ -53,13 +73,18 @@ void log_incarnation::begin_transaction(const binlog::gtid& id, const position& 
         furthest_.context = reached.context;
         is_saved_ = false;
     }
-    std::string log = log_prefix_ + id.origin;
-    if (id.server_id) log += sdk::join('-', *id.server_id);
+    std::string log = sdk::join("mysql_cdc/", first_cursor_, '/', id.series());
+    if (first_cursor_ != cursor_) {
+        stamps.set_source(log);
+        log += '/' + cursor_;
+    }
     stamps.begin(log, incarnation_, id.number, id.number == stamps.transaction() + 1);
 }
 
 void log_incarnation::save() {
-    if (!is_saved_) record_.save(sdk::join(furthest_.text(), '\n', name_));
+    if (is_saved_) return;
+    record_.save(sdk::join(furthest_.text(), '\n', name_, first_cursor_ == cursor_ ? "" : '\n' + first_cursor_));
+    last_cursor_.save(cursor_);
     is_saved_ = true;
 }
 

@@ -8,9 +8,11 @@ namespace mqb::sqlx::mysql {
 
 // Each origin of GTIDs is a log, so stamps survive a failover. The record has the incarnation's name and the furthest transaction that
 // was stamped, which can be ahead of the saved position. The name stays as long as the server has that transaction.
+// A route that goes back under a new cursor_id takes over the record of its previous one, and is a new reader of the same logs.
 // Threads: one. Errors: as for connection and support::checkpoint.
 class log_incarnation {
 public:
+    // The references must outlive it.
     log_incarnation(const support::checkpoint_context& context, const capture_settings& settings);
 
     // Throws history_lost if the server lacks a stamped transaction, unless `start` begins a new stream.
@@ -21,10 +23,17 @@ public:
     void save();
     // All messages are settled, and the stream has stopped at a transaction that the user may skip.
     void stop();
+    const std::string& text() const noexcept { return incarnation_; }
 
 private:
-    saved_text record_;
-    std::string log_prefix_, name_, incarnation_;
+    std::string record_of_previous_cursor(const session& link, const position& start, support::interrupter& cancellation);
+
+    const support::checkpoint_context& context_;
+    const capture_settings& settings_;
+    saved_text record_, last_cursor_;
+    const std::string cursor_;
+    std::string first_cursor_;  // which names the logs
+    std::string name_, incarnation_;
     position furthest_;
     bool is_saved_ = true, has_gone_back_ = false;
 };

@@ -61,6 +61,15 @@ std::string position::text() const {
     return json + "]}";
 }
 
+void position::go_back_to(const binlog::gtid& id) {
+    gtids.remove_from(id);
+    partial_messages = 0;
+    if (!xa_gtids) return;
+    binlog::gtid_set before_xa = binlog::gtid_set::parse(*xa_gtids);
+    before_xa.remove_from(id);
+    xa_gtids = before_xa.text();
+}
+
 void position_ledger::add(const position& reached, std::uint64_t next_message, bool is_inside_transaction) {
     if (entries_.back().next_message == next_message) {
         entries_.back().reached = reached;
@@ -91,9 +100,9 @@ sdk::log_position position_ledger::floor(const binlog::gtid& id) const {
 }
 
 saved_text::saved_text(const support::checkpoint_context& context, const capture_settings& settings, std::string_view prefix,
-                       support::checkpoint::validator validate) {
+                       support::checkpoint::validator validate, std::string_view name) {
     if (settings.consume == capture_mode::snapshot) return;
-    const std::string key = sdk::join(prefix, settings.cursor_id.value_or(context.route));
+    const std::string key = sdk::join(prefix, name.empty() ? settings.cursor_id.value_or(context.route) : std::string(name));
     if (auto storage = context.storage(settings.checkpoint_store, key))
         checkpoint_.emplace(context, key, std::move(storage), support::checkpoint_source{"mysql_cdc"}, std::move(validate));
 }

@@ -28,6 +28,8 @@ struct position {
     // Accepts the result of text(), and a plain GTID set. Throws std::runtime_error.
     static position parse(const std::string& text);
     std::string text() const;
+    // Makes this transaction, and the later ones of its origin, unread.
+    void go_back_to(const binlog::gtid& id);
 
     binlog::gtid_set gtids;                    // the transactions that are passed
     std::optional<std::string> xa_gtids = {};  // the transactions before the oldest XA transaction that is only prepared
@@ -67,8 +69,9 @@ private:
 // A checkpoint that is only in memory if the capture keeps no position. Errors: as for support::checkpoint.
 class saved_text {
 public:
+    // The key is the prefix and `name`, or else the name of the capture.
     saved_text(const support::checkpoint_context& context, const capture_settings& settings, std::string_view prefix,
-               support::checkpoint::validator validate);
+               support::checkpoint::validator validate, std::string_view name = {});
 
     // An empty text stands for none.
     std::string load();

@@ -1,6 +1,8 @@
 #include "batch_writer.hpp"
 
+#include "dialects/mariadb_transaction.hpp"
 #include "exactly_once/stamped_transaction.hpp"
+#include "row_probe.hpp"
 #include "sql/query_kind.hpp"
 
 #include <set>
@@ -28,8 +30,8 @@ std::string refusal_reason(const row_shape& shape, const sql_error& error) {
 }  // namespace
 
 batch_writer::batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report,
-                           stamped_transaction* stamps)
-    : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)), stamps_(stamps),
+                           stamped_transaction* stamps, row_probe* probe)
+    : host_(host), config_(options), database_(database), limit_(limit), report_(std::move(report)), stamps_(stamps), probe_(probe),
       pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant(database)),
       expects_matches_(expects_matching_row(options.insert_query.text)) {}
 
@@ -60,6 +62,11 @@ bool batch_writer::start() {
     pending_->statements();  // built while the server works
     if (running_ || pending_->rows().empty()) return false;
     running_ = std::exchange(pending_, std::make_unique<bulk>(database_.language));
+    if (probe_ != nullptr && probe_->is_due()) {
+        const std::unique_ptr<bulk> suspects = std::move(running_);
+        search(*suspects);
+        return true;
+    }
     started_at_ = broker::clock::now();
     commits_early_ = may_commit_early(running_->rows());
     std::vector<statement> statements = running_->take_statements();
@@ -106,6 +113,7 @@ void batch_writer::submit(const bulk& batch, std::vector<statement> statements, 
         stamps_->begin(rows);
         if (stamps_->has_duplicates()) statements = statements_without_duplicates(batch, rows);
     }
+    if (report_.submitting) report_.submitting(rows.back().ticket, statements);
     database_.unmatched_writes = 0;
     if (statements.empty()) return;
     if (!bypass.empty() && ignores_foreign_keys) statements.insert(statements.begin(), database_.sql(bypass));
@@ -146,6 +154,7 @@ void batch_writer::report_unmatched(std::uint32_t messages) {
 // Without stamps, the driver has rolled back.
 void batch_writer::abandon(const sql_error& error) {
     if (stamps_ != nullptr) stamps_->abandon(error);
+    has_kept_writes_ = stamps_ == nullptr && error.answer != sdk::status::disconnected && was_rollback_incomplete(database_);
 }
 
 void batch_writer::switch_foreign_keys(bool ignores) {
@@ -158,6 +167,7 @@ void batch_writer::switch_foreign_keys(bool ignores) {
 void batch_writer::recover(const sql_error& error) {
     const std::unique_ptr<bulk> failed = std::move(running_);
     abandon(error);
+    if (probe_ != nullptr) probe_->note_failure(error);
     if (error.is_excessive) limit_.timed_out(failed->rows().size());
     if (error.answer == sdk::status::disconnected) throw sql_error(error);
     for (const table_description* const table : tables_written_by(failed->rows())) {
@@ -166,8 +176,20 @@ void batch_writer::recover(const sql_error& error) {
         const bool is_same = current && current->columns == table->columns && current->unique_keys == table->unique_keys;
         if (!is_same) throw sdk::disconnected("the definition of the table has changed");
     }
+    const bool would_stop = error.answer == sdk::status::bad_config && !config_.table.has_tokens();
+    if (would_stop && probe_ != nullptr && !has_kept_writes_) return search(*failed);
     if (commits_early_) return write(*failed, failed->rows(), 1);
     isolate(*failed, failed->rows(), error, 1);
+}
+
+void batch_writer::search(const bulk& batch) {
+    row_probe::actions actions;
+    actions.write = [&](row_span rows) { write(batch, rows, 1); };
+    actions.blame = [this](std::uint64_t ticket, const sql_error& error) {
+        if (error.answer == sdk::status::bad_config) return report_.refused(ticket, error.what());
+        report_.failed(ticket, sdk::join(error.what(), " (other messages succeed)"));
+    };
+    probe_->search(batch, actions);
 }
 
 // Halves the failed rows until each bad message is alone. The good ones are written in their order.
@@ -180,9 +202,25 @@ void batch_writer::isolate(const bulk& batch, row_span rows, const sql_error& er
     const std::uint64_t first = rows.front().ticket, last = rows.back().ticket;
     if (first == last && config_.mirror && error.violates_foreign_key) return write_despite_foreign_key(batch, rows, error);
     if (first == last) return report_.refused(first, refusal_reason(*rows.front().shape, error));
+    if (has_kept_writes_) return repeat_singly(batch, rows);
     const auto middle = std::ranges::upper_bound(rows, first + (last - first) / 2, {}, &bulk::row::ticket);
     write(batch, {rows.begin(), middle}, 1);
     write(batch, {middle, rows.end()}, 1);
+}
+
+// The rows before the refused one are stored, and the server does not say how many they are. Each halving would store them again.
+void batch_writer::repeat_singly(const bulk& batch, row_span rows) {
+    const bool is_upsert = config_.mirror || config_.key;
+    if (!is_upsert) host_.count("possible_duplicates", std::ssize(rows));
+    if (!is_upsert && !std::exchange(has_warned_of_repeats_, true))
+        host_.warn(
+            "a table without transactions has kept a part of a refused batch. The batch is written again, so those rows become "
+            "duplicates or violate a unique key; run ALTER TABLE ... ENGINE = InnoDB. Its rows are counted as possible_duplicates");
+    while (!rows.empty()) {
+        const auto next = std::ranges::upper_bound(rows, rows.front().ticket, {}, &bulk::row::ticket);
+        write(batch, {rows.begin(), next}, 1);
+        rows = {next, rows.end()};
+    }
 }
 
 void batch_writer::write(const bulk& batch, row_span rows, int attempts) {
@@ -220,6 +258,7 @@ void batch_writer::write_despite_foreign_key(const bulk& batch, row_span rows, c
 }
 
 void batch_writer::confirm(row_span rows) const {
+    if (probe_ != nullptr) probe_->note_commit();
     for (const bulk::row& row : rows) {
         if (stamps_ != nullptr && stamps_->is_duplicate(row.ticket))
             report_.duplicate(row.ticket);

@@ -7,6 +7,7 @@
 
 namespace mqb::sqlx {
 
+class row_probe;
 class stamped_transaction;
 
 // Rows collect in the pending batch while the server works on the running one. Batches commit in order, and the connection is free
@@ -17,11 +18,15 @@ public:
         std::function<void(const bulk::row&)> written;
         std::function<void(std::uint64_t ticket, const std::string& reason)> refused;
         std::function<void(std::uint64_t ticket)> duplicate;
+        // Optional. It may use the connection, and add to the transaction that ends with this message.
+        std::function<void(std::uint64_t ticket, std::vector<statement>&)> submitting;
+        std::function<void(std::uint64_t ticket, const std::string& reason)> failed;  // alone, and it may succeed later
     };
 
-    // The references must outlive the writer, as must `stamps`, which is null without exactly-once delivery.
+    // The references must outlive the writer, as must `stamps`, which is null without exactly-once delivery,
+    // and `probe`, which is null if no message may be given up.
     batch_writer(sdk::host_ref host, const config& options, connection& database, batch_limit& limit, outcomes report,
-                 stamped_transaction* stamps);
+                 stamped_transaction* stamps, row_probe* probe);
 
     bulk& pending() noexcept { return *pending_; }
     bool is_full() const noexcept { return pending_->is_full() || pending_->rows().size() >= limit_.rows(); }
@@ -52,7 +57,9 @@ private:
     void abandon(const sql_error& error);
     void switch_foreign_keys(bool ignores);
     void recover(const sql_error& error);
+    void search(const bulk& batch);
     void isolate(const bulk& batch, row_span rows, const sql_error& error, int attempts);
+    void repeat_singly(const bulk& batch, row_span rows);
     void write(const bulk& batch, row_span rows, int attempts);
     void write_despite_foreign_key(const bulk& batch, row_span rows, const sql_error& violation);
     void confirm(row_span rows) const;
@@ -63,11 +70,14 @@ private:
     batch_limit& limit_;
     outcomes report_;
     stamped_transaction* stamps_;
+    row_probe* probe_;
     std::unique_ptr<bulk> pending_, running_;
     std::vector<statement> submitted_;
     const bool is_distant_;
     const bool expects_matches_;
     bool has_warned_of_unmatched_ = false;
+    bool has_kept_writes_ = false;  // the latest rollback was incomplete
+    bool has_warned_of_repeats_ = false;
     bool commits_early_ = false;  // the running batch
     broker::clock::time_point started_at_, gather_until_;
     std::size_t expected_rows_ = 0;

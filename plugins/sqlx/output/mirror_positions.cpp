@@ -1,5 +1,7 @@
 #include "mirror_positions.hpp"
 
+#include "sql/source_lineage.hpp"
+
 #include <mqb/sdk/stamp.hpp>
 
 namespace mqb::sqlx {
@@ -70,10 +72,11 @@ void refuse_own_change(const outgoing& item, const table_id& table, connection& 
 }  // namespace
 
 mirror_positions::mirror_positions(const sdk::context& context, bool trusts_topic_order)
-    : host_(context.host()), route_(context.route()), path_(context.path()), witness_(context.directory()),
+    : host_(context.host()), route_(context.route()), path_(context.path()),
       is_ordered_(context.requires_ordered_retry() && context.concurrency() <= 1),
       applies_redeliveries_(context.input_promises(MQB_KEEPS_POSITION) && !sdk::must_commit_stamps(context)),
-      is_replay_(path_.starts_with(replay_path_prefix)), trusts_topic_order_(trusts_topic_order) {
+      is_replay_(path_.starts_with(replay_path_prefix)), trusts_topic_order_(trusts_topic_order),
+      has_stamps_(sdk::must_commit_stamps(context)) {
     if (is_replay_) path_.erase(0, replay_path_prefix.size());
 }
 
@@ -84,12 +87,7 @@ void mirror_positions::open(connection& database) {
                               ", first_position TEXT, last_position TEXT, capture_position TEXT, "
                               "message_id VARCHAR(32), newest_time_ms BIGINT"));
     for (auto& [name, state] : streams_) state.upsert.reset();
-    statement newest = database.sql("SELECT MAX(newest_time_ms) FROM ");
-    newest << table_name << " WHERE route = " << value{type::text, route_};
-    if (witness_.resume(broker::number_in<std::int64_t>(database.rows(newest).at(0).at(0)).value_or(0)))
-        host_.warning("the table ", table_name,
-                      " lacks changes that this route has committed; if the target was restored or replaced, "
-                      "empty its tables and repeat their snapshots");
+    if (logs_ != nullptr) logs_->open(database);
 }
 
 mirror_positions::stream* mirror_positions::stream_of(const outgoing& item, const table_id& table) {
@@ -112,14 +110,16 @@ mirror_positions::stream* mirror_positions::stream_of(const outgoing& item, cons
     return &state;
 }
 
-void mirror_positions::compare_sources(const stream& state, connection& database) const {
+void mirror_positions::compare_sources(const outgoing& item, const stream& state, connection& database) const {
     statement query = database.sql("SELECT DISTINCT source, source_table FROM ");
     query << table_name << " WHERE route = " << value{type::text, route_} << " AND target = " << value{type::text, state.table};
     const text_rows earlier = database.rows(query);
     bool is_known_source = earlier.empty();
     for (const auto& row : earlier) {
+        if (lineage_of(row[0]) != lineage_of(state.source)) continue;
+        const bool is_stamped = has_stamps_ && item.is_direct();
+        is_known_source = is_known_source || row[0] == state.source || is_stamped || (logs_ != nullptr && logs_->continues(item));
         if (row[0] != state.source) continue;
-        is_known_source = true;
         if (row[1].empty() || state.source_table.empty() || row[1] == state.source_table) continue;
         throw sdk::rejected("the table ", state.table, " mirrors ", row[1], ", whose rows the changes of ", state.source_table,
                             " would overwrite; use a template in `table` that tells them apart, or after a rename delete its rows in ",
@@ -182,13 +182,17 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
             "the mirror cannot recognize redelivered changes, so it applies them again; it needs `require: [ordered]`, a concurrency "
             "of 1, and as input a capture, or Kafka with source_metadata");
     if (stream_ == nullptr) return true;
+    if (logs_ != nullptr && !logs_->locate(item, writer)) {
+        host_.count("changes_already_applied", 1);
+        return false;
+    }
     position_ = position_in_stream(item);
     message_id_ = broker::hex_of(item.message.id().data());
     time_ = change_time_ms(item);
     const bool is_first = !stream_->upsert;
     if (is_first) {
         refuse_own_change(item, table.location, writer.drain());
-        compare_sources(*stream_, writer.drain());
+        compare_sources(item, *stream_, writer.drain());
         load(*stream_, writer.drain());
     }
     const progress& applied = stream_->applied;
@@ -199,6 +203,7 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
     const bool was_applied = is_applied(*stream_);
     if (was_applied && !(is_first && stream_->is_partition && can_be_reloaded(table, writer.drain()))) {
         report_skip();
+        if (logs_ != nullptr) logs_->add(item.ticket, false);
         return false;
     }
     if (was_applied || position_ < applied.last_position) reset(*stream_, writer.drain());
@@ -239,7 +244,7 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
         applied.last_position = position_;
         applied.message_id = message_id_;
         applied.newest_time = std::max(applied.newest_time, time_.value_or(snapshot_time));
-        witness_.expect(item.ticket, applied.newest_time);
+        if (logs_ != nullptr) logs_->add(item.ticket, true);
         if (recent_rows_.size() == max_recent_rows) earlier_rows_ = std::exchange(recent_rows_, {});
         if (!time_) recent_rows_.insert(fingerprint());
     }
@@ -250,6 +255,12 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
                            {type::text, applied.last_position}, {type::text, applied.capture_position},
                            {type::text, applied.message_id},    {type::integer, time}};
     batch.add_mark(item.ticket, stream_->upsert, cells);
+}
+
+bool mirror_positions::pass(const outgoing& item, batch_writer& writer) {
+    if (logs_ == nullptr || item.metadata(binlog_change_key).empty() || !logs_->locate(item, writer)) return false;
+    logs_->add(item.ticket, false);
+    return true;
 }
 
 void mirror_positions::forget(const table_id& table, connection& database) {

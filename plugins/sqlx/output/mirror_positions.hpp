@@ -1,9 +1,7 @@
 // Records in a mirror how far each table has followed its source, so that a redelivered change is not applied twice.
 #pragma once
 
-#include "batch_writer.hpp"
-#include "commit_witness.hpp"
-#include "outgoing.hpp"
+#include "mirror_logs.hpp"
 
 #include <unordered_map>
 #include <unordered_set>
@@ -18,9 +16,13 @@ namespace mqb::sqlx {
 // A change that belongs to no stream is always applied. Threads: one.
 class mirror_positions {
 public:
-    static constexpr std::string_view table_name = "mqb_mirror_positions";
+    static constexpr std::string_view table_name = mirror_table_name;
 
     mirror_positions(const sdk::context& context, bool trusts_topic_order);
+    // Whether the route lets it follow the logs of its source. With exactly once, the stamps do that.
+    bool can_follow_logs() const noexcept { return is_ordered_ && applies_redeliveries_ && !is_replay_; }
+    // `logs` must outlive it.
+    void follow(mirror_logs& logs) noexcept { logs_ = &logs; }
 
     // Creates the table of positions, and forgets those that the previous connection may not have committed.
     void open(connection& database);
@@ -30,8 +32,8 @@ public:
     bool excludes_repeats() const noexcept { return stream_ != nullptr && is_ordered_ && !is_replay_ && !is_late_; }
     // Adds the position of the change that was admitted last.
     void record(const outgoing& item, bulk& batch);
-    void confirm(std::uint64_t ticket) { witness_.confirm(ticket); }
-    void close() noexcept { witness_.save(); }
+    // For a change that needs no row. True: its position is committed, so add a skipped row for it.
+    bool pass(const outgoing& item, batch_writer& writer);
     // For a table that was just created.
     void forget(const table_id& table, connection& database);
 
@@ -51,7 +53,7 @@ private:
     };
 
     stream* stream_of(const outgoing& item, const table_id& table);
-    void compare_sources(const stream& state, connection& database) const;
+    void compare_sources(const outgoing& item, const stream& state, connection& database) const;
     static void load(stream& state, connection& database);
     static void reset(stream& state, connection& database);
     bool is_covered(std::string_view position, std::string_view last) const;
@@ -62,7 +64,7 @@ private:
 
     sdk::host_ref host_;
     std::string route_, path_;
-    commit_witness witness_;
+    mirror_logs* logs_ = nullptr;
     std::unordered_map<std::string, stream> streams_;
     std::unordered_set<std::size_t> recent_rows_, earlier_rows_;  // fingerprints of the latest changes without a time
     // Of the current change.
@@ -71,7 +73,7 @@ private:
     std::optional<std::int64_t> time_;
     bool is_late_ = false;  // a new Kafka record with an old `cdc.position`
 
-    bool is_ordered_, applies_redeliveries_, is_replay_, trusts_topic_order_;
+    bool is_ordered_, applies_redeliveries_, is_replay_, trusts_topic_order_, has_stamps_;
     bool has_warned_ = false, has_reported_skip_ = false, has_reported_late_ = false;
 };
 

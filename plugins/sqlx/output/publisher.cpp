@@ -20,6 +20,17 @@ std::string kafka_place_of(sdk::message_view message) {
     return place;
 }
 
+void warn_of_money(sdk::host_ref host, connection& database, const std::string& table_name) {
+    if (!database.has_money_comma || table_name.empty()) return;
+    const std::optional<table_description> table = database.describe(table_name);
+    if (!table) return;
+    for (const column& target : table->columns)
+        if (target.base_type.starts_with("money"))
+            host.warning("the column ", broker::quoted(target.name),
+                         " can store 12.34 as 1234, because the server's lc_monetary has a "
+                         "decimal comma; set portable_values: true, or use the type numeric");
+}
+
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
@@ -30,13 +41,22 @@ publisher::publisher(const sdk::context& made, const config& with)
         scope_ = config_.exactly_once_scope.value_or(std::string(made.route()));
     else if (config_.exactly_once_scope || config_.stall_timeout_ms != config::default_stall_timeout_ms)
         host().warning("exactly_once_scope and stall_timeout_ms have no effect without `require: [exactly_once]`");
+    if (scope_) witness_.emplace(made, sdk::join(*scope_, '/', std::string_view(config_.table)), config_.accept_loss_until.value_or(""));
+    if (positions_ && positions_->can_follow_logs() && config_.columns) {
+        witness_.emplace(made, sdk::join("mirror ", made.route()), config_.accept_loss_until.value_or(""));
+        mirror_logs_ = std::make_unique<mirror_logs>(made, *witness_);
+        positions_->follow(*mirror_logs_);
+    }
+    keeps_order_ = config_.keep_order || made.requires_ordered_retry();
     config_.warn_of_server_risks(host());
     if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
     query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(config_.query()).sql()});
 }
 
 sdk::promises publisher::promise(const config& with) {
-    sdk::promises all = broker::publisher::promise(with).ordered_retry();
+    sdk::promises all = broker::publisher::promise(with);
+    const bool is_always_ordered = with.keep_order || with.mirror || with.stop_at_refusal;
+    all.set(is_always_ordered ? MQB_ORDERED_RETRY : MQB_ORDERS_ON_REQUEST);
     if (!with.lookup_query.text.empty()) return all.responds();
     all.set(MQB_COMMITS_STAMPS);
     const std::string query = lower_case(with.insert_query.text);
@@ -52,28 +72,58 @@ void publisher::open() {
     if (!looks_up) make_durable();
     batch_writer::outcomes report;
     report.written = [this](const bulk::row& row) {
-        if (positions_) positions_->confirm(row.ticket);
+        if (mirror_logs_) mirror_logs_->confirm();
         confirmed(row.ticket, row.shape->kind == row_shape::form::skip ? MQB_DISCARDED : MQB_DELIVERED);
     };
+    if (mirror_logs_) report.submitting = std::bind_front(&mirror_logs::stage, mirror_logs_.get());
     report.refused = [this](broker::ticket number, const std::string& reason) { refuse(number, reason); };
     report.duplicate = [this](broker::ticket number) { skip_duplicate(number); };
+    report.failed = [this](broker::ticket number, const std::string& reason) {
+        put_off(number, reason);
+        if (keeps_order_) throw sdk::disconnected(reason);  // returns the later messages unsent
+    };
+    row_probe* const probe = scope_ || config_.mirror || config_.stop_at_refusal ? nullptr : &probe_;
     if (scope_) {
         const auto finder = [this](broker::ticket number) { return stamp_of(number); };
-        stamps_ = std::make_unique<stamped_transaction>(host(), config_, *database_, scope_.value(), finder, retries_refused_);
+        stamps_ = std::make_unique<stamped_transaction>(host(), config_, *database_, scope_.value(), finder, retries_refused_, *witness_);
     }
-    writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report), stamps_.get());
-    if (!config_.mirror) database_->language.use_server_interval_style(*database_);
+    writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report), stamps_.get(), probe);
+    if (stamps_) witness_->reconnect(std::bind_front(&publisher::check_marks, this));
+    if (!config_.mirror && !config_.portable_values) database_->language.use_server_interval_style(*database_);
     if (query_) {
         if (config_.auto_create_table) database_->create_queue_table(config_.table);
         database_->use_server_sql_mode();
         if (looks_up) return;
+        warn_of_money(host(), *database_, config_.table);
         numbered_column_ = database_->language.column_that_replaces_zero(*database_, table_id::parse(config_.table));
         if (!names_column(query_->sql(), numbered_column_)) numbered_column_.clear();
         return;
     }
     if (config_.mirror) database_->language.prepare_mirror_session(*database_, config_.auto_create_table);
     if (positions_) positions_->open(*database_);
+    if (mirror_logs_) witness_->reconnect(std::bind_front(&publisher::check_marks, this));
     if (!config_.table.has_tokens()) fixed_mapper_ = make_mapper(config_.table);
+}
+
+sdk::status publisher::control(sdk::control_call& call) {
+    if (call.name() != sdk::positions_control || !witness_) return ordered_publisher::control(call);
+    return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
+        if (why_closed() == nullptr) guarded([&] { taken->answer(compare_positions(taken->request())); });
+        if (why_closed() != nullptr) return taken.complete(*why_closed());
+        taken.complete(sdk::status::done);
+    });
+}
+
+std::string publisher::compare_positions(std::string_view request) {
+    const std::string response = witness_->serve(request, [this](std::span<const sdk::commit_mark> marks) {
+        writer_->finish(true);
+        return check_marks(marks);
+    });
+    return mirror_logs_ ? mirror_logs_->explain(response) : response;
+}
+
+std::vector<std::optional<sdk::mark_loss>> publisher::check_marks(std::span<const sdk::commit_mark> marks) {
+    return mirror_logs_ ? mirror_logs_->check(marks) : stamps_->check(marks);
 }
 
 void publisher::make_durable() {
@@ -83,7 +133,6 @@ void publisher::make_durable() {
 }
 
 void publisher::close() noexcept {
-    if (positions_) positions_->close();
     fixed_mapper_.reset();
     mappers_.clear();
     writer_.reset();
@@ -92,6 +141,7 @@ void publisher::close() noexcept {
 }
 
 std::unique_ptr<table_mapper> publisher::make_mapper(const std::string& table_name) {
+    if (!config_.mirror) warn_of_money(host(), *database_, table_name);
     return std::make_unique<table_mapper>(output_context{host(), config_, *database_, *writer_, positions_.get()}, table_name);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "exactly_once/stamped_transaction.hpp"
+#include "row_probe.hpp"
 #include "sql/query_template.hpp"
 #include "support/interrupter.hpp"
 #include "support/ordered_publisher.hpp"
@@ -15,13 +16,17 @@ public:
     publisher(const sdk::context& made, const config& with);
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
+    sdk::status control(sdk::control_call& call);
 
 private:
     void open() override;
     void close() noexcept override;
     void serve() override { writer_->finish(false); }
     pollfd watched() override { return writer_->is_running() ? database_->watched() : pollfd{-1, 0, 0}; }
-    void interrupt() noexcept override { cancellation_.interrupt(); }
+    void interrupt() noexcept override {
+        cancellation_.interrupt();
+        probe_.interrupt();
+    }
     void try_permissions() override;
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
@@ -33,6 +38,8 @@ private:
     void refuse(broker::ticket number, const std::string& reason);
     sdk::stamp stamp_of(broker::ticket number);
     void skip_duplicate(broker::ticket number);
+    std::vector<std::optional<sdk::mark_loss>> check_marks(std::span<const sdk::commit_mark> marks);
+    std::string compare_positions(std::string_view request);
     void make_durable();
     void warn_of_zero(values bound);
     values bind(sdk::message_view message);
@@ -45,9 +52,13 @@ private:
     std::optional<query_template> query_;
     std::shared_ptr<const row_shape> query_shape_;
     batch_limit limit_;
+    row_probe probe_{host(), config_};
+    bool keeps_order_ = true;
     std::optional<std::string> scope_;  // only with exactly-once delivery
+    std::optional<sdk::position_witness> witness_;
     std::unique_ptr<stamped_transaction> stamps_;
     std::unique_ptr<batch_writer> writer_;
+    std::unique_ptr<mirror_logs> mirror_logs_;
     std::unique_ptr<mirror_positions> positions_;
     changes::reader reader_;
     bool retries_refused_;

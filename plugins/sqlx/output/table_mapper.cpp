@@ -111,12 +111,18 @@ bool table_mapper::has_cascading_key() {
     return has_cascading_key_.value();
 }
 
+bool table_mapper::pass(const outgoing& item) {
+    if (output_.positions == nullptr || !output_.positions->pass(item, output_.writer)) return false;
+    add_planned_rows(item.ticket, {});
+    return true;
+}
+
 bool table_mapper::map(const outgoing& item) {
-    if (!table_ && !create_table(item)) return false;
+    if (!table_ && !create_table(item)) return pass(item);
     if (item.change.action == changes::operation::none) {
         builder().follow_foreign_keys(*table_, {item.message, item.change, {}, {}});
         has_cascading_key_.reset();
-        return false;
+        return pass(item);
     }
     const bool has_source_key = config_.auto_create_table && !config_.key_from && item.change.action != changes::operation::record;
     if (has_source_key && !std::exchange(prefers_own_key_, true)) adopt(static_cast<const table_description&>(*table_));

@@ -40,6 +40,7 @@ private:
     void adopt(table_description description);
     void adopt_replica_identity(const outgoing& item);
     bool create_table(const outgoing& item);
+    bool pass(const outgoing& item);
     schema::table_builder& builder();
     action_span plan_for_current_table(const outgoing& item);
     values parameters_of(const row_shape& shape);

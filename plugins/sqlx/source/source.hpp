@@ -5,6 +5,7 @@
 
 #include <mqb/sdk/batch.hpp>
 #include <mqb/sdk/checkpoint_control.hpp>
+#include <mqb/sdk/positions_control.hpp>
 
 namespace mqb::sqlx {
 
@@ -45,6 +46,8 @@ public:
     virtual std::span<const std::string> created_tables() const { return {}; }
     // Null unless it is an open capture that can take snapshots on request.
     virtual snapshots::engine* snapshot_engine() { return nullptr; }
+    // Before the first take(): delivers the messages of these gaps again, or returns why it cannot.
+    virtual std::string go_back(std::span<const sdk::position_gap> /*gaps*/) { return "the input cannot go back"; }
     // Serves `mqbridge checkpoint`, on a source that is never opened.
     virtual sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& /*request*/) const { return {}; }
 };

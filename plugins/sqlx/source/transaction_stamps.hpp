@@ -1,7 +1,7 @@
 // The stamps of captured changes, for exactly-once delivery.
 #pragma once
 
-#include <mqb/sdk/stamp.hpp>
+#include <mqb/sdk/log_source.hpp>
 
 namespace mqb::sqlx {
 
@@ -25,6 +25,8 @@ public:
         time_ = 0;
         is_open_ = true;
     }
+    // The start of the log's name, if the rest names its reader.
+    void set_source(std::string_view source) noexcept { flags_ = sdk::reader_flags(source); }
     void end() noexcept { is_open_ = false; }
     // Applies to the rest of the transaction.
     void set_floor(sdk::log_position floor) noexcept { floor_ = floor; }
@@ -37,13 +39,16 @@ public:
         if (!is_open_) return {};
         end_ = end_.next();
         const sdk::log_position start = std::exchange(previous_end_, end_);
-        return writer_.encode(sdk::position_stamp(log_, incarnation_, start, end_, std::min(floor_, start), time_, time_));
+        sdk::stamp stamp = sdk::position_stamp(log_, incarnation_, start, end_, std::min(floor_, start), time_, time_);
+        stamp.flags = flags_;
+        return writer_.encode(stamp);
     }
 
 private:
     std::string log_, incarnation_;
     sdk::log_position previous_end_, end_, floor_;
     std::uint64_t time_ = 0;
+    std::uint16_t flags_ = 0;
     sdk::stamp_writer writer_;
     bool is_open_ = false;
 };
