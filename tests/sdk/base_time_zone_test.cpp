@@ -43,7 +43,7 @@ TEST_CASE("every time zone agrees with the C library, also from a slim file") {
     std::string directory = base::temporary_directory() + "/mqb-zones-XXXXXX";
     REQUIRE(::mkdtemp(directory.data()) != nullptr);
     const std::string command = "/usr/sbin/zic -b slim -d '" + directory + "' /usr/share/zoneinfo/tzdata.zi";
-    REQUIRE(std::system(command.c_str()) == 0);  // NOLINT(cert-env33-c)
+    REQUIRE(std::system(command.c_str()) == 0);  // NOLINT(bugprone-command-processor,cert-env33-c)
     int count = 0;
     for (const auto& file : std::filesystem::recursive_directory_iterator(directory)) {
         const std::string name = file.path().lexically_relative(directory);
