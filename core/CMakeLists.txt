@@ -14,6 +14,7 @@ add_library(mqb_engine STATIC
     source_lag.cpp
     status.cpp
     timers.cpp
+    ledger/branch_receipts.cpp
     ledger/endpoint_dead_letters.cpp
     ledger/ledger.cpp
     ledger/ledger_accept.cpp
@@ -27,22 +28,27 @@ add_library(mqb_engine STATIC
     limits/limit_meter.cpp
     middlewares/buffer/buffer_publisher.cpp
     reconnect/connection.cpp
+    reconnect/isolating_publisher.cpp
     reconnect/reconnecting_consumer.cpp
     reconnect/reconnecting_publisher.cpp
     reconnect/reconnecting_store.cpp
+    reconnect/source_activity.cpp
     route/component_traits.cpp
     route/crossing_publisher.cpp
+    route/dead_letter_expiry.cpp
     route/keyed_queue.cpp
     route/leaf_gate.cpp
     route/nested_chain.cpp
     route/operator_requests.cpp
     route/outage_log.cpp
+    route/position_exchange.cpp
     route/route_chain.cpp
     route/route_flow.cpp
     route/route_lifecycle.cpp
     route/route_shutdown.cpp
     route/route_status.cpp
     route/route_worker.cpp
+    route/screening_publisher.cpp
     route/stamp_roles.cpp
     route/state_path.cpp
     text/encoding.cpp
@@ -236,6 +242,7 @@ mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.c
 mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
     reconnect/reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_isolating SINGLE_THREADED LABEL unit SOURCES reconnect/isolating_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/near_match_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
     expressions/golden_test.cpp expressions/json_document_test.cpp expressions/library_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)

@@ -41,7 +41,7 @@ public:
         return connect_answer_;
     }
     // Without a connection: retry.
-    status control(control_call& c) final {
+    status control(control_call& c) override {
         if (!link_.is_up()) return status::retry;
         control_op& op = take_control(c);
         ++in_flight_;
@@ -81,6 +81,11 @@ protected:
     [[nodiscard]] bool is_up() const noexcept { return link_.is_up(); }
     [[nodiscard]] bool is_stopped() const noexcept { return stopped_; }
     [[nodiscard]] bool is_idle() const noexcept { return link_.is_at_rest() && in_flight_ == 0 && !parked_.posted; }
+    [[nodiscard]] bool has_pending_control() const noexcept {
+        for (const auto& op : controls_)
+            if (op->in_flight) return true;
+        return false;
+    }
     void has_worked() noexcept {
         link_.has_worked();
         connect_ends_outage_ = !sends;

@@ -1,11 +1,18 @@
 #include "core/reconnect/reconnecting_consumer.hpp"
 
+#include "core/middlewares/config_fields.hpp"
+
+#include <algorithm>
 #include <utility>
 
 namespace mqb::core {
 
 reconnecting_consumer::reconnecting_consumer(std::unique_ptr<consumer> leaf, mailbox& box, timers& clock, std::uint64_t longest_pause_ns)
-    : reconnecting(std::move(leaf), box, clock, longest_pause_ns) {
+    : reconnecting(std::move(leaf), box, clock, longest_pause_ns), activity_(clock) {
+    lag_.self = this;
+    lag_.id = "lag";
+    lag_.request = "{}";
+    lag_.done = [](call& c, status answer) noexcept { static_cast<lag_op&>(c).self->measured(answer); };
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {
         auto& op = static_cast<receive_op&>(c);
@@ -15,7 +22,51 @@ reconnecting_consumer::reconnecting_consumer(std::unique_ptr<consumer> leaf, mai
     };
 }
 
+status reconnecting_consumer::control(control_call& c) {
+    if (c.id == source_activity::control_name) return describe_activity(c);
+    if (c.id != lag_.id || !lag_.in_flight || lag_.joined) return reconnecting::control(c);
+    lag_.joined = &c;
+    return status::pending;
+}
+
+status reconnecting_consumer::describe_activity(control_call& c) {
+    const auto request = config_fields::read(c.request);
+    if (!request) return status::rejected;
+    const auto nanoseconds_of = [&](std::string_view name) {
+        const double milliseconds = std::clamp(request->number(name).value_or(0), 0.0, 1e13);
+        return static_cast<std::uint64_t>(milliseconds) * 1'000'000;
+    };
+    const std::uint64_t time = nanoseconds_of("time_ms");
+    const std::uint64_t quiet_time = nanoseconds_of("quiet_ms");
+    if (!activity_.is_in_outage(quiet_time) && !activity_.is_caught_up(time, quiet_time)) measure_lag();
+    const bool is_caught_up = !activity_.is_in_outage(quiet_time) && activity_.is_caught_up(time, quiet_time);
+    return is_caught_up ? status::ok : status::retry;
+}
+
+void reconnecting_consumer::measure_lag() {
+    if (has_pending_control() || is_stopped()) return;
+    lag_.in_flight = true;
+    lag_.texts.clear();
+    const status answer = reconnecting::control(lag_);
+    if (answer != status::pending) measured(answer);
+}
+
+void reconnecting_consumer::measured(status answer) {
+    lag_.in_flight = false;
+    activity_.on_lag(answer == status::ok ? lag_of(lag_.answer) : std::nullopt);
+    control_call* const joined = std::exchange(lag_.joined, nullptr);
+    if (!joined) return;
+    joined->answer = lag_.answer;
+    joined->done(*joined, answer);
+}
+
+void reconnecting_consumer::on_state(bool connected, std::string_view cause) {
+    activity_.on_connection(connected);
+    reconnecting::on_state(connected, cause);
+}
+
 void reconnecting_consumer::start_waiting() {
+    activity_.on_connection(is_up());
     while (!waiting_settles_.empty() && is_up()) {
         const waiting_settle next = waiting_settles_.front();
         waiting_settles_.pop_front();
@@ -47,6 +98,7 @@ status reconnecting_consumer::receive(receive_call& c) {
     receive_.batch = nullptr;
     receive_.texts.clear();
     receive_.asked = true;
+    activity_.on_receive();
     begin_call();
     status answer = leaf().receive(receive_);
     if (answer == status::pending || !received(answer)) return status::pending;
@@ -64,6 +116,8 @@ bool reconnecting_consumer::received(status& answer) {
         answer = status::cancelled;
     } else {
         if (answer == status::ok) has_worked();
+        if (answer == status::ok && receive_.batch) activity_.on_batch(receive_);
+        if (answer == status::retry) activity_.on_failed_receive();
         reconnect_if_idle();
     }
     receive_.upper->messages = receive_.messages;
@@ -120,6 +174,7 @@ void reconnecting_consumer::cancel_in_flight() {
 }
 
 void reconnecting_consumer::cancel_started(call& c) {
+    if (lag_.joined == &c) return cancel(lag_);
     if (receive_.upper == &c) {
         receive_.cancelled = true;
         if (receive_.asked)

@@ -1,5 +1,6 @@
 #include "host/loading/lent_consumer.hpp"
 
+#include "core/reconnect/source_activity.hpp"
 #include "host/loading/layout.hpp"
 #include "host/loading/message_fault.hpp"
 
@@ -16,7 +17,7 @@ const mqb_consumer_table lent_consumer::table_{
     .free_batch = [](mqb_consumer* c, void* batch) { of(c).free_batch(batch); },
     .lanes_done = [](mqb_consumer* c, std::uint64_t) { of(c).forbidden("lanes_done"); },
     .lanes_ending = [](mqb_consumer* c, const std::uint64_t*, std::uint32_t, std::uint64_t) { of(c).forbidden("lanes_ending"); },
-    .control = [](mqb_consumer* c, mqb_control*) { return of(c).forbidden("control"); },
+    .control = [](mqb_consumer* c, mqb_control* request) { return guarded([&] { return of(c).control(request); }); },
     .cancel = [](mqb_consumer* c, std::uint64_t operation) { of(c).cancel(operation); },
     .free = [](mqb_consumer* c) { of(c).forbidden("free"); },
 };
@@ -38,6 +39,20 @@ mqb_status lent_consumer::receive(mqb_receive* r) {
     op.messages = {};
     op.batch = nullptr;
     return run(op, &r->call);
+}
+
+// The only control that a borrower may call. The link answers it at once, so it needs no operation.
+mqb_status lent_consumer::control(mqb_control* request) {
+    constexpr std::size_t control_size = offsetof(mqb_control, answer);
+    const bool is_complete = request && request->call.struct_size >= control_size;
+    if (!is_complete || std::string_view{request->id.data, request->id.size} != core::source_activity::control_name)
+        return forbidden("control");
+    if (const mqb_status admitted = admit(&request->call, control_size); admitted != MQB_OK) return admitted;
+    if (!gate_.is_route_side()) return MQB_UNSUPPORTED;
+    core::control_call question;
+    question.id = core::source_activity::control_name;
+    question.request = std::string_view{request->request.data, request->request.size};
+    return to_abi(inner_.control(question));
 }
 
 void lent_consumer::receive_op::answer(core::status s) noexcept {

@@ -50,6 +50,7 @@ private:
     static lent_consumer& of(mqb_consumer* c) noexcept { return *reinterpret_cast<face*>(c)->self; }
     mqb_status receive(mqb_receive* r);
     mqb_status settle(mqb_settle* s);
+    mqb_status control(mqb_control* request);
     void free_batch(void* batch);
     // The route's side.
     core::status begin(settle_op& op) noexcept;

@@ -157,9 +157,8 @@ stateful::settlement consumer::count_event(sdk::message_view message, std::int64
     if (watermark_.observe(lane, std::min(incoming.time.ms, wall_ms), steady_ms)) close_complete_windows();
     if (incoming.window.first < table_.closed_until()) {
         host().count("window.late", 1);
-        const std::string_view cause = table_.closed_until() == closed_while_idle_
-                                           ? "while the source was silent or unreachable (see idle_timeout)"
-                                           : "(see allowed_lateness)";
+        const std::string_view cause =
+            table_.closed_until() == closed_while_idle_ ? "while the source was silent (see idle_timeout)" : "(see allowed_lateness)";
         const std::string reason = sdk::join("the event of ", format_time(incoming.time.ms), " is late: the windows before ",
                                              format_time(table_.closed_until()), " have closed ", cause);
         return refuse(message.index(), config_.on_late, reason, has_warned_of_late_);
@@ -175,9 +174,16 @@ stateful::settlement consumer::refuse(std::uint32_t index, policy action, std::s
     return {index, MQB_ACK, "discarded"};
 }
 
+// A backlog prolongs only the wait for a known partition. Otherwise it would delay all results of a source that has just one.
+bool consumer::is_partition_wait_over() {
+    const auto deadline = watermark_.waits_until();
+    if (!deadline) return false;
+    if (table_.is_half_full()) return true;
+    return *deadline <= now() && partition_gate_.is_open(watermark_.misses_lane() ? *deadline : 0, now());
+}
+
 void consumer::close_complete_windows() {
-    const auto waits_until = watermark_.waits_until();
-    if (waits_until && (*waits_until <= now() || table_.is_half_full())) watermark_.end_wait();
+    if (is_partition_wait_over()) watermark_.end_wait();
     table_.close_until(watermark_.complete_until());
 }
 
@@ -194,9 +200,10 @@ std::optional<std::int64_t> consumer::idle_deadline() const {
     return delay.value() + std::max(by_wall_clock, *silent_since_ + std::max(layout_.idle_timeout, closing_time - reached));
 }
 
-// Only existing windows close, so a backlog that arrives after an outage is late for no others.
+// Only existing windows close, so delayed events are late for no others. A time of arrival is never late.
 void consumer::close_idle_windows() {
     for (auto deadline = idle_deadline(); deadline && *deadline <= now(); deadline = idle_deadline()) {
+        if (config_.time && !idle_gate_.is_open(*deadline, now())) return;
         const std::int64_t start = table_.first_open().value();
         idle_origin_ = std::min(idle_origin_, start);
         closed_while_idle_ = start + layout_.size;
@@ -216,7 +223,9 @@ void consumer::watch_clock() {
         close_complete_windows();
         close_idle_windows();
     }
-    const std::int64_t deadline = std::min(idle_deadline().value_or(INT64_MAX), watermark_.waits_until().value_or(INT64_MAX));
+    const std::int64_t idle_check = idle_gate_.next_check(idle_deadline().value_or(INT64_MAX));
+    const std::int64_t partition_check = partition_gate_.next_check(watermark_.waits_until().value_or(INT64_MAX));
+    const std::int64_t deadline = std::min(idle_check, partition_check);
     clock_due_at_ = std::max(deadline, earliest);
     if (deadline != INT64_MAX) wake_at_ms(clock_due_at_);
 }

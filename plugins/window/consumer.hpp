@@ -5,6 +5,7 @@
 #include "chain_link.hpp"
 #include "event_reader.hpp"
 #include "journal.hpp"
+#include "source_gate.hpp"
 #include "watermark.hpp"
 
 #include "stateful/input_middleware.hpp"
@@ -50,6 +51,7 @@ private:
 
     stateful::settlement count_event(sdk::message_view message, std::int64_t wall_ms, std::int64_t steady_ms);
     stateful::settlement refuse(std::uint32_t index, policy action, std::string_view reason, bool& has_warned);
+    bool is_partition_wait_over();
     void close_complete_windows();
     std::optional<std::int64_t> idle_deadline() const;
     void close_idle_windows();
@@ -68,6 +70,8 @@ private:
     window_table table_;
     watermark watermark_;
     absent_fields absent_fields_;
+    source_gate idle_gate_{inner(), layout_.idle_timeout, chain_.input_delay().value_or(0)};
+    source_gate partition_gate_{inner(), layout_.partition_timeout, 0};
     std::optional<journal> journal_;  // empty with in_memory
     result_pool results_;
     sdk::operation<sdk::connect_call> connect_;

@@ -16,7 +16,9 @@ void watermark::on_lanes_changed(std::int64_t now) {
 // A lane also seems silent after the route has stalled. The wait gives it time to return.
 void watermark::forget_silent_lanes(std::int64_t now) {
     const auto is_silent = [&](const auto& entry) { return now - entry.second.seen_at > layout_.partition_timeout; };
-    if (std::erase_if(lanes_, is_silent) != 0) on_lanes_changed(now);
+    if (std::erase_if(lanes_, is_silent) == 0) return;
+    has_silent_lane_ = true;
+    on_lanes_changed(now);
 }
 
 void watermark::forget_lane(std::uint64_t id, std::int64_t now) {

@@ -22,7 +22,12 @@ public:
     bool observe(std::uint64_t id, std::int64_t time, std::int64_t now);
 
     std::optional<std::int64_t> waits_until() const noexcept { return waits_until_; }
-    void end_wait() noexcept { waits_until_.reset(); }
+    // The wait is for a lane that is known to exist.
+    bool misses_lane() const noexcept { return lane_count_ || has_silent_lane_; }
+    void end_wait() noexcept {
+        waits_until_.reset();
+        has_silent_lane_ = false;
+    }
     // Windows that start before this time are complete.
     std::int64_t complete_until() const;
     // The latest trusted event time, or no_time.
@@ -41,6 +46,7 @@ private:
     const std::optional<std::uint32_t> lane_count_;
     std::unordered_map<std::uint64_t, lane> lanes_;
     std::optional<std::int64_t> waits_until_;
+    bool has_silent_lane_ = false;
     std::int64_t latest_ = no_time;
     std::int64_t latest_at_ = 0;
     std::int64_t previous_ = no_time;  // the time of the previous event

@@ -9,7 +9,11 @@ void forbidden(const char* slot, Slot) {
     note(rules::lent, std::string("a middleware called ") + slot + " of its inner side");
 }
 mqb_status no_connect(mqb_consumer* c, mqb_call*) { return forbidden("connect", c), MQB_UNSUPPORTED; }
-mqb_status no_control(mqb_consumer* c, mqb_control*) { return forbidden("control", c), MQB_UNSUPPORTED; }
+mqb_status no_control(mqb_consumer* c, mqb_control* request) {
+    const bool is_allowed = request != nullptr && std::string_view(request->id.data, request->id.size) == "source.activity";
+    if (!is_allowed) forbidden("control", c);
+    return MQB_UNSUPPORTED;
+}
 void no_free(mqb_consumer* c) { forbidden("free", c); }
 void no_lanes_done(mqb_consumer* c, std::uint64_t) { forbidden("lanes_done", c); }
 void no_lanes_ending(mqb_consumer* c, const std::uint64_t*, std::uint32_t, std::uint64_t) { forbidden("lanes_ending", c); }

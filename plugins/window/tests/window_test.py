@@ -6,6 +6,7 @@ import decimal
 import json
 import random
 import struct
+from time import sleep
 
 import bridge
 import databases
@@ -236,6 +237,45 @@ class Results(StepCase):
         self.assert_invalid(window(fields={"m": "sum(a * b)"}), "transform step")
         self.assert_invalid(window(group_by=["v"]), 'two fields named "v"')
         self.assert_invalid(window(key="s"), "group_by: [s]")
+
+
+class Silence(StepCase):
+    def filtered(self, source):
+        steps = [{"limiter": {"messages_per_second": 100}}, {"filter": "v > 0"}, window(idle_timeout="1s", store=None, in_memory=True)]
+        return self.host(r=route(source, file("out"), steps=steps))
+
+    def test_an_outage_makes_no_event_late(self):
+        server = self.enterContext(servers.Nats())
+        _, target = self.prepare(server=server)
+        link = self.enterContext(proxy.Proxy())
+        link.target = server.port
+        source = server.input(self.name, url=server.url(port=link.port))
+        running = self.host(r=route(with_steps(source, window(idle_timeout="4s")), file("out"), reconnect_interval_ms=500))
+        self.send(events(59.1, 59.2), target)
+        self.until(lambda: self.status(running).get("delivered") == 2)
+        link.target = servers.free_port()
+        link.cut()
+        sleep(5)  # the length of the outage
+        self.send(events(59.5), target)
+        link.target = server.port
+        self.until(self.lines)
+        self.assertEqual(self.lines(), results([59.1, 59.2, 59.5]))
+
+    def test_a_filtered_backlog_makes_no_event_late(self):
+        backlog = events(59, 59.1, *[0] * 300, 59.5)
+        server = self.enterContext(servers.Nats())
+        self.send(backlog, server.output(self.name))
+        for source in (self.append(backlog), server.input(self.name, ack_wait_ms=60_000)):
+            self.write("out", "")
+            running = self.filtered(source)
+            self.until(self.lines)
+            self.stop(running)
+            self.assertEqual(self.lines(), results([59, 59.1, 59.5]))
+
+    def test_live_messages_that_are_filtered_keep_no_window_open(self):
+        self.filtered(self.append(events(59, 59.1)))
+        self.until(lambda: self.append(events(0)) and self.lines())
+        self.assertEqual(self.lines(), results([59, 59.1]))
 
 
 class Crashes(StepCase):
