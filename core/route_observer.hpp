@@ -4,6 +4,7 @@
 #include "core/message.hpp"
 
 #include <cstdint>
+#include <string_view>
 
 namespace mqb::core {
 
@@ -25,6 +26,14 @@ public:
     // Also called by workers.
     virtual void on_retry(std::uint64_t messages) noexcept = 0;
     virtual void on_reconnect() noexcept = 0;
+
+    // The route is stopping, and has delivered messages of a queue. True restarts its shutdown timeout.
+    [[nodiscard]] virtual bool extend_stop() noexcept { return false; }
+    // An endpoint or a middleware has been closed.
+    virtual void on_closed() noexcept {}
+    // A call has outlasted the shutdown timeout. False: the route fails with `cause`, and ends without that call. True: the route keeps
+    // waiting, perhaps for ever, and the host decides when to give it up.
+    [[nodiscard]] virtual bool adopt_overdue_stop(std::string_view /*cause*/) noexcept { return false; }
 };
 
 }  // namespace mqb::core

@@ -120,6 +120,7 @@ void running_route::take_off() {
         return;
     }
     if (definition_.order_by && slots_.size() > 1) return divide();
+    if (sends_singly_ && receive_.messages.count > 1) return divide_singly();
     flight& f = take_flight();
     f.batch = receive_.batch;
     f.messages = receive_.messages;
@@ -150,6 +151,21 @@ void running_route::divide() {
         f.index.push_back(i);
         f.again.push_back(receive_.messages.copy(i));
         ++f.unsettled;
+    }
+}
+
+// A send completes as a whole, so a request that the service ignores would hold back the replies to the rest of its batch.
+void running_route::divide_singly() {
+    const auto share = std::make_shared<shared_batch>(shared_batch{receive_.batch, receive_.messages.count});
+    for (std::uint32_t index = 0; index < receive_.messages.count; ++index) {
+        flight& request = take_flight();
+        request.batch = receive_.batch;
+        request.share = share;
+        request.messages = receive_.messages;
+        request.unsettled = 1;
+        request.index.push_back(index);
+        request.again.push_back(receive_.messages.copy(index));
+        ready_.push_back(&request);
     }
 }
 
@@ -202,6 +218,7 @@ flight& running_route::take_flight() {
 
 namespace {
 constexpr std::uint64_t quiet_ns = 5'000'000'000;  // between two log lines about messages that come again
+constexpr std::uint32_t independent = 2;           // MQB_INDEPENDENT
 
 text_view reason_of(std::uint64_t what) noexcept {
     constexpr std::string_view reasons[] = {"", "filtered", "duplicate", "discarded", "dead_lettered"};
@@ -271,6 +288,7 @@ bool running_route::send_next() {
 // as it is of the same lanes, and only then all of it is started again, in order.
 bool running_route::may_send() {
     if (gathers_) gathers_ = sending_ != 0 || std::ranges::any_of(again_, [](const flight* f) { return f->timer.pending; });
+    if (!gathers_) has_set_aside_ = false;
     return !gathers_ && gap_ != order_gap::open && !shutdown_->has_failed();
 }
 
@@ -329,6 +347,7 @@ void running_route::start_send(flight& f) {
 void running_route::sent(flight& f, status answer) {
     --sending_;
     meter_->on_send_completed();
+    if (shutdown_->is_hurrying()) extend_stop_after(f);
     f.slot->flush.holds = true;
     const std::uint32_t n = f.send.messages.count;
     const std::uint64_t now = in_.observer ? clock_.now_steady() : 0;
@@ -372,7 +391,7 @@ void running_route::sent(flight& f, status answer) {
     const bool adds_no_reason = why_left.empty() ? gathers_ || may_precede_failure : gathers_ && is_in_trouble_;
     const bool returns_at_stop = shutdown_->is_hurrying() && answer == status::cancelled && why_left.empty();
     if (failed && !returns_at_stop && !(adds_no_reason && std::ranges::all_of(f.outcomes, is_unsent)))
-        tell_comes_again(why_left, failed, "sent again");
+        tell_comes_again(why_left, failed, "sent again", std::ranges::max(left.tried));
     if (keeps_order_ && failed) gathers_ = true;
     if (shutdown_->is_hurrying() && failed && gap_ == order_gap::none) gap_ = order_gap::open;
     if (has_progress) f.tries = 0;
@@ -430,7 +449,13 @@ void running_route::decide(flight& f, std::uint32_t k, flight::remainder& left) 
         case send_result::uncertain: break;
     }
     const bool was_tried = o.sent() != send_result::unsent;
-    if (in_place_ || !can_nack_) {
+    const bool is_independent = o.sent() == send_result::again && (o.flags & independent) != 0 && f.tries_of(k) == 0;
+    const bool is_set_aside = in_place_ && can_nack_ && is_independent && !definition_.asks_for_order(publisher_side);
+    if (is_set_aside && keeps_order_) {
+        gathers_ = true;  // the sends behind it come back unsent
+        has_set_aside_ = true;
+    }
+    if ((in_place_ && !is_set_aside) || !can_nack_) {
         const std::uint32_t tries = f.tries_of(k) + (was_tried ? 1 : 0);
         const std::uint64_t earlier = definition_.counts_source_deliveries ? std::max(f.messages[e.index].delivery_count, 1u) - 1 : 0;
         if (was_tried && definition_.max_deliveries && earlier + tries >= definition_.max_deliveries)
@@ -439,7 +464,7 @@ void running_route::decide(flight& f, std::uint32_t k, flight::remainder& left) 
         if (o.sent() == send_result::again) left.not_before_ns = std::max(left.not_before_ns, o.number);
         return;
     }
-    if (was_tried || !text.empty()) tell_comes_again(text, 1, "retried");
+    if (was_tried || !text.empty()) tell_comes_again(text, 1, "retried", was_tried ? f.messages[e.index].delivery_count : 0);
     input_->book->note(f.messages[e.index], note_of(f, k));
     e.what = disposition::nack;
     e.delay_ns = o.sent() == send_result::again ? o.number : 0;
@@ -460,7 +485,7 @@ failure_note running_route::note_of(const flight& f, std::uint32_t k) const {
 }
 
 // Not for each message: an output that is down for an hour would fill the log.
-void running_route::tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what) {
+void running_route::tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what, std::uint32_t attempts) {
     if (shutdown_->drops_unsent()) return;
     if (in_.observer) in_.observer->on_retry(how_many);
     const std::uint64_t now = clock_.now_steady();
@@ -468,7 +493,10 @@ void running_route::tell_comes_again(std::string_view text, std::size_t how_many
     if (told_at_ns_ != 0 && now - told_at_ns_ < quiet_ns) return;
     told_at_ns_ = now;
     const bool is_endless = definition_.max_deliveries == 0 && text.find("Retries exhausted") != std::string_view::npos;
-    const char* const advice = is_endless ? "; to give up instead, set on_exhausted: fail on retry, or max_deliveries on the route" : "";
+    const char* advice = is_endless ? "; to give up instead, set on_exhausted: fail on retry, or max_deliveries on the route" : "";
+    const bool may_set_limit = definition_.max_deliveries == 0 && !definition_.requires_exactly_once;
+    if (!is_endless && may_set_limit && attempts > 1)
+        advice = "; to dead-letter a message that keeps failing, set max_deliveries on the route";
     log_.write(log_level::warning, definition_.name, definition_.output.path,
                (how_many == 1 ? "a message" : std::to_string(how_many) + " messages") + " will be " + std::string{what} +
                    (text.empty() ? std::string{} : ": " + std::string{text}) + advice);
@@ -529,7 +557,8 @@ void running_route::send_again(flight& f) {
     });
     const bool was_tried = std::ranges::any_of(f.outcomes, [](const outcome& o) { return o.sent() != send_result::unsent; });
     std::uint64_t pause = f.send.delay_ns;
-    if (was_tried || !follows) pause = std::max(pause, static_cast<std::uint64_t>(pause_of(f.tries++).count()));
+    const bool is_unblocked = has_set_aside_ && std::ranges::all_of(f.tried, [](std::uint32_t tries) { return tries == 0; });
+    if (!is_unblocked && (was_tried || !follows)) pause = std::max(pause, static_cast<std::uint64_t>(pause_of(f.tries++).count()));
     clock_.wait_until(later(clock_.now_steady(), pause), f.timer);
     if (keeps_order_) again_.insert(std::ranges::find_if(again_, [&](const flight* x) { return x->sequence > f.sequence; }), &f);
 }

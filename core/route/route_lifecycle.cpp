@@ -8,6 +8,7 @@
 #include "core/passing.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/operator_requests.hpp"
+#include "core/route/position_exchange.hpp"
 #include "core/route/route_shutdown.hpp"
 #include "core/route/route_status.hpp"
 #include "core/route/stamp_roles.hpp"
@@ -57,7 +58,8 @@ running_route::running_route(route_definition definition, const route_environmen
     : uses_stamps_(uses_stamps(definition, in.endpoints, in.middlewares)),
       definition_(with_order_warning(effective_definition(std::move(definition), in.endpoints, in.middlewares), in.log)), in_(in),
       log_(definition_.borrows_output ? borrower_log_ : in.log), own_clock_(in.clock_for(box_)),
-      shutdown_(std::make_unique<route_shutdown>(clock_, definition_.shutdown_timeout, [this] { cancel_what_is_in_flight(); })),
+      shutdown_(std::make_unique<route_shutdown>(
+          clock_, definition_.shutdown_timeout, [this] { cancel_what_is_in_flight(); }, [this] { return hand_over_overdue_stop(); })),
       status_(std::make_unique<route_status>()), requests_(std::make_unique<operator_requests>(box_, *shutdown_)),
       meter_(limit_meter_for(definition_)) {
     probes_.push_back(std::make_unique<chain_probes>(*meter_, meter_->of_route()));
@@ -83,6 +85,8 @@ running_route::running_route(route_definition definition, const route_environmen
         if (!timer.self->shutdown_->is_stopping()) timer.self->log_dead_letters();
     };
     report_retries_of(links_);
+    const auto on_failure = [this](std::string cause, bool needs_operator) { fail(std::move(cause), needs_operator); };
+    positions_ = std::make_unique<position_exchange>(definition_, uses_stamps_, clock_, log_, on_failure);
 }
 
 void running_route::report_retries_of(chain_links& links) const {
@@ -162,6 +166,7 @@ boost::asio::awaitable<bool> running_route::connect_all() {
         if (connected) connected = co_await connect_one(m.get(), nullptr, definition_.input.path);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(consumer_side);
+    if (connected) connected = co_await compare_positions();
     is_connected_ = connected;
     status_->set_connected(connected);
     borrower_log_.is_connecting = false;
@@ -169,6 +174,15 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     if (connected) lost_cause_.clear();
     update_state();
     co_return connected;
+}
+
+// An output may have to read all its state for this, so the startup timeout bounds only a check.
+boost::asio::awaitable<bool> running_route::compare_positions() {
+    if (startup_.pending && !definition_.connect_only) clock_.cancel(startup_);
+    positions_->start(*input_->link);
+    while (positions_->is_starting() && !shutdown_->has_failed() && !requests_->wants_stop()) co_await until_mail();
+    if (positions_->is_starting() && !shutdown_->is_stopping()) begin_stopping();
+    co_return !positions_->is_starting() && !shutdown_->has_failed();
 }
 
 boost::asio::awaitable<void> running_route::wait_for_other_routes() {
@@ -184,6 +198,7 @@ boost::asio::awaitable<void> running_route::wait_for_other_routes() {
 boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* p, const std::string& path) {
     auto connecting = std::make_unique<awaited>();
     connecting->ends_with(c ? c->connect(*connecting) : p->connect(*connecting));
+    shutdown_->note_awaited(path + ": connect");
     bool has_cancelled = false;
     while (!connecting->ended && !shutdown_->is_too_late()) {
         const bool gives_up = shutdown_->has_failed() && !has_cancelled;
@@ -195,10 +210,11 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
         if (!connecting->ended) co_await until_mail();
     }
     if (!connecting->ended) {
-        fail(path + ": connect did not return within the shutdown timeout");
+        fail(shutdown_->timeout_cause());
         (void)connecting.release();  // the plugin may still complete it
         co_return false;
     }
+    shutdown_->note_awaited();
     if (connecting->answer == status::ok || connecting->answer == status::unsupported)
         co_return !shutdown_->has_failed() && !shutdown_->is_stopping();
     if (!shutdown_->is_stopping()) {
@@ -281,6 +297,7 @@ void running_route::end_pauses() {
 }
 
 void running_route::stop_links() {
+    positions_->stop();
     if (input_) input_->link->stop();
     if (output_) output_->link->stop();
     links_.stop();
@@ -342,10 +359,24 @@ void running_route::cancel_what_is_in_flight() {
     stop_links();
 }
 
+// A queue can have handed over a whole send window just before the output slowed down. Cancelling those sends would repeat what they
+// have written. Nothing is read or retried any more, so the stop still ends.
+void running_route::extend_stop_after(const flight& completed) {
+    const bool reads_queue = input_->leaf.has(promises::acknowledges) && input_->leaf.unit == settle_unit::message;
+    if (!in_.observer || !reads_queue || shutdown_->drops_unsent() || shutdown_->empties_source()) return;
+    const bool has_delivered = std::ranges::any_of(completed.outcomes, &outcome::delivered);
+    if (has_delivered && in_.observer->extend_stop()) shutdown_->extend();
+}
+
+bool running_route::hand_over_overdue_stop() {
+    const std::string cause = status_->failure_cause().value_or(shutdown_->timeout_cause());
+    return in_.observer && in_.observer->adopt_overdue_stop(cause);
+}
+
 bool running_route::is_at_rest() const noexcept {
     return !receive_.pending && !is_flush_pending() && under_way_ == 0 && ready_.empty() && queued_ == 0 && !poll_.pending &&
            !startup_.pending && !dead_letter_timer_.pending && input_->book->is_at_rest() && input_->link->is_at_rest() &&
-           output_->link->is_at_rest() && links_.is_at_rest() && (!gate_ || gate_->is_at_rest()) &&
+           output_->link->is_at_rest() && positions_->is_at_rest() && links_.is_at_rest() && (!gate_ || gate_->is_at_rest()) &&
            std::ranges::all_of(slots_, [](const route_slot& s) { return !s.worker || s.worker->is_at_rest(); });
 }
 
@@ -440,7 +471,12 @@ boost::asio::awaitable<bool> running_route::make_the_output() {
     const bool has_workers = definition_.has_workers();
     if (has_workers) without_middlewares_.output.middlewares.clear();
     const route_definition& of = has_workers ? without_middlewares_ : definition_;
-    auto making = make_until_it_works(output_, [this, &of] { return make_output(parts(of)); });
+    auto making = make_until_it_works(output_, [this, &of] {
+        positions_->clear_outputs();
+        chain_parts of_output = parts(of);
+        of_output.positions = positions_.get();
+        return make_output(of_output);
+    });
     const bool made = co_await std::move(making);
     if (made) output_->link->listen(this);
     co_return made;
@@ -462,7 +498,9 @@ boost::asio::awaitable<bool> running_route::make_dead_letters() {
     }
     dead_definition_ = {{"", *wanted.endpoint}};
     backoff pauses{first_making_pause_ns, in_nanoseconds(definition_.reconnect_interval)};
-    const auto nested = nested_of(parts(definition_), "dead_letters", dead_definition_);
+    chain_parts destination = parts(definition_);
+    destination.dead_letters = dead_letter_role::destination;
+    const auto nested = nested_of(destination, "dead_letters", dead_definition_);
     while (!dead_target_) {
         auto making = nested->make_publisher("");
         auto made = co_await std::move(making);
@@ -503,6 +541,10 @@ void running_route::set_up() {
         add_essential_outputs(definition_.output, essential_outputs_);
     }
     wants_replies_ = (input_->leaf.dispositions & bit(disposition::reply)) != 0;
+    const bool relays_replies = definition_.sends_requests && wants_replies_ && top.has(promises::responds);
+    sends_singly_ = relays_replies && slots == 1 && top.has(promises::concurrent) && !in_place_ && !definition_.requires_exactly_once;
+    constexpr std::uint64_t max_single_sends = 65536;
+    if (sends_singly_) window_ = static_cast<std::uint32_t>(std::min(std::uint64_t{window_} * definition_.batch_size, max_single_sends));
     for (std::uint32_t n = 0; n < slots; ++n) {
         route_slot& s = slots_.emplace_back();
         s.number = n;
@@ -523,6 +565,8 @@ void running_route::set_up() {
     policy.retries_from_memory = !definition_.requires_exactly_once;
     policy.stop_after = definition_.dead_letters.stop_after;
     policy.store = dead_letters_.get();
+    policy.receipts = links_.receipts.get();
+    policy.replies_early = relays_replies;
     policy.listener = this;
     policy.first_pause = definition_.first_again;
     policy.longest_pause = definition_.longest_again;
@@ -605,13 +649,15 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     }
     input_->book->give_up();
     if (poll_.pending) clock_.cancel(poll_);
+    if (!shutdown_->has_failed() && !shutdown_->is_fenced()) positions_->finish();
+    while (positions_->is_finishing() && !shutdown_->is_late()) co_await until_mail();
     auto telling = tell_of_end();
     co_await std::move(telling);
     stop_links();
     while (!shutdown_->is_too_late() && !is_at_rest()) co_await until_mail();
     update_bytes();
     if (!is_at_rest()) {
-        fail("a plugin call did not return within the shutdown timeout");
+        fail(shutdown_->timeout_cause());
         co_return false;
     }
     co_return true;
@@ -700,15 +746,18 @@ boost::asio::awaitable<bool> running_route::close_worker(route_worker& w, unused
 boost::asio::awaitable<bool> running_route::close_one(consumer* c, publisher* p, const std::string& path, unused is_unused) {
     auto closing = std::make_unique<awaited>();
     closing->ends_with(c ? c->close(*closing) : p->close(*closing));
+    shutdown_->note_awaited(path + ": free");
     while (!closing->ended && !shutdown_->is_too_late()) {
         if (is_unused == unused::no || requests_->wants_stop() || shutdown_->has_failed()) shutdown_->start_timer();
         co_await until_mail();
     }
     if (closing->ended) {
+        shutdown_->note_awaited();
+        if (in_.observer) in_.observer->on_closed();
         tell_of_close(closing->answer, closing->texts, path);
         co_return true;
     }
-    fail(path + ": free did not return within the shutdown timeout");
+    fail(shutdown_->timeout_cause());
     (void)closing.release();  // the plugin may still come back to it
     co_return false;
 }

@@ -4,8 +4,10 @@
 
 namespace mqb::core {
 
-route_shutdown::route_shutdown(timers& clock, std::chrono::milliseconds timeout, std::function<void()> on_late)
-    : clock_(clock), timeout_ns_(static_cast<std::uint64_t>(std::chrono::nanoseconds{timeout}.count())), on_late_(std::move(on_late)) {
+route_shutdown::route_shutdown(timers& clock, std::chrono::milliseconds timeout, std::function<void()> on_late,
+                               std::function<bool()> keeps_waiting)
+    : clock_(clock), timeout_ns_(static_cast<std::uint64_t>(std::chrono::nanoseconds{timeout}.count())), on_late_(std::move(on_late)),
+      keeps_waiting_(std::move(keeps_waiting)) {
     timer_.owner = this;
     timer_.deliver = [](mail& delivered) noexcept { static_cast<deadline&>(delivered).owner->on_timer(); };
 }
@@ -22,13 +24,16 @@ void route_shutdown::fail() noexcept {
 
 // The first part leaves a fifth of the timeout for the cancelled calls to return.
 void route_shutdown::start_timer() {
-    if (timer_.pending) return;
+    if (timer_.pending || time_ == time::overdue) return;
     timer_.pending = true;
     const std::uint64_t fifths = is_late() ? 1 : 4;
     clock_.wait_until(later(clock_.now_steady(), timeout_ns_ / 5 * fifths), timer_);
 }
 
+void route_shutdown::extend() noexcept { extended_until_ns_ = later(clock_.now_steady(), timeout_ns_ / 5 * 4); }
+
 void route_shutdown::cancel_timer() {
+    extended_until_ns_ = 0;  // the timer may have expired already
     if (timer_.pending) clock_.cancel(timer_);
 }
 
@@ -36,7 +41,12 @@ void route_shutdown::on_timer() noexcept {
     timer_.pending = false;
     if (timer_.was_cancelled) return;
     if (is_late()) {
-        time_ = time::too_late;
+        time_ = keeps_waiting_ && keeps_waiting_() ? time::overdue : time::too_late;
+        return;
+    }
+    if (extended_until_ns_ > clock_.now_steady()) {
+        timer_.pending = true;
+        clock_.wait_until(extended_until_ns_, timer_);
         return;
     }
     time_ = time::late;

@@ -6,6 +6,8 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <string>
+#include <utility>
 
 namespace mqb::core {
 
@@ -18,7 +20,7 @@ namespace mqb::core {
 //   ended       Nothing of the route runs any more.
 //
 // Beside the phase, the timeout runs from `in_time` to `late`, when the calls in flight are cancelled, and on to `too_late`, when the
-// route no longer waits for them.
+// route no longer waits for them. If `keeps_waiting` returns true at that point, the time is `overdue` instead, which has no end.
 //
 // Invariants:
 //   - Neither the phase nor the time goes back, and no cause (emptying, failure, fence) is ever withdrawn.
@@ -28,7 +30,8 @@ namespace mqb::core {
 // Threads: only the route's coroutine.
 class route_shutdown {
 public:
-    route_shutdown(timers& clock, std::chrono::milliseconds timeout, std::function<void()> on_late);
+    route_shutdown(timers& clock, std::chrono::milliseconds timeout, std::function<void()> on_late,
+                   std::function<bool()> keeps_waiting = {});
     route_shutdown(const route_shutdown&) = delete;
     route_shutdown& operator=(const route_shutdown&) = delete;
 
@@ -42,6 +45,11 @@ public:
 
     // Starts the next part of the timeout, unless one is running.
     void start_timer();
+    // Restarts the first part. It has no effect once that is over.
+    void extend() noexcept;
+    // Names the call that the route waits for, as in "output: free".
+    void note_awaited(std::string call = any_call) { awaited_ = std::move(call); }
+    [[nodiscard]] std::string timeout_cause() const { return awaited_ + " did not return within the shutdown timeout"; }
     // The timer stays pending until the mailbox has delivered its cancellation.
     void cancel_timer();
     [[nodiscard]] bool is_timer_pending() const noexcept { return timer_.pending; }
@@ -59,7 +67,8 @@ public:
 
 private:
     enum class phase : std::uint8_t { running, emptying, finishing, hurrying, ended };
-    enum class time : std::uint8_t { in_time, late, too_late };
+    enum class time : std::uint8_t { in_time, late, overdue, too_late };
+    static constexpr const char* any_call = "a plugin call";
     static constexpr unsigned emptying = 1;
     static constexpr unsigned failure = 2;
     static constexpr unsigned fence = 4;
@@ -80,6 +89,9 @@ private:
     timers& clock_;
     const std::uint64_t timeout_ns_;
     const std::function<void()> on_late_;
+    const std::function<bool()> keeps_waiting_;
+    std::uint64_t extended_until_ns_ = 0;
+    std::string awaited_ = any_call;
     deadline timer_;
 };
 

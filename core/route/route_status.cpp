@@ -81,6 +81,12 @@ void route_status::add_count(std::string_view name, std::int64_t delta) {
     if (count != counts_.end()) count->second += static_cast<std::uint64_t>(delta);
 }
 
+std::optional<std::string> route_status::failure_cause() const {
+    const std::lock_guard lock{mutex_};
+    if (!has_failure_) return std::nullopt;
+    return cause_;
+}
+
 const std::string& route_status::foremost_cause() const {
     if (is_final(state_)) return cause_;
     if (!blocked_.empty()) return blocked_;

@@ -27,6 +27,7 @@ namespace mqb::core {
 
 class limit_meter;
 class operator_requests;
+class position_exchange;
 class route_shutdown;
 class route_status;
 class running_route;
@@ -127,6 +128,7 @@ private:
     void set_up();
     boost::asio::awaitable<bool> pause_after(failure why, std::uint64_t pause_ns);
     boost::asio::awaitable<bool> connect_all();
+    boost::asio::awaitable<bool> compare_positions();
     boost::asio::awaitable<void> wait_for_other_routes();
     boost::asio::awaitable<bool> connect_one(consumer* c, publisher* p, const std::string& path);
     boost::asio::awaitable<void> move_messages();
@@ -153,6 +155,8 @@ private:
     [[nodiscard]] bool begins_emptying();
     [[nodiscard]] bool drains() const noexcept;
     void cancel_what_is_in_flight();
+    void extend_stop_after(const flight& completed);
+    [[nodiscard]] bool hand_over_overdue_stop();
     void leave_behind();
     void finish();
 
@@ -162,6 +166,7 @@ private:
     void received(status answer);
     void take_off();
     void divide();
+    void divide_singly();
     [[nodiscard]] bool may_read() const noexcept;
     [[nodiscard]] bool has_nothing_unsettled() const noexcept;
     [[nodiscard]] route_wait current_wait() const noexcept;
@@ -179,7 +184,7 @@ private:
     void start_send(flight& f);
     void sent(flight& f, status answer);
     void decide(flight& f, std::uint32_t k, flight::remainder& left);
-    void tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what);
+    void tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what, std::uint32_t attempts);
     [[nodiscard]] failure_note note_of(const flight& f, std::uint32_t k) const;
 
     // Flushing (route_flow.cpp)
@@ -242,6 +247,7 @@ private:
     const std::unique_ptr<route_shutdown> shutdown_;
     const std::unique_ptr<route_status> status_;
     const std::unique_ptr<operator_requests> requests_;
+    std::unique_ptr<position_exchange> positions_;
 
     const std::unique_ptr<limit_meter> meter_;
     std::vector<std::unique_ptr<chain_probes>> probes_;  // the route's, then each worker's
@@ -277,6 +283,7 @@ private:
     bool can_nack_ = true;          // the input takes back what cannot be sent
     bool can_reject_ = true;        // and what can never be
     bool gathers_ = false;          // something came back: nothing is started until everything in flight has
+    bool has_set_aside_ = false;    // while gathering: a message has left its place, so those behind it need no backoff
     std::uint32_t sending_ = 0;     // sends in flight
     std::uint64_t next_sequence_ = 0;
     std::uint64_t received_when_asked_ = 0;  // what had been received in all before the receive in flight
@@ -284,6 +291,7 @@ private:
     std::uint32_t queued_ = 0;               // flights in the queues of the slots, or messages that wait in keyed_
     std::uint32_t window_ = 1;               // flights of one slot
     bool wants_replies_ = false;
+    bool sends_singly_ = false;       // each message is a flight of its own, so that no reply waits for another
     bool is_connected_ = false;       // every handle was once
     bool input_ended_ = false;        // END: no more will come
     bool waits_for_empty_ = false;    // END in a drain: asked again when nothing is unsettled, since a message may come back

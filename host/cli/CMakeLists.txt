@@ -96,6 +96,7 @@ add_library(mqb_host STATIC
     routes/replay.cpp
     routes/report.cpp
     routes/route_changes.cpp
+    routes/route_exchange.cpp
     routes/route_files.cpp
     routes/route_recovery.cpp
     routes/supervisor.cpp

@@ -44,6 +44,16 @@ void warn_of_loss(const route_shape& route, const planned_ends& ends, const guar
                "can lose messages of a durable source: " + has.weakness + ". Write require: [at_most_once] to accept that");
 }
 
+// A pipe keeps its endpoint's promises only within the process. The endpoint's rules decide whether that satisfies `require`.
+void weaken_by_pipes(const planned_ends& ends, guarantee& has) {
+    const bool reads_pipe = ends.facts.input.contains("pipe");
+    if (has.how == delivery::at_most_once || (!reads_pipe && !ends.facts.output.contains("pipe"))) return;
+    has.how = delivery::at_most_once;
+    has.is_weakened_by_pipe = true;
+    has.weakness = reads_pipe ? ends.input_chain.front().name + " reads a pipe, which cannot redeliver"
+                              : ends.output_chain.front().name + " writes to a pipe, which does not confirm delivery";
+}
+
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints, types.middlewares);
@@ -84,6 +94,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     if (const std::string text = exactly_once_warning(route.definition, types); obstacle.empty() && !text.empty())
         to.warning(from.at, from.path, text);
     warn_of_loss(from, ends, *route.has, to);
+    weaken_by_pipes(ends, *route.has);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
@@ -138,6 +149,18 @@ void fix_window_if_held(core::route_definition& route, const known_types& types)
     if (promised && promised->input.holds_messages != 0) apply_held_defaults(route.input, types);
 }
 
+bool contains_fanout(const core::endpoint_definition& output) {
+    const auto is_inside = [](const core::nested_definition& part) { return contains_fanout(part.endpoint); };
+    return output.type == "fanout" || std::ranges::any_of(output.nested, is_inside);
+}
+
+// It stays unset where it has no effect, so that `upgrade` pins nothing there.
+void set_replay_default(planned_route& route) {
+    core::dead_letters_definition& letters = route.definition.dead_letters;
+    if (letters.replays_to_failed_branches.has_value() || letters.endpoint || !contains_fanout(route.definition.output)) return;
+    letters.replays_to_failed_branches = route.edition >= 2;
+}
+
 // For the checks that need all routes.
 struct route_notes {
     std::vector<const endpoint_shape*> omitted_outputs;
@@ -151,6 +174,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     planned_ends ends = each.plan_ends(from);
     out.is_exclusive = from.options.exclusive.has_value();
     out.lacks_output = ends.lacks_output;
+    out.has_shutdown_timeout = from.options.has_shutdown_timeout;
     out.options_json = from.options.json;
     out.edition = from.edition;
     out.positions = std::move(ends.positions);
@@ -164,6 +188,8 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition.input = std::move(ends.input);
     out.definition.output = std::move(ends.output);
     out.definition.dead_letters.endpoint = std::move(ends.dead_letters);
+    set_replay_default(out);
+    out.definition.sends_requests = ends.facts.output.contains("sends_requests");
     out.definition.has_one_stack = ends.has_one_stack;
     if (!from.options.has_send_window) out.definition.send_window = std::max(out.definition.send_window, ends.send_window);
     out.broken = std::move(ends.broken);

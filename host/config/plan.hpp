@@ -30,6 +30,7 @@ struct planned_route {
     bool input_resumes = false;                         // a new run does not read again what an earlier one has settled
     int edition = 1;
     std::vector<reader_position> positions = {};
+    bool has_shutdown_timeout = false;  // the route or its file sets one
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

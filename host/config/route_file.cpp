@@ -37,8 +37,11 @@ public:
         } else {
             bare(root);
         }
-        for (route_shape& r : into_.routes)
-            if (shutdown_timeout_ && !r.options.has_shutdown_timeout) r.definition.shutdown_timeout = *shutdown_timeout_;
+        for (route_shape& r : into_.routes) {
+            if (!shutdown_timeout_ || r.options.has_shutdown_timeout) continue;
+            r.definition.shutdown_timeout = *shutdown_timeout_;
+            r.options.has_shutdown_timeout = true;
+        }
     }
 
 private:

@@ -131,9 +131,11 @@ void api::handle(const request& one, const responder& respond) const {
     const bool is_action = std::ranges::count(action_paths, path) != 0;
     if (is_action ? one.method != "POST" : one.method != "GET" && one.method != "HEAD")
         return respond(wrong_method(is_action ? "POST" : "GET"));
+    const std::string strict = parameter(*url, "strict");
+    const bool is_strict = url->params().contains("strict") && strict != "false" && strict != "0";
+    if (path == "/healthz")
+        return ask({{"do", "health"}}, respond, [is_strict](json::object& health) { return liveness_of(health, is_strict); });
     if (path == "/readyz") {
-        const std::string strict = parameter(*url, "strict");
-        const bool is_strict = url->params().contains("strict") && strict != "false" && strict != "0";
         return ask({{"do", "health"}}, respond,
                    [route, is_strict](json::object& health) { return readiness_of(health, route, is_strict); });
     }
@@ -153,7 +155,6 @@ void api::handle(const request& one, const responder& respond) const {
 void api::handle_public(const request& one, std::string_view path, const responder& respond) const {
     for (const page_file& file : page_files)
         if (path == file.path) return respond({200, std::string(file.content), file.content_type});
-    if (path == "/healthz") return ask({{"do", "health"}}, respond, [](json::object&) { return response{200, "ok\n"}; });
     if (path == "/metrics")
         return ask({{"do", "details"}}, respond, [](json::object& details) {
             return response{200, exposition_of(std::move(details)), "text/plain; version=0.0.4; charset=utf-8"};

@@ -44,4 +44,10 @@ response readiness_of(const boost::json::object& health, const std::string& only
     return problems.empty() ? response{200, "ready\n"} : response{503, problems};
 }
 
+response liveness_of(const boost::json::object& health, bool is_strict) {
+    std::string problems;
+    for (const std::string_view name : route_names(health, "stuck")) problems += sdk::join(name, ": stuck in a plugin\n");
+    return is_strict && !problems.empty() ? response{503, problems} : response{200, "ok\n"};
+}
+
 }  // namespace mqb::admin

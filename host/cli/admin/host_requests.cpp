@@ -56,7 +56,8 @@ std::string outcome_json(const reload_outcome& outcome) {
                                         {"removed", array_of(outcome.removed)},
                                         {"unchanged", outcome.unchanged},
                                         {"errors", array_of(outcome.errors)},
-                                        {"warnings", array_of(outcome.warnings)}});
+                                        {"warnings", array_of(outcome.warnings)},
+                                        {"failed", array_of(outcome.failed)}});
 }
 
 std::string open_files_json(const supervisor& routes) {
@@ -158,10 +159,11 @@ std::string host_requests::health() const {
     const std::vector<const deployed_route*> deployed = all_.deployed();
     const std::vector<route_report> reports = all_.reports();  // in the same order
     json::object states;
-    json::array listeners, bound, uncoordinated;
+    json::array listeners, bound, uncoordinated, stuck;
     for (std::size_t i = 0; i < reports.size(); ++i) {
         const route_report& route = reports[i];
         states[route.name] = std::string{route.state_text()};
+        if (route.snapshot.abandoned) stuck.emplace_back(route.name);
         if (route.is_uncoordinated) uncoordinated.emplace_back(route.name);
         if (!deployed[i]->plan.listeners.empty()) listeners.emplace_back(route.name);
         const bool holds_ports = route.snapshot.has_connected && !route.is_standby && !route.has_ended;
@@ -172,7 +174,8 @@ std::string host_requests::health() const {
                                         {"routes", std::move(states)},
                                         {"listeners", std::move(listeners)},
                                         {"bound", std::move(bound)},
-                                        {"uncoordinated", std::move(uncoordinated)}});
+                                        {"uncoordinated", std::move(uncoordinated)},
+                                        {"stuck", std::move(stuck)}});
 }
 
 std::function<void()> host_requests::handle(std::string_view request, answer give) {

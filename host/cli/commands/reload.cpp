@@ -16,16 +16,19 @@ void print_reload_outcome(const boost::json::value& outcome) {
     for (const boost::json::value& line : outcome.at("warnings").as_array())
         std::cerr << "warning: " << harmless(line.as_string().c_str(), true) << '\n';
     for (const boost::json::value& line : outcome.at("errors").as_array()) std::cerr << harmless(line.as_string().c_str(), true) << '\n';
+    const boost::json::value* const failed = outcome.as_object().if_contains("failed");  // an older host omits it
+    const std::size_t failures = failed ? failed->as_array().size() : 0;
     if (outcome.at("result") == "invalid") {
         std::cerr << "mqbridge reload: refused; the routes are unchanged\n";
     } else if (outcome.at("result") == "rolled_back") {
-        std::cerr << "mqbridge reload: rolled back; the previous routes were restarted\n";
+        std::cerr << "mqbridge reload: rolled back" << (failures == 0 ? "; the previous routes were restarted\n" : "\n");
     } else {
         for (const char* key : {"added", "changed", "removed"})
             for (const boost::json::value& route : outcome.at(key).as_array())
                 std::cout << harmless(route.as_string().c_str()) << ": " << key << '\n';
         std::cout << "reloaded; " << outcome.at("unchanged") << " unchanged\n";
     }
+    if (failures != 0) std::cerr << "failed routes: " << failures << "; see `mqbridge status`\n";
 }
 
 }  // namespace

@@ -51,7 +51,7 @@ std::vector<std::uint64_t> entries_of(const fingerprint_ring& ring) {
 isolated_run::isolated_run(boost::asio::io_context& control, const config::planned_route& route, const std::optional<replay_order>& replay,
                            const std::filesystem::path& state_directory, std::shared_ptr<route_monitor> monitor, core::logger& log)
     : control_(control), name_(replay ? replay_name(route.definition.name) : route.definition.name),
-      redelivers_(route.has && route.has->how != config::delivery::at_most_once),
+      redelivers_(route.has && (route.has->how != config::delivery::at_most_once || route.has->is_weakened_by_pipe)),
       finds_suspects_(redelivers_ &&
                       std::ranges::count(route.definition.input.middlewares, "weak_join", &core::middleware_definition::type) == 0),
       monitor_(std::move(monitor)),
@@ -273,17 +273,6 @@ void isolated_run::resume() {
     resumed_at_ = clock::now();
     ignore_stale_pause();
     send_command();
-}
-
-// The process has not ended although it was killed.
-void isolated_run::abandon(std::string cause) {
-    earlier_ = snapshot();
-    earlier_.abandoned = true;
-    current_.reset();
-    on_ended_ = nullptr;
-    answer_lags();
-    complete_control({});
-    rest(route_state::failed, std::move(cause));
 }
 
 void isolated_run::ask_lag(std::function<void()> told) {

@@ -34,7 +34,6 @@ public:
     void stop() override;
     void pause() override;
     void resume() override;
-    void abandon(std::string cause) override;
     void ask_lag(std::function<void()> told) override;
     void control_input(std::string name, std::string request, core::control_callback done) override;
     [[nodiscard]] core::route_snapshot snapshot() const override;

@@ -1,6 +1,7 @@
 #include "host/cli/routes/reloader.hpp"
 
 #include "host/cli/env_files.hpp"
+#include "host/cli/routes/route_exchange.hpp"
 #include "host/config/env_file.hpp"
 
 #include <fmt/format.h>
@@ -12,18 +13,6 @@
 namespace mqb::host {
 
 namespace {
-
-using core::route_state;
-
-// How long a new version of a route may take to connect, unless it sets startup_timeout_ms.
-constexpr std::chrono::milliseconds default_connect_time{10'000};
-
-bool is_connecting(const route_report& route) {
-    if (route.is_standby) return !route.is_held_elsewhere;
-    return route.snapshot.state == route_state::starting || route.snapshot.state == route_state::reconnecting;
-}
-
-bool has_failed(const route_report& route) { return route.snapshot.state == route_state::failed; }
 
 // Templates and expressions read a variable when their route starts, so its value is not part of the route's configuration.
 bool reads_variable(std::string_view options, const std::string& name) {
@@ -56,8 +45,7 @@ struct reloader::attempt {
     route_changes changes;
     std::set<std::string> changed_variables;
     std::map<std::string, route_report> before;
-    std::set<std::string> completed;  // not to be run again by a rollback
-    std::vector<std::string> stop_errors;
+    std::optional<route_exchange> exchange;
     reload_outcome outcome;
 };
 
@@ -134,10 +122,12 @@ void reloader::check(attempt& one) {
         for (const std::string& name : one.changed_variables)
             if (reads_variable(route.plan, name)) restarted.insert(route.name());
     for (route_report& route : routes_.reports()) {
-        if (has_failed(route) && !route.snapshot.abandoned) restarted.insert(route.name);
+        if (has_failed(route)) restarted.insert(route.name);
         one.before.emplace(route.name, std::move(route));
     }
-    one.changes = compare_routes(routes_.deployed(), std::move(loaded), restarted);
+    std::vector<const deployed_route*> running = routes_.deployed();
+    std::erase_if(running, [this](const deployed_route* route) { return routes_.is_retired(route->name()); });  // removed, but stuck
+    one.changes = compare_routes(running, std::move(loaded), restarted);
     for (const std::string& channel : one.changes.orphaned_channels)
         errors.push_back(
             fmt::format("the {} would lose its last reader, and with it its messages; remove the routes that write to it too", channel));
@@ -167,43 +157,32 @@ void reloader::apply(attempt& one) {
     // The messages in such a channel are lost if the host stops before its reader is back.
     routes_.defer_stop(
         std::ranges::any_of(changes.outgoing, [&](const deployed_route& route) { return changes.reads_live_channel(route); }));
-    exchange(changes.outgoing, changes.incoming, [this, &one] {
-        const auto is_decided = [this, &one, began = std::chrono::steady_clock::now()] {
-            bool is_waiting = false;
-            for (const deployed_route& route : one.changes.incoming) {
-                const route_report report = routes_.report(route.name());
-                const auto old = one.before.find(route.name());
-                if (has_failed(report) && (old == one.before.end() || !has_failed(old->second))) return true;
-                const auto limit = route.plan.definition.startup_timeout.value_or(default_connect_time);
-                is_waiting |= is_connecting(report) && std::chrono::steady_clock::now() - began < limit + std::chrono::milliseconds{500};
-            }
-            return !is_waiting;
-        };
-        wait_until(is_decided, [this, &one] { verify(one); });
-    });
+    one.exchange.emplace(routes_, changes, one.before);
+    advance(one, [this, &one] { verify(one); });
 }
 
 // The reload is undone if it has made something worse. A route that did not work before may still not work.
 void reloader::verify(attempt& one) {
-    std::vector<std::string> failed, unconnected;
-    for (const deployed_route& route : one.changes.incoming) {
-        const route_report report = routes_.report(route.name());
-        const auto old = one.before.find(route.name());
+    std::vector<std::string> failed, unconnected, warnings;
+    for (const route_report& report : one.exchange->started()) {
+        if (report.snapshot.abandoned) continue;  // a rollback could not start it either
+        const auto old = one.before.find(report.name);
         const bool is_new = old == one.before.end();
         const std::string cause = report.snapshot.cause.empty() ? "no response" : report.snapshot.cause;
         if (has_failed(report)) {
-            (is_new || !has_failed(old->second) ? failed : one.outcome.warnings)
-                .push_back(fmt::format("route \"{}\" failed: {}", route.name(), cause));
+            (is_new || !has_failed(old->second) ? failed : warnings).push_back(fmt::format("route \"{}\" failed: {}", report.name, cause));
         } else if (is_connecting(report)) {
             const bool worked = !is_new && !has_failed(old->second) && !is_connecting(old->second);
-            (worked ? unconnected : one.outcome.warnings)
-                .push_back(fmt::format("route \"{}\" has not connected{}: {}", route.name(), worked ? "" : " and keeps trying", cause));
+            (worked ? unconnected : warnings)
+                .push_back(fmt::format("route \"{}\" has not connected{}: {}", report.name, worked ? "" : " and keeps trying", cause));
         } else if (report.is_standby) {
-            one.outcome.warnings.push_back(fmt::format("route \"{}\" is on standby, so its new version has not been tried", route.name()));
+            warnings.push_back(fmt::format("route \"{}\" is on standby, so its new version has not been tried", report.name));
         }
     }
     one.outcome.errors = failed.empty() ? std::move(unconnected) : std::move(failed);
     if (!one.outcome.errors.empty()) return roll_back(one);
+    if (!one.exchange->is_complete()) return advance(one, [this, &one] { verify(one); });  // the obstacle has just gone
+    one.outcome.warnings.insert(one.outcome.warnings.end(), warnings.begin(), warnings.end());
     current_.files = one.files;
     current_.types = one.types;
     env_files::of_process().commit();
@@ -214,53 +193,23 @@ void reloader::verify(attempt& one) {
 void reloader::roll_back(attempt& one) {
     env_files::of_process().restore();
     one.outcome.warnings.clear();
-    for (const auto& [name, route] : one.before)
-        if (route.snapshot.state == route_state::completed) one.completed.insert(name);
-    exchange(one.changes.incoming, one.changes.outgoing, [this, &one] {
-        const auto have_started = [this, &one, limit = std::chrono::steady_clock::now() + default_connect_time] {
-            return std::chrono::steady_clock::now() > limit ||
-                   std::ranges::none_of(one.changes.outgoing, [this](const deployed_route& route) {
-                       const route_report report = routes_.report(route.name());
-                       return !report.is_standby && report.snapshot.state == route_state::starting;
-                   });
-        };
-        wait_until(have_started, [this, &one] {
-            for (const deployed_route& route : one.changes.outgoing)
-                if (const route_report report = routes_.report(route.name());
-                    has_failed(report) && !has_failed(one.before.at(route.name())))
-                    one.outcome.errors.push_back(
-                        fmt::format("the previous version of route \"{}\" failed too: {}", route.name(), report.snapshot.cause));
-            finish(reload_result::rolled_back);
-        });
+    one.exchange->reverse();
+    advance(one, [this, &one] {
+        for (const route_report& report : one.exchange->started())
+            if (has_failed(report) && !report.snapshot.abandoned && !has_failed(one.before.at(report.name)))
+                one.outcome.errors.push_back(
+                    fmt::format("the previous version of route \"{}\" failed too: {}", report.name, report.snapshot.cause));
+        finish(reload_result::rolled_back);
     });
 }
 
-// All outgoing routes end before any incoming one starts, because a file, a port or a client id may move between routes.
-void reloader::exchange(const std::vector<deployed_route>& outgoing, const std::vector<deployed_route>& incoming,
-                        std::function<void()> then) {
-    attempt& one = *queue_.front();
-    std::vector<std::string> working;
-    for (const deployed_route& route : outgoing) {
-        if (!has_failed(routes_.report(route.name()))) working.push_back(route.name());
-        routes_.retire(route.name(), !one.changes.reads_live_channel(route));
-    }
-    const auto start_incoming = [this, &one, &incoming, working = std::move(working), then = std::move(then)] {
-        for (const std::string& name : working)
-            if (const route_report report = routes_.report(name); has_failed(report))
-                one.stop_errors.push_back(fmt::format("route \"{}\" failed while it was stopping: {}", name, report.snapshot.cause));
-        routes_.deploy(incoming, one.completed);
-        then();
-    };
-    wait_until([this] { return routes_.have_retired(); }, start_incoming);
-}
-
 // Gives up when the host stops, which then exits.
-void reloader::wait_until(std::function<bool()> holds, std::function<void()> then) {
+void reloader::advance(attempt& one, std::function<void()> then) {
     if (routes_.is_stopping()) return;
-    if (holds()) return then();
+    if (one.exchange->advance()) return then();
     poll_timer_.expires_after(std::chrono::milliseconds{10});
-    poll_timer_.async_wait([this, holds = std::move(holds), then = std::move(then)](const boost::system::error_code& cancelled) {
-        if (!cancelled) wait_until(holds, then);
+    poll_timer_.async_wait([this, &one, then = std::move(then)](const boost::system::error_code& cancelled) {
+        if (!cancelled) advance(one, then);
     });
 }
 
@@ -270,18 +219,23 @@ void reloader::finish(reload_result result) {
     reload_outcome& outcome = one->outcome;
     outcome.result = result;
     if (result == reload_result::invalid) env_files::of_process().restore();
-    outcome.errors.insert(outcome.errors.end(), one->stop_errors.begin(), one->stop_errors.end());
+    if (one->exchange)
+        for (std::string& error : one->exchange->stop_errors()) outcome.errors.push_back(std::move(error));
     routes_.forget_retired();
+    for (const route_report& route : routes_.reports())
+        if (has_failed(route)) outcome.failed.push_back(route.name);
     ++counts_[static_cast<std::size_t>(result)];
     was_last_applied_ = result == reload_result::applied;
     for (std::string& text : outcome.warnings) log_.write(core::log_level::warning, "", "", text = clean_.clean(text));
     for (std::string& text : outcome.errors) log_.write_uncollapsed(core::log_level::error, "", "", text = clean_.clean(text));
     if (was_last_applied_)
         log_.write_uncollapsed(core::log_level::info, "", "", "reloaded");
+    else if (result == reload_result::invalid)
+        log_.write_uncollapsed(core::log_level::error, "", "", "reload refused: the routes are unchanged");
+    else if (outcome.failed.empty())
+        log_.write_uncollapsed(core::log_level::error, "", "", "reload rolled back: the previous routes were restarted");
     else
-        log_.write_uncollapsed(core::log_level::error, "", "",
-                               result == reload_result::invalid ? "reload refused: the routes are unchanged"
-                                                                : "reload rolled back: the previous routes were restarted");
+        log_.write_uncollapsed(core::log_level::error, "", "", fmt::format("reload rolled back; failed routes: {}", outcome.failed.size()));
     if (one->request.on_done) one->request.on_done(outcome);
     if (!routes_.is_stopping()) systemd_.ready();
     routes_.keep_running(std::ranges::all_of(routes_.reports(), has_failed));  // the next reload can still fix them

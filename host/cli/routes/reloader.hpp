@@ -18,6 +18,7 @@ struct reload_outcome {
     reload_result result = reload_result::applied;
     std::vector<std::string> added, changed, removed;
     std::size_t unchanged = 0;
+    std::vector<std::string> failed;            // the routes that are failed afterwards
     std::vector<std::string> errors, warnings;  // without secrets
 };
 
@@ -70,8 +71,7 @@ private:
     void apply(attempt& one);
     void verify(attempt& one);
     void roll_back(attempt& one);
-    void exchange(const std::vector<deployed_route>& outgoing, const std::vector<deployed_route>& incoming, std::function<void()> then);
-    void wait_until(std::function<bool()> holds, std::function<void()> then);
+    void advance(attempt& one, std::function<void()> then);
     void finish(reload_result result);
     void on_watched(route_files seen, bool is_being_written);
 

@@ -1,5 +1,10 @@
 #include "host/cli/routes/route_changes.hpp"
 
+#include <mqb/base/url.hpp>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
+
 #include <algorithm>
 #include <map>
 
@@ -27,8 +32,40 @@ bool is_same_route(const deployed_route& first, const deployed_route& second) {
     const auto &dead_a = a.dead_letters.endpoint, &dead_b = b.dead_letters.endpoint;
     return first.plan.options_json == second.plan.options_json && first.plan.broken.empty() == second.plan.broken.empty() &&
            a.shutdown_timeout == b.shutdown_timeout && a.send_window == b.send_window && have_same_lease(first, second) &&
-           is_same_endpoint(a.input, b.input) && is_same_endpoint(a.output, b.output) &&
-           (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
+           a.dead_letters.replays_to_failed_branches == b.dead_letters.replays_to_failed_branches && is_same_endpoint(a.input, b.input) &&
+           is_same_endpoint(a.output, b.output) && (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
+}
+
+void erase_credentials(boost::json::value& options) {
+    if (boost::json::object* const fields = options.if_object()) {
+        for (const char* name : {"username", "password", "token", "api_key"}) fields->erase(name);
+        for (auto& field : *fields) erase_credentials(field.value());
+    } else if (boost::json::array* const items = options.if_array()) {
+        for (boost::json::value& item : *items) erase_credentials(item);
+    } else if (boost::json::string* const text = options.if_string()) {
+        const std::string_view url{text->data(), text->size()};
+        if (base::has_scheme(url)) *text = base::without_user_info(url);
+    }
+}
+
+void add_resources(const core::endpoint_definition& endpoint, boost::json::array& resources) {
+    boost::system::error_code error;
+    boost::json::value options = boost::json::parse(endpoint.config, error);
+    erase_credentials(options);
+    if (error) options = endpoint.config;
+    resources.emplace_back(endpoint.type);
+    resources.push_back(std::move(options));
+    for (const core::nested_definition& nested : endpoint.nested) add_resources(nested.endpoint, resources);
+    for (const core::middleware_definition& step : endpoint.middlewares)
+        for (const core::nested_definition& nested : step.nested) add_resources(nested.endpoint, resources);
+}
+
+boost::json::array resources_of(const core::route_definition& route) {
+    boost::json::array resources;
+    add_resources(route.input, resources);
+    add_resources(route.output, resources);
+    if (route.dead_letters.endpoint) add_resources(*route.dead_letters.endpoint, resources);
+    return resources;
 }
 
 using config::channel_use;
@@ -78,6 +115,12 @@ std::vector<deployed_route> deployable(std::vector<config::planned_route> plan, 
         if (route.is_enabled) out.push_back({std::move(route), types, is_exclusive ? leases : nullptr});
     }
     return out;
+}
+
+bool uses_channels(const deployed_route& route) { return !channels_read_by(route).all.empty() || !channels_written_by(route).empty(); }
+
+bool have_same_resources(const deployed_route& first, const deployed_route& second) {
+    return resources_of(first.plan.definition) == resources_of(second.plan.definition);
 }
 
 bool have_same_lease(const deployed_route& first, const deployed_route& second) {

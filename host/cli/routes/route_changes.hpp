@@ -39,6 +39,10 @@ struct route_changes {
 [[nodiscard]] route_changes compare_routes(const std::vector<const deployed_route*>& running, std::vector<deployed_route> loaded,
                                            const std::set<std::string>& restarted);
 
+// Whether the route reads or writes an in-process channel.
+[[nodiscard]] bool uses_channels(const deployed_route& route);
+// Whether two versions of a route have the same endpoints and stores, apart from credentials.
+[[nodiscard]] bool have_same_resources(const deployed_route& first, const deployed_route& second);
 [[nodiscard]] bool have_same_lease(const deployed_route& first, const deployed_route& second);
 
 }  // namespace mqb::host

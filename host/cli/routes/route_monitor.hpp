@@ -6,6 +6,9 @@
 #include "host/cli/routes/tap_point.hpp"
 #include "host/cli/services/lease.hpp"
 
+#include <functional>
+#include <string>
+
 namespace mqb::host {
 
 // Shared by all runs of a route with the same name.
@@ -14,11 +17,18 @@ struct route_probes {
     tap_point tap;
 };
 
+// How the stop of a route proceeds. Called on the route's coroutine; each may be empty.
+struct stop_hooks {
+    std::function<void()> on_extended;  // empty: the shutdown timeout is fixed
+    std::function<void()> on_closed;
+    std::function<void(std::string cause)> on_overdue;  // empty: the route gives up by itself
+};
+
 class route_monitor final : public core::route_observer {
 public:
     // `term` is null unless the route is exclusive.
-    route_monitor(std::shared_ptr<route_probes> probes, std::shared_ptr<const lease_term> term)
-        : probes_(std::move(probes)), term_(std::move(term)) {}
+    route_monitor(std::shared_ptr<route_probes> probes, std::shared_ptr<const lease_term> term, stop_hooks hooks = {})
+        : probes_(std::move(probes)), term_(std::move(term)), hooks_(std::move(hooks)) {}
 
     // These three may be called from any thread.
     [[nodiscard]] bool is_fenced() noexcept override {
@@ -39,10 +49,24 @@ public:
     }
     void on_retry(std::uint64_t messages) noexcept override { probes_->metrics.retries += messages; }
     void on_reconnect() noexcept override { probes_->metrics.reconnects.add(1); }
+    [[nodiscard]] bool extend_stop() noexcept override {
+        if (!hooks_.on_extended) return false;
+        hooks_.on_extended();
+        return true;
+    }
+    void on_closed() noexcept override {
+        if (hooks_.on_closed) hooks_.on_closed();
+    }
+    [[nodiscard]] bool adopt_overdue_stop(std::string_view cause) noexcept override {
+        if (!hooks_.on_overdue) return false;
+        hooks_.on_overdue(std::string{cause});
+        return true;
+    }
 
 private:
     const std::shared_ptr<route_probes> probes_;
     const std::shared_ptr<const lease_term> term_;
+    const stop_hooks hooks_;
     std::atomic<bool> is_fenced_{false}, drains_{true};
 };
 

@@ -18,7 +18,6 @@ public:
     virtual void stop() = 0;
     virtual void pause() = 0;
     virtual void resume() = 0;
-    virtual void abandon(std::string cause) = 0;
     virtual void set_blocked(std::string) {}
     virtual void ask_lag(std::function<void()> told) = 0;
     virtual void control_input(std::string name, std::string request, core::control_callback done) = 0;
@@ -36,7 +35,6 @@ public:
     void stop() override { route_.stop(); }
     void pause() override { route_.pause(); }
     void resume() override { route_.resume(); }
-    void abandon(std::string cause) override { route_.abandon(std::move(cause)); }
     void set_blocked(std::string cause) override { route_.set_blocked(std::move(cause)); }
     void ask_lag(std::function<void()> told) override { route_.ask_lag(std::move(told)); }
     void control_input(std::string name, std::string request, core::control_callback done) override {

@@ -23,6 +23,17 @@ constexpr auto grace = std::chrono::seconds{1};
 // Nobody asks twice as fast as this.
 constexpr auto together = std::chrono::milliseconds{100};
 
+std::uint64_t progress_of(const route_run& run) {
+    const core::ledger_totals totals = run.snapshot().totals;
+    const std::uint64_t settled = totals.received - totals.in_flight;
+    return totals.received + settled;
+}
+
+// Its target has lost commits, and an input goes back only when it starts.
+bool needs_rewind(const core::route_snapshot& run) {
+    return run.state == core::route_state::failed && !run.needs_operator && !run.abandoned && run.counts.contains("target_losses");
+}
+
 }  // namespace
 
 supervisor::supervisor(std::vector<config::planned_route> plan, const config::known_types& types, core::logger& log,
@@ -49,9 +60,12 @@ void supervisor::run() {
     std::vector<watched*> all;
     for (const auto& w : routes_) all.push_back(w.get());
     start_all(all);
-    while (!all_ended() || (keeps_running_ && !is_stopping_)) control_.run_one();
+    const auto awaits_rewind = [](const auto& w) {
+        return w->restart_at && !w->is_retired && w->route && needs_rewind(w->route->snapshot());
+    };
+    while (!all_ended() || (!is_stopping_ && (keeps_running_ || std::ranges::any_of(routes_, awaits_rewind)))) control_.run_one();
     wait_for_released_leases();
-    if (gave_up_) leave_();
+    if (std::ranges::any_of(routes_, [](const auto& w) { return is_abandoned(*w); })) leave_();
 }
 
 void supervisor::start_all(const std::vector<watched*>& routes) {
@@ -79,7 +93,7 @@ void supervisor::start(watched& w) {
 void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints, std::shared_ptr<const lease_term> term) {
     core::route_environment in{endpoints, w.types->middlewares, log_, pool_.executor()};
     in.unconnected_routes = unconnected_routes_;
-    in.observer = w.monitor = std::make_shared<route_monitor>(w.probes, std::move(term));
+    in.observer = w.monitor = std::make_shared<route_monitor>(w.probes, std::move(term), stop_hooks_for(w));
     if (kept_) {
         in.dead_letters = kept_->letters_for(w.plan.definition);
         in.directory_of = kept_->instance_directories(log_);
@@ -93,6 +107,31 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
     w.route->start([this, &w] { boost::asio::post(control_, [this, &w] { on_ended(w); }); });
 }
 
+// A run posts its end last, so `w` outlives these events.
+stop_hooks supervisor::stop_hooks_for(watched& w) {
+    const auto extend = [this, &w] {
+        if (!w.is_stopped) return;
+        const clock::time_point limit = clock::now() + w.plan.definition.shutdown_timeout + grace;
+        if (limit - w.limit > grace) log_.write(core::log_level::info, w.name(), "", "stopping: still delivering the messages in flight");
+        w.limit = limit;
+    };
+    const auto note_close = [this, &w] {
+        if (w.is_stopped) last_close_ = clock::now();
+    };
+    stop_hooks hooks;
+    if (!w.plan.has_shutdown_timeout) hooks.on_extended = [this, extend] { boost::asio::post(control_, extend); };
+    hooks.on_closed = [this, note_close] { boost::asio::post(control_, note_close); };
+    hooks.on_overdue = [this, &w](std::string cause) {
+        boost::asio::post(control_, [this, &w, cause = std::move(cause)] {
+            w.overdue_cause = cause;
+            w.is_stopped = true;
+            w.limit = clock::now();
+            look_at_limits();
+        });
+    };
+    return hooks;
+}
+
 void supervisor::tell_guarantee(const watched& w) {
     if (!w.plan.has) return;
     const core::route_definition& d = w.plan.definition;
@@ -100,13 +139,13 @@ void supervisor::tell_guarantee(const watched& w) {
 }
 
 void supervisor::on_ended(watched& w) {
+    const bool was_stuck = !std::exchange(w.stuck_cause, {}).empty();
     w.has_ended = true;
     const core::route_snapshot s = w.route->snapshot();
     // A route that failed has said so itself.
     if (s.state != core::route_state::failed)
         log_.write_uncollapsed(core::log_level::info, w.plan.definition.name, "",
                                std::string{core::to_text(s.state)} + (s.cause.empty() ? "" : ": " + s.cause));
-    if (s.abandoned) gave_up_ = true;
     const bool has_lost_lease = w.claim && s.state != core::route_state::completed && (w.is_yielding || w.monitor->is_fenced());
     if (has_lost_lease && !s.abandoned && !w.is_retired && !is_stopping_) {
         end_run(w);
@@ -114,10 +153,37 @@ void supervisor::on_ended(watched& w) {
     } else if (!w.is_retired || s.abandoned) {
         release_lease(w);
     }
+    if (needs_rewind(s) && w.has_ended && !w.is_stopped && !w.replays) {
+        w.restart_at = clock::now() + std::chrono::seconds{1};
+        restart_due_routes();
+    }
     if (s.state == core::route_state::failed && on_route_failed_) on_route_failed_();
-    if (w.replays) end_replay(w);
+    if (w.replays)
+        end_replay(w);
+    else if (was_stuck && !s.abandoned && !is_stopping_)
+        on_ended_late(w);
     look_at_limits();
 }
+
+// Without a successor, a route that has failed is restarted like any other.
+void supervisor::on_ended_late(watched& w) {
+    if (w.successor) {
+        log_.write_uncollapsed(core::log_level::info, w.name(), "", "is no longer stuck, and starts again");
+        replace(w, *w.successor);
+        start_all({&w});
+    } else if (w.is_retired && !is_replacing_) {
+        forget(w);
+    }
+}
+
+void supervisor::replace(watched& w, deployed_route next) {
+    if (!have_same_lease(w, next)) release_lease(w);
+    end_run(w);
+    static_cast<deployed_route&>(w) = std::move(next);
+}
+
+// Some thread of it may never come back.
+bool supervisor::is_abandoned(const watched& w) { return !w.stuck_cause.empty() || (w.route && w.route->snapshot().abandoned); }
 
 // Prepares an ended route for another run, and keeps its counters.
 void supervisor::end_run(watched& w) {
@@ -126,6 +192,8 @@ void supervisor::end_run(watched& w) {
     w.route.reset();
     w.restart_at.reset();
     w.blocked.clear();
+    w.overdue_cause.clear();
+    w.successor.reset();
     w.limit = clock::time_point::max();
     w.has_ended = w.is_stopped = w.is_retired = w.is_yielding = false;
 }
@@ -203,7 +271,7 @@ void supervisor::yield_if_unleased(watched& w) {
 void supervisor::release_lease(watched& w) {
     if (!w.claim) return;
     std::erase_if(released_leases_, [](const auto& one) { return one->is_released(); });
-    const bool may_still_write = w.route && w.route->snapshot().abandoned;
+    const bool may_still_write = is_abandoned(w);
     may_still_write ? w.claim->let_expire() : w.claim->release();
     released_leases_.push_back(std::move(w.claim));
 }
@@ -219,34 +287,37 @@ void supervisor::wait_for_released_leases() {
 std::vector<const deployed_route*> supervisor::deployed() const {
     std::vector<const deployed_route*> out;
     for (const auto& w : routes_)
-        if (!w->replays) out.push_back(w.get());
+        if (!w->replays) out.push_back(w->successor ? &*w->successor : w.get());
     return out;
 }
 
 void supervisor::retire(const std::string& route, bool drains) {
     watched& w = *find(route).value();
+    is_replacing_ = true;
     w.is_retired = true;
+    w.successor.reset();
     if (w.monitor && !drains) w.monitor->skip_drain();
     if (!w.is_stopped) stop(w);
     stop_replay(route);
 }
 
-bool supervisor::have_retired() const {
-    return std::ranges::all_of(routes_, [this](const auto& w) { return !w->is_retired || (w->has_ended && !replay_that_runs(*w)); });
+bool supervisor::has_ended(const std::string& route) const {
+    const watched& w = *find(route).value();
+    return w.has_ended && !replay_that_runs(w);
 }
 
 void supervisor::deploy(const std::vector<deployed_route>& incoming, const std::set<std::string>& completed) {
-    // An abandoned route may still be inside a plugin, with its files and connections open, so it stays and is not replaced.
-    for (const auto& w : routes_)
-        if (w->route && w->route->snapshot().abandoned) w->is_retired = false;
     std::vector<watched*> starting;
     for (const deployed_route& route : incoming) {
         const auto found = find(route.name());
         if (found && !(*found)->is_retired) continue;
         watched& w = found ? **found : *routes_.emplace_back(std::make_unique<watched>());
-        if (!have_same_lease(w, route)) release_lease(w);
-        end_run(w);
-        static_cast<deployed_route&>(w) = route;
+        if (is_abandoned(w)) {
+            w.is_retired = false;
+            if (!completed.contains(route.name())) w.successor = route;
+            continue;
+        }
+        replace(w, route);
         w.has_ended = w.has_completed = completed.contains(route.name());
         w.has_ended ? release_lease(w) : starting.push_back(&w);
     }
@@ -256,7 +327,8 @@ void supervisor::deploy(const std::vector<deployed_route>& incoming, const std::
 void supervisor::forget_retired() {
     for (const auto& w : routes_)
         if (w->is_retired) release_lease(*w);
-    std::erase_if(routes_, [](const auto& w) { return w->is_retired; });
+    std::erase_if(routes_, [](const auto& w) { return w->is_retired && !is_abandoned(*w); });
+    is_replacing_ = false;
 }
 
 void supervisor::defer_stop(bool defers) {
@@ -292,6 +364,7 @@ void supervisor::stop_all() {
 }
 
 void supervisor::stop(watched& w) {
+    if (!w.stuck_cause.empty()) w.route->stop();
     if (w.has_ended) return;
     if (!w.route) {  // a replay that waits for its turn, or a standby
         w.has_ended = true;
@@ -322,14 +395,15 @@ void supervisor::look_at_limits() {
             if (w->has_ended || w->is_stopped) continue;
             if (!is_stuck) {
                 w->limit = clock::time_point::max();
-            } else if (w->limit == clock::time_point::max()) {
+            } else if (w->limit == clock::time_point::max() || progress_of(*w->route) != w->progress_at_limit) {
+                w->progress_at_limit = progress_of(*w->route);  // the slow calls of several workers overlap, and look like one
                 w->limit = now + w->plan.definition.shutdown_timeout;
             }
         }
     }
     clock::time_point next = clock::time_point::max();
     for (const auto& w : routes_)
-        if (!w->has_ended) next = std::min(next, w->limit);
+        if (!w->has_ended) next = std::min(next, deadline_of(*w));
     if (next <= now) return give_up(now);
     timer_.cancel();
     if (next == clock::time_point::max()) return;
@@ -339,16 +413,25 @@ void supervisor::look_at_limits() {
     });
 }
 
-// Its threads cannot be taken back, so the process cannot end in order any more.
+// Routes that stop together compete for the processors, so none counts as stuck while they are still closing endpoints.
+supervisor::clock::time_point supervisor::deadline_of(const watched& w) const {
+    const clock::time_point standstill = last_close_ + w.plan.definition.shutdown_timeout / 5 + grace;
+    return std::max(w.limit, standstill);
+}
+
+// The threads of a stuck route cannot be taken back, so the process cannot end in order while there is one.
 void supervisor::give_up(clock::time_point now) {
     for (const auto& w : routes_) {
-        if (w->has_ended || w->limit > now) continue;
-        w->route->abandon(w->blocked.empty() ? "did not stop in time" : w->blocked);
+        if (w->has_ended || deadline_of(*w) > now) continue;
+        const bool is_overdue = !w->overdue_cause.empty();
+        w->stuck_cause = is_overdue ? w->overdue_cause : w->blocked;
+        if (w->stuck_cause.empty()) w->stuck_cause = "did not stop in time";
+        w->earlier.since = std::chrono::system_clock::now();
         w->has_ended = true;
-        gave_up_ = true;
+        if (w->is_yielding && !w->is_retired) w->successor = static_cast<const deployed_route&>(*w);
         release_lease(*w);
-        log_.write(core::log_level::error, w->plan.definition.name, "",
-                   "abandoned: " + (w->blocked.empty() ? "did not stop in time" : w->blocked));
+        log_.write_uncollapsed(core::log_level::error, w->name(), "", (is_overdue ? "failed: " : "abandoned: ") + w->stuck_cause);
+        if (on_route_failed_) on_route_failed_();
         if (w->replays) tell_end_of_replay(*w);
     }
     look_at_limits();
@@ -381,6 +464,14 @@ route_report supervisor::report_of(const watched& w) {
         if (w.has_completed) out.snapshot.state = core::route_state::completed;
         out.snapshot.since = w.earlier.since;
         out.snapshot.cause = w.plan.broken;
+    }
+    if (!w.stuck_cause.empty()) {
+        out.snapshot.state = core::route_state::failed;
+        out.snapshot.since = w.earlier.since;
+        out.snapshot.cause = w.stuck_cause;
+        out.snapshot.abandoned = true;
+        out.snapshot.limits.clear();
+        out.snapshot.next_try.reset();
     }
     if (w.restart_at) out.snapshot.next_try = std::chrono::system_clock::now() + (*w.restart_at - clock::now());
     out.is_paused_by_operator = w.starts_paused;

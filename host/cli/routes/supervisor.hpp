@@ -26,6 +26,9 @@
 namespace mqb::host {
 
 // Everything runs on the thread that calls run(), which never enters a plugin: so it always answers a signal.
+//
+// A route that passes its limit without progress is stuck. It is reported as failed and counts as ended, but its run still waits for the
+// plugin and may hold files and connections, so it is neither replaced nor destroyed. If that run ends after all, its successor starts.
 class supervisor {
 public:
     // `leave` ends the process at once, with what has been reported; it does not return. `kept`: what routes keep on disk; null:
@@ -74,7 +77,9 @@ public:
     [[nodiscard]] route_report report(const std::string& route) const { return report_of(*find(route).value()); }
     // Stops the route and its replay. It keeps its lease until it is forgotten.
     void retire(const std::string& route, bool drains);
-    [[nodiscard]] bool have_retired() const;
+    [[nodiscard]] bool is_retired(const std::string& route) const { return find(route).value()->is_retired; }
+    // The route and its replay have ended, or are stuck.
+    [[nodiscard]] bool has_ended(const std::string& route) const;
     // Starts these routes, in place of retired ones with the same names. Those in `completed` are listed but not run.
     void deploy(const std::vector<deployed_route>& incoming, const std::set<std::string>& completed);
     void forget_retired();
@@ -99,6 +104,10 @@ private:
         std::shared_ptr<route_monitor> monitor;       // of `route`
         core::route_snapshot earlier;                 // the sum of its earlier runs; `since` is when the last one ended
         std::optional<clock::time_point> restart_at;  // set only while it is failed
+        std::uint64_t progress_at_limit = 0;          // of a blocked drain, when its limit was set
+        std::string overdue_cause;                    // as its run has reported it
+        std::string stuck_cause;                      // empty unless it is stuck
+        std::optional<deployed_route> successor;      // only while it is stuck
         // Of an exclusive route only:
         std::unique_ptr<lease> claim;
         bool is_yielding = false;  // it is stopping because its lease is running out
@@ -118,6 +127,11 @@ private:
     void launch(watched& w, const core::CustomEndpointFactory& endpoints, std::shared_ptr<const lease_term> term = {});
     void tell_guarantee(const watched& w);
     void on_ended(watched& w);
+    [[nodiscard]] stop_hooks stop_hooks_for(watched& w);
+    void on_ended_late(watched& w);
+    void replace(watched& w, deployed_route next);
+    [[nodiscard]] static bool is_abandoned(const watched& w);
+    [[nodiscard]] clock::time_point deadline_of(const watched& w) const;
     static void end_run(watched& w);
     void restart_due_routes();
     void watch_leases();
@@ -162,7 +176,8 @@ private:
     std::vector<std::function<void()>> lag_waiters_;
     std::vector<std::unique_ptr<lease>> released_leases_;  // until they have been handed back
     std::optional<clock::time_point> asked_to_stop_;       // by the first SIGTERM or SIGINT
-    bool gave_up_ = false;                                 // some thread will never come back
+    bool is_replacing_ = false;                            // from retire() to forget_retired()
+    clock::time_point last_close_;                         // by any route that is stopping
     std::vector<std::unique_ptr<watched>> routes_;
     std::shared_ptr<std::atomic<std::size_t>> unconnected_routes_;  // see route_environment; set only while routes start together
     thread_pool pool_;

@@ -78,12 +78,11 @@ void supervisor::control_input(const std::string& route, std::string name, std::
 }
 
 result<supervisor::watched*> supervisor::find(const std::string& route) const {
+    for (const auto& w : routes_)
+        if (!w->replays && w->name() == route) return w.get();
     std::vector<std::string> names;
-    for (const auto& w : routes_) {
-        if (w->replays) continue;
-        if (w->plan.definition.name == route) return w.get();
-        names.push_back(w->plan.definition.name);
-    }
+    for (const auto& w : routes_)
+        if (!w->replays) names.push_back(w->name());
     return refusal("the host has no " + in_quotes(route) + config::did_you_mean(route, names));
 }
 
@@ -107,7 +106,8 @@ result<void> supervisor::restart_now(watched& failed) {
     if (failed.is_retired) return refusal(subject + " is being reloaded; try again");
     if (!failed.plan.broken.empty())
         return refusal(subject + " cannot run: " + failed.plan.broken + "; fix that and run `mqbridge reload`");
-    if (report_of(failed).snapshot.abandoned) return refusal(subject + " is stuck in a plugin; restart the host");
+    if (report_of(failed).snapshot.abandoned)
+        return refusal(subject + " is stuck in a plugin; restart the host, or wait until the call returns");
     failed.starts_paused = false;
     restart_after(failed.name(), std::chrono::milliseconds::zero());
     return {};
@@ -237,7 +237,7 @@ void supervisor::tell_end_of_replay(watched& w) {
 // What never came back from a plugin may still come back to it.
 void supervisor::end_replay(watched& w) {
     tell_end_of_replay(w);
-    if (w.route && w.route->snapshot().abandoned) return;
+    if (is_abandoned(w)) return;
     forget(w);
 }
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 
 import pika
 
@@ -9,6 +10,7 @@ import bridge
 import broker_faults
 import proxy
 import servers
+import web
 from routes import file
 
 BASIC_QOS = re.compile(rb"\x01\x00\x01\x00\x00\x00\x0b\x00\x3c\x00\x0a\x00{4}(..)\x00\xce", re.DOTALL)
@@ -105,6 +107,28 @@ class Window(broker_faults.Case):
         self.stop(running)
         self.assertEqual(self.link.accepted, 1)
         self.assert_all(self.lines("out", "slow") + self.received(self.source()), payloads)
+
+    def test_a_stop_after_a_sudden_slowdown_finishes_the_window_without_repeats(self):
+        payloads = self.fill(3000)
+        seen, pause = [], [0.2]
+
+        def respond(handler):
+            seen.append(handler.seen.body.decode())
+            time.sleep(pause[0])
+            handler.reply()
+
+        stub = web.Stub(respond)
+        self.addCleanup(stub.close)
+        slow = {"http": {"url": stub.url, "batch_concurrency": 4}}
+        target = {"switch": {"when": [{"if": "n >= 1000", "to": slow}], "default": file("out")}}
+        running = self.resume(self.source(prefetch_count=500), target, batch_size=50, send_window=32)
+        self.until(lambda: seen and self.status(running)["in_flight"] > 250)
+        running.process.terminate()
+        beyond_timeout = len(seen) + 220
+        self.until(lambda: len(seen) >= beyond_timeout or running.process.poll() is not None)
+        pause[0] = 0
+        self.assertEqual(running.end(), 0, running.text)
+        self.assert_all(self.lines() + seen + self.received(self.source()), payloads)
 
     def test_a_stall_after_a_fast_phase_keeps_little_more_than_the_route_has_taken(self):
         self.fill(20_000)
