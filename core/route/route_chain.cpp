@@ -1,8 +1,12 @@
 #include "core/route/route_chain.hpp"
 
 #include "core/limits/chain_probes.hpp"
+#include "core/reconnect/isolating_publisher.hpp"
 #include "core/route/component_traits.hpp"
+#include "core/route/dead_letter_expiry.hpp"
 #include "core/route/nested_chain.hpp"
+#include "core/route/position_exchange.hpp"
+#include "core/route/request_deadlines.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/route/state_path.hpp"
 
@@ -129,6 +133,20 @@ result<promises> promise_of_leaf(const endpoint_factory& factory, const endpoint
     return with_order_requested(*declared, which);
 }
 
+// The search for a failing message divides and reorders sends. An output that recognizes repeats may depend on their boundaries.
+// A route without a limit on attempts waits longer, so that a short outage leaves its order as it is.
+std::unique_ptr<publisher> with_isolation(std::unique_ptr<publisher> leaf, const promises& promised, const chain_parts& parts) {
+    const route_definition& route = parts.definition;
+    if (route.asks_for_order(publisher_side) || route.requires_exactly_once) return leaf;
+    if (promised.has(promises::ordered_retry | promises::transactional | promises::idempotent | promises::unconfirmed)) return leaf;
+    const auto retries = [&](const middleware_definition& step) { return step_traits(step, parts.middlewares).retries; };
+    const bool limits_attempts = route.max_deliveries != 0 || std::ranges::any_of(route.output.middlewares, retries);
+    isolating_publisher::settings settings;
+    settings.patience_ns = limits_attempts ? 0 : nanoseconds(std::chrono::seconds{15});
+    settings.is_concurrent = promised.has(promises::concurrent);
+    return std::make_unique<isolating_publisher>(std::move(leaf), settings, parts.box, parts.clock);
+}
+
 // Over and over: the next middleware sees the one before.
 template <class Stage>
 boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_definition& e, side which, promises inner, Stage& base,
@@ -144,7 +162,10 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
                                                       "\" must be next to the source: make it the last entry of the middlewares list"};
         if (middleware->injects_faults(next->config) && !parts.definition.allows_faults)
             co_return failure{status::bad_config, next->path + ": \"" + next->type + "\" injects faults, which the route does not allow"};
-        auto wrapping = middleware->wrap(context_for(parts, next->path, next->type, next->nested, inner), next->config, *below);
+        chain_parts step_parts = parts;
+        if (!next->nested.empty() && step_traits(*next, parts.middlewares).takes_failures)
+            step_parts.dead_letters = dead_letter_role::destination;
+        auto wrapping = middleware->wrap(context_for(step_parts, next->path, next->type, next->nested, inner), next->config, *below);
         auto made = co_await std::move(wrapping);
         if (!made) co_return at(next->path, made.error());
         into.push_back(std::move(*made));
@@ -259,9 +280,15 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
     auto making = factory->make_publisher(std::move(context), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
+    if (parts.dead_letters != dead_letter_role::none || !parts.definition.replayed_route.empty())
+        *leaf = removing_recorded_expiry(std::move(*leaf), expiry_keys_of(e, parts.endpoints));
+    else if (parts.definition.sends_requests && e.nested.empty() && promised->has(promises::responds))
+        *leaf = std::make_unique<request_deadlines>(std::move(*leaf), parts.clock);
+    if (e.nested.empty()) *leaf = with_isolation(std::move(*leaf), *promised, parts);
     auto link = std::make_unique<reconnecting_publisher>(
         std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval), promised->has(promises::ordered_retry));
     link->set_name(e.path + '.' + e.type);
+    if (parts.positions) parts.positions->add_output(parts.definition.output, e, *link, promised->has(commits_stamps));
     if (parts.links && promised->has(promises::responds)) link->forward_departures(parts.links->departed);
     co_return link;
 }

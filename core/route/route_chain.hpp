@@ -19,6 +19,10 @@
 namespace mqb::core {
 
 class chain_probes;
+class position_exchange;
+
+// Where an output stands in relation to a destination of dead letters.
+enum class dead_letter_role : std::uint8_t { none, destination, inside_destination };
 
 // What a chain is made with. The references are those of whoever runs it, a route or one of its workers, and outlive it.
 struct chain_parts {
@@ -34,6 +38,8 @@ struct chain_parts {
     std::size_t worker = 0;          // of several
     chain_probes* probes = nullptr;  // null: the chain is not measured
     bool uses_stamps = false;
+    dead_letter_role dead_letters = dead_letter_role::none;
+    position_exchange* positions = nullptr;  // null: the outputs are not asked for theirs
 };
 
 // Leaf, connection, ledger, then the middlewares from the bottom of their list up.

@@ -19,6 +19,7 @@ constexpr std::uint16_t replay_flag = 1;
 constexpr std::uint16_t edited_flag = 2;
 constexpr std::uint16_t forced_flag = 4;
 constexpr std::size_t flags_offset = 2;
+constexpr std::size_t reader_offset = 3;  // older inputs leave this byte zero for the same message
 constexpr std::size_t head_size = 8;
 constexpr std::size_t field_size = 16;  // of a position or a hash
 constexpr std::size_t position_size = head_size + 3 * field_size;
@@ -70,8 +71,9 @@ std::size_t size_without_parts(std::string_view stamp) {
 std::string stamp_identity(std::string_view metadata) {
     const std::string_view stamp = last_stamp(metadata);
     if (stamp.size() < id_size) return {};
-    const std::uint64_t kind = read_number(stamp, 4);
+    const std::uint64_t kind = read_number(stamp, reader_offset);
     std::string stable_fields{stamp.substr(0, head_size)};
+    stable_fields[reader_offset] = '\0';
     if (kind == id_kind) {
         stable_fields.append(stamp.substr(head_size, 2 * field_size)).append(stamp.substr(id_size));
         return identity_text(id_prefix, stable_fields);

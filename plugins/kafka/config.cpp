@@ -66,6 +66,7 @@ std::vector<std::string> config::topics(std::string_view route) const {
 
 void config::check(std::uint32_t side) const {
     check_shared();
+    sdk::accepted_loss_ms(accept_loss_until.value_or(""));
     if (url.find('@') != url.npos) throw sdk::bad_config("url: must not contain credentials; set username and password");
     if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password must be set together");
     if (sasl_mechanism && !username) throw sdk::bad_config("sasl_mechanism: needs username and password");

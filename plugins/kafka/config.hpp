@@ -9,6 +9,7 @@
 #include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/broker/start_position.hpp>
+#include <mqb/sdk/position_options.hpp>
 
 namespace mqb::kafka {
 
@@ -25,6 +26,8 @@ struct config : broker::settings, broker::header_settings {
     sdk::name_field topic, partition;
     std::optional<sdk::name_field> partition_key;
     std::optional<std::string> group_id, reply_topic, start, transactional_id, token_file, exactly_once_scope;
+    std::optional<std::string> accept_loss_until;
+    sdk::new_reader_policy on_new_reader = sdk::new_reader_policy::stop;
     std::optional<kafka::mirror::settings> mirror;
     std::optional<oauth2_settings> oauth2;
     std::optional<msk_iam_settings> msk_iam;
@@ -85,6 +88,7 @@ struct config : broker::settings, broker::header_settings {
                        .at_least(1000)
                        .consumer_only()
                        .doc("With `exactly_once`: the time after which an unfinished transaction is aborted. The default is 30000."),
+                   sdk::accept_loss_until_option(&config::accept_loss_until), sdk::on_new_reader_option(&config::on_new_reader),
                    option("exactly_once_scope", &config::exactly_once_scope)
                        .not_empty()
                        .publisher_only()

@@ -123,6 +123,18 @@ void publisher::open_stamps() {
     stamps_->open({partitioner_, size_limit_}, *bell_);
 }
 
+sdk::status publisher::control(sdk::control_call& call) {
+    if (call.name() != sdk::positions_control || !stamps_) return broker::publisher::control(call);
+    return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
+        if (why_closed() != nullptr) return taken.complete(*why_closed());
+        const sdk::position_report request = sdk::decode_report(taken->request()).value_or(sdk::position_report());
+        const std::optional<std::string> response = stamps_->compare_positions(request, *producer_);
+        if (!response) return taken.complete(sdk::status::retry, "the output is reading its state topic");
+        taken->answer(*response);
+        taken.complete(sdk::status::done);
+    });
+}
+
 publisher::placement publisher::place(broker::ticket number, sdk::message_view message) {
     if (mirror_) return place_mirrored(number, message);
     topic* const target = has_fixed_topic() ? &fixed_topic_ : templated_topic(message);
@@ -289,7 +301,7 @@ bool publisher::publish_in_transaction(broker::ticket number, sdk::message_view 
 // The stamp is judged first, so that a message that was written cannot also become a dead letter.
 bool publisher::publish_with_stamp(broker::ticket number, sdk::message_view message) {
     using admission = stamps::output::admission;
-    const std::optional<sdk::stamp> stamp = sdk::stamp_of(message.metadata());
+    std::optional<sdk::stamp> stamp = sdk::stamp_of(message.metadata());
     if (!stamp) throw sdk::rejected("exactly_once: the message has neither a position nor an id");
     const admission result = stamps_->admit(number, *stamp);
     if (result != admission::granted) return result == admission::decided;
@@ -476,6 +488,7 @@ void publisher::report(const rd_kafka_message_t& record, bool was_alone) {
     if (was_alone) return refused(number, text);
     if (suspects_.size() >= most_suspects) suspects_.clear();
     if (const auto message = message_of(number)) suspects_.emplace(sdk::view(message->id()));
+    if (!config_.request_reply) return resend(number);  // uses no attempt, because the fault may be that of another record
     put_off(number, sdk::join("topic \"", rd_kafka_topic_name(record.rkt), "\": its batch was refused: ", rd_kafka_err2str(record.err)));
 }
 

@@ -18,6 +18,7 @@ public:
     publisher(const sdk::context& made, config with);
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
+    sdk::status control(sdk::control_call& call);
 
 private:
     void open() override;

@@ -100,6 +100,33 @@ class Redis(Case):
         self.finish(self.source, TABLE, **ONCE)
         self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
 
+    def test_X08_another_group_adopts_the_stamps_once_the_operator_has_chosen(self):
+        self.restore(None, "stamps_skip_the_same_entries")
+        self.add_entries(1, 2, 3)
+        renamed = self.server.input("é", group="renamed")
+        self.finish(renamed, TABLE, code=1, **ONCE)
+        self.assertRegex(self.log, "on_new_reader: skip.* new exactly_once_scope")
+        for source in (renamed, self.source):
+            self.finish(source, {"sqlx": TABLE["sqlx"] | {"on_new_reader": "skip"}}, **ONCE)
+            self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
+
+    def test_X08_a_group_that_begins_after_the_stamps_continues_and_can_be_redelivered(self):
+        self.restore(None, "stamps_skip_the_same_entries")
+        self.add_entries(1, 2, 3)
+        for action in ("CREATE", "SETID"):
+            self.server.command("XGROUP", action, "é", "later", "5-2")
+            self.finish(self.server.input("é", group="later"), TABLE, **ONCE)
+        self.finish(self.source, TABLE, **ONCE)
+        self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
+
+    def test_X08_edition_2_skips_what_another_group_has_written(self):
+        self.restore(None, "stamps_skip_the_same_entries")
+        self.add_entries(1, 2, 3)
+        source = {"redis_streams": {"url": self.server.url(), "stream": "é", "group": "renamed", "start": "earliest"}}
+        definition = {"edition": 2, "routes": {"orders": {"input": source, "output": TABLE} | ONCE}}
+        done = self.bridge("run", self.write("route.json", json.dumps(definition)), "--drain")
+        self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)], done.stderr)
+
     def test_guard_refuses_another_entry_at_an_old_position(self):
         self.restore(self.write_sample)
         self.add_entries(1, 20, 3)

@@ -42,10 +42,12 @@ def fnv1a_64(data):
 class Case(routes.Case):
     archive = pathlib.Path(__file__).with_name("02685801.tar.gz")
 
-    def restore(self, write):
-        """Unpacks the files that `write` left in the scratch directory, and returns its result."""
-        name = f"{type(self).__name__}.{self._testMethodName.removeprefix('test_')}"
+    def restore(self, write, sample=None):
+        """Unpacks the files that `write` left in the scratch directory, and returns its result. `sample` borrows another test's."""
+        name = f"{type(self).__name__}.{sample or self._testMethodName.removeprefix('test_')}"
         if staging := os.environ.get("MQB_WRITE_SAMPLES"):
+            if sample:
+                self.skipTest("has no sample of its own")
             self.write("result.json", json.dumps(write()))
             transient = shutil.ignore_patterns("route.json", "summary.json", "out", "admin.sock", "*-shm")
             shutil.copytree(self.folder, pathlib.Path(staging, name), ignore=transient)

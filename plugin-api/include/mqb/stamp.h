@@ -18,7 +18,9 @@
                 an output notices a restored log that has kept its incarnation, and fails instead of skipping.
    id, digest   Hashes of the message's id, and of its payload as it was received.
    retention-ms How long the output remembers the id, at least. Not 0.
-   flags        0, unless the host replays a dead letter. The floor says nothing about a replay, because its message was settled.
+   flags        The low byte is 0, unless the host replays a dead letter. The floor says nothing about a replay, because its message
+                was settled. If the high byte of a position's flags is N > 0, what follows the Nth slash of `log` names the reader,
+                and is no part of the message's identity.
    age-ms       Only with MQB_STAMP_REPLAY: the time since the message first failed.
    contents,    A middleware that makes several messages of one appends a hash of all of them, and the index of each. An output
    index        refuses a part if it has written parts of the same message with other contents. */

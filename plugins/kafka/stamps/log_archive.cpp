@@ -60,6 +60,14 @@ std::string log_archive::get(std::string_view key) const {
 
 bool log_archive::has_incarnation_of(std::string_view prefix) const { return find(prefix, true).has_value(); }
 
+void log_archive::for_each_key(const std::function<void(std::string_view)>& visit) const {
+    entry current{};
+    for (std::uint64_t offset = 1; offset < end_; offset += sizeof current + current.key_size + current.capacity) {
+        std::memcpy(&current, read(offset, sizeof current).data(), sizeof current);
+        visit(read(offset + sizeof current, current.key_size));
+    }
+}
+
 std::optional<log_archive::entry> log_archive::find(std::string_view key, bool is_prefix) const {
     if (!file_) return std::nullopt;
     entry candidate{};

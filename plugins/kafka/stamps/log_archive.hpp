@@ -4,6 +4,7 @@
 #include <mqb/sdk/unique_fd.hpp>
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,8 @@ public:
     [[nodiscard]] std::string get(std::string_view key) const;
     // `prefix` is a key without its incarnation.
     [[nodiscard]] bool has_incarnation_of(std::string_view prefix) const;
+    // A key can come more than once, and also if it was erased.
+    void for_each_key(const std::function<void(std::string_view)>& visit) const;
 
 private:
     // The key and the room for the value follow it.

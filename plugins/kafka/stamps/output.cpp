@@ -19,7 +19,8 @@ std::uint64_t wall_clock_ms() {
 output::output(const sdk::context& context, const config& settings, std::string_view topic)
     : host_(context.host()), config_(settings),
       state_topic_(state_topic_name(settings.exactly_once_scope.value_or(std::string(context.route())), topic)),
-      state_(std::string(context.directory()), state_topic_), topic_memory_(context, state_topic_) {
+      state_(std::string(context.directory()), state_topic_), topic_memory_(context, state_topic_),
+      logs_(context, settings, state_topic_, state_) {
     if (context.input_promises(MQB_REDELIVERS_REFUSED)) state_.retry_refused();
 }
 
@@ -33,7 +34,9 @@ void output::note_created_topic() {
 }
 
 void output::report_loss() {
-    host_.warning("exactly_once: the topic \"", state_topic_, "\" was deleted or has lost records, so messages may be written again");
+    host_.warning("exactly_once: the topic \"", state_topic_, "\" was deleted or has lost records, so messages may be written again. ",
+                  "If the whole cluster was replaced, rewind the input");
+    logs_.note_lost_records();
     topic_memory_.forget();
     state_.ids().open();
     cursor_.start_over();
@@ -54,6 +57,7 @@ void output::stand_by() noexcept {
     reader_.reset();
     producer_.reset();
     state_.roll_back();
+    logs_.roll_back();
     held_.clear();
     floor_skips_.roll_back();
     reuse_error_.clear();
@@ -66,11 +70,39 @@ void output::enter(stage next) {
     stage_began_ = broker::clock::now();
 }
 
-output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) {
+// Later marks of other hosts are ignored, because they can be newer than the state of a producer that is fenced and does not know it.
+std::optional<std::string> output::compare_positions(const sdk::position_report& request, const client& cluster) {
+    sdk::position_witness& witness = logs_.witness();
+    if (request.is_start && !is_verified_) {
+        witness.adopt(request.marks);
+        wants_state_ = !witness.is_empty() && !request.is_dry_run;
+        if (wants_state_) return std::nullopt;
+    }
+    if (is_verified_ && !witness.is_empty() && has_shrunk(cluster)) {
+        stand_by();
+        wants_state_ = true;
+    }
+    return witness.respond(request);
+}
+
+// Only a hint, because a new leader can report an old end. The takeover decides.
+bool output::has_shrunk(const client& cluster) {
+    constexpr int timeout_ms = 1500;
+    const bool is_idle = stage_ == stage::standby || (stage_ == stage::collecting && held_.empty());
+    if (!is_idle || !idle_time_.is_due(std::chrono::seconds(5))) return false;
+    std::int64_t first = 0;
+    std::int64_t end = 0;
+    const auto error = rd_kafka_query_watermark_offsets(cluster.get(), state_topic_.c_str(), 0, &first, &end, timeout_ms);
+    return error == RD_KAFKA_RESP_ERR_NO_ERROR && topic_memory_.is_reused(end);
+}
+
+output::admission output::admit(broker::ticket number, sdk::stamp& stamp) {
     if (stage_ != stage::collecting || !reuse_error_.empty()) {
         has_waiting_message_ = true;
         return admission::later;
     }
+    logs_.witness().require_intact();
+    stamp = logs_.resolve(stamp);
     if (held_.empty()) state_.expire(wall_clock_ms());
     switch (const verdict result = state_.judge(stamp)) {
         case verdict::reused_position:
@@ -94,12 +126,12 @@ output::admission output::admit(broker::ticket number, const sdk::stamp& stamp) 
 
 // The state counts skipped positions, in case their log turns out to be restored.
 void output::skip(broker::ticket number, const sdk::stamp& stamp) {
-    if (!stamp.is_replay() && (stamp.time != 0 || stamp.fingerprint != 0)) state_.add(stamp);
+    if (!stamp.is_replay() && (stamp.time != 0 || stamp.fingerprint != 0)) state_.add(stamp, logs_.progress_of(stamp));
     hold({number, outcome::kind::skipped});
 }
 
 void output::refuse(broker::ticket number, const sdk::stamp& stamp, std::string reason) {
-    state_.add_refusal(stamp);
+    state_.add_refusal(stamp, logs_.progress_of(stamp));
     hold({number, outcome::kind::refused, std::move(reason)});
 }
 
@@ -113,7 +145,7 @@ bool output::write(record_writer& writer, broker::ticket number, const sdk::stam
     if (state_.is_new_incarnation(stamp))
         host_.warning("exactly_once: the source ", broker::quoted(stamp.log),
                       " was recreated or rotated, so its messages are written as new ones");
-    state_.add(stamp);
+    state_.add(stamp, logs_.progress_of(stamp));
     hold({number, outcome::kind::written});
     return true;
 }
@@ -165,7 +197,8 @@ void output::check_timeout() const {
 }
 
 bool output::take_over() {
-    if (!std::exchange(has_waiting_message_, false) || broker::clock::now() < next_takeover_) return false;
+    const bool is_needed = std::exchange(has_waiting_message_, false) || wants_state_;
+    if (!is_needed || broker::clock::now() < next_takeover_) return false;
     producer_.emplace(host_, config_, state_topic_, limits_, *bell_);
     ++fruitless_takeovers_;
     enter(stage::initialising);
@@ -227,6 +260,9 @@ bool output::index_ids() {
     report_progress();
     state_.ids().save_if_due();
     if (!state_.ids().finish_loading()) return true;
+    logs_.verify(topic_memory_.topic_id());
+    is_verified_ = true;
+    wants_state_ = false;
     enter(stage::collecting);
     if (producer_->is_spent()) stand_by();
     return true;
@@ -254,6 +290,8 @@ bool output::commit() {
     if (!producer_->commit()) return false;
     state_.roll_back();
     apply_changes();
+    logs_.commit();
+    idle_time_.restart();
     fruitless_takeovers_ = 0;
     if (!reuse_error_.empty()) throw sdk::bad_config(reuse_error_);
     count_commit();

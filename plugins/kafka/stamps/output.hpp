@@ -1,6 +1,7 @@
 // Writes records and their stamps in one transaction, and skips messages whose stamps are already committed.
 #pragma once
 
+#include "log_watch.hpp"
 #include "producer.hpp"
 #include "state_topic.hpp"
 #include "topic_memory.hpp"
@@ -17,7 +18,8 @@ struct outcome {
     std::string reason = {};
 };
 
-// All hosts of a scope use one transactional id, so one writes at a time. A host takes over only when it has a message.
+// All hosts of a scope use one transactional id, so one writes at a time. A host takes over only when it has a message, or marks
+// to verify.
 //
 // Stages:
 //   standby       There is no producer. A fenced host stays here for a while, so that the other one makes progress.
@@ -41,9 +43,12 @@ public:
     void open(producer::limits limits, const broker::doorbell& bell);
     void close() noexcept;
 
+    // Answers the control `positions`. Nothing: the state is being read, so ask again.
+    std::optional<std::string> compare_positions(const sdk::position_report& request, const client& cluster);
+
     enum class admission { later, decided, granted };
-    // If it is granted, write() or refuse() may follow at once.
-    admission admit(broker::ticket number, const sdk::stamp& stamp);
+    // If it is granted, write() or refuse() may follow at once, with the stamp as this call leaves it.
+    admission admit(broker::ticket number, sdk::stamp& stamp);
     // False: admit it again after advance(). Throws rejected.
     bool write(record_writer& writer, broker::ticket number, const sdk::stamp& stamp, sdk::message_view message, std::string_view topic,
                std::int32_t partition);
@@ -67,6 +72,7 @@ private:
     void save_index();
     void discard_index();
     void report_loss();
+    bool has_shrunk(const client& cluster);
     bool seal();
     bool commit();
     bool recover();
@@ -93,6 +99,10 @@ private:
     state state_;
     state_cursor cursor_{state_};
     topic_memory topic_memory_;
+    log_watch logs_;
+    broker::pace idle_time_;  // since the last commit, or the last look at the topic's end
+    bool is_verified_ = false;
+    bool wants_state_ = false;
     broker::pace progress_report_;
     broker::pace expiry_check_;
 

@@ -117,7 +117,36 @@ bool state::is_new_incarnation(const sdk::stamp& stamp) {
     return (sibling != logs_.end() && sibling->first.starts_with(prefix)) || archive_.has_incarnation_of(prefix);
 }
 
-void state::add(const sdk::stamp& stamp) {
+const sdk::committed_set* state::find_written(const sdk::stamp& stamp) { return find_log(log_tag, stamp); }
+
+void state::add_reader(const sdk::stamp& stamp) { pending_log(log_tag, stamp); }
+
+std::string state::stored_log_of(const sdk::stamp& stamp) {
+    std::string furthest(stamp.log);
+    const sdk::committed_set* const own = find_written(stamp);
+    if (own && own->top() != sdk::log_position()) return furthest;
+    const std::string prefix = sdk::join(sdk::source_of(stamp), '/');
+    std::set<std::string> readers;
+    const auto collect = [&](std::string_view key) {
+        sdk::detail::stamp_fields fields(key.substr(1));
+        const std::string_view log = fields.bytes(fields.number(2));
+        if (log.starts_with(prefix) || log == sdk::source_of(stamp)) readers.emplace(log);
+    };
+    for (const auto& [key, log] : logs_) collect(key);
+    archive_.for_each_key(collect);
+    sdk::log_position furthest_top;
+    for (const std::string& log : readers) {
+        sdk::stamp other = stamp;
+        other.log = log;
+        const sdk::committed_set* const written = find_written(other);
+        if (!written || written->top() <= furthest_top) continue;
+        furthest = log;
+        furthest_top = written->top();
+    }
+    return furthest;
+}
+
+void state::add(const sdk::stamp& stamp, sdk::log_progress* progress) {
     sdk::for_each_claim(stamp, [&](const sdk::id_claim& claim) {
         if (claim.is_shared && state_of(claim) != sdk::claim_state::absent) return;
         pending_entries_.push_back({claim.key, shortened(claim.digest)});
@@ -127,13 +156,16 @@ void state::add(const sdk::stamp& stamp) {
     if (stamp.is_id()) return;
     if (stamp.is_replay())
         pending_log(log_tag, stamp).add_replay(stamp);
+    else if (progress)
+        progress->add(pending_log(log_tag, stamp), stamp);
     else
         pending_log(log_tag, stamp).add(stamp);
 }
 
-void state::add_refusal(const sdk::stamp& stamp) {
+void state::add_refusal(const sdk::stamp& stamp, const sdk::log_progress* progress) {
     if (stamp.is_id() || stamp.is_replay()) return;  // its replay has the same stamp
     if (!retries_refused_) pending_log(refusals_tag, stamp).add(stamp);
+    if (progress) return progress->note_refusal(pending_log(log_tag, stamp), stamp);
     pending_log(log_tag, stamp).note_refusal(stamp);
 }
 

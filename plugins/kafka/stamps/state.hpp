@@ -4,6 +4,7 @@
 #include "id_index.hpp"
 #include "log_archive.hpp"
 
+#include <mqb/sdk/stamp_marks.hpp>
 #include <mqb/sdk/stamp_verdict.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
@@ -56,10 +57,17 @@ public:
     [[nodiscard]] verdict judge(const sdk::stamp& stamp);
     // The log is known, but only in other incarnations.
     [[nodiscard]] bool is_new_incarnation(const sdk::stamp& stamp);
+    [[nodiscard]] bool has_logs() const noexcept { return !logs_.empty(); }
+    // Null if the log is unknown. Valid until the next call.
+    [[nodiscard]] const sdk::committed_set* find_written(const sdk::stamp& stamp);
+    // The stamp's own log, unless only other readers of its source have written; then that of the furthest.
+    [[nodiscard]] std::string stored_log_of(const sdk::stamp& stamp);
 
-    void add(const sdk::stamp& stamp);
+    // Stores an empty set for the log.
+    void add_reader(const sdk::stamp& stamp);
+    void add(const sdk::stamp& stamp, sdk::log_progress* progress = nullptr);
     // If the redelivery of a refused message were written, a replay of its dead letter would repeat it.
-    void add_refusal(const sdk::stamp& stamp);
+    void add_refusal(const sdk::stamp& stamp, const sdk::log_progress* progress = nullptr);
     const sdk::committed_set& mark_reused(const sdk::stamp& stamp);
     // The records that commit the pending stamps and delete expired ids.
     [[nodiscard]] std::vector<state_record> changes(std::uint64_t now_ms);

@@ -19,6 +19,7 @@ public:
     }
 
     [[nodiscard]] bool is_empty() const noexcept { return last_offset_ < 0; }
+    [[nodiscard]] const std::string& topic_id() const noexcept { return topic_id_; }
     // An empty id is unknown. False: the topic had another one.
     bool note_id(const std::string& topic_id) {
         const std::string previous = std::exchange(topic_id_, topic_id);

@@ -1,11 +1,13 @@
 """The Kafka output of an exactly-once route whose input is another system. Each host reads its file from the start."""
 
+import contextlib
 import json
 import re
 import resource
 
 import bridge
 import kafka_exactly_once_test
+import mirroring
 import replay_cases
 from confluent_kafka import OFFSET_BEGINNING, Consumer, TopicPartition, admin
 from kafka_exactly_once_test import ONCE
@@ -206,6 +208,47 @@ class Stamps(kafka_exactly_once_test.Case):
         self.until(lambda: client.describe_configs([topic])[topic].result()["cleanup.policy"].value == "delete")
         self.assertIn("set it to compact", self.drain(source, self.target(out), code=1, **ONCE).text)
         self.assert_values(out, [payment(1)])
+
+    def test_X08_another_group_stops_the_route_or_skips_what_is_written(self):
+        self.topic()
+        out = self.topic(".out")
+        self.produce(numbers(5))
+        self.drain(self.source(), self.target(out, exactly_once_scope="s"), **ONCE)
+        self.produce(numbers(5, 5))
+        renamed = self.source(group_id=self.name + "/2")
+        stopped = self.drain(renamed, self.target(out, exactly_once_scope="s"), code=1, **ONCE)
+        self.assertRegex(stopped.text, "on_new_reader: skip.* new exactly_once_scope")
+        for source in (renamed, self.source()):
+            self.drain(source, self.target(out, exactly_once_scope="s", on_new_reader="skip"), **ONCE)
+        self.produce(["10"])
+        self.drain(self.source(group_id=self.name + "/3", start="10"), self.target(out, exactly_once_scope="s"), **ONCE)
+        self.assert_values(out, numbers(11))
+
+    def test_X01_a_cluster_that_is_restored_under_an_idle_route_gets_the_lost_records(self):
+        out = self.topic()
+        source = file("in", mode="group_subscribe", group_id="g")
+        self.append(numbers(5))
+        self.drain(source, self.target(out), **ONCE)
+        self.assert_values(out, numbers(5))
+        partitions = list(self.server.folder.glob(f"*/*{out}*-0"))
+        self.assertEqual(len(partitions), 2)
+        self.until(lambda: all(self.is_stable(partition.name.removesuffix("-0")) for partition in partitions))
+        backup = {segment: segment.read_bytes() for partition in partitions for segment in partition.glob("*.log")}
+        running = self.host(r=route(source, self.target(out), **ONCE))
+        self.append(numbers(5, 5))
+        self.assert_values(out, numbers(10))
+        self.until(lambda: any('"end":"20"' in path.read_text() for path in self.folder.rglob("marks.jsonl")))
+        self.server.stop("kill")
+        for segment, content in backup.items():
+            segment.write_bytes(content)
+        self.server.start()
+        self.assertTrue(running.wait_for("reading these messages again"), running.text)
+        self.assert_values(out, numbers(10))
+
+    def is_stable(self, topic):
+        """No transaction is waiting for its marker."""
+        with contextlib.closing(Consumer(self.client | {"group.id": "stable"})) as committed:
+            return len({mirroring.end_offset(reader, TopicPartition(topic, 0)) for reader in (committed, self.reader)}) == 1
 
     def test_a_broker_restart_repeats_nothing(self):
         out = self.topic()

@@ -2,33 +2,8 @@
 
 namespace mqb::sqlx {
 
-namespace {
-
-std::string hash_of_pair(std::string_view first, std::string_view second) {
-    return broker::hex_of(sdk::stamp_hash_of(sdk::join(first.size(), ':', first, second)).data());
-}
-
-// For operators. Any database encoding can store it.
-std::string ascii_label(std::string_view name) {
-    constexpr std::size_t max_size = 1024;
-    const auto is_unprintable = [](char byte) { return byte < ' ' || byte > '~'; };
-    std::string label(name.substr(0, max_size));
-    std::ranges::replace_if(label, is_unprintable, '?');
-    return label;
-}
-
-sdk::committed_set decode_positions(std::string_view id, std::string_view bytes) {
-    std::optional<sdk::committed_set> decoded = sdk::committed_set::decode(bytes);
-    if (!decoded)
-        throw sdk::bad_config("the row ", id, " of ", log_table_name, " is damaged or was written by a later version; restore it, ",
-                              "or delete it and accept that redelivered messages are written again");
-    return std::move(decoded.value());
-}
-
-}  // namespace
-
-log_table::log_table(sdk::host_ref host, connection& database, std::string scope)
-    : host_(host), database_(database), scope_(std::move(scope)) {}
+log_table::log_table(sdk::host_ref host, connection& database, std::string scope, sdk::new_reader_policy policy)
+    : host_(host), database_(database), scope_(std::move(scope)), rows_(database, scope_, policy) {}
 
 table_description log_table::create() {
     const std::string_view binary = database_.language.text.binary_type;
@@ -42,15 +17,18 @@ void log_table::clear() noexcept {
     last_wanted_ = nullptr;
 }
 
-log_table::positions& log_table::want(const sdk::stamp& stamp) {
+log_table::log_state& log_table::want(const sdk::stamp& stamp) {
     if (last_wanted_ == nullptr || last_wanted_->log != stamp.log || last_wanted_->incarnation != stamp.incarnation) {
-        std::string log_id = hash_of_pair(scope_, stamp.log);
-        last_wanted_ = &logs_[hash_of_pair(log_id, stamp.incarnation)];
+        log_rows::name row = rows_.find(stamp);
+        last_wanted_ = &logs_[row.id];
+        if (!last_wanted_->log_id.empty()) return *last_wanted_;
+        last_wanted_->id = std::move(row.id);
+        last_wanted_->label = std::move(row.label);
         last_wanted_->log = stamp.log;
         last_wanted_->incarnation = stamp.incarnation;
-        last_wanted_->log_id = std::move(log_id);
+        last_wanted_->log_id = hash_of_pair(scope_, stamp.log);
     }
-    return last_wanted_->current;
+    return *last_wanted_;
 }
 
 void log_table::lock() {
@@ -58,7 +36,7 @@ void log_table::lock() {
     for (const auto& [id, state] : logs_) {
         if (state.stored) continue;
         warn_if_recreated(id, state);
-        insert(id, state);
+        rows_.insert({id, state.label}, state.log, state.incarnation);
     }
     lock_existing();
     revert();
@@ -84,18 +62,6 @@ void log_table::lock_existing() {
             logs_.at(row.at(0)).stored = std::move(stored);
         }
     });
-}
-
-// Another host may insert the same row first.
-void log_table::insert(const std::string& id, const log_state& state) {
-    const std::array<std::string, 1> key{"id"};
-    const std::array texts{id, state.log_id, ascii_label(scope_), ascii_label(state.log), ascii_label(state.incarnation)};
-    const std::string empty_set = sdk::committed_set().encode();
-    statement insertion = database_.sql("INSERT INTO ");
-    insertion << log_table_name << " (id, log_id, scope, log, incarnation, positions) VALUES (";
-    for (const std::string& text : texts) insertion << value{type::text, text} << ", ";
-    insertion << value{type::binary, empty_set} << ")" << database_.language.upsert_clause(key, {});
-    database_.query(insertion);
 }
 
 void log_table::warn_if_recreated(const std::string& id, const log_state& state) {
@@ -125,6 +91,32 @@ void log_table::save() {
             std::array{value{type::text, id}, value{type::binary, committed}, value{type::binary, refused}, value{type::integer, now_ms}});
     }
     write_state_rows(database_, rows);
+}
+
+void log_table::confirm() {
+    for (auto& [id, state] : logs_)
+        if (state.progress) state.progress->confirm();
+}
+
+std::vector<std::optional<sdk::mark_loss>> log_table::check(std::span<const sdk::commit_mark> marks) {
+    std::vector<std::optional<sdk::mark_loss>> losses;
+    std::vector<value> ids;
+    std::map<std::string_view, std::size_t> indexes;
+    for (const sdk::commit_mark& mark : marks) {
+        indexes[sdk::set_name_of(mark)] = losses.size();
+        ids.push_back({type::text, sdk::set_name_of(mark)});
+        losses.push_back(sdk::loss_of(mark, nullptr));
+    }
+    for_each_key_list(ids, [&](values keys) {
+        statement query = database_.sql(sdk::join("SELECT id, positions FROM ", log_table_name, " WHERE id IN "));
+        query.in_list(keys);
+        for (const auto& row : database_.rows(query)) {
+            const std::size_t index = indexes.at(row.at(0));
+            const sdk::committed_set committed = decode_positions(row.at(0), row.at(1));
+            losses[index] = sdk::loss_of(marks[index], &committed);
+        }
+    });
+    return losses;
 }
 
 }  // namespace mqb::sqlx

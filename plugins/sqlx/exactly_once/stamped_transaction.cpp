@@ -5,7 +5,7 @@ namespace mqb::sqlx {
 namespace {
 
 // An error in the tables of stamps must not dead-letter a message.
-void access_stamps(const std::function<void()>& work) {
+void access_stamps(const auto& work) {
     try {
         work();
     } catch (const sql_error& error) {
@@ -30,10 +30,10 @@ std::optional<table_description> configured_table(const config& options, connect
 }  // namespace
 
 stamped_transaction::stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope,
-                                         stamp_finder finder, bool retries_refused)
-    : host_(host), retries_refused_(retries_refused),
-      transaction_(database.language.guard_transactions(database, guard_settings_of(host, options, scope))), logs_(host, database, scope),
-      ids_(database, scope), find_stamp_(std::move(finder)), floor_skips_(host) {
+                                         stamp_finder finder, bool retries_refused, sdk::position_witness& witness)
+    : host_(host), witness_(witness), retries_refused_(retries_refused),
+      transaction_(database.language.guard_transactions(database, guard_settings_of(host, options, scope))),
+      logs_(host, database, scope, options.on_new_reader), ids_(database, scope), find_stamp_(std::move(finder)), floor_skips_(host) {
     if (const auto table = configured_table(options, database)) transaction_->require_transactional(table.value());
     transaction_->require_transactional(logs_.create());
     transaction_->require_transactional(ids_.create());
@@ -51,7 +51,7 @@ void stamped_transaction::clear() noexcept {
 void stamped_transaction::want(std::uint64_t ticket) {
     const sdk::stamp stamp = find_stamp_(ticket);
     ids_.want(stamp);
-    candidates_.push_back({ticket, stamp, &logs_.want(stamp)});
+    access_stamps([&] { candidates_.push_back({ticket, stamp, &logs_.want(stamp)}); });
 }
 
 void stamped_transaction::lock_and_load() {
@@ -61,6 +61,20 @@ void stamped_transaction::lock_and_load() {
         logs_.lock();
         ids_.load();
     });
+    for (const auto& [ticket, stamp, log] : candidates_) {
+        if (log->progress || stamp.is_id() || stamp.is_replay()) continue;
+        log->progress.emplace(witness_, sdk::source_of(stamp), stamp.incarnation, log->current.committed, log->id);
+    }
+}
+
+// A table that cannot be read may be in the middle of a restore, which reconnecting would disturb by creating it.
+std::vector<std::optional<sdk::mark_loss>> stamped_transaction::check(std::span<const sdk::commit_mark> marks) {
+    try {
+        return logs_.check(marks);
+    } catch (const sql_error& error) {
+        if (error.answer == sdk::status::retry || error.answer == sdk::status::disconnected) throw;
+        return std::vector<std::optional<sdk::mark_loss>>(marks.size());
+    }
 }
 
 void stamped_transaction::begin(std::span<const bulk::row> rows) {
@@ -80,10 +94,10 @@ void stamped_transaction::begin(std::span<const bulk::row> rows) {
 sdk::stamp_verdict stamped_transaction::judge(const candidate& message) {
     const sdk::stamp& stamp = message.stamp;
     const auto state_of = [this](const sdk::id_claim& claim) { return ids_.state_of(claim); };
-    const sdk::stamp_verdict verdict = sdk::judge_stamp(stamp, &message.positions->committed, state_of);
+    const sdk::stamp_verdict verdict = sdk::judge_stamp(stamp, &message.log->current.committed, state_of);
     if (verdict == sdk::stamp_verdict::reused_position) stop_at_reuse(message);
     if (verdict != sdk::stamp_verdict::fresh || stamp.is_id() || stamp.is_replay() || retries_refused_) return verdict;
-    return message.positions->refused.contains(stamp) ? sdk::stamp_verdict::refused : verdict;
+    return message.log->current.refused.contains(stamp) ? sdk::stamp_verdict::refused : verdict;
 }
 
 // False: a duplicate.
@@ -96,22 +110,22 @@ bool stamped_transaction::add(const candidate& message) {
     ids_.add(message.stamp);
     if (message.stamp.is_id()) return true;
     if (message.stamp.is_replay())
-        message.positions->committed.add_replay(message.stamp);
+        message.log->current.committed.add_replay(message.stamp);
     else
-        message.positions->committed.add(message.stamp);
+        message.log->progress->add(message.log->current.committed, message.stamp);
     return true;
 }
 
 bool stamped_transaction::skip_if_written(const candidate& message, sdk::stamp_verdict verdict) {
     if (verdict != sdk::stamp_verdict::duplicate && verdict != sdk::stamp_verdict::below_floor) return false;
     if (verdict == sdk::stamp_verdict::below_floor) floor_skips_.note(message.stamp);
-    if (!message.stamp.is_id() && !message.stamp.is_replay()) message.positions->committed.add(message.stamp);
+    if (!message.stamp.is_id() && !message.stamp.is_replay()) message.log->progress->add(message.log->current.committed, message.stamp);
     return true;
 }
 
 // No row has been submitted yet, so only the verdict is committed.
 void stamped_transaction::stop_at_reuse(const candidate& message) {
-    sdk::committed_set& committed = message.positions->committed;
+    sdk::committed_set& committed = message.log->current.committed;
     logs_.revert();
     committed.mark_reused();
     access_stamps([this] { logs_.save(); });
@@ -126,6 +140,7 @@ void stamped_transaction::commit() {
         ids_.save();
     });
     transaction_->commit();
+    logs_.confirm();
     floor_skips_.commit();
 }
 
@@ -137,8 +152,8 @@ bool stamped_transaction::admit_refusal(std::uint64_t ticket, bool is_final) {
     const candidate& message = candidates_.front();
     const bool is_committed = skip_if_written(message, judge(message));
     if (is_final && !is_committed && !message.stamp.is_id() && !message.stamp.is_replay()) {
-        if (!retries_refused_) message.positions->refused.add(message.stamp);
-        message.positions->committed.note_refusal(message.stamp);
+        if (!retries_refused_) message.log->current.refused.add(message.stamp);
+        message.log->progress->note_refusal(message.log->current.committed, message.stamp);
     }
     commit();
     return !is_committed;

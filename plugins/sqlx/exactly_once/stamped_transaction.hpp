@@ -20,9 +20,10 @@ public:
 
     // Creates the tables of stamps. The references must outlive it.
     stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope, stamp_finder finder,
-                        bool retries_refused);
+                        bool retries_refused, sdk::position_witness& witness);
 
-    // Throws a rejected sql_error if a message is refused for its stamp, and bad_config if its log has reused positions.
+    // Throws a rejected sql_error if a message is refused for its stamp, and bad_config if its log has reused positions, has
+    // another reader or lacks earlier commits.
     void begin(std::span<const bulk::row> rows);
     void submit(std::span<statement> writes) { transaction_->submit(writes); }
     void commit();
@@ -34,12 +35,14 @@ public:
 
     // Call it before refusing a message. It runs a transaction of its own. False: the message is a duplicate instead.
     bool admit_refusal(std::uint64_t ticket, bool is_final);
+    // Between transactions.
+    std::vector<std::optional<sdk::mark_loss>> check(std::span<const sdk::commit_mark> marks);
 
 private:
     struct candidate {
         std::uint64_t ticket;
         sdk::stamp stamp;
-        log_table::positions* positions;
+        log_table::log_state* log;
     };
 
     void clear() noexcept;
@@ -51,6 +54,7 @@ private:
     [[noreturn]] void stop_at_reuse(const candidate& message);
 
     sdk::host_ref host_;
+    sdk::position_witness& witness_;
     bool retries_refused_;
     bool has_reported_unproven_ = false;
     std::unique_ptr<guarded_transaction> transaction_;

@@ -9,6 +9,7 @@
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/pending_first.hpp>
 #include <mqb/sdk/context.hpp>
+#include <mqb/sdk/position_options.hpp>
 
 namespace mqb::sqlx {
 
@@ -48,8 +49,10 @@ struct config : server_settings {
     changes::format format;
     invalid_value_policy on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
-    bool trust_topic_order, quote_table, stop_at_refusal, lowercase_columns;
+    bool trust_topic_order, quote_table, keep_order, stop_at_refusal, lowercase_columns;
     std::optional<std::string> exactly_once_scope;
+    std::optional<std::string> accept_loss_until;
+    sdk::new_reader_policy on_new_reader = sdk::new_reader_policy::stop;
     std::optional<connect_envelope> connect_record;
     std::optional<key_source> key_from;
     jdbc_numeric_mapping numeric_mapping;
@@ -128,6 +131,7 @@ struct config : server_settings {
                 .value("rfc3339", timestamp_format::rfc3339)
                 .warns(R"([{"with":{"connect_record":"*"},"text":"has no effect with connect_record"}])")
                 .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
+            portable_values_option(),
             option("bits", &config::bits)
                 .by_default("base64")
                 .value("base64", bit_format::base64)
@@ -193,6 +197,11 @@ struct config : server_settings {
                 .publisher_only()
                 .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])")
                 .doc("Creates columns with lower-case names, which PostgreSQL finds without quotes."),
+            option("keep_order", &config::keep_order)
+                .by_default(true)
+                .publisher_only()
+                .doc("Keeps later messages behind one that keeps failing. With `false` they pass it, unless the route asks for order or "
+                     "the output has `mirror` or `stop_at_refusal`."),
             option("stop_at_refusal", &config::stop_at_refusal)
                 .by_default(false)
                 .publisher_only()
@@ -303,6 +312,7 @@ struct config : server_settings {
                        R"({"is":"true","with":{"mirror":"true"},"text":"has no effect with mirror, because COPY cannot update rows"},)"
                        R"({"is":"true","with":{"key":"*"},"text":"has no effect with key, because COPY cannot update rows"}])")
                 .doc("Inserts with PostgreSQL's `COPY`, which is faster, and raises the default `send_window` to 48."),
+            sdk::accept_loss_until_option(&config::accept_loss_until), sdk::on_new_reader_option(&config::on_new_reader),
             option("exactly_once_scope", &config::exactly_once_scope)
                 .not_empty()
                 .publisher_only()

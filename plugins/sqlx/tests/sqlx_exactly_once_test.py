@@ -171,6 +171,42 @@ class Stamps:
             self.assertEqual(self.skipped(self.load([], form="text", exactly_once_scope=scope, **options)), 2)
             self.assertEqual(self.values(), [2, 7])
 
+    def back_up(self):
+        self.sql("CREATE TABLE {t}d AS SELECT * FROM {t}", "CREATE TABLE {t}s AS SELECT * FROM mqb_exactly_once")
+
+    def restore(self):
+        self.sql("DELETE FROM {t}", "INSERT INTO {t} SELECT * FROM {t}d")
+        self.sql("DELETE FROM mqb_exactly_once", "INSERT INTO mqb_exactly_once SELECT * FROM {t}s")
+
+    def test_X01_a_loss_that_cannot_be_read_again_stops_the_route_until_it_is_accepted(self):
+        self.load(records(1))
+        self.back_up()
+        self.load(records(2))
+        self.restore()
+        self.write("new", "")
+        (self.folder / "new").replace(self.folder / "in")
+        error = self.load(records(3), code=1).text
+        self.assertRegex(error, r"lacks file/\S*in after position 9 up to 18. These messages cannot be read again")
+        self.assertEqual(self.values(), [1])
+        accepted = re.search(r'accept_loss_until: "(.+?)"', error)[1]
+        self.assertIn("continuing without", self.load([], accept_loss_until=accepted).text)
+        self.assertEqual(self.values(), [1, 3])
+
+        self.restore()
+        self.assertIn("reading these messages again", self.load([], accept_loss_until=accepted).text)
+        self.assertEqual(self.values(), [1, 3])
+
+    def test_X01_going_back_repeats_no_dead_letter_and_a_filtered_tail_is_no_gap(self):
+        small = {"filter": "n < 9"}
+        self.load(records(1), small)
+        self.back_up()
+        self.load(records(-1, 9, 2, -2, 9), small)
+        self.assertNotIn("lost commits", self.load([], small).text)
+        self.restore()
+        running = self.load([], small)
+        self.assertIn("reading these messages again", running.text)
+        self.assertEqual((self.values(), len(self.errors(running))), ([1, 2], 2))
+
     def test_damaged_positions_stop_the_route(self):
         self.load(records(1))
         self.sql("UPDATE mqb_exactly_once SET positions = 'x'")

@@ -27,6 +27,13 @@ public:
         begins_.emplace_hint(at, end, begin);
     }
     [[nodiscard]] log_position lowest_end() const { return begins_.begin()->first; }
+    [[nodiscard]] log_position lowest_begin() const { return begins_.empty() ? log_position() : begins_.begin()->second; }
+    [[nodiscard]] log_position highest_end() const { return begins_.empty() ? log_position() : begins_.rbegin()->first; }
+    // How far the set continues from `start` without a hole.
+    [[nodiscard]] log_position run_end(log_position start) const {
+        const auto found = begins_.upper_bound(start);
+        return found != begins_.end() && found->second <= start ? found->first : start;
+    }
     void drop_up_to(log_position floor) { begins_.erase(begins_.begin(), begins_.upper_bound(floor)); }
 
     void encode(std::string& to) const {
@@ -93,6 +100,13 @@ public:
     // For replays: the message was written, at least in part. Below the floor, only the newest intervals are known.
     [[nodiscard]] bool has_written(log_position end) const { return history_.covers(end) || messages_.covers(end); }
     [[nodiscard]] bool has_forgotten(log_position end) const noexcept { return end <= std::min(forgotten_, floor_); }
+
+    // Every written message ends above the origin, and none above the top.
+    [[nodiscard]] log_position origin() const { return forgotten_ == log_position() ? history_.lowest_begin() : log_position(); }
+    [[nodiscard]] log_position top() const { return history_.highest_end(); }
+    // How far all messages after `start` are settled, or are known to be written.
+    [[nodiscard]] log_position settled_run_end(log_position start) const { return messages_.run_end(std::max(start, floor_)); }
+    [[nodiscard]] log_position written_run_end(log_position start) const { return history_.run_end(start); }
 
     // The log has reused positions. Ask before add(). Then settle nothing: commit mark_reused() and stop the route.
     [[nodiscard]] bool contradicts(const stamp& value) const {

@@ -113,7 +113,7 @@ inline stamp_verdict judge_replayed_position(const stamp& value, const committed
     if (!written.has_written(value.end)) return written.has_forgotten(value.end) ? stamp_verdict::fresh_unproven : stamp_verdict::fresh;
     if (!value.parts.empty()) return stamp_verdict::parts_written;
     // A source that gives a time or a fingerprint can be restored, and then has another message at this position.
-    const bool is_same_message = value.flags == MQB_STAMP_REPLAY && value.time == 0 && value.fingerprint == 0;
+    const bool is_same_message = (value.flags & UINT8_MAX) == MQB_STAMP_REPLAY && value.time == 0 && value.fingerprint == 0;
     return is_same_message ? stamp_verdict::duplicate : stamp_verdict::position_written;
 }
 
