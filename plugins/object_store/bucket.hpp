@@ -12,7 +12,11 @@ namespace mqb::object_store {
 struct object_info {
     std::string key, version;  // the version changes with the content
     std::uint64_t size = 0;
-    std::int64_t modified_ms = 0;  // when the object appeared under this key, by the store's clock
+    std::int64_t modified_ms = 0;           // when the object appeared under this key, by the store's clock
+    bool is_versioned_by_metadata = false;  // the version can also change without the content
+    std::string append_origin = {};         // of an object that can only be appended to: changes when it is created again
+
+    bool is_append_only() const noexcept { return !append_origin.empty(); }
 };
 
 struct listing {

@@ -24,6 +24,8 @@ struct location {
     std::size_t max_parts = SIZE_MAX;  // a listing may omit keys with more parts
 };
 
+enum class change_policy : std::uint8_t { by_store, continue_reading, reread };
+
 struct rolling_config {
     std::uint64_t max_bytes = 0;
     std::string every;
@@ -55,7 +57,8 @@ struct config : aws::settings, formats::format_options {
     std::optional<bool> idempotency, position_index;
     std::uint64_t part_bytes;
     int polling_interval_ms, rescan_interval_ms;
-    bool date_partition;
+    change_policy on_change;
+    bool date_partition, warn_of_dropped_keys;
 
     static constexpr auto record_options() {
         using sdk::option;
@@ -138,6 +141,18 @@ struct config : aws::settings, formats::format_options {
                 .at_least(1)
                 .consumer_only()
                 .doc("The maximum size of a record. A longer one is rejected."),
+            option("on_change", &config::on_change)
+                .by_default("auto")
+                .value("auto", change_policy::by_store)
+                .value("continue", change_policy::continue_reading)
+                .value("reread", change_policy::reread)
+                .consumer_only()
+                .doc("With `continue`, an object that still begins with what was read delivers only its new records. `auto` does that for "
+                     "Azure's append blobs and unchanged blobs, and `reread` for none."),
+            option("warn_of_dropped_keys", &config::warn_of_dropped_keys)
+                .by_default(false)
+                .publisher_only()
+                .doc("Warns at the first message with the metadata `key`, unless the format is an envelope, which stores it."),
             option("on_decode_error", &config::on_decode_error)
                 .by_default("dead_letter")
                 .value("dead_letter")

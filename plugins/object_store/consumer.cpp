@@ -120,50 +120,82 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const 
     object_feed& feed = feed_.value();
     const object_info* const object = feed.next(call.drains());
     hurry(object != nullptr ? std::chrono::milliseconds{} : feed.pause());
-    if (object != nullptr) {
-        const bool is_finished = read_records(*object, to, call);
-        if (records_ == 0 && to.size() > 0) report_partitions(*object, sdk::message_view(&to[0]).text());
-        label(*object, to);
-        for (std::uint32_t i = 0; i < to.size(); ++i) receipts.push_back(next_receipt_++);
-        records_ += to.size();
-        if (is_finished || to.size() > 0)
-            milestones_.push_back({next_receipt_ - to.size(), next_receipt_, *object, {}, records_, is_finished, positions_});
-        if (is_finished) {
-            reader_.reset();
-            feed.pop();
-        }
-    }
+    if (object != nullptr) read_batch(*object, to, call);
+    for (std::uint32_t i = 0; i < to.size(); ++i) receipts.push_back(next_receipt_++);
     if (const auto survey = feed.take_survey()) milestones_.push_back({next_receipt_, next_receipt_, std::nullopt, *survey});
     flush();
+}
+
+void consumer::read_batch(const object_info& object, sdk::batch& to, const sdk::receive_call& call) {
+    const bool is_finished = read_records(object, to, call);
+    const std::optional<object_reader::batch_marks> marks = reader_->finish_batch(to, positions_);
+    report_change(object);
+    if (marks) {
+        feed_->marks().set(digest_of(object.key), marks->after);
+        if (marks->after.is_finished) interrupted_.erase(digest_of(object.key));
+        if (marks->before.records == 0 && to.size() > 0) report_partitions(object, sdk::message_view(&to[0]).text());
+    }
+    label(object, to);
+    if (is_finished || marks) milestones_.push_back({next_receipt_, next_receipt_ + to.size(), object, {}, marks, is_finished, positions_});
+    if (!is_finished) return;
+    reader_.reset();
+    feed_->pop();
 }
 
 // Returns whether the object is finished.
 bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call) {
     positions_.clear();
     if (!reader_) {
-        reader_ = format_->open_reader(feed_.value(), {objects_->store().url_of(object.key), settled_.partial_position(object)});
-        records_ = settled_.partial_records(object);
+        reader_.emplace(config_, *format_, feed_.value(), object, objects_->store().url_of(object.key), settled_);
         if (feed_.value().is_too_large(object)) damage_ = sdk::join("it has ", object.size, " bytes, more than max_object_bytes");
     }
     if (damage_) return report_undecodable(object, *std::exchange(damage_, {}), to), true;
     bool is_finished = false;
     try {
-        is_finished = reader_->read(to, call, &positions_);
+        is_finished = reader_->read(to, call, positions_);
     } catch (const formats::undecodable& error) { damage_ = error.what(); } catch (const sdk::failure& failed) {
         if (failed.answer != sdk::status::rejected) throw;
         damage_ = failed.what();
     } catch (const object_changed& change) {
-        const std::string text = sdk::join(objects_->store().url_of(object.key), ' ', change.what(), " before it was read completely");
-        broker::report_gap(host(), text);
+        report_interruption(object, change);
         is_finished = true;
     }
     return is_finished;
 }
 
+// Nothing is missing if the object has only grown, which the comparison with its next version shows.
+void consumer::report_interruption(const object_info& object, const object_changed& change) {
+    const std::string text = sdk::join(objects_->store().url_of(object.key), ' ', change.what(), " before it was read completely");
+    const listing current = saves_mark(config_, object) ? objects_->store().list(object.key, "", "") : listing{};
+    const auto next = std::ranges::find(current.objects, object.key, &object_info::key);
+    const bool has_successor = next != current.objects.end() && next->version != object.version;
+    if (!has_successor || next->size < object.size || !may_continue(config_, *next, object.size)) {
+        broker::report_gap(host(), text);
+        return;
+    }
+    interrupted_.insert(digest_of(object.key));
+    host().info(text, "; reading continues with the new version");
+}
+
+void consumer::report_change(const object_info& object) {
+    const object_reader::change change = reader_->take_change();
+    if (change == object_reader::change::none) return;
+    const std::string url = objects_->store().url_of(object.key);
+    if (interrupted_.erase(digest_of(object.key)) > 0)
+        broker::report_gap(host(), url + " was replaced before it was read completely");
+    else if (change == object_reader::change::repeated && !std::exchange(has_reported_repeat_, true))
+        host().warning(url,
+                       " has grown, and its earlier records are delivered again; set on_change: continue to deliver only new ones, "
+                       "or reread to confirm this");
+    else
+        host().info(url, " was replaced, so it is read from its beginning");
+}
+
 void consumer::report_undecodable(const object_info& object, std::string_view reason, sdk::batch& to) {
     const std::string url = objects_->store().url_of(object.key);
+    const std::uint64_t records = reader_->records();
     std::string text;
-    sdk::append_as_utf8(sdk::join(url, " cannot be read", records_ > 0 ? sdk::join(" after record ", records_) : "", ": ", reason), text);
+    sdk::append_as_utf8(sdk::join(url, " cannot be read", records > 0 ? sdk::join(" after record ", records) : "", ": ", reason), text);
     if (config_.on_decode_error == "fail") throw sdk::bad_config(text);
     if (config_.on_decode_error == "dead_letter") return void(to.add_broken(url, text));
     host().count("objects_skipped", 1);
@@ -171,17 +203,19 @@ void consumer::report_undecodable(const object_info& object, std::string_view re
 }
 
 // A record without an id gets one from its place, so that a redelivery can be recognized.
+// The report of an undecodable object must not take the id of a record that a later version can have.
 void consumer::label(const object_info& object, sdk::batch& to) const {
-    const broker::position_ids ids(sdk::join(config_.url, ' ', object.key, ' ', object.version));
+    const std::uint64_t first = reader_->records() - positions_.size();
+    const std::uint64_t first_id = positions_.empty() ? ~first : first;
     const hive::columns columns = config_.partition_columns.value_or(false) ? hive::columns_of(object.key) : hive::columns{};
     for (std::uint32_t i = 0; i < to.size(); ++i) {
         add_columns(columns, to, i);
         sdk::added_message message(to, i);
         message.lane(lane_);
-        if (!sdk::message_view(&message.raw()).has_id()) message.id(ids.at(records_ + i).data());
+        if (!sdk::message_view(&message.raw()).has_id()) message.id(reader_->id_of(first_id + i).data());
         if (!config_.source_metadata) continue;
         sdk::is_utf8(object.key) ? message.text("mqb.src.object_key", object.key) : message.raw_bytes("mqb.src.object_key", object.key);
-        message.number("mqb.src.object_record", static_cast<std::int64_t>(records_ + i));
+        message.number("mqb.src.object_record", static_cast<std::int64_t>(first + i));
     }
 }
 
@@ -211,21 +245,37 @@ void consumer::give_back(const std::uint64_t& of) {
 void consumer::flush() {
     for (; !milestones_.empty() && milestones_.front().end <= settled_end_; milestones_.pop_front()) {
         const milestone& reached = milestones_.front();
-        if (!reached.object)
-            is_dirty_ = settled_.adopt(reached.survey) || is_dirty_;
-        else if (reached.is_finished)
-            settled_.add(*reached.object);
-        else
-            settled_.set_partial(*reached.object, reached.records, reached.positions.back());
-        is_dirty_ = is_dirty_ || reached.object;
+        if (reached.marks) settle_mark(*reached.object, reached.marks->after);
+        if (reached.is_finished) settled_.add(*reached.object);
+        if (reached.object || settled_.adopt(reached.survey)) is_dirty_ = true;
     }
-    if (!milestones_.empty() && milestones_.front().object && settled_end_ > milestones_.front().begin) {
-        const milestone& inside = milestones_.front();
-        const std::uint64_t records = inside.records - (inside.end - settled_end_);
-        is_dirty_ = is_dirty_ || records != settled_.partial_records(*inside.object);
-        settled_.set_partial(*inside.object, records, inside.positions.at(settled_end_ - inside.begin - 1));
-    }
+    if (!milestones_.empty() && milestones_.front().marks) settle_part(milestones_.front());
     save_if_due();
+}
+
+void consumer::settle_mark(const object_info& object, const object_mark& mark) {
+    if (!mark.is_finished && mark.records > 0) settled_.set_partial(object, mark.records, mark.position);
+    if (saves_mark(config_, object))
+        settled_.marks().set(digest_of(object.key), mark);
+    else
+        settled_.marks().erase(digest_of(object.key));
+    is_dirty_ = true;
+}
+
+// A new id prefix is saved before any record is settled, so that a redelivery from a longer version keeps its id.
+void consumer::settle_part(const milestone& batch) {
+    const object_info& object = *batch.object;
+    object_mark mark = batch.marks->before;
+    if (settled_end_ <= batch.begin) {
+        const object_mark saved = settled_.marks().find(digest_of(object.key)).value_or(object_mark{});
+        if (saves_mark(config_, object) && saved.id_prefix != mark.id_prefix) settle_mark(object, mark);
+        return;
+    }
+    const std::uint64_t count = settled_end_ - batch.begin;
+    mark.records += count;
+    mark.position = batch.positions.at(count - 1);
+    mark.last_record = 0;
+    if (mark.records != settled_.partial_records(object)) settle_mark(object, mark);
 }
 
 // Saving may take at most a tenth of the time.

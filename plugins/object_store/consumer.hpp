@@ -1,8 +1,7 @@
 // Reads the records of each object once, and saves how far they are settled.
 #pragma once
 
-#include "formats/format.hpp"
-#include "object_feed.hpp"
+#include "object_reader.hpp"
 #include "saved_position.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -38,16 +37,21 @@ private:
         std::uint64_t begin, end;
         std::optional<object_info> object;  // otherwise `survey`
         progress::survey survey = {};
-        std::uint64_t records = 0;  // of the object, up to `end`
+        std::optional<object_reader::batch_marks> marks = {};  // an unfinished object has them
         bool is_finished = false;
         std::vector<std::uint64_t> positions = {};  // of each record; the report of an undecodable object has none
     };
 
     void rewind();
+    void read_batch(const object_info& object, sdk::batch& to, const sdk::receive_call& call);
     bool read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call);
+    void report_interruption(const object_info& object, const object_changed& change);
+    void report_change(const object_info& object);
     void report_undecodable(const object_info& object, std::string_view reason, sdk::batch& to);
     void label(const object_info& object, sdk::batch& to) const;
     void report_partitions(const object_info& object, std::string_view record);
+    void settle_mark(const object_info& object, const object_mark& mark);
+    void settle_part(const milestone& batch);
     void save_if_due();
 
     config config_;
@@ -57,14 +61,14 @@ private:
     std::optional<selection> objects_;
     std::optional<support::checkpoint> position_;
     std::optional<object_feed> feed_;
-    std::unique_ptr<formats::reader> reader_;
+    std::optional<object_reader> reader_;
     std::vector<std::uint64_t> positions_;  // of the records in the current batch
     std::optional<std::string> damage_;     // of the current object, to report in a batch of its own
-    std::uint64_t records_ = 0;             // of the current object
+    object_marks::key_set interrupted_;     // objects whose unread rest the next version is expected to have
     progress settled_;
     std::deque<milestone> milestones_;
     std::uint64_t next_receipt_ = 0, first_current_ = 0, settled_end_ = 0, lane_ = 0;
-    bool has_loaded_ = false, is_dirty_ = false, has_reported_partitions_ = false;
+    bool has_loaded_ = false, is_dirty_ = false, has_reported_partitions_ = false, has_reported_repeat_ = false;
     broker::clock::time_point next_save_;
     sdk::checkpoint_control checkpoints_;
 };

@@ -14,7 +14,8 @@ object_feed::object_feed(sdk::host_ref host, const config& with, selection& from
 const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
         const auto now = broker::clock::now();
-        if (!pass_ && (drains || now >= next_poll_)) pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key(), listed_.keys()};
+        if (!pass_ && (drains || now >= next_poll_))
+            pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key(), listed_.keys(), marks().keys()};
         if (pass_) list_page(*pass_, drains);
     }
     return queue_.empty() ? nullptr : &queue_.front().object;
@@ -28,9 +29,13 @@ void object_feed::list_page(pass& current, bool drains) {
     current.continuation = std::move(page.continuation);
     for (object_info& object : page.objects) {
         current.newest_ms = std::max(current.newest_ms, object.modified_ms);
+        const std::uint64_t key = digest_of(object.key);
+        current.unlisted.erase(key);
         if (listed_.has_read(object, current.earlier_keys)) continue;
         listed_.add(object);
-        queue_.push_back({std::move(object)});
+        const bool skips_start = object.is_append_only() && marks().find(key).value_or(object_mark{}).line_offset > 0;
+        const bool prefetches = can_prefetch(object) && !skips_start;
+        queue_.push_back({std::move(object), prefetches});
         ++current.found;
     }
     is_caught_up_ = page.is_complete && current.after.empty() && current.found == 0;
@@ -39,7 +44,7 @@ void object_feed::list_page(pass& current, bool drains) {
     if (current.after.empty()) {
         if (current.listed == 0 && drains) report_no_objects();
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
-        survey_ = {newest_ms_ - progress::margin_ms, current.listed};
+        survey_ = {newest_ms_ - progress::margin_ms, current.listed, std::move(current.unlisted)};
         if (current.listed > listed_.known_objects())
             broker::report_gap(
                 host_,
@@ -60,7 +65,7 @@ void object_feed::report_no_objects() const {
     host_.warning("there are no objects below ", config_.url, ", and none with content matches it as a name or a pattern");
 }
 
-bool object_feed::is_prefetched(const object_info& object) const noexcept {
+bool object_feed::can_prefetch(const object_info& object) const noexcept {
     return !is_too_large(object) && (!reads_ranges_ || object.size <= chunk_bytes);
 }
 
@@ -68,8 +73,7 @@ void object_feed::prefetch() {
     constexpr std::size_t max_chunks = 4;
     std::size_t chunks = 0;
     for (auto one = queue_.begin(); one != queue_.end() && chunks < max_chunks && one - queue_.begin() < 16; ++one) {
-        for (chunks += one->chunks.size(); chunks < max_chunks && one->requested < one->object.size && is_prefetched(one->object);
-             ++chunks) {
+        for (chunks += one->chunks.size(); chunks < max_chunks && one->requested < one->object.size && one->is_prefetched; ++chunks) {
             const std::size_t size = std::min<std::uint64_t>(chunk_bytes, one->object.size - one->requested);
             one->chunks.push_back(objects_.store().start_read(one->object, one->requested, size));
             one->requested += size;
@@ -97,13 +101,24 @@ std::size_t object_feed::read_at(std::uint64_t offset, std::span<char> buffer) {
     constexpr std::size_t max_range_bytes = 16 << 20;
     waiting& entry = queue_.front();
     if (offset >= entry.object.size || buffer.empty()) return 0;
-    if (!is_prefetched(entry.object)) {
+    if (!entry.is_prefetched) {
         const std::size_t length = std::min<std::uint64_t>({buffer.size(), entry.object.size - offset, max_range_bytes});
-        const bucket::pending_read range = objects_.store().start_read(entry.object, offset, length);
-        return range().copy(buffer.data(), length);
+        return range(offset, length).copy(buffer.data(), length);
     }
     advance_to(entry, offset);
     return entry.current.copy(buffer.data(), buffer.size(), offset - entry.current_offset);
+}
+
+std::string object_feed::range(std::uint64_t offset, std::size_t size) {
+    const waiting& entry = queue_.front();
+    if (entry.is_prefetched && offset + size <= chunk_bytes) return std::string(chunk_at(0).substr(offset, size));
+    const bucket::pending_read bytes = objects_.store().start_read(entry.object, offset, size);
+    return bytes();
+}
+
+std::string_view object_feed::chunk_at(std::uint64_t offset) {
+    advance_to(queue_.front(), offset);
+    return queue_.front().current;
 }
 
 void object_feed::pop() { queue_.pop_front(); }

@@ -10,17 +10,24 @@
 namespace mqb::object_store {
 
 // Threads: one. Errors: as for bucket.
-class object_feed final : public formats::byte_source {
+class object_feed {
 public:
+    static constexpr std::size_t chunk_bytes = 4 << 20;
+
     // `with` and `from` must outlive it. `start` is what counts as read. With `reads_ranges`, a large object is not downloaded ahead.
     object_feed(sdk::host_ref host, const config& with, selection& from, progress start, bool reads_ranges);
 
     // The next object, or null if there is none now. It lists at most one page.
     const object_info* next(bool drains);
     // The bytes of that object. Throws object_changed.
-    std::optional<std::uint64_t> size() override { return queue_.front().object.size; }
-    std::size_t read_at(std::uint64_t offset, std::span<char> buffer) override;
+    std::size_t read_at(std::uint64_t offset, std::span<char> buffer);
+    std::string range(std::uint64_t offset, std::size_t size);
+    // The chunk that begins there, of an object that is prefetched. It is valid until the next read.
+    std::string_view chunk_at(std::uint64_t offset);
     void pop();
+    bool is_prefetched() const noexcept { return queue_.front().is_prefetched; }
+    // Of what has been read, which may not be settled yet.
+    object_marks& marks() noexcept { return listed_.marks(); }
     // Whether the object is not downloaded, because of its size.
     bool is_too_large(const object_info& object) const noexcept { return object.size > max_object_bytes_; }
 
@@ -34,11 +41,10 @@ public:
     std::uint64_t waiting_bytes() const noexcept;
 
 private:
-    static constexpr std::size_t chunk_bytes = 4 << 20;
-
     // `chunks` follow `current` without a gap, and end at `requested`.
     struct waiting {
         object_info object;
+        bool is_prefetched;
         std::uint64_t requested = 0;
         std::deque<bucket::pending_read> chunks = {};
         std::string current = {};
@@ -47,6 +53,7 @@ private:
     struct pass {
         std::string after;
         key_bounds earlier_keys;
+        object_marks::key_set unlisted;  // the marked objects that it has not seen yet
         std::string continuation = {};
         std::size_t scanned = 0, listed = 0, found = 0;
         std::int64_t newest_ms = 0;
@@ -54,7 +61,7 @@ private:
 
     void list_page(pass& current, bool drains);
     void report_no_objects() const;
-    bool is_prefetched(const object_info& object) const noexcept;
+    bool can_prefetch(const object_info& object) const noexcept;
     void prefetch();
     void advance_to(waiting& entry, std::uint64_t offset);
 

@@ -36,7 +36,9 @@ void progress::add(const object_info& object) {
 bool progress::adopt(const survey& seen) {
     horizon_ms_ = std::max(horizon_ms_, seen.horizon_ms);
     std::erase_if(recent_, [&](const auto& one) { return one.second <= horizon_ms_; });
-    return std::exchange(known_objects_, seen.objects) != seen.objects;
+    bool has_changed = std::exchange(known_objects_, seen.objects) != seen.objects;
+    for (const std::uint64_t key : seen.deleted) has_changed = marks_.erase(key) || has_changed;
+    return has_changed;
 }
 
 // The key is base64, because that of a local file need not be UTF-8.
@@ -52,6 +54,7 @@ std::string progress::serialize() const {
     if (partial_position_ != partial_records_) text += sdk::join(' ', partial_position_);  // they are equal in the built-in formats
     text += R"(","recent":")";
     for (const auto& [hash, modified_ms] : recent_) text += sdk::join(hash, ' ', modified_ms, ' ');
+    if (const std::string marks = marks_.text(); !marks.empty()) text += R"(","marks":")" + marks;
     return text + "\"}";
 }
 
@@ -83,6 +86,9 @@ progress progress::parse(const std::string& saved) {
     out.known_objects_ = broker::number_in<std::uint64_t>(text("objects")).value_or(0);
     std::uint64_t hash = 0;
     for (std::int64_t modified_ms = 0; recent >> hash >> modified_ms;) out.recent_[hash] = modified_ms;
+    std::optional<object_marks> marks = object_marks::parse(record.find("marks") != nullptr ? text("marks") : "");
+    if (!marks) throw invalid();
+    out.marks_ = std::move(*marks);
     return out;
 }
 

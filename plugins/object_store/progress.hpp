@@ -6,6 +6,7 @@
 
 #include "bucket.hpp"
 #include "key_bounds.hpp"
+#include "object_marks.hpp"
 
 #include <unordered_map>
 
@@ -35,11 +36,15 @@ public:
     struct survey {
         std::int64_t horizon_ms = 0;  // it saw every object that was modified up to this time
         std::uint64_t objects = 0;
+        object_marks::key_set deleted = {};
     };
     // Returns whether anything has changed that needs saving.
     bool adopt(const survey& seen);
     // At most this many objects in the store have been read. More than that count as read if some appeared with an old time.
     std::uint64_t known_objects() const noexcept { return known_objects_; }
+
+    object_marks& marks() noexcept { return marks_; }
+    const object_marks& marks() const noexcept { return marks_; }
 
     // How many records of an unfinished object are settled.
     std::uint64_t partial_records(const object_info& object) const noexcept {
@@ -57,6 +62,7 @@ public:
 
 private:
     key_bounds keys_;
+    object_marks marks_;
     std::int64_t horizon_ms_;
     std::unordered_map<std::uint64_t, std::int64_t> recent_;  // modification times, by fingerprint
     std::uint64_t partial_ = 0, partial_records_ = 0, partial_position_ = 0, known_objects_ = 0;

@@ -10,6 +10,12 @@
 
 namespace mqb::object_store {
 
+namespace {
+
+std::string_view directory_of_key(std::string_view key) { return key.substr(0, key.rfind('/') + 1); }
+
+}  // namespace
+
 // Held messages count against the route's max_in_flight_bytes. Half of it leaves room for the next object while one is written.
 publisher::publisher(const sdk::context& made, const config& with)
     : ordered_publisher(made, with), config_(with), keeps_order_(made.requires_ordered_retry()), drains_(made.drains()),
@@ -84,6 +90,15 @@ void publisher::escape_prefix() {
         host().warn(sdk::join("readers of Hive partitions may misread the directory ", broker::quoted(stem_),
                               "; set escape_partitions: true to encode it, or false to keep it"));
     }
+}
+
+void publisher::report_dropped_key(sdk::message_view message) {
+    const std::optional<sdk::metadata_entry> key = message.metadata().get("key");
+    if (!key || key->is_null() || formats::is_envelope(config_.format)) return;
+    config_.warn_of_dropped_keys = false;
+    host().warn(
+        "the objects hold only payloads, so the keys and headers of messages are dropped; set `format: envelope` to keep them, "
+        "or `format: jsonl` to confirm this");
 }
 
 void publisher::report_date_fields(std::string_view record) try {
@@ -235,6 +250,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     open_object& object = open->second;
     if (at && uses_positions_) object.positions.add(at->number);
     if (object.tickets.empty() && !object.positions.empty()) object.takeover_ms = takeover_ms_;
+    if (config_.warn_of_dropped_keys) report_dropped_key(message);
     if (object.tickets.empty()) report_date_fields(message.text());
     object.index = index_;
     object.tickets.push_back(number);
@@ -321,15 +337,27 @@ void publisher::store_index() {
     }
 }
 
+// A policy can deny one prefix of a template. A denial of the directory that has worked last concerns the whole output.
+bool publisher::fails_alone(const upload& object) const {
+    if (!object.error || object.error->answer != sdk::status::bad_config || object.has_positions || !prefix_.is_templated()) return false;
+    return writable_directory_.has_value() && *writable_directory_ != directory_of_key(object.key);
+}
+
 void publisher::store_finished() {
     if (finished_.uploads.empty()) return;
     schema_.save(uploader_.store());
     store_index();
     finished_objects objects = std::exchange(finished_, {});
     uploader_.run(objects.uploads);
+    for (const upload& object : objects.uploads)
+        if (object.is_stored) writable_directory_ = directory_of_key(object.key);
     const sdk::failure* outage = nullptr;
     for (std::size_t index = 0; index < objects.uploads.size(); ++index) {
         const upload& object = objects.uploads[index];
+        if (fails_alone(object)) {
+            for (const broker::ticket number : objects.tickets[index]) put_off(number, object.error->what());
+            continue;
+        }
         const bool is_rejected = object.error && object.error->answer == sdk::status::rejected;
         if (object.error && !is_rejected) outage = &*object.error;
         const bool is_uncertain = object.error && !is_rejected && object.error->answer != sdk::status::bad_config;

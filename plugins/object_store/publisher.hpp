@@ -56,6 +56,7 @@ private:
 
     void set_prefix(sdk::message_view message);
     void escape_prefix();
+    void report_dropped_key(sdk::message_view message);
     void report_date_fields(std::string_view record);
     std::int64_t event_time_of(sdk::message_view message);
     std::optional<formats::source_position> position_of(sdk::message_view message);
@@ -70,6 +71,7 @@ private:
     void finish_current();
     void finish_expired();
     void store_index();
+    bool fails_alone(const upload& object) const;
     void store_finished();
     void write_all();
     void complete_flushes() noexcept;
@@ -84,6 +86,7 @@ private:
     object_writer writer_;
     saved_schema schema_;
     date_partition dates_{config_.date_partition_style, config_.date_partition_unit};
+    std::optional<std::string> writable_directory_;  // of the last stored object
     broker::destination prefix_{host(), "key_prefix", config_.key_prefix};
     formats::position_reader positions_;
     std::map<std::string, written_ranges, std::less<>> partitions_;  // by stem

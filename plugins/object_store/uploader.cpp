@@ -60,7 +60,9 @@ void uploader::work(connection& link, std::span<upload> uploads) {
         } catch (const sdk::failure& error) {
             object.error = error;  // keeps its class
         } catch (const std::exception& error) { object.error = sdk::disconnected(error.what()); }
-        if (object.error && object.error->answer != sdk::status::rejected) has_failed_ = true;
+        if (!object.error || object.error->answer == sdk::status::rejected) continue;
+        const bool may_concern_prefix = object.error->answer == sdk::status::bad_config && config_.key_prefix.has_tokens();
+        if (!may_concern_prefix || object.has_positions) has_failed_ = true;
     }
 }
 

@@ -65,13 +65,13 @@ class EverydayTasks(web.Case):
     def topic(self):
         return {"kafka": {"url": server(servers.Kafka).url(), "topic": self.name}}
 
-    def produce(self, rows):
+    def produce(self, rows, key=None):
         options = {"bootstrap.servers": server(servers.Kafka).url()}
         admin = confluent_kafka.admin.AdminClient(options)
         admin.create_topics([confluent_kafka.admin.NewTopic(self.name, 1, 1)])[self.name].result(bridge.PATIENCE)
         producer = confluent_kafka.Producer(options)
         for row in rows:
-            producer.produce(self.name, json.dumps(row))
+            producer.produce(self.name, json.dumps(row), key)
         self.assertEqual(producer.flush(bridge.PATIENCE), 0)
 
     def records(self):
@@ -210,6 +210,12 @@ class EverydayTasks(web.Case):
         self.define(self.topic(), {"s3": {"url": "s3://bucket/archive/"} | minio.service_options()})
         self.run_to_end()
         self.assertCountEqual(parsed(b"".join(minio.objects("archive").values()).splitlines()), ORDERS)
+
+    def test_an_archive_without_a_format_warns_once_of_dropped_keys(self):
+        self.produce(ORDERS, key="k")
+        self.define(self.topic(), {"object_store": {"url": f"file://{self.folder}/archive/"}})
+        done = self.bridge("run", "--drain", "routes.json")
+        self.assertEqual((done.returncode, done.stderr.count("the keys and headers of messages are dropped")), (0, 1), done.stderr)
 
     def test_route_by_content_with_a_copy_in_a_file(self):
         redis = server(databases.Redis)

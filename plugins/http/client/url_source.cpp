@@ -306,6 +306,7 @@ private:
         if (decoder_) decoder_->check_end();
         warn_of_unread_pages();
         if (format_) {
+            warn_of_growth();
             body_reader::settings options{"the response", new_stream_metadata(format_->info().name), request.max_response_bytes};
             records_ = std::make_unique<body_reader>(*format_, std::move(response.body), std::move(options));
             return;
@@ -326,6 +327,18 @@ private:
         if (cursor.empty()) return;
         has_warned_of_pages_ = true;
         host_.warn(sdk::join("the response names a next page, but only the first page is read; set `pages: {cursor: ", cursor, "}`"));
+    }
+
+    void warn_of_growth() {
+        if (has_warned_of_growth_ || drains_) return;
+        const std::string_view body = response.body;
+        const std::hash<std::string_view> hash;
+        const bool is_longer = previous_size_ > 0 && body.size() > previous_size_;
+        has_warned_of_growth_ = is_longer && hash(body.substr(0, previous_size_)) == previous_hash_;
+        previous_size_ = body.size();
+        previous_hash_ = hash(body);
+        if (has_warned_of_growth_)
+            host_.warn("the polled file has grown, and its earlier records are delivered again; `deduplication` with a `key` drops them");
     }
 
     // With them, the server answers 304 for a resource that has not changed.
@@ -374,6 +387,8 @@ private:
     std::string coding_error_;
     std::optional<item_splitter> splitter_;
     std::uint64_t item_count_ = 0;
+    std::size_t previous_size_ = 0, previous_hash_ = 0;  // of the last body with a format
+    bool has_warned_of_growth_ = false;
     const std::unique_ptr<formats::format> format_;  // null without the option
     std::unique_ptr<body_reader> records_;           // of the last response; no request starts until they are queued
     session session_;

@@ -59,8 +59,9 @@ public:
             path.find("/./") != std::string::npos || path.find("/../") != std::string::npos)
             return []() -> std::string { throw sdk::rejected("keys with the part . or .. are not supported"); };
         aws::request request{"GET", path_of(object.key)};
-        if (size != object.size) request.headers["x-ms-range"] = sdk::join("bytes=", offset, '-', offset + size - 1);
-        request.headers["if-match"] = object.version;
+        if (size != object.size || object.is_append_only())
+            request.headers["x-ms-range"] = sdk::join("bytes=", offset, '-', offset + size - 1);
+        if (!object.is_append_only()) request.headers["if-match"] = object.version;  // an append leaves the listed bytes valid
         request.expected_bytes = size;
         return [this, call = service_.start(std::move(request), url_of(object.key))] { return finish_read(call); };
     }
@@ -153,7 +154,11 @@ private:
         const std::int64_t modified = curl_getdate(properties.child_value("Last-Modified"), nullptr);
         const auto size = broker::number_in<std::uint64_t>(properties.child_value("Content-Length"));
         if (modified < 0 || !size) throw sdk::disconnected("the listing of ", url_of(""), " has a blob without a size or a time");
-        return object_info{name.substr(where_.prefix.size()), quoted_tag(properties.child_value("Etag")), *size, modified * 1000};
+        object_info object{name.substr(where_.prefix.size()), quoted_tag(properties.child_value("Etag")), *size, modified * 1000};
+        object.is_versioned_by_metadata = true;
+        if (std::string_view(properties.child_value("BlobType")) == "AppendBlob")
+            object.append_origin = sdk::join("created ", properties.child_value("Creation-Time"));
+        return object;
     }
 
     std::string finish_read(const azure::service::call& call) {

@@ -30,6 +30,7 @@ class Objects(bridge.Case):
         for side, endpoint, expected in (
             ("input", self.store("a.csv.gz"), {"format": "csv", "compression": "auto", "must_exist": True, "cursor_id": "r"}),
             ("input", self.store("*.log", group="g"), {"format": "raw", "must_exist": None, "partition_columns": None, "cursor_id": "g"}),
+            ("input", self.store("*.jsonl"), {"on_change": "continue"}),
             ("input", self.store(format="envelope", resume=False), {"format": "normal", "cursor_id": None}),
             ("output", self.store(key_prefix="day=1"), {"format": "jsonl", "escape_partitions": None, "position_index": None}),
             ("output", self.store(extension="csv.gz"), {"format": "csv", "compression": "gzip"}),
