@@ -28,6 +28,7 @@ struct guarantee {
     std::string disorder;                 // the same for the order; empty if it is kept
     bool is_by_key = false;               // it is kept among the messages of one value of order_by
     bool is_ordered_until_crash = false;  // only late redelivery breaks the order, which does not keep the route from starting
+    bool is_weakened_by_pipe = false;     // only a pipe makes it at most once, so the route itself still redelivers
 
     // "at least once (output.file does not detect duplicates), ordered"
     [[nodiscard]] std::string text() const;

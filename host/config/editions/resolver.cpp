@@ -181,6 +181,7 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.route["named"] = route.is_named;
     context.route["copy"] = route.is_copy;
     context.route["exclusive"] = route.options.exclusive.has_value();
+    context.route["at_least_once"] = route.definition.requires_at_least_once;
     context.route["exactly_once"] = route.definition.requires_exactly_once;
     context.route["max_deliveries"] = route.definition.max_deliveries;
     context.route["ordered"] = facts_.is_ordered || route.definition.order_by;

@@ -52,6 +52,15 @@ constexpr std::string_view has_other_publisher = "is open in another publisher";
     for (std::size_t at = 0; at < std::min<std::size_t>(payload.size(), 256); at += 64) __builtin_prefetch(payload.data() + at);
 }
 
+constexpr std::size_t envelope_start_bytes = 64;
+
+// As this output writes one.
+bool starts_with_envelope(std::string_view text) {
+    constexpr std::string_view id_key = R"({"message_id":")";
+    constexpr std::size_t id_end = id_key.size() + 36;
+    return text.starts_with(id_key) && text.size() > id_end && text.substr(id_end).starts_with(R"(","payload)");
+}
+
 }  // namespace
 
 publisher::publisher(const sdk::context& made, config chosen)
@@ -119,6 +128,23 @@ void publisher::open_file() {
                        ".writing' cannot be written: ", std::generic_category().message(is.unclaimed));
     if (mend_) host().warning("file target '", config_.path, "' does not end with the delimiter; one is added after the last record");
     follow_start();
+    follows_envelopes_ = (config_.format == record_format::raw || config_.format == record_format::jsonl) && holds_envelopes();
+}
+
+// Appending does not depend on a readable beginning.
+bool publisher::holds_envelopes() try {
+    if (output_.is_empty() || config_.path == standard_output) return false;
+    return starts_with_envelope(start_of_text(envelope_start_bytes).value_or(""));
+} catch (const sdk::failure&) { return false; }
+
+// A route that copies the lines of another file of envelopes mixes nothing.
+void publisher::report_mixed_records(const sdk::send_call& call) {
+    follows_envelopes_ = false;
+    mqb_message first;
+    mqb_message_copy(&call.raw().messages, 0, &first);
+    if (starts_with_envelope(sdk::view(first.payload))) return;
+    host().warning("file target '", config_.path,
+                   "' holds envelopes, but plain payloads are appended; set `format: envelope` to continue it, or use another path");
 }
 
 // Behind half a member or block nothing can be read: none may stay, and none may be left that the next publisher does not know of.
@@ -184,7 +210,7 @@ void publisher::close_array() {
 
 void publisher::follow_start() {
     if (!records_.wants_start() || output_.is_empty() || config_.path == standard_output) return;
-    const auto start = start_of_text();
+    const auto start = start_of_text(longest_csv_header);
     if (!start)
         throw sdk::bad_config("file target '", config_.path,
                               "' has a CSV header that cannot be read: ", std::generic_category().message(errno));
@@ -193,10 +219,10 @@ void publisher::follow_start() {
 }
 
 // Of the text that is in the file; none: it cannot be read.
-std::optional<std::string> publisher::start_of_text() {
-    if (!packer_) return output_.start(longest_csv_header);
+std::optional<std::string> publisher::start_of_text(std::size_t max_bytes) {
+    if (!packer_) return output_.start(max_bytes);
     input_file file(config_.path);
-    std::string text(longest_csv_header, '\0');
+    std::string text(max_bytes, '\0');
     std::size_t size = 0;
     try {
         file.open(true);
@@ -233,6 +259,7 @@ sdk::status publisher::send(sdk::send_call& call) {
     runs_ = 0;
     for (std::uint32_t first = 0; first < call.size();) {
         if (!begin()) return call.fail(sdk::status::disconnected, sdk::join("file target '", config_.path, "' was removed"));
+        if (follows_envelopes_) report_mixed_records(call);
         std::uint32_t end = first;
         ++runs_;
         mend_before_ = mend_;

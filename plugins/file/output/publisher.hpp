@@ -58,7 +58,9 @@ private:
     void reopen_array(const output_file::opened& is);
     void close_array();
     void follow_start();
-    std::optional<std::string> start_of_text();
+    std::optional<std::string> start_of_text(std::size_t max_bytes);
+    bool holds_envelopes();
+    void report_mixed_records(const sdk::send_call& call);
     // Begins to write into the file that the path names. False: it was removed.
     bool begin();
     void roll();
@@ -109,6 +111,7 @@ private:
     bool starts_ = false;                         // there is something in the file, but no record yet
     // Of the send: how many runs it had, and what held before the first one.
     std::uint32_t runs_ = 0;
+    bool follows_envelopes_ = false;  // payloads are appended to envelopes, and none has been sent yet
     bool mend_before_ = false, starts_before_ = false;
 };
 

@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import os
 
 import bridge
 import editions
@@ -170,6 +171,58 @@ class Positions(Case):
                 self.append(name, "=2\n")
                 self.drain(path)
                 self.assertEqual(self.text(f"out-{name}"), "n\n=1\n=2\n")
+
+
+class Pipes(Case):
+    PIPE = file("-", format="lines")
+    ENDS = ((PIPE, TARGET), (SOURCE, PIPE), (SOURCE, {"fanout": [TARGET, file("/dev/stdout", format="lines")]}))
+
+    def test_LV1_check_prints_at_most_once(self):
+        for edition in (1, 2):
+            for ends in self.ENDS:
+                result = self.bridge("check", "--strict", self.routes(*ends, edition))
+                self.assertEqual(result.returncode, 0, result.stderr)
+                self.assertRegex(result.stdout, r"at most once \(.* a pipe")
+
+    def test_LV1_edition_1_warns_of_a_requirement_and_runs_also_after_an_upgrade(self):
+        self.write("in", ROW)
+        for ends in self.ENDS:
+            path = self.routes(*ends, edition=1, require=["at_least_once"])
+            before = self.drain(path)
+            self.assertIn("is a pipe, which can lose messages", before.stderr)
+            self.assertIn("accept_pipe_loss", editions.upgrade(self, path))
+            self.assertEqual(self.drain(path).stdout, before.stdout)
+
+    def test_LV1_edition_2_refuses_a_requirement_unless_the_loss_is_accepted(self):
+        for ends in (*self.ENDS, ({"stdin": {}}, TARGET), (SOURCE, {"stdout": {"accept_pipe_loss": False}})):
+            result = self.bridge("check", self.routes(*ends, require=["at_least_once"]))
+            self.assertEqual(result.returncode, 2)
+            self.assertIn("a pipe is at most once", result.stderr)
+        accepted = self.routes(SOURCE, {"stdout": {"accept_pipe_loss": True}}, require=["at_least_once"])
+        self.assertEqual(self.bridge("check", "--strict", accepted).returncode, 0)
+
+    def test_a_named_pipe_is_refused(self):
+        self.write("in", ROW)
+        os.mkfifo(self.folder / "pipe.log")
+        for ends in ((file("pipe.log"), TARGET), (SOURCE, file("pipe.log"))):
+            result = self.bridge("run", self.routes(*ends, edition=1), "--drain")
+            self.assertEqual(result.returncode, 1)
+            self.assertIn("is a FIFO", result.stderr)
+
+
+class Envelopes(Case):
+    def test_plain_payloads_after_envelopes_are_reported(self):
+        self.write("in", ROW)
+        source = file("in", format="lines", resume=False)
+        for target in (file("out.jsonl"), file("out.jsonl.gz", compression="gzip")):
+            self.drain(self.routes(source, target, edition=1))
+            self.assertIn("holds envelopes, but plain payloads are appended", self.drain(self.routes(source, target)).stderr)
+
+    def test_copied_envelopes_are_not(self):
+        self.write("in", ROW)
+        self.drain(self.routes(SOURCE, file("first"), edition=1))
+        for _ in range(2):
+            self.assertNotIn("warning", self.drain(self.routes(file("first", format="lines"), TARGET, edition=1)).stderr)
 
 
 if __name__ == "__main__":
