@@ -81,6 +81,7 @@ url_parameters config::common_parameters() const {
     if (server_settings)
         for (const auto& [name, value] : server_settings.value().members)
             parameters[name] = value.is(sdk::json_kind::boolean) ? std::to_string(static_cast<int>(value.boolean)) : value.text;
+    parameters.insert({{"output_format_json_array_of_rows", "0"}, {"output_format_tsv_crlf_end_of_line", "0"}});  // a row is a line
     parameters["wait_end_of_query"] = "1";  // otherwise a late error has status 200
     return parameters;
 }
@@ -96,6 +97,12 @@ url_parameters config::select_parameters() const {
                        {"result_overflow_mode", "throw"},
                        {"sort_overflow_mode", "throw"},
                        {"timeout_overflow_mode", "throw"}});
+    if (portable_values)
+        parameters.insert({{"output_format_decimal_trailing_zeros", "0"},
+                           {"output_format_json_named_tuples_as_objects", "1"},
+                           {"output_format_json_quote_64bit_floats", "0"},
+                           {"output_format_json_quote_decimals", "0"},
+                           {"output_format_json_skip_null_value_in_named_tuples", "0"}});
     return parameters;
 }
 
@@ -104,6 +111,10 @@ url_parameters config::insert_parameters() const {
     parameters.merge(fixed_insert_parameters(*this));
     // A JSON column would otherwise rewrite strings that look like times.
     parameters.insert({{"input_format_try_infer_dates", "0"}, {"input_format_try_infer_datetimes", "0"}});
+    if (portable_values)
+        parameters.insert({{"input_format_json_empty_as_default", "0"},
+                           {"input_format_json_try_infer_numbers_from_strings", "0"},
+                           {"input_format_null_as_default", "1"}});
     if (async_insert) parameters.emplace("async_insert_deduplicate", "1");
     return parameters;
 }

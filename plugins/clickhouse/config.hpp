@@ -13,7 +13,7 @@ struct config : http_sink::settings {
     std::optional<sdk::json_value> checkpoint_store, server_settings;
     std::map<std::string, sdk::name_field> columns;
     std::uint32_t polling_interval_ms = 100, max_polling_interval_ms = 0, min_age_ms = 0;
-    bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false;
+    bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false, portable_values = false;
     bool skip_unknown_fields = false, null_as_default = false, allow_precision_loss = false, single_writer = false;
 
     static constexpr auto server_options() {
@@ -36,6 +36,9 @@ struct config : http_sink::settings {
                 .doc("The database. By default, it is the user's default database."),
             option("username", &config::username).doc("The user. It overrides the one in the URL; without either, it is `default`."),
             option("password", &config::password).secret().doc("The user's password."),
+            option("portable_values", &config::portable_values)
+                .by_default(false)
+                .doc("Overrides the format settings of the user's profile that change values. An output then needs ClickHouse 24.9."),
             option("settings", &config::server_settings)
                 .schema(R"("type":"object","additionalProperties":{"type":["string","number","boolean"]})")
                 .doc("ClickHouse settings for every query, such as `{insert_quorum: auto}`."));

@@ -13,6 +13,18 @@ cat >"$DIR/users.xml" <<XML
     <default/>
     <small_blocks><max_insert_block_size>1</max_insert_block_size><min_insert_block_size_rows>1</min_insert_block_size_rows></small_blocks>
     <reader><readonly>2</readonly></reader>
+    <unusual>
+      <date_time_output_format>unix_timestamp</date_time_output_format>
+      <session_timezone>Asia/Kathmandu</session_timezone>
+      <input_format_json_empty_as_default>1</input_format_json_empty_as_default>
+      <output_format_decimal_trailing_zeros>1</output_format_decimal_trailing_zeros>
+      <output_format_json_array_of_rows>1</output_format_json_array_of_rows>
+      <output_format_json_named_tuples_as_objects>0</output_format_json_named_tuples_as_objects>
+      <output_format_json_quote_64bit_floats>1</output_format_json_quote_64bit_floats>
+      <output_format_json_quote_decimals>1</output_format_json_quote_decimals>
+      <output_format_json_skip_null_value_in_named_tuples>1</output_format_json_skip_null_value_in_named_tuples>
+      <output_format_tsv_crlf_end_of_line>1</output_format_tsv_crlf_end_of_line>
+    </unusual>
   </profiles>
   <users>
     <default><password/></default>

@@ -52,8 +52,15 @@ class Endpoint:
     source_options = {"mode": "group_subscribe", "group_id": "g"}  # of the file that feeds the output
     long_faults = ()  # short faults that take too long on this server
     known_failures = {}  # the id of an open case, by "SIDE_FAULT"
+    apply_in_part = NotApplicable("a request has one message, or is applied as a whole")
     stop_signal = signal.SIGTERM
     data_folder = "data"
+    fail_one = NotApplicable("the destination has no error for a single message besides a refusal")
+    holds_behind_failure = False  # it keeps order unasked, so later messages wait for one that keeps failing
+    repeats_at_failure = False  # the error of fail_one ends the connection, so messages in flight are repeated
+    refuses_failing = False  # the error of fail_one is permanent
+    grow = NotApplicable("the input keeps no position inside a file or an object")
+    unusual_session = NotApplicable("no setting of a session affects the text of values")
 
     def __init__(self, cell):
         self.cell = cell
@@ -66,6 +73,12 @@ class Endpoint:
 
     def create(self):
         """Creates the queue and the clients. `cell.enterContext` and `cell.addCleanup` close them."""
+
+    def divert(self, number, option, destination, usual=None, **options):
+        """Makes the output's option a template that selects another destination for one message."""
+        ((kind, config),) = self.output().items()
+        template = f"${{expr:n == {number} ? '{destination}' : '{usual or config[option]}'}}"
+        self.output = lambda: {kind: config | {option: template} | options}
 
     def other_routes(self):
         return {}

@@ -10,10 +10,18 @@ import subprocess
 import time
 
 import bridge
+import growth
+import failing_message
+import mirrors
 import promise
 import servers
+import sessions
+import stored_positions
 import verdict
 from cell import BATCH_SIZE, Journal
+from dead_letter_life import dead_letter_expiry, replay_to_failed_branch
+from ignored_request import ignored_request
+from partial_request import partial_request
 
 OUTAGE_SECONDS = 1.5
 NEVER_CONFIRMS = {"null": {}, "middlewares": [{"delay": {"delay_ms": 3_600_000}}]}
@@ -370,6 +378,10 @@ FAULTS = (
     Fault("recreated", recreated, INPUT, (), "recreate"),
     Fault("recreated_while_stopped", recreated_while_stopped, INPUT, INPUT, "recreate"),
     Fault("restored", restored, INPUT, (), "restore"),
+    Fault("target_restored", stored_positions.target_restored, BOTH),
+    Fault("reader_renamed", stored_positions.reader_renamed, BOTH),
+    Fault("X01_mirror_target_restored", mirrors.target_restored, INPUT, options=ORDERED),
+    Fault("X09_mirror_source_failover", mirrors.source_failover, INPUT, options=ORDERED),
     Fault("crash", crash, BOTH, OUTPUT),
     Fault("crash_ordered", crash, BOTH, INPUT, options=ORDERED),
     Fault("cut", cut, BOTH, INPUT, "cut"),
@@ -386,9 +398,19 @@ FAULTS = (
     Fault("refused_message", refused_message, INPUT),
     Fault("refused_message", refused_message, OUTPUT, (), "oversize"),
     Fault("refused_message_ordered", refused_message, OUTPUT, OUTPUT, "oversize", ORDERED),
+    Fault("Y03_failing_message", failing_message.limited, OUTPUT, OUTPUT, "fail_one"),
+    Fault("Y03_failing_message_ordered", failing_message.limited, OUTPUT, (), "fail_one", ORDERED),
+    Fault("H03_failing_message_dlq", failing_message.with_dlq, OUTPUT, (), "fail_one"),
+    Fault("H03_failing_message_unlimited", failing_message.unlimited, OUTPUT, (), "fail_one"),
+    Fault("partial_request", partial_request, OUTPUT, OUTPUT, "apply_in_part"),
     Fault("replaced_secret", replaced_secret, BOTH, INPUT, "change_login"),
     Fault("replaced_certificate", replaced_certificate, BOTH, (), "use_certificate"),
     Fault("pause", pause, INPUT, INPUT),
     Fault("shutdown_while_paused", shutdown_while_paused, INPUT, (), "server_pid"),
+    Fault("grows", growth.grows, INPUT, INPUT, "grow"),
+    Fault("unusual_session", sessions.unusual_session, BOTH, (), "unusual_session"),
     Fault("caller_gone", caller_gone, INPUT),
+    Fault("O07_ignored_request", ignored_request, BOTH),
+    Fault("O02_dead_letter_expiry", dead_letter_expiry, OUTPUT),
+    Fault("O08_replay_to_failed_branch", replay_to_failed_branch, OUTPUT),
 )

@@ -18,6 +18,9 @@ INTENDED = {
     ("file", "compression", "none"),
     ("s3", "compression", "none"),
     ("ibmmq", "target", "mq"),
+    # Values stay the same on a server with the default settings.
+    ("sqlx", "portable_values", True),
+    ("postgres_cdc", "portable_values", True),
     # These routes send no replies.
     ("ibmmq", "reply_format", "request"),
     ("ibmmq", "reply_correlation", "correlation_id"),

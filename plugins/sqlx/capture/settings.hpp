@@ -81,6 +81,7 @@ struct capture_config : server_settings, events::format_settings {
                        .not_empty()
                        .doc("The file or store that records which slot and tables the route has read, and how far. The default is in the "
                             "state directory."),
+                   portable_values_option(),
                    option("status_interval_ms", &self::status_interval_ms)
                        .by_default(10'000)
                        .at_least(1)

@@ -58,6 +58,13 @@ std::string exact_sql_mode(std::string_view server_mode) {
     return mode;
 }
 
+// Keeps the modes that decide the syntax of a route's own queries. The server ignores an empty item of the list.
+std::string without_value_modes(std::string mode) {
+    for (const std::string_view name : {"PAD_CHAR_TO_FULL_LENGTH", "EMPTY_STRING_IS_NULL"})
+        if (const std::size_t start = mode.find(name); start != std::string::npos) mode.erase(start, name.size());
+    return mode;
+}
+
 // Integers are bound as such, because the server would compare a string with an integer column as floating-point numbers.
 MYSQL_BIND bind_parameter(value one, std::uint64_t& integer) {
     MYSQL_BIND bound{};
@@ -214,6 +221,7 @@ private:
         const text_rows state =
             rows(sql("SELECT @@sql_mode, CONCAT_WS(' ', @@character_set_client, @@character_set_connection, @@character_set_results)"));
         server_mode_ = state.at(0).at(0);
+        if (settings_.portable_values) server_mode_ = without_value_modes(server_mode_);
         execute(sdk::join("SET sql_mode = '", exact_sql_mode(server_mode_), '\''));
         if (state[0].at(1) != "utf8mb4 utf8mb4 utf8mb4") execute("SET NAMES utf8mb4");
     }

@@ -147,22 +147,27 @@ postgres::postgres(const server_settings& with, const std::string& url, role as,
     PQsetNoticeReceiver(raw(), receive_notice, this);
     require(PQsetnonblocking(raw(), 1) == 0 ? 1 : 0);
     cancellation_.watch(PQsocket(raw()));
-    configure_session(as);
+    configure_session(as, with.portable_values);
 }
 
 // A pooler announces a process id of its own. Of the interval styles, only sql_standard has texts that another session can misread.
-void postgres::configure_session(role as) {
+void postgres::configure_session(role as, bool is_portable) {
     std::vector<std::string> settings = {
         "TimeZone = 'UTC'",    "DateStyle = 'ISO'", "extra_float_digits = 3",           "bytea_output = 'hex'",
         "xmloption = content", "array_nulls = on",  "standard_conforming_strings = on", "client_min_messages = warning"};
     bool is_proxied = false;
-    simple_query("SELECT pg_backend_pid(), extract(epoch FROM now()), current_setting('IntervalStyle')", [&](columns, values row) {
+    bool has_local_money = false;
+    const std::string state =
+        "SELECT pg_backend_pid(), extract(epoch FROM now()), current_setting('IntervalStyle'), current_setting('lc_monetary', true)";
+    simple_query(state, [&](columns, values row) {
         is_proxied = row[0].data != std::to_string(PQbackendPID(raw()));
-        if (row[2].data == "sql_standard") settings.emplace_back("IntervalStyle = postgres");
+        has_local_money = row[3].data.find('_') != std::string_view::npos && !row[3].data.starts_with("en_US");
+        if (is_portable ? row[2].data != "postgres" : row[2].data == "sql_standard") settings.emplace_back("IntervalStyle = postgres");
         if (as == role::terminator) return;
         process_id_ = row[0].data;
         connected_at_ = row[1].data;
     });
+    if (has_local_money) configure_money(is_portable, settings);
     is_pooled_ = is_proxied && as != role::replication;
     if (is_pooled_) {
         local_settings_ = sdk::join("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCAL ", joined(settings, "; SET LOCAL "), "; ");
@@ -172,6 +177,16 @@ void postgres::configure_session(role as) {
         if (is_proxied) execute("IDENTIFY_SYSTEM");  // a pooler can be told to ignore the request for replication
     } catch (const sql_error& error) { throw error.answer == sdk::status::bad_config ? pooled_replication_error() : error; }
     execute("SET default_transaction_isolation = 'read committed'; SET " + joined(settings, "; SET "));
+}
+
+// `money` is stored in the smallest unit of the locale's currency, so the locale C would change amounts without two decimals.
+void postgres::configure_money(bool is_portable, std::vector<std::string>& settings) {
+    simple_query("SELECT 1.5::money::numeric::text, 1.5::money::text, 1000::money::text", [&](columns, values row) {
+        if (is_portable && row[0].data == "1.50")
+            settings.emplace_back("lc_monetary = 'C'");
+        else
+            has_money_comma = row[1].data.find("1,5") != std::string_view::npos || row[2].data.find("1.000") != std::string_view::npos;
+    });
 }
 
 void postgres::set_parameter(std::string_view name, std::string_view setting) {

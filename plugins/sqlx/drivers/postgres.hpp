@@ -64,7 +64,8 @@ private:
     void flush();
     result next_result();
     result last_result(const row_visitor& each = {});
-    void configure_session(role as);
+    void configure_session(role as, bool is_portable);
+    void configure_money(bool is_portable, std::vector<std::string>& settings);
     bool is_idle() const noexcept { return PQtransactionStatus(raw()) == PQTRANS_IDLE; }
     // Runs `work` in a transaction if that is necessary to stay in one session.
     void in_one_session(const std::function<void()>& work);

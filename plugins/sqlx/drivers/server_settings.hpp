@@ -13,7 +13,13 @@ struct server_settings : broker::settings {
     std::string url;
     bit_format bits = bit_format::base64;
     int query_timeout_ms = 60'000;
+    bool portable_values = false;
 
+    static constexpr auto portable_values_option() {
+        return sdk::option("portable_values", &server_settings::portable_values)
+            .by_default(false)
+            .doc("Overrides the server's settings for the text of intervals, money, `CHAR` columns and empty strings.");
+    }
     static constexpr auto server_options() {
         return login_options() + connection_options() +
                sdk::options(sdk::option("query_timeout_ms", &server_settings::query_timeout_ms)

@@ -12,7 +12,7 @@ void table_rows::open(connection& database, table_description table, std::string
     database_ = &database;
     omitted_ = omitted;
     adopt(std::move(table));
-    use_server_formats();
+    if (!settings_.portable_values) use_server_formats();
 }
 
 void table_rows::use_server_formats() {
@@ -21,9 +21,9 @@ void table_rows::use_server_formats() {
     for (const column& source : table_.columns) {
         std::string_view problem;
         if (has_ambiguous_intervals && source.base_type.starts_with("interval"))
-            problem = "in the style sql_standard, whose negative values other servers misread; set IntervalStyle to postgres for this user";
+            problem = "in the style sql_standard, whose negative values other servers misread; set portable_values: true";
         else if (pads_chars && source.base_type.starts_with("char("))
-            problem = "with trailing spaces, because the server's sql_mode has PAD_CHAR_TO_FULL_LENGTH";
+            problem = "with trailing spaces, because the server's sql_mode has PAD_CHAR_TO_FULL_LENGTH; set portable_values: true";
         if (!problem.empty() && !std::exchange(has_warned_of_format_, true))
             host_.warning("the column ", broker::quoted(source.name), " is read ", problem);
     }

@@ -6,6 +6,8 @@ import json
 import pathlib
 import re
 import struct
+import subprocess
+import tempfile
 
 import bridge
 import databases
@@ -13,6 +15,13 @@ from routes import Case, file, numbers, route
 
 POSTGRES_SETTINGS = """timezone='Asia/Kathmandu' datestyle='SQL,DMY' intervalstyle=sql_standard bytea_output=escape extra_float_digits=-3
     xmloption=document array_nulls=off default_transaction_isolation=serializable""".replace(" ", "\n")
+
+
+def drain_edition_2(case, source, target):
+    routes = case.write("edition.json", json.dumps({"edition": 2, "routes": {"r": {"input": source, "output": target}}}))
+    done = case.bridge("run", routes, "--drain", "--state-dir", f"state{next(case.hosts)}")
+    case.assertEqual(done.returncode, 0, done.stderr)
+    return done.stdout
 
 
 class Pooler(databases.Sql):
@@ -96,6 +105,10 @@ class PostgresTables(Tables):
         self.assertIn("sql_standard", self.drain(self.cursor(), self.server.table(self.name + "c", columns="auto")).text)
         self.assertEqual(self.sql("SELECT extract(epoch FROM i) FROM {t}c"), [(-26 * 3600,)])
 
+    def test_edition_2_reads_an_interval_as_every_server_understands_it(self):
+        self.sql("CREATE TABLE {t} AS SELECT interval '-1 day -2 hours' AS i")
+        self.assertEqual(drain_edition_2(self, self.table(read_once=True), {"stdout": {}}), '{"i":"-1 days -02:00:00"}\n')
+
     def test_an_input_warns_of_a_json_null(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, j JSONB)")
         for row, warns in (("1, NULL", False), ("2, 'null'", True)):
@@ -141,6 +154,36 @@ class PostgreSql(PostgresTables, Case):
         self.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'mqbridge'")
         self.assertEqual(running.end(), 0, running.text)
         self.assert_all(self.lines(), [f'{{"id":{n}}}' for n in range(1, 3001)], most_repeats=1000)
+
+
+class Money(Case):
+    @classmethod
+    def setUpClass(cls):
+        locales = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(dir="/tmp")))
+        locales.chmod(0o755)  # the server has a user of its own
+        for name in ("de_DE", "is_IS"):
+            subprocess.run(["localedef", "-i", name, "-f", "ISO-8859-15", locales / name], check=True, umask=0o022)
+        server = databases.Postgres()
+        server.environ["LOCPATH"] = f"{locales}:/usr/lib/locale"
+        cls.server = cls.enterClassContext(server)
+
+    def table(self, locale, **options):
+        self.server.sql(f"ALTER USER mqb SET lc_monetary = '{locale}'", f"CREATE TABLE IF NOT EXISTS {self.name} (m MONEY PRIMARY KEY)")
+        return self.server.table(self.name, **options)
+
+    def test_edition_2_keeps_an_amount_under_a_decimal_comma(self):
+        drain_edition_2(self, file(self.write("in", '{"m":12.34}\n')), self.table("de_DE"))
+        self.assertEqual(self.server.sql(f"SELECT m::numeric::text FROM {self.name}"), [("12.34",)])
+        capture = {"postgres_cdc": {"url": self.server.url(), "tables": [self.name]}}
+        for source in (self.table("de_DE", read_once=True), capture):
+            self.assertEqual(drain_edition_2(self, source, {"stdout": {}}), '{"m":"$12.34"}\n')
+
+    def test_a_currency_without_two_decimals_keeps_its_locale(self):
+        drain_edition_2(self, file(self.write("in", '{"m":12}\n')), self.table("is_IS"))
+        self.assertEqual(self.server.sql(f"SELECT m::numeric::text FROM {self.name}"), [("12",)])
+
+    def test_edition_1_warns_of_a_decimal_comma(self):
+        self.assertIn("can store 12.34 as 1234", self.send(['{"m":12.34}'], self.table("de_DE", columns="auto")).text)
 
 
 class PgBouncer(PostgresTables, Case):

@@ -16,6 +16,7 @@ def serve(link):
 class Container(object_store.Bucket):
     input_row = 'object_store: {url: "az://c", cursor_id: c}'
     output_row = 'object_store: {url: "az://c"}'
+    growth_options = {}
     long_faults = ("server_crash", "replaced_secret")
 
     def output(self):
@@ -25,6 +26,15 @@ class Container(object_store.Bucket):
 
     def list_keys(self):
         return self.server.list_keys(self.name)
+
+    def grow(self, payloads):
+        blob = self.server.container.get_blob_client(f"{self.name}/log")
+        if not blob.exists():
+            blob.create_append_blob()
+        blob.append_block("\n".join(payloads) + "\n")
+
+    def touch(self):
+        self.server.container.get_blob_client(f"{self.name}/log").set_blob_metadata({"seen": "yes"})
 
     def read(self):
         for key in self.list_keys():

@@ -6,8 +6,8 @@ from clickhouse_server import RelayedClickHouse
 from endpoint import FIRST_PASSWORD, Endpoint, NotApplicable
 
 
-def user(password):
-    return f"<bob><password>{password}</password></bob>"
+def user(password, profile="default"):
+    return f"<bob><password>{password}</password><profile>{profile}</profile></bob>"
 
 
 def serve(link):
@@ -17,9 +17,16 @@ def serve(link):
 class Table(Endpoint):
     input_row = "clickhouse: {url: c, table: t, cursor_column: id, cursor_id: c, single_writer: true}"
     output_row = "clickhouse: {url: c, table: t}"
-    is_main = True
+    is_main = holds_behind_failure = True
     long_faults = ("server_crash", "refused_login", "replaced_secret", "full_ordered")
     expire = NotApplicable("a row that has expired looks like an unused cursor value")
+    sensitive_columns = {
+        "amount": ("Decimal(20, 4) DEFAULT 1.5", 1.5),
+        "ratio": ("Float64 DEFAULT 0.1", 0.1),
+        "pair": ("Tuple(a Nullable(Int8), b String) DEFAULT (NULL, 'b')", {"a": None, "b": "b"}),
+        "blank": ("String DEFAULT 'unset'", ""),
+        "moment": ("DateTime DEFAULT 1772586000", "2026-03-04T01:00:00Z"),
+    }
 
     def create(self):
         columns = "id UInt64 DEFAULT generateSnowflakeID(), n UInt32, k UInt32, text String, CONSTRAINT short CHECK length(text) < 10000"
@@ -38,7 +45,15 @@ class Table(Endpoint):
         self.server.sql(f"INSERT INTO {self.name} FORMAT JSONEachRow {rows}")
 
     def read(self):
-        return self.server.sql(f"SELECT n, k, text FROM {self.name} ORDER BY id FORMAT JSONEachRow")
+        return self.server.sql(f"SELECT n, k, text FROM {self.name} WHERE length(text) < 10000 ORDER BY id FORMAT JSONEachRow")
+
+    def fail_one(self, number):
+        self.server.sql(f"ALTER TABLE {self.name} ADD COLUMN fits UInt8 MATERIALIZED match(text, if(n = {number}, '(', 'a'))")
+
+    def apply_in_part(self):
+        self.server.sql(f"ALTER TABLE {self.name} DROP CONSTRAINT short")
+        query = f"SELECT throwIf(length(text) >= 10000) AS is_long FROM {self.name}"
+        self.server.sql(f"CREATE MATERIALIZED VIEW {self.name}_view ENGINE = Null AS {query}")
 
     def recreate(self):
         self.server.sql(f"DROP TABLE {self.name}")
@@ -50,9 +65,13 @@ class Table(Endpoint):
         yield
         self.server.sql(f"ALTER TABLE {self.name} RESET SETTING max_parts_in_total")
 
-    def set_password(self, password):
+    def unusual_session(self):
+        self.cell.addCleanup(self.set_password, self.cell.secrets["password"])
+        self.set_password(self.cell.secrets["password"], "unusual")
+
+    def set_password(self, password, profile="default"):
         with self.server.down("kill"):
-            (self.server.folder / "extra.conf").write_text(user(password))
+            (self.server.folder / "extra.conf").write_text(user(password, profile))
 
     def offline(self):
         return self.server.down("kill")

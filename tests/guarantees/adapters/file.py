@@ -22,8 +22,20 @@ class File(Local):
     def write(self, payloads):
         append_lines(self.file, payloads)
 
+    grow = write
+
+    def touch(self):
+        self.file.touch()
+        self.file.chmod(0o600)
+
     def read(self):
         return complete_lines(self.file)
+
+    def fail_one(self, number):
+        self.refuses_failing = True
+        (self.path / "directory").mkdir()
+        self.file = self.path / f"${{expr:n == {number} ? 'directory' : 'log'}}"
+        self.read = lambda: complete_lines(self.path / "log")
 
     def expire(self):
         self.file.write_text("")

@@ -22,6 +22,20 @@ class Dialect:
     serial = "BIGINT AUTO_INCREMENT PRIMARY KEY"
     timestamp = "DATETIME(6)"
     long_faults = ("input_server_crash",)
+    sensitive_columns = {
+        "code": ("CHAR(5) DEFAULT 'a'", "a"),
+        "blank": ("VARCHAR(5) DEFAULT ''", ""),
+        "moment": ("TIMESTAMP NULL DEFAULT '2026-03-04 01:00:00'", "2026-03-04 01:00:00"),
+        "word": ("VARCHAR(9) CHARACTER SET utf8mb4 DEFAULT 'üЖ'", r"üЖ\n"),
+    }
+
+    def unusual_session(self):
+        modes = "ANSI,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH" + ("" if servers.CURRENT else ",EMPTY_STRING_IS_NULL")
+        settings = {"sql_mode": modes, "time_zone": "+05:45", "character_set_results": "latin1", "init_connect": "SET NAMES latin1"}
+        (usual,) = self.server.sql("SELECT " + ", ".join(f"@@GLOBAL.{name}" for name in settings))
+        resets = [f"SET GLOBAL {name} = '{value}'" for name, value in zip(settings, usual, strict=True)]
+        self.cell.addCleanup(self.server.sql, "SET sql_mode = 'ANSI'", *resets)
+        self.server.sql(*(f"SET GLOBAL {name} = '{value}'" for name, value in settings.items()))
 
     @contextlib.contextmanager
     def full(self):
@@ -29,6 +43,13 @@ class Dialect:
         self.server.sql(f"CREATE TRIGGER {self.name} BEFORE INSERT ON {self.name} FOR EACH ROW {error}")
         yield
         self.server.sql(f"DROP TRIGGER {self.name}")
+
+    def fail_one(self, number):
+        action = f"IF NEW.n = {number} THEN SIGNAL SQLSTATE '70100' SET MYSQL_ERRNO = 1105; END IF"
+        self.server.sql(f"CREATE TRIGGER {self.name} BEFORE INSERT ON {self.name} FOR EACH ROW {action}")
+
+    def apply_in_part(self):
+        self.server.sql(f"ALTER TABLE {self.name} ENGINE = MyISAM")
 
     def set_password(self, password):
         self.server.sql(f"ALTER USER bob IDENTIFIED BY '{password}'")

@@ -24,18 +24,21 @@ class Bucket(Endpoint):
     output_row = 'object_store: {url: "s3://b"}'
     is_main = True
     stops_at_gap = "mqbridge checkpoint"
+    growth_options = {"on_change": "continue"}  # as in edition 2
     oversize = ACCEPTS_ALL
     expire = NotApplicable("keys are not consecutive, so no reader can see that an object has come and gone between two listings")
 
     def create(self):
         self.objects = {}
+        self.log = ""
 
     def output(self):
         url = f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}"
         return self.server.output(self.name, format="raw", endpoint_url=url, secret_key=self.secret(), **self.tls)
 
     def input(self):
-        return {"object_store": self.output()["object_store"] | {"cursor_id": "c", "polling_interval_ms": 100}}
+        options = self.growth_options if self.cell.fault.method == "grow" else {}
+        return {"object_store": self.output()["object_store"] | {"cursor_id": "c", "polling_interval_ms": 100} | options}
 
     def list_keys(self):
         listing = self.server.client("s3").list_objects_v2(Bucket="bucket", Prefix=self.name + "/")
@@ -44,6 +47,14 @@ class Bucket(Endpoint):
     def write(self, payloads):
         """A recreated or restored bucket gets keys that the input has already read."""
         self.server.put(f"{self.name}/{len(self.list_keys()):06}", "\n".join(payloads) + "\n")
+
+    def grow(self, payloads):
+        self.log += "\n".join(payloads) + "\n"
+        self.server.put(f"{self.name}/log", self.log)
+
+    def touch(self):
+        place = {"Bucket": "bucket", "Key": f"{self.name}/log"}
+        self.server.client("s3").copy_object(**place, CopySource=place, Metadata={"seen": "yes"}, MetadataDirective="REPLACE")
 
     def read(self):
         for key in self.list_keys():
@@ -54,6 +65,15 @@ class Bucket(Endpoint):
     def recreate(self):
         for key in self.list_keys():
             self.server.client("s3").delete_object(Bucket="bucket", Key=key)
+
+    def fail_one(self, number):
+        """The link changes the signed path of one prefix, which then looks like a refused login."""
+        if self.cell.options["require"]:
+            self.cell.skipTest("does not apply: in order, no other message can show that this is no outage")
+        self.repeats_at_failure = True
+        self.cell.addCleanup(setattr, self.link, "rewrite", self.link.rewrite)
+        self.link.rewrite = lambda data: data.replace(b"/denied/", b"/DENIED/")
+        self.divert(number, "key_prefix", "denied", "allowed")
 
     def full(self):
         return self.link.responding(http_response("503 Slow Down", "<Error><Code>SlowDown</Code></Error>"))
