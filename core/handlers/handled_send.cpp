@@ -146,6 +146,7 @@ void handled_send::collect() {
             if (is_worse || one.delivered()) counts = came_[counts].sent() == send_result::done || is_worse ? end : counts;
         }
         outcome o = came_[counts];
+        if (end - k > 1) o.flags &= exhausted | was_uncertain;                     // other flags describe only one of its results
         if (o.sent() != send_result::done && done != 0) o.flags |= was_uncertain;  // of what comes again a part is there
         if (const auto text = onward.texts.of(counts); !text.empty()) upper->texts.set(i, text);
         upper->outcomes[i] = o;

@@ -127,6 +127,9 @@ bool reconnecting_publisher::ended(send_op& op, status& answer) {
     pass_up(op);
     // An empty send can succeed without reaching the server.
     if (answer == status::ok && is_up() && !op.upper->messages.empty()) has_worked();
+    // A leaf that blames a message has reached its server, and disconnects only to keep the order. The caller has its own backoff.
+    const auto is_blamed = [](const outcome& o) { return o.sent() == send_result::again; };
+    if (answer == status::disconnected && keeps_retry_order_ && is_up() && any_outcome(*op.upper, is_blamed)) has_worked();
     // What a send left without outcome while the connection is lost comes before all that was started later.
     const bool is_ended_by_the_loss =
         !is_up() && !op.upper->messages.empty() && (answer == status::ok || (answer == status::cancelled && !op.cancelled));

@@ -3,6 +3,7 @@
 #ifndef MQB_FREEZE_LAYOUT_H
 #define MQB_FREEZE_LAYOUT_H
 #include <mqb/format.h>
+#include <mqb/independent.h>
 #include <mqb/needs.h>
 #include <mqb/plugin.h>
 #include <mqb/route.h>
@@ -450,6 +451,9 @@ MQB_VALUE(MQB_STAMP_EDITED, 2);
 MQB_VALUE(MQB_STAMP_FORCED, 4);
 MQB_VALUE(MQB_REDELIVERS_REFUSED, 524288);
 MQB_VALUE(MQB_STAMP_TYPE, 255);
+
+/* ---- independent.h ---- */
+MQB_VALUE(MQB_INDEPENDENT, 2);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

@@ -18,7 +18,7 @@ bool is_missing_destination(const sdk::failure& failed) {
            error->code.ends_with("DoesNotExist") || error->code.ends_with("NonExistentQueue");
 }
 
-// Status 500 may be caused by one message, so it counts as an attempt of the messages in that request.
+// Status 500 may be caused by one message, so it counts as an attempt of a message that was sent alone.
 bool is_overloaded(const sdk::failure& failed) {
     const auto* const error = dynamic_cast<const service_error*>(&failed);
     return error != nullptr && error->answer == sdk::status::retry && (error->http_status != 500 || is_throttling(error->code));
@@ -126,14 +126,15 @@ void publisher::finish(std::list<batch>::iterator done) {
     } catch (const sdk::failure& failed) {
         const bool is_rejected = failed.answer == sdk::status::rejected || (destination_.is_templated() && is_missing_destination(failed));
         if (!is_rejected && failed.answer != sdk::status::retry) failure_ = failed;
+        const bool is_divisible = done->entries.size() > 1 && !is_order_required();
         for (entry& one : done->entries) {
             if (is_overloaded(failed))
                 throttle(one.ticket, failed.what());
-            else if (failed.answer == sdk::status::retry)
+            else if (failed.answer == sdk::status::retry && !is_divisible)
                 retry(*done, one.ticket, failed.what());
             else if (is_rejected && done->entries.size() == 1)
                 refused(one.ticket, failed.what());
-            else if (is_rejected)  // one entry can invalidate the whole request, so each is sent alone
+            else if (is_rejected || failed.answer == sdk::status::retry)  // one entry can fail the whole request, so each is sent alone
                 batches_.insert(done, batch{done->address, {std::move(one)}, 0, true});
         }
     }

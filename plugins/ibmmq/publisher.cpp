@@ -90,7 +90,8 @@ void publisher::make_question(MQMD& descriptor, MQPMO& options) const {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
-    if (message.index() == 0 && !uncommitted_.empty()) return hurry(), false;
+    // Each send is a unit of work, but requests come one to a send, and share theirs.
+    if (message.index() == 0 && !uncommitted_.empty() && !config_.request_reply) return hurry(), false;
     const std::string& name = name_for(message);
     wire_message& made = writer_.of(message);
     MQPMO options = put_options((config_.new_message_id ? MQPMO_NEW_MSG_ID : 0) | (config_.pass_context ? MQPMO_SET_ALL_CONTEXT : 0));
@@ -107,6 +108,11 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
                           done.reason);
     };
     if (!uncommitted_.empty() && (has_to_wait || done.reason == MQRC_SYNCPOINT_LIMIT_REACHED)) return hurry(), false;
+    if (has_to_wait && names_.is_templated() && done.reason != MQRC_Q_SPACE_NOT_AVAILABLE) {
+        put_off(number, why().what());
+        if (is_order_required()) throw why();  // returns the later messages unsent
+        return true;
+    }
     if (std::exchange(is_held_up_, has_to_wait) != has_to_wait) has_to_wait ? host().reconnecting(why().what()) : host().connected();
     if (has_to_wait) return false;
     const bool reports_no_target = config_.reject_if_missing || broker::association::is_request(message);

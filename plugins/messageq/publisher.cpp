@@ -23,8 +23,7 @@ pams::address publisher::target_of(sdk::message_view message) {
     }
 }
 
-// A fixed target that is full holds up the route, in order. With a template, only that message is retried, unless the route
-// requires order.
+// A fixed target that is full holds up the route, in order. With a template, it is a failed attempt of that message.
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (has_timed_out_) return hurry(), false;
     const wire_message made = wire_message_of(message, config_, left_out_);
@@ -44,9 +43,11 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
         if (config_.reject_if_missing) fixed_target_.reset();  // the queue may have been removed
         if (why.answer == sdk::status::rejected && std::exchange(is_held_up_, false)) host().connected();
         if (why.answer != sdk::status::retry) throw;
-        if (names_.is_templated() && !is_order_required()) {
-            has_timed_out_ = true;  // it may have been a locate that timed out
-            return put_off(number, why.what()), true;
+        if (names_.is_templated()) {
+            put_off(number, why.what());
+            if (is_order_required()) throw sdk::disconnected(why.what());  // returns the later messages unsent
+            has_timed_out_ = true;                                         // it may have been a locate that timed out
+            return true;
         }
         if (!std::exchange(is_held_up_, true)) host().reconnecting(why.what());
         return false;

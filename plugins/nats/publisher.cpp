@@ -42,6 +42,9 @@ void publisher::open() {
     connection_.emplace(config_, connector_);
     if (config_.stream && !config_.no_jetstream && !config_.request_reply) open_stream();
     if (expects_replies()) connection_->subscribe(sdk::join(inbox_prefix, name(), ".*"));
+    denial_.clear();
+    if (subjects_.is_templated() && !config_.no_jetstream && !config_.request_reply)
+        connection_->on_denied_reply = [this](const std::string& reason) { take_denial(reason); };
 }
 
 void publisher::open_stream() {
@@ -156,7 +159,7 @@ void publisher::take_result(const receiver_check::result& result) {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view from) {
-    if (unconfirmed_.size() >= most_unconfirmed || connection_->is_congested()) return false;
+    if (unconfirmed_.size() >= most_unconfirmed || connection_->is_congested() || !denial_.empty()) return false;
     const std::string& subject = subject_of(from);
     const bool is_core_reply = config_.no_jetstream ? broker::association::is_for_requester(from) : is_for_inbox(from, subject);
     if (is_core_reply && !config_.request_reply) return publish_to_requester(number, from, subject);
@@ -221,6 +224,7 @@ void publisher::serve() {
     const auto waiting = std::ranges::find_if(unconfirmed_, [&](broker::ticket number) { return message_of(number).has_value(); });
     if (waiting != unconfirmed_.begin()) progress_.restart();
     unconfirmed_.erase(unconfirmed_.begin(), waiting);
+    if (!denial_.empty() && unconfirmed_.empty()) throw sdk::disconnected(denial_);
     if (connection_->lacks_responders()) throw missing_stream(unconfirmed_.empty() ? 0 : unconfirmed_.front());
     if (!unconfirmed_.empty() && progress_.is_due(confirmation_time))
         throw sdk::disconnected("no stream has confirmed the subject ", subject_text(unconfirmed_.front()), " for ",
@@ -256,8 +260,18 @@ void publisher::take_error(broker::ticket number, const sdk::json_value& error) 
                             std::cmp_greater_equal(sent->payload().size() + sent->metadata().raw().size, stream_max_bytes_);
     if (code == JSStreamRollupFailedErr || never_fits || (is_bad_request && !is_about_stream)) return refused(number, why);
     const bool others_can_pass = subjects_.is_templated() && (!config_.stream || description.find("per subject") != std::string::npos);
-    if (others_can_pass && !is_order_required()) return put_off(number, why);
-    back_off(number, why);
+    if (!others_can_pass) return back_off(number, why);
+    put_off(number, why);
+    if (is_order_required()) throw sdk::disconnected(why);  // returns the later messages, which the chain has kept out of the stream
+}
+
+// The library keeps only its last error, so a further denial of this subject would go unnoticed on this connection.
+void publisher::take_denial(const std::string& reason) {
+    denial_ = reason;
+    for (const broker::ticket number : unconfirmed_) {
+        const auto sent = message_of(number);
+        if (sent && reason.find(sdk::join('"', subjects_.of(*sent), '"')) != std::string::npos) refused(number, reason);
+    }
 }
 
 }  // namespace mqb::nats

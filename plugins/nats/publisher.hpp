@@ -39,6 +39,7 @@ private:
     bool publish_checked(broker::ticket number, sdk::message_view from, const std::string& subject, const std::string& reply);
     void take_result(const receiver_check::result& result);
     void take_confirmation(broker::ticket number, std::string_view json);
+    void take_denial(const std::string& reason);
     void take_error(broker::ticket number, const sdk::json_value& error);
     bool expects_replies() const noexcept { return config_.request_reply || !config_.no_jetstream; }
 
@@ -61,6 +62,7 @@ private:
     release_batch spent_;
     std::deque<broker::ticket> unconfirmed_;  // in their order, from the first that has no outcome
     broker::pace progress_;
+    std::string denial_;  // if set, the connection ends once the messages in flight have their results
 };
 
 }  // namespace mqb::nats

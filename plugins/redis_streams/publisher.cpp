@@ -168,8 +168,8 @@ void publisher::take_transaction_reply(reply_view response) {
 void publisher::take_error(broker::ticket number, std::string_view error) {
     const sdk::failure failed = failure_of(error);
     if (failed.answer == sdk::status::retry) return back_off(number, failed.what());
-    const bool is_about_key =
-        error.starts_with("WRONGTYPE") || (error.starts_with("NOPERM") && error.find("key") != std::string_view::npos);
+    const bool is_about_key = error.starts_with("WRONGTYPE") || error.starts_with("ERR The stream") ||
+                              (error.starts_with("NOPERM") && error.find("key") != std::string_view::npos);
     if (!is_about_key || !stream_.is_templated()) throw sdk::failure(failed);
     refused(number, failed.what());
 }

@@ -136,6 +136,16 @@ class Sqs(ReplacedKeys, Case):
             self.assertEqual([n for n in stored if n % 3 == group], [n for n in range(group, 60, 3) if n != 40])
         self.assertEqual(len(self.dead_letters(self.running)), 1)
 
+    def test_Y03_status_500_for_one_entry_costs_the_others_no_attempt(self):
+        def script(call):
+            entries = call.arguments["Entries"]
+            if any(entry["MessageBody"] == "bad" for entry in entries):
+                return self.refuse(call, "InternalFailure", 500)
+            return call.reply({"Successful": [{"Id": entry["Id"]} for entry in entries]})
+
+        ledger = self.send(["a", "bad", "b"], self.endpoint(script), max_deliveries=1).ledgers()["r"]
+        self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
+
     def test_N02_only_a_fifo_queue_is_ordered(self):
         for queue, verdict in (("q", ", not ordered"), ("q.fifo", ", ordered")):
             routes = {"r": route(self.endpoint(None, queue=queue), file("out"), require=["ordered"])}
@@ -160,6 +170,13 @@ class S3(ReplacedKeys, Case):
 
     def refuse(self, call, code, status):
         call.reply(f"<Error><Code>{code}</Code></Error>", status)
+
+    def test_Y03_a_denied_prefix_fails_alone(self):
+        target = self.endpoint(lambda call: self.refuse(call, "AccessDenied", 403) if "/denied/" in call.path else call.reply())
+        target["object_store"]["key_prefix"] = "${payload:p}"
+        lines = [json.dumps({"p": prefix}) for prefix in ("a", "denied", "z")]
+        ledger = self.send(lines, target, max_deliveries=2).ledgers()["r"]
+        self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
 
     def test_D25_a_bad_digest_and_a_temporary_redirect_are_retried(self):
         errors = [("BadDigest", 400), ("TemporaryRedirect", 307)]

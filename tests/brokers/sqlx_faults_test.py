@@ -286,10 +286,10 @@ class MariaDb(Servers, Case):
     slow_trigger = ("CREATE TRIGGER {t} BEFORE INSERT ON {t} FOR EACH ROW SET @slept = SLEEP(0.01)",)
     inserting = "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%{t}%'"
 
-    def refuse_second_row(self, code):
+    def refuse_second_row(self, code, test="="):
         signal = f"SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = {code}"
         self.sql(
-            "CREATE TABLE {t} (id INT)", f"CREATE TRIGGER {{t}} BEFORE INSERT ON {{t}} FOR EACH ROW IF NEW.id = 2 THEN {signal}; END IF"
+            "CREATE TABLE {t} (id INT)", f"CREATE TRIGGER {{t}} BEFORE INSERT ON {{t}} FOR EACH ROW IF NEW.id {test} 2 THEN {signal}; END IF"
         )
         return self.host(
             "--drain", r=route(self.append(['{"id":1}', '{"id":2}', '{"id":3}']), self.table(), reconnect_interval_ms=50, max_deliveries=1)
@@ -305,7 +305,7 @@ class MariaDb(Servers, Case):
         self.assertEqual((running.end(), self.rows(), len(self.errors(running))), (0, [(1,), (3,)], 1))
 
     def test_a_full_table_blames_no_message(self):
-        running = self.refuse_second_row(1114)
+        running = self.refuse_second_row(1114, ">=")
         self.assertTrue(running.wait_for("error 1114"))
         self.sql("DROP TRIGGER {t}")
         self.assertEqual((running.end(), self.rows(), self.errors(running)), (0, [(1,), (2,), (3,)], []))

@@ -9,6 +9,7 @@ class Table(Endpoint):
     """A dialect adds `serial`, the type of a generated primary key."""
 
     data_folder = "private/data"
+    holds_behind_failure = True
     columns = "n INT, k INT, text TEXT CHECK (length(text) < 10000)"
 
     def create(self):

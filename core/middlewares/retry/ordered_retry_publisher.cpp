@@ -97,6 +97,8 @@ void ordered_retry_publisher::gather() {
     jitter_.begin_round();
     for (one_send* s : held_) {
         if (!is_back(s)) continue;
+        // The call has not failed, so it has waited behind a message of another worker.
+        if (unsent == retry_send::unsent::count && s->came == status::ok) unsent = retry_send::unsent::go_behind;
         const auto verdict = s->judge(policy_, clock_.now_steady(), std::exchange(unsent, retry_send::unsent::wait), jitter_);
         give_back = give_back || verdict.has_failed;
         if (verdict.waits) due = std::max(due, verdict.last_due);

@@ -147,6 +147,8 @@ private:
             confirm(*position);
         else if (status.is_rejection() || status.code == status_code::out_of_range)  // or the response was too large
             reject(position->indexes, status);
+        else if (status.is_remote && status.code != status_code::deadline_exceeded && position->indexes.size() > 1)
+            halve(position->indexes);  // so that only the message that fails uses an attempt
         else
             defer(position->indexes, status);
         calls_.erase(position);
@@ -183,6 +185,16 @@ private:
 
     void reject(const std::vector<std::uint32_t>& indexes, const call_status& status) {
         if (indexes.size() == 1) return send_->refused(indexes.front(), status.text());
+        halve(indexes);
+    }
+
+    void halve(const std::vector<std::uint32_t>& indexes) {
+        for (const std::uint32_t index : indexes) send_->unsent(index);
+        host_.count("possible_duplicates", std::ssize(indexes));
+        if (!std::exchange(has_explained_halving_, true))
+            host_.info(
+                "a rejected stream is sent again in halves, and its messages are counted as possible_duplicates; set batch_size: 1 "
+                "if the server keeps a part of a failed call");
         const std::uint32_t middle = indexes[indexes.size() / 2];
         waiting_.push_front({middle, indexes.back() + 1});
         waiting_.push_front({indexes.front(), middle});
@@ -234,7 +246,7 @@ private:
     std::string outage_;              // why the connection was lost during this send
     std::size_t longest_stream_ = 1;  // in messages
     bool responds_early_ = false;
-    bool has_explained_ok_ = false;
+    bool has_explained_ok_ = false, has_explained_halving_ = false;
 };
 
 }  // namespace

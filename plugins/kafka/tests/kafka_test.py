@@ -139,7 +139,8 @@ class Kafka(contract.Contract, routes.Case):
         for suffix, options in (("-known", []), ("-unknown", [["message.max.bytes", "100000"]])):
             with self.subTest(suffix):
                 topic = self.topic(suffix, max_message_bytes="2000")
-                running = self.send(lines[:4] + [large] + lines[4:], self.server.output(topic, producer_options=[["linger.ms", "100"], *options]))
+                target = self.server.output(topic, producer_options=[["linger.ms", "100"], *options])
+                running = self.send(lines[:4] + [large] + lines[4:], target, max_deliveries=1)
                 self.assertEqual([one[1].decode() for one in self.records(topic)], lines)
                 (letter,) = self.dead_letters(running)
                 self.assertRegex(letter["error"], "3000 bytes.*the limit is 2000")

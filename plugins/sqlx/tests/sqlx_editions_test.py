@@ -55,7 +55,8 @@ class Options(Case):
             (table(key="id"), {"on_delete": "delete"}),
             (table(columns=None), {"columns": None, "date_order": None}),
             (table(insert_query="INSERT INTO t VALUES (${payload:id})"), {"columns": None}),
-            (table(table="${metadata:cdc.table}"), {"schemas": []}),
+            (table(table="${metadata:cdc.table}"), {"schemas": [], "keep_order": False}),
+            (table(table="${metadata:cdc.table}", key="id"), {"keep_order": True}),
             (table(table="copy.${metadata:cdc.table}"), {"schemas": ["copy"]}),
             (table(table="${metadata:cdc.schema}.t"), "list the schemas"),
             (table(columns=["id", "name"]), 'list them in "fields"'),
@@ -71,6 +72,7 @@ class Options(Case):
             (postgres_cdc(publication="p", consume="capture_all"), table(columns="auto", mirror=True, auto_create_table=True)),
             (mysql_cdc(checkpoint_store="saved.json"), TARGET),
             (SOURCE, table(max_connections=2)),
+            (SOURCE, table(table="${payload:t}", columns="auto")),
         )
 
     def test_Q08_a_cursor_without_a_position_gets_a_hint(self):

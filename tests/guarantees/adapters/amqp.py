@@ -65,6 +65,7 @@ class Queue(Rabbit):
     expire = NO_SEQUENCE
     restore = NO_POSITION
     output = Rabbit.input
+    without_declaring = {"no_declare_queue": True}
 
     def create(self):
         if self.cell.fault.method == "full":
@@ -76,6 +77,11 @@ class Queue(Rabbit):
         while body := channel.basic_get(self.name, auto_ack=True)[2]:
             self.arrived.append(body)
         return self.arrived
+
+    def fail_one(self, number):
+        other = self.name + "-full"
+        self.channel().queue_declare(other, durable=True, arguments={"x-max-length": 0, "x-overflow": "reject-publish"})
+        self.divert(number, "queue", other, **self.without_declaring)
 
     def full(self):
         """The queue fills up whenever the test does not read it."""

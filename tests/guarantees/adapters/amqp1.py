@@ -4,6 +4,7 @@ import contextlib
 
 import amqp1_servers
 import proton
+import proton.utils
 from endpoint import ACCEPTS_ALL, FIRST_PASSWORD, NO_HISTORY, NO_POSITION, NO_SEQUENCE, Endpoint
 
 ROUTING_TYPES = {"queue": "ANYCAST", "topic": "MULTICAST"}
@@ -43,6 +44,15 @@ class Artemis(Endpoint):
     def read(self):
         self.arrived += [message.body for message in self.server.drain(f"{self.name}::{self.name}", self.node)]
         return self.arrived
+
+    def fail_one(self, number):
+        other = "small." + self.name
+        self.server.create_queue(other, other, ROUTING_TYPES[self.node])
+        with contextlib.closing(self.server.connect()) as connection, contextlib.suppress(proton.utils.SendException):
+            sender = connection.create_sender(other, options=amqp1_servers.Capability(self.node))
+            for _ in range(100):
+                sender.send(proton.Message(body="filler"))
+        self.divert(number, self.node, other)
 
     def full(self):
         """The address fills up whenever the test does not read it."""

@@ -48,6 +48,9 @@ class Standard(Endpoint):
         for first in range(0, len(payloads), 10):
             self.sqs.send_message_batch(QueueUrl=self.url, Entries=[self.entry(payload) for payload in payloads[first : first + 10]])
 
+    def apply_in_part(self):
+        """The server has a result for each message of a request."""
+
     def read(self):
         while messages := self.sqs.receive_message(QueueUrl=self.url, MaxNumberOfMessages=10).get("Messages"):
             self.arrived += [message["Body"] for message in messages]
@@ -59,6 +62,10 @@ class Standard(Endpoint):
         with self.stalled():
             self.sqs.delete_queue(QueueUrl=self.url)
             self.create_queue()
+
+    def fail_one(self, number):
+        self.refuses_failing = True
+        self.divert(number, "queue", "missing" + self.suffix)
 
     def full(self):
         return self.link.responding(http_response("400 Bad Request", '{"__type": "com.amazonaws.sqs#RequestThrottled"}'))

@@ -1,6 +1,7 @@
 """The four roles of the Bridge service, each with grpcio on the other side."""
 
 import contextlib
+import json
 import time
 import uuid
 
@@ -61,6 +62,15 @@ class Topic(peers.Caller):
 class Service(Peer):
     """The bridge is the client."""
 
+    failing = None
+
+    def fail_one(self, number):
+        self.failing = number
+
+    def check_number(self, number, context):
+        if number == self.failing:
+            context.abort(grpc.StatusCode.UNAVAILABLE, "its shard is down")
+
     def start_server(self, **handlers):
         self.link.target = self.cell.enterContext(contextlib.closing(grpc_bridge.Server(SIZE_LIMIT, **handlers))).port
 
@@ -84,8 +94,15 @@ class Publisher(Service):
     def output(self):
         return self.config()
 
+    def fail_one(self, number):
+        if self.cell.options["require"]:
+            self.cell.skipTest("does not apply: in order, no other message can show that this is no outage")
+        self.repeats_at_failure = True
+        super().fail_one(number)
+
     def respond(self, request, context):
         self.authenticate(context)
+        self.check_number(json.loads(request.payload)["n"], context)
         if self.is_full:
             return grpc_bridge.ack(request, NACK)
         self.arrived.append(request.payload)

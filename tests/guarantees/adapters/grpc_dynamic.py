@@ -61,6 +61,7 @@ class Unary(Method):
 
     def respond(self, request, context):
         self.authenticate(context)
+        self.check_number(request.n, context)
         if self.is_full:
             context.abort(grpc.StatusCode.RESOURCE_EXHAUSTED, "the quota is used up")
         self.arrived.append(json_format.MessageToDict(request))
@@ -70,9 +71,19 @@ class Unary(Method):
 class ClientStream(Unary):
     method = "Load"
     shape = "stream_unary"
+    is_atomic = True
+
+    def apply_in_part(self):
+        self.is_atomic = False
+        self.oversize = SIZE_LIMIT // 2
 
     def respond(self, requests, context):
-        for request in list(requests):
+        requests = list(requests)
+        for request in requests:
+            self.check_number(request.n, context)
+        for request in requests:
+            if not self.is_atomic and len(request.text) >= self.oversize:
+                context.abort(grpc.StatusCode.INVALID_ARGUMENT, "the text is too long")
             super().respond(request, context)
         return Update()
 

@@ -44,6 +44,12 @@ class Queue(Endpoint):
         self.arrived += [self.program.get(self.name)["data"] for _ in range(depth)]
         return self.arrived
 
+    def fail_one(self, number):
+        other = self.name + ".full"
+        self.server.sql("INSERT INTO queues (name, max_depth) VALUES (?, 1)", other)
+        self.program.put(other, b"first")
+        self.divert(number, "queue", other)
+
     def cut(self):
         self.server.sql("UPDATE connections SET is_broken = 1 WHERE id != ?", self.own_connection)
 

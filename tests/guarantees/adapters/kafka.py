@@ -23,6 +23,7 @@ def serve(link):
     module = "org.apache.kafka.common.security.plain.PlainLoginModule"
     with open(server.folder / "extra.conf", "a") as config:
         config.write(f"""listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PROXIED:SASL_PLAINTEXT
+log.cleaner.backoff.ms=500
 sasl.enabled.mechanisms=PLAIN
 listener.name.proxied.plain.sasl.jaas.config={module} required user_bob="{BROKER_PASSWORD}";
 """)
@@ -80,6 +81,12 @@ class Kafka(Endpoint):
         self.arrived += [record.value() for record in self.consumer.consume(1000, 0.02) if not record.error()]
         return self.arrived
 
+    def restore(self):
+        """`read` starts again."""
+        super().restore()
+        self.consumer = None
+        self.arrived = []
+
     def expire(self):
         self.server.delete_records(self.name, self.cell.written - 10)
 
@@ -88,6 +95,10 @@ class Kafka(Endpoint):
         admin.delete_topics([self.name])[self.name].result()
         self.cell.until(lambda: self.name not in admin.list_topics(timeout=bridge.PATIENCE).topics)
         self.create_topic(self.name)
+
+    def fail_one(self, number):
+        self.refuses_failing = True
+        self.divert(number, "topic", "missing", create_topic=False)
 
     def set_quota(self, is_removed):
         """Debian's client has no call for it, so this is the request AlterClientQuotas, version 0."""

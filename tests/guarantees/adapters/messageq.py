@@ -38,6 +38,14 @@ class Queue(Endpoint):
                 self.arrived.append(message["data"])
         return self.arrived
 
+    def fail_one(self, number):
+        other = self.name + "_full"
+        address = self.server.define(other)
+        self.server.sql("UPDATE queues SET max_depth = 1 WHERE name = ?", other)
+        with contextlib.closing(pams.Program()) as program:
+            program.put(address, b"first")
+        self.divert(number, "queue", other)
+
     def cut(self):
         self.server.sql("UPDATE programs SET is_broken = 1")
 

@@ -41,11 +41,20 @@ class Collection(Endpoint):
     def write(self, payloads):
         self.collection.insert_many(json.loads(payload) for payload in payloads)
 
+    def apply_in_part(self):
+        """The server has a result for each message of a request."""
+
     def read(self):
         """From the oplog, because recovery after a crash changes the natural order of a collection."""
         namespace = self.collection.full_name
         entries = self.client.local.oplog.rs.find({"$or": [{"ns": namespace}, {"o.applyOps.ns": namespace}]})
         return [change["o"] for entry in entries for change in entry["o"].get("applyOps", [entry]) if change["op"] == "i"]
+
+    def fail_one(self, number):
+        """A view cannot be written."""
+        self.refuses_failing = True
+        self.client.d.command("create", self.name + "_view", viewOn=self.name)
+        self.divert(number, "collection", self.name + "_view")
 
     def recreate(self):
         self.collection.drop()
@@ -100,7 +109,7 @@ class CaptureNew(Collection):
 
 class Mirror(Collection):
     output_row = 'mongodb: {url: "mongodb://m", database: d, mirror: true}'
-    oversize = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
+    oversize = fail_one = apply_in_part = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
 
     def output(self):
         return self.server.output(self.name, mirror=True, id_field="n", **self.login())

@@ -62,6 +62,13 @@ class Session(Endpoint):
     def read(self):
         return list(self.arrived)
 
+    def fail_one(self, number):
+        """Mosquitto ends the connection at a topic with over 200 levels."""
+        if self.cell.options["require"]:
+            self.cell.skipTest("does not apply: in order, no other message can show that this is no outage")
+        self.repeats_at_failure = True
+        self.divert(number, "topic", "a/" * 300)
+
     def recreate(self):
         """A clean connection with the input's client id discards its session."""
         with self.stalled():
@@ -96,4 +103,5 @@ class Qos0(Session):
     output_row = "mqtt: {url: m, qos: 0}"
     is_main = is_durable = False
     oversize = 3 * SIZE_LIMIT
+    fail_one = NotApplicable("the broker confirms nothing")
     options = {"qos": 0}

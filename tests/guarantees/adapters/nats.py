@@ -16,7 +16,7 @@ nats = importlib.import_module("nats")
 
 
 def serve(link):
-    users = f'[{{user: test, password: test}}, {{user: bob, password: "{FIRST_PASSWORD}"}}]'
+    users = f'[{{user: test, password: test}}, {{user: bob, password: "{FIRST_PASSWORD}", permissions: {{publish: {{deny: "denied.*"}}}}}}]'
     return servers.Nats(f"max_payload: {4 * SIZE_LIMIT}\nauthorization {{users: {users}, timeout: 60}}", front=link.port)
 
 
@@ -95,6 +95,13 @@ class JetStream(Nats):
             self.arrived.append(self.run(streams.get_msg(self.name, sequence)).data)
         return self.arrived
 
+    def fail_one(self, number):
+        """The stream of its subject is full."""
+        other = self.name + "-full"
+        self.run(self.streams().add_stream(name=other, subjects=[other], max_msgs=1, discard="new"))
+        self.run(self.streams().publish(other, b"first"))
+        self.divert(number, "subject", other, stream=None)
+
     def expire(self):
         self.run(self.streams().update_stream(**self.settings, max_msgs=10))
         self.run(self.streams().update_stream(**self.settings))
@@ -117,6 +124,13 @@ class Pipelined(JetStream):
 
     def output(self):
         return self.config(stream=self.name, pipeline_ordered=True)
+
+    def fail_one(self, number):
+        """The user may not publish to its subject."""
+        self.refuses_failing = True
+        other = "denied." + self.name
+        self.run(self.streams().update_stream(**self.settings | {"subjects": [self.name, other]}))
+        self.divert(number, "subject", other)
 
 
 class Core(Nats):

@@ -33,8 +33,17 @@ class Stream(Endpoint):
             pipeline.xadd(self.name, {"payload": payload})
         pipeline.execute()
 
+    def apply_in_part(self):
+        """The server has a result for each message of a request."""
+
     def read(self):
         return [fields[b"payload"] for _, fields in self.client.xrange(self.name)]
+
+    def fail_one(self, number):
+        """Its stream has used the last possible id."""
+        self.refuses_failing = True
+        self.client.xadd(self.name + "-ended", {"payload": ""}, f"{2**64 - 1}-{2**64 - 1}")
+        self.divert(number, "stream", self.name + "-ended")
 
     def expire(self):
         self.client.xtrim(self.name, 10, approximate=False)

@@ -20,6 +20,10 @@ class Dialect:
     change_login = use_certificate = Local.change_login
     offline = Local.offline
 
+    def fail_one(self, number):
+        self.refuses_failing = True
+        self.divert(number, "table", "missing")
+
     def login(self):
         return {}
 

@@ -1,0 +1,377 @@
+#include "core/reconnect/isolating_publisher.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace mqb::core {
+
+namespace {
+
+constexpr std::uint32_t losses_before_search = 3;
+constexpr int max_witnesses = 3;
+constexpr std::size_t singles_after_blame = 256;  // the next one of its kind then takes no neighbours with it
+constexpr std::size_t max_remembered_ids = 1U << 16;
+constexpr std::uint64_t loss_memory_ns = 600'000'000'000;
+
+bool is_unanswered(const outcome& result) noexcept {
+    return result.sent() == send_result::unsent || result.sent() == send_result::uncertain;
+}
+
+}  // namespace
+
+isolating_publisher::isolating_publisher(std::unique_ptr<publisher> leaf, settings chosen, mailbox& box, timers& clock)
+    : leaf_(std::move(leaf)), settings_(chosen), box_(box), clock_(clock) {
+    wake_.self = this;
+    wake_.deliver = [](mail& delivered) noexcept {
+        auto& posted = static_cast<wake_mail&>(delivered);
+        posted.is_posted = false;
+        posted.self->advance();
+    };
+}
+
+isolating_publisher::~isolating_publisher() {
+    if (wake_.is_posted) box_.withdraw(wake_);
+}
+
+status isolating_publisher::connect(call& request) {
+    ++connection_;
+    return leaf_->connect(request);
+}
+
+status isolating_publisher::send(send_call& request) {
+    if (queue_.empty() && !is_suspect(request)) return forward(request);
+    queued_send& entry = queue_.emplace_back();
+    entry.upper = &request;
+    entry.open.resize(request.messages.count);
+    std::iota(entry.open.begin(), entry.open.end(), 0U);
+    wake();
+    return status::pending;
+}
+
+status isolating_publisher::forward(send_call& request) {
+    auto& sent = sends_.take([this](forwarded<send_call>& created) {
+        created.self = this;
+        created.done = [](call& ended, status answer) noexcept {
+            auto& own = static_cast<forwarded<send_call>&>(ended);
+            send_call& upper = own.self->finish(own, answer);
+            upper.done(upper, answer);
+        };
+    });
+    sent.upper = &request;
+    sent.messages = request.messages;
+    sent.outcomes = request.outcomes;
+    sent.texts.clear();
+    sent.answer = nullptr;
+    if (request.answer)
+        sent.answer = [](send_call& own, std::uint32_t index, const message& response) {
+            send_call& upper = *static_cast<forwarded<send_call>&>(own).upper;
+            upper.answer(upper, index, response);
+        };
+    ++in_flight_;
+    const status answer = leaf_->send(sent);
+    if (answer != status::pending) finish(sent, answer);
+    return answer;
+}
+
+send_call& isolating_publisher::finish(forwarded<send_call>& sent, status answer) {
+    send_call& upper = *std::exchange(sent.upper, nullptr);
+    if (!sent.texts.empty()) std::swap(upper.texts, sent.texts);
+    sends_.give_back(sent);
+    --in_flight_;
+    for (std::uint32_t index = 0; !losses_.empty() && working_connection_ != connection_ && index < upper.outcomes.count; ++index)
+        if (upper.outcomes[index].delivered()) working_connection_ = connection_;
+    if (answer == status::disconnected) record_loss(upper);
+    if (answer == status::ok && !upper.messages.empty()) {
+        losses_.erase(upper.messages[0].id);
+        suspects_outage_ = false;
+    }
+    wake();
+    return upper;
+}
+
+// A search may connect at any time, which needs an idle leaf.
+status isolating_publisher::control(control_call& request) {
+    if (is_searching_) return status::retry;
+    auto& sent = controls_.take([this](forwarded<control_call>& created) {
+        created.self = this;
+        created.done = [](call& ended, status answer) noexcept {
+            auto& own = static_cast<forwarded<control_call>&>(ended);
+            control_call& upper = own.self->finish(own);
+            upper.done(upper, answer);
+        };
+    });
+    sent.upper = &request;
+    sent.id = request.id;
+    sent.request = request.request;
+    sent.answer.clear();
+    sent.texts.clear();
+    ++in_flight_;
+    const status answer = leaf_->control(sent);
+    if (answer != status::pending) finish(sent);
+    return answer;
+}
+
+control_call& isolating_publisher::finish(forwarded<control_call>& sent) {
+    control_call& upper = *std::exchange(sent.upper, nullptr);
+    std::swap(upper.answer, sent.answer);
+    std::swap(upper.texts, sent.texts);
+    controls_.give_back(sent);
+    --in_flight_;
+    wake();
+    return upper;
+}
+
+void isolating_publisher::cancel(call& request) {
+    const auto is_request = [&](const auto& entry) { return entry.upper == &request; };
+    if (auto* const sent = sends_.find(is_request)) return leaf_->cancel(*sent);
+    if (auto* const sent = controls_.find(is_request)) return leaf_->cancel(*sent);
+    const auto entry = std::ranges::find_if(queue_, is_request);
+    if (entry == queue_.end()) return leaf_->cancel(request);
+    entry->answer = status::cancelled;
+    if (is_searching_ && !cancellation_.is_requested) cancellation_.request();
+    wake();
+}
+
+// The caller resends only the unanswered messages, so the recorded one comes back as the first of its send.
+void isolating_publisher::record_loss(const send_call& lost) {
+    last_loss_ns_ = clock_.now_steady();
+    if (losses_.size() >= max_remembered_ids) losses_.clear();
+    for (std::uint32_t index = 0; index < lost.messages.count; ++index) {
+        if (!is_unanswered(lost.outcomes[index])) continue;
+        loss_record& record = losses_[lost.messages[index].id];
+        if (record.count == 0) record = {0, last_loss_ns_, connection_};
+        ++record.count;
+        return;
+    }
+}
+
+bool isolating_publisher::is_suspect(const send_call& request) {
+    if ((losses_.empty() && blamed_.empty() && singles_ == 0) || request.messages.empty()) return false;
+    const std::uint64_t now = clock_.now_steady();
+    if (now - last_loss_ns_ > loss_memory_ns) {
+        losses_.clear();
+        blamed_.clear();
+        singles_ = 0;
+    }
+    if (singles_ != 0) return true;
+    if (const auto found = losses_.find(request.messages[0].id); found != losses_.end()) {
+        const bool persists = found->second.count >= losses_before_search && now - found->second.first_ns >= settings_.patience_ns;
+        if (persists || !blamed_.empty()) return true;
+    }
+    for (std::uint32_t index = 0; !blamed_.empty() && index < request.messages.count; ++index)
+        if (blamed_.contains(request.messages[index].id)) return true;
+    return false;
+}
+
+void isolating_publisher::wake() {
+    if (queue_.empty() || std::exchange(wake_.is_posted, true)) return;
+    box_.put(wake_);
+}
+
+// Takes one step for each mail, because a completion can start or cancel other sends.
+void isolating_publisher::advance() {
+    if (is_searching_) return;
+    complete_finished();
+    if (queue_.empty()) return;
+    queued_send& entry = queue_.front();
+    send_call& upper = *entry.upper;
+    if (entry.open.size() == upper.messages.count && !is_suspect(upper)) {
+        queue_.pop_front();
+        has_delivered_ = false;
+        wake();
+        for (std::uint32_t index = 0; index < upper.outcomes.count; ++index) upper.outcomes[index] = {};  // of a failed witness
+        const status answer = forward(upper);
+        if (answer != status::pending) upper.done(upper, answer);
+        return;
+    }
+    if (in_flight_ != 0) return;
+    is_searching_ = true;
+    cancellation_.is_requested = false;
+    const status answer = search(entry).start([this](status) { end_search(); });
+    if (answer != status::pending) end_search();
+}
+
+void isolating_publisher::complete_finished() {
+    const auto is_finished = [](const queued_send& entry) {
+        return entry.answer != status::ok || (entry.open.empty() && !entry.upper->messages.empty());
+    };
+    for (auto entry = std::ranges::find_if(queue_, is_finished); entry != queue_.end(); entry = std::ranges::find_if(queue_, is_finished)) {
+        send_call& upper = *entry->upper;
+        const status answer = entry->answer;
+        queue_.erase(entry);
+        upper.done(upper, answer);
+    }
+    if (queue_.empty()) has_delivered_ = false;
+}
+
+void isolating_publisher::end_search() {
+    is_searching_ = false;
+    if (std::exchange(is_lost_, false)) {
+        suspects_outage_ = true;
+        has_delivered_ = false;
+        singles_ = std::max<std::size_t>(singles_, 1);
+        for (queued_send& entry : queue_) {
+            entry.answer = status::disconnected;
+            entry.upper->texts.set(whole_call, cause_);
+        }
+    }
+    complete_finished();
+    wake();
+}
+
+errand isolating_publisher::search(queued_send& entry) {
+    if (const auto record = losses_.extract(entry.upper->messages[0].id)) {
+        singles_ = std::max<std::size_t>(singles_, 1);
+        if (working_connection_ > record.mapped().first_connection) has_delivered_ = true;
+    }
+    while (!entry.open.empty() && entry.answer == status::ok && !cancellation_.is_requested) {
+        const std::vector<std::uint32_t> indexes = next_part(entry);
+        errand sending = send_part(entry, indexes);
+        co_await sending;
+        if (!is_lost_) {
+            singles_ -= std::min(singles_, indexes.size());
+            continue;
+        }
+        const bool was_alone = indexes.size() == 1 && !entry.open.empty() && entry.open.front() == indexes.front();
+        if (was_alone) {
+            errand judging = judge(entry, indexes.front());
+            const status verdict = co_await judging;
+            if (verdict != status::ok) co_return verdict;
+        } else {
+            singles_ = std::max(singles_, entry.open.size());
+        }
+        errand connecting = reconnect();
+        co_await connecting;
+        if (is_lost_) break;
+    }
+    co_return status::ok;
+}
+
+std::vector<std::uint32_t> isolating_publisher::next_part(const queued_send& entry) const {
+    const auto is_blamed = [&](std::uint32_t index) { return blamed_.contains(entry.upper->messages[index].id); };
+    if (singles_ != 0 || is_blamed(entry.open.front())) return {entry.open.front()};
+    return {entry.open.begin(), std::ranges::find_if(entry.open, is_blamed)};
+}
+
+// The message has just lost the connection alone. Returns disconnected for an outage.
+errand isolating_publisher::judge(queued_send& entry, std::uint32_t index) {
+    const bool is_known = blamed_.contains(entry.upper->messages[index].id) && !suspects_outage_;
+    if (!is_known) {
+        errand witnessing = send_witness(entry);
+        const status evidence = co_await witnessing;
+        if (evidence != status::ok) co_return evidence;
+        errand sending = send_part(entry, std::vector<std::uint32_t>(1, index));
+        co_await sending;
+        if (!is_lost_ || !is_unanswered(entry.upper->outcomes[index])) co_return status::ok;
+        singles_ = std::max(singles_, singles_after_blame);
+    }
+    errand connecting = reconnect();
+    co_await connecting;
+    if (is_lost_) co_return status::disconnected;
+    blame(entry, index);
+    co_return status::ok;
+}
+
+// A random choice finds a witness also behind a run of failing messages. If none is left, the deliveries since its first loss have to do.
+errand isolating_publisher::send_witness(const queued_send& suspect) {
+    std::vector<std::pair<queued_send*, std::uint32_t>> candidates;
+    for (queued_send& entry : queue_) {
+        for (const std::uint32_t index : entry.open) {
+            const bool is_other = &entry != &suspect || index != entry.open.front();
+            if (is_other && entry.answer == status::ok && !blamed_.contains(entry.upper->messages[index].id))
+                candidates.emplace_back(&entry, index);
+        }
+    }
+    if (candidates.empty() && has_delivered_) {
+        errand connecting = reconnect();
+        co_return co_await connecting;
+    }
+    std::ranges::shuffle(candidates, random_);
+    candidates.resize(std::min<std::size_t>(candidates.size(), max_witnesses));
+    for (const auto& candidate : candidates) {
+        errand connecting = reconnect();
+        co_await connecting;
+        if (is_lost_) break;
+        errand sending = send_part(*candidate.first, std::vector<std::uint32_t>(1, candidate.second));
+        co_await sending;
+        if (!is_lost_ && candidate.first->upper->outcomes[candidate.second].delivered()) co_return status::ok;
+    }
+    co_return is_lost_ ? status::disconnected : status::retry;
+}
+
+errand isolating_publisher::send_part(queued_send& entry, std::vector<std::uint32_t> indexes) {
+    if (cancellation_.is_requested) co_return status::cancelled;
+    std::vector<message> messages;
+    messages.reserve(indexes.size());
+    for (const std::uint32_t index : indexes) messages.push_back(entry.upper->messages.copy(index));
+    std::vector<outcome> outcomes(indexes.size());
+    part sent;
+    sent.upper = entry.upper;
+    sent.indexes = std::move(indexes);
+    sent.messages = message_list{std::span<const message>{messages}};
+    sent.outcomes = list<outcome>{outcomes};
+    if (entry.upper->answer)
+        sent.answer = [](send_call& own, std::uint32_t index, const message& response) {
+            const auto& answered = static_cast<part&>(own);
+            answered.upper->answer(*answered.upper, answered.indexes[index], response);
+        };
+    const status started = leaf_->send(sent);
+    sent.started(started);
+    errand_call<send_call> flush;  // or the leaf may hold the part back and wait for more
+    if (started == status::pending && settings_.is_concurrent) flush.started(leaf_->send(flush));
+    const status answer = co_await sent.ended(*leaf_, cancellation_);
+    const status flushed = co_await flush.ended(*leaf_, cancellation_);
+    is_lost_ = answer == status::disconnected || flushed == status::disconnected;
+    collect(entry, sent, answer);
+    co_return answer;
+}
+
+void isolating_publisher::collect(queued_send& entry, const part& sent, status answer) {
+    send_call& upper = *entry.upper;
+    const bool was_interrupted = is_lost_ || (answer == status::cancelled && cancellation_.is_requested);
+    std::vector<bool> has_result(upper.messages.count);
+    for (std::uint32_t position = 0; position < sent.indexes.size(); ++position) {
+        const std::uint32_t index = sent.indexes[position];
+        outcome& result = upper.outcomes[index];
+        const bool may_have_arrived = result.sent() == send_result::uncertain || (result.flags & was_uncertain) != 0;
+        result = sent.outcomes[position];
+        if (may_have_arrived) result.flags |= was_uncertain;
+        has_result[index] = !was_interrupted || !is_unanswered(result);
+        if (const auto text = sent.texts.of(position); !text.empty()) upper.texts.set(index, text);
+        if (!result.delivered()) continue;
+        blamed_.erase(upper.messages[index].id);
+        has_delivered_ = true;
+        suspects_outage_ = false;
+    }
+    std::erase_if(entry.open, [&](std::uint32_t index) { return has_result[index]; });
+    const std::string_view reason = sent.texts.best(whole_call);
+    if (is_lost_) {
+        cause_ = reason.empty() ? "disconnected" : reason;
+        last_loss_ns_ = clock_.now_steady();
+    } else if (!was_interrupted && answer != status::ok) {
+        entry.answer = answer;
+        upper.texts.set(whole_call, reason);
+    }
+}
+
+errand isolating_publisher::reconnect() {
+    if (is_lost_ && !cancellation_.is_requested) {
+        errand_call<call> attempt;
+        attempt.started(leaf_->connect(attempt));
+        const status answer = co_await attempt.ended(*leaf_, cancellation_);
+        is_lost_ = answer != status::ok && answer != status::unsupported;
+    }
+    co_return is_lost_ ? status::disconnected : status::ok;
+}
+
+void isolating_publisher::blame(queued_send& entry, std::uint32_t index) {
+    if (blamed_.size() >= max_remembered_ids) blamed_.clear();
+    blamed_.insert(entry.upper->messages[index].id);
+    outcome& result = entry.upper->outcomes[index];
+    if (result.sent() == send_result::uncertain) result.flags |= was_uncertain;
+    result.set(send_result::again);
+    entry.upper->texts.set(index, cause_ + " (other messages succeed)");
+    std::erase(entry.open, index);
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,73 @@
+"""One message, or its templated destination, keeps failing while the server accepts the others."""
+
+import json
+
+import verdict
+from endpoint import complete_lines
+
+FAILING = 45
+
+
+def send_around_failure(cell, middlewares=(), **changes):
+    if cell.is_transactional:
+        cell.skipTest("does not apply: an exactly-once route has no limit on attempts")
+    cell.endpoint.fail_one(FAILING)
+    if middlewares:
+        changes["output"] = cell.sink.output() | {"middlewares": middlewares}
+    cell.run_route(**changes)
+    cell.transfer(20)
+    cell.send(140)  # more than the send window holds
+    cell.expected.remove(FAILING)
+
+
+def await_dead_letter(cell):
+    """New messages show that the server works, in case all others were delivered before the first failure."""
+
+    def has_given_up():
+        if not cell.missing():
+            cell.send(1)
+        return cell.status().get("dead_lettered")
+
+    cell.wait("the dead letter", has_given_up)
+    cell.settle()
+    cell.stop()
+
+
+def verify_others(cell):
+    arrived = cell.arrived()
+    cell.assertNotIn(FAILING, arrived)
+    if not cell.endpoint.repeats_at_failure:
+        cell.assertEqual(len(arrived), len(set(arrived)), "duplicates")
+    if "ordered" in cell.options["require"] and cell.promise.is_ordered:
+        cell.verify_order(arrived)
+
+
+def limited(cell):
+    """With one attempt, a neighbour that inherits the failure becomes a dead letter too."""
+    send_around_failure(cell, max_deliveries=3 if cell.options["require"] else 1)
+    await_dead_letter(cell)
+    cell.assertEqual(len(cell.dead_letters()), 1, "dead letters")
+    verify_others(cell)
+
+
+def with_dlq(cell):
+    path = cell.folder / "failed"
+    retry = {"retry": {"max_attempts": 2, "initial_interval_ms": 10}}
+    send_around_failure(cell, [retry, {"dlq": {"endpoint": {"file": {"path": str(path), "format": "raw"}}}}])
+    await_dead_letter(cell)
+    cell.assertEqual([verdict.number_of(json.loads(line)) for line in complete_lines(path)], [FAILING])
+    verify_others(cell)
+
+
+def unlimited(cell):
+    """The warning names the option that ends the retries."""
+    send_around_failure(cell)
+    if cell.endpoint.refuses_failing:
+        cell.settle()
+    else:
+        cell.wait("the advice", lambda: "max_deliveries" in cell.host.text)
+        if cell.endpoint.holds_behind_failure:
+            cell.expected = set(range(FAILING))
+        cell.wait("the other messages", lambda: not cell.missing())
+        cell.assertEqual(cell.status()["dead_lettered"], 0)
+    verify_others(cell)
