@@ -12,6 +12,7 @@ from operations import copying
 from routes import LONG, file, route
 
 ROUTES = 1000 if LONG else 60
+bridge.PATIENCE *= 15 if LONG else 1
 
 
 class SlowCalls(operations.Case):
@@ -69,22 +70,23 @@ class LargeReloads(operations.Case):
     def launch_all(self, definitions):
         self.configure(definitions)
         host = self.launch("routes.json")
-        for count in range(0, len(definitions), 20):
-            self.until(lambda count=count: operations.responds(self.port, "/healthz") and self.states()["running"] > count)
         self.until(lambda: operations.responds(self.port, "/readyz"))
         return host
 
-    def states(self):
-        return collections.Counter(status["state"] for status in operations.routes_at(self.port).values())
+    def statuses(self):
+        """An overloaded host can miss the listener's time limit."""
+        responses = []
+        self.until(lambda: responses.append(self.get("/routes")) or responses[-1].status == 200)
+        return json.loads(responses[-1].text)["routes"].values()
 
     def reload_all(self, definitions, code=0):
         """Returns "-" for each stop and "+" for each start."""
         earlier = len(self.lines("host.log"))
         self.configure(definitions)
-        exit_code = self.spawn(bridge.BINARY, "reload", "--state-dir", "state").wait(bridge.PATIENCE * (10 if LONG else 1))
+        exit_code = self.spawn(bridge.BINARY, "reload", "--state-dir", "state").wait(bridge.PATIENCE)
         self.assertEqual(exit_code, code, self.lines("mqbridge.log")[-5:])
         self.until(lambda: any(re.search("reloaded|rolled back", line) for line in self.lines("host.log")[earlier:]))
-        self.assertEqual(self.states(), {"running": len(definitions)})
+        self.assertEqual(collections.Counter(status["state"] for status in self.statuses()), {"running": len(definitions)})
         events = re.findall(r" r\d+: (stopped|\w+ to \w+:)", "\n".join(self.lines("host.log")[earlier:]))
         return "".join("-" if event == "stopped" else "+" for event in events)
 
@@ -106,7 +108,7 @@ class LargeReloads(operations.Case):
             self.assertEqual(collections.Counter(events), {"-": ROUTES, "+": ROUTES})
             self.assertIn("+-", events)
         self.send(["one"], server.output("source"))
-        self.until(lambda: all(status["delivered"] for status in operations.routes_at(self.port).values()))
+        self.until(lambda: all(status["delivered"] for status in self.statuses()))
         host.terminate()
         self.assertEqual(host.wait(bridge.PATIENCE), 0, self.lines("host.log")[-5:])
 
