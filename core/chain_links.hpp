@@ -6,9 +6,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <vector>
 
 namespace mqb::core {
+
+class branch_receipts;
 
 // One of them.
 class nested_link {
@@ -93,6 +96,7 @@ public:
     reading reads = reading::on_demand;
     std::size_t batches_read_ahead = 0;
     departed_senders departed;
+    std::shared_ptr<branch_receipts> receipts;  // null until receipts_of is called
     // Reports that a middleware is sending this many messages again.
     std::function<void(std::size_t)> on_retry = [](std::size_t) {};
     [[nodiscard]] std::size_t settling() const {

@@ -31,6 +31,7 @@ struct failure_note {
     std::uint64_t last_at = 0;
     bool may_have_arrived = false;  // some attempt ended uncertain
     bool is_unreadable = false;     // the source could not parse the record, so the payload is not a message
+    std::string receipts = {};      // of the fanout branches that have the message, from branch_receipts::saved
 };
 
 // One message to bury. Borrowed for the call.

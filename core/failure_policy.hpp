@@ -10,6 +10,8 @@
 
 namespace mqb::core {
 
+class branch_receipts;
+
 // What a permanent failure does, and a message that was presented too often.
 enum class error_policy : std::uint8_t { dead_letter, reject, stop };
 
@@ -45,6 +47,8 @@ struct failure_policy {
     std::chrono::nanoseconds longest_pause = std::chrono::seconds{5};
     bool counts_source_deliveries = true;  // towards max_deliveries
     bool retries_from_memory = true;       // false: a message that fails transiently returns to the source
+    bool replies_early = false;            // a reply does not wait for the rest of its batch, if the source takes REPLY_MORE
+    const branch_receipts* receipts = nullptr;
 };
 
 }  // namespace mqb::core

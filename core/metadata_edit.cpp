@@ -140,11 +140,13 @@ bool has_tombstone_marker(const buffer& metadata) noexcept {
     return is_marked;
 }
 
-void mark_as_bytes(const counted_block& block, std::string_view key) noexcept {
+void mark_as_bytes(const counted_block& block, std::string_view key) noexcept { set_entry_type(block, key, metadata_bytes_type); }
+
+void set_entry_type(const counted_block& block, std::string_view key, std::uint8_t type) noexcept {
     const metadata_entry found = last_entry(block.get(), key);
     if (found.type < 0) return;
     const auto value_offset = static_cast<std::size_t>(found.value.data() - block.get().text().data());
-    block.bytes()[value_offset - key.size() - head_size] = metadata_bytes_type;
+    block.bytes()[value_offset - key.size() - head_size] = type;
 }
 
 counted_block edited(const buffer& block, std::span<const text_edit> edits) {

@@ -17,6 +17,8 @@ void list_keys(const buffer& block, std::vector<std::string_view>& keys);
 
 // Gives the last entry of `key` the type bytes. The block must not have been shared yet.
 void mark_as_bytes(const counted_block& block, std::string_view key) noexcept;
+// The same for any type.
+void set_entry_type(const counted_block& block, std::string_view key, std::uint8_t type) noexcept;
 
 // An input notes in `PROTOCOL.key_form` how `key` is encoded. An output would apply that note to a new key too.
 [[nodiscard]] inline bool describes_record_key(std::string_view key) noexcept { return key.ends_with(".key_form"); }

@@ -51,7 +51,8 @@ struct nested_definition {
 struct dead_letters_definition {
     std::optional<endpoint_definition> endpoint;  // none: the host's store
     std::uint64_t max_bytes = std::uint64_t{1} << 30;
-    std::uint32_t stop_after = 1000;  // so many in a row pause the route; 0: never
+    std::uint32_t stop_after = 1000;                      // so many in a row pause the route; 0: never
+    std::optional<bool> replays_to_failed_branches = {};  // unset: to all branches
 };
 
 // How a route uses its output.
@@ -93,6 +94,7 @@ struct route_definition {
     std::string replayed_route = {};       // set in a replay: the route whose dead letters it sends
     bool borrows_output = false;           // that route is paused and still has the output open
     bool requires_exactly_once = false;    // its endpoints share a transaction, and a failed message returns to the source
+    bool sends_requests = false;           // an output waits for the response of a service to each message
 
     // Whether the endpoints of this side are asked to keep order. A transaction does that for an output in its own way.
     [[nodiscard]] bool asks_for_order(side which) const noexcept {

@@ -118,7 +118,9 @@ settle_result ledger::accept(ledger_batch& b, const settle_entry& entry) {
         return settle_result::ok;
     }
     if (has_departures() && dead_letter_reply(b, entry)) return settle_result::ok;
-    if (entry.what == disposition::reply && by_prefix) {
+    const bool precedes_batch =
+        policy_.replies_early && promised_.unit == settle_unit::batch && (promised_.dispositions & bit(disposition::reply_more));
+    if (entry.what == disposition::reply && (by_prefix || precedes_batch)) {
         reply_at_once(b, entry, true);  // never held back by the messages before it
         return settle_result::ok;
     }

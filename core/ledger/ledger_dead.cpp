@@ -1,5 +1,6 @@
 // ledger_dead: what becomes of a message that can never be delivered.
 #include "core/broken_record.hpp"
+#include "core/ledger/branch_receipts.hpp"
 #include "core/ledger/ledger_ops.hpp"
 
 #include <algorithm>
@@ -112,6 +113,7 @@ void ledger::add_letter(bury_op& op, const entry_place& place, death why) {
         record.metadata = op.blocks.emplace_back(edited(record.metadata, {&reason, 1})).get();
         what = &record;
     }
+    if (policy_.receipts) b->redelivery_of(index).note.receipts = policy_.receipts->saved(what->id);
     op.all.push_back({policy_.route, why, &b->redelivery_of(index).note, what});
 }
 

@@ -124,7 +124,7 @@ ledger::settle_op* ledger::prepare_prefixes(ledger_batch& b) {
 
 ledger::settle_op* ledger::prepare_whole(ledger_batch& b) {
     // `calls_` counts replies too, which may run beside; those of a batch source are rare enough to wait for.
-    if (calls_ || b.not_accepted || b.not_final != b.messages.count) return nullptr;
+    if (calls_ || b.calls || b.not_accepted || b.not_final != b.messages.count) return nullptr;
     settle_op& op = take_op(b);
     name_range(op, 0, b.messages.count);
     return &op;

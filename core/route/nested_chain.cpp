@@ -1,6 +1,8 @@
 #include "core/route/nested_chain.hpp"
 
 #include "core/in_turn.hpp"
+#include "core/ledger/branch_receipts.hpp"
+#include "core/route/dead_letter_expiry.hpp"
 
 #include <boost/asio/deferred.hpp>
 
@@ -122,6 +124,10 @@ public:
         const nested_definition* n = find(where);
         return n ? n->endpoint.path : std::string{};
     }
+    std::uint64_t fingerprint(std::string_view where) const override {
+        const nested_definition* n = find(where);
+        return n ? branch_fingerprint(n->endpoint) : 0;
+    }
     boost::asio::awaitable<result<std::unique_ptr<publisher>>> make_publisher(std::string where) override {
         const nested_definition* n = find(where);
         return n ? make_output_of(parts_, n->endpoint) : refuse<publisher>(none_at(where));
@@ -151,13 +157,18 @@ private:
         const auto promised =
             promise_of_chain(e, publisher_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(publisher_side));
         if (!promised) co_return promised.error();
+        std::vector<std::string> expiry_keys;
+        if (parts.dead_letters == dead_letter_role::destination) {
+            expiry_keys = expiry_keys_within(e, parts.endpoints);
+            parts.dead_letters = dead_letter_role::inside_destination;
+        }
         auto making = make_output_link(parts, e);
         auto link = co_await std::move(making);
         if (!link) co_return link.error();
         auto out = std::make_unique<nested_output>(e.path, std::move(*link), parts.links);
         auto wrapping = wrap_output(parts, e, promised->leaf, out->link(), out->middlewares());
         const auto wrapped = co_await std::move(wrapping);
-        if (wrapped) co_return std::unique_ptr<publisher>{std::move(out)};
+        if (wrapped) co_return recording_expiry(std::move(out), std::move(expiry_keys));
         auto closing = close_unused(parts.box, std::unique_ptr<publisher>{std::move(out)});
         co_await std::move(closing);
         co_return wrapped.error();

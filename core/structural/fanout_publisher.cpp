@@ -1,5 +1,7 @@
 #include "core/structural/fanout_publisher.hpp"
 
+#include "core/ledger/branch_receipts.hpp"
+
 #include <algorithm>
 #include <string>
 
@@ -36,14 +38,55 @@ bool has(const taken_by& by, std::uint32_t branch) noexcept { return (by.branche
 
 }  // namespace
 
+void fanout_publisher::keep_receipts(std::shared_ptr<branch_receipts> receipts, std::vector<std::uint64_t> fingerprints) {
+    receipts_ = std::move(receipts);
+    fingerprints_ = std::move(fingerprints);
+}
+
+// A branch that has filtered or dead-lettered a message does not have it.
+void fanout_publisher::update_receipts(const one_send& send) {
+    const auto& answers = static_cast<const message_notes&>(*send.own).answers;
+    std::vector<std::uint64_t> contents;  // by message; 0: not computed yet
+    for (const part& branch_send : send.parts)
+        for (std::uint32_t k = 0; k < branch_send.messages.count; ++k) {
+            const std::uint32_t index = branch_send.index_of(k);
+            if (answers[index].worst == send_result::done) continue;
+            const message sent = send.upper->messages.copy(index);
+            contents.resize(answers.size());
+            if (contents[index] == 0) contents[index] = content_fingerprint(sent);
+            const branch_receipt receipt{fingerprints_[branch_send.number], contents[index]};
+            if (branch_send.came[k].delivered())
+                receipts_->add(sent.id, receipt);
+            else
+                receipts_->remove(sent.id, receipt);
+        }
+}
+
+void fanout_publisher::apply_receipts(const message& replayed, taken_by& taken) {
+    const std::vector<branch_receipt> receipts = receipts_->find(replayed.id);
+    if (receipts.empty()) return;
+    const std::uint64_t content = content_fingerprint(replayed);
+    for (std::size_t number = 0; number < fingerprints_.size(); ++number) {
+        if (std::ranges::count(receipts, branch_receipt{fingerprints_[number], content}) != 0) {
+            if (taken.branches == 0) taken.as = static_cast<std::uint64_t>(became::duplicate);
+            taken.branches |= std::uint64_t{1} << number;
+        } else if (!has_warned_of_change_ && std::ranges::count(receipts, fingerprints_[number], &branch_receipt::branch) != 0) {
+            has_warned_of_change_ = true;
+            log_.warn("an edit or a step has changed a replayed message, so it also goes to the branches that have its earlier form");
+        }
+    }
+}
+
 void fanout_publisher::divide(one_send& s) {
     send_call& upper = *s.upper;
     auto& own = static_cast<message_notes&>(*s.own);
     const std::uint32_t n = upper.messages.count;
     own.had.clear();
     own.responses.clear();
-    for (std::uint32_t i = 0; i < n && !memory_.is_empty(); ++i) {
+    const bool uses_receipts = receipts_ && receipts_->skips_branches && !upper.answer;  // a skipped branch would not respond
+    for (std::uint32_t i = 0; i < n && (uses_receipts || !memory_.is_empty()); ++i) {
         taken_by had = memory_.take(upper.messages.copy(i));
+        if (uses_receipts) apply_receipts(upper.messages.copy(i), had);
         if (had.branches == 0) continue;
         own.had.resize(n);
         own.had[i] = std::move(had);
@@ -101,6 +144,7 @@ void fanout_publisher::collect(one_send& s) {
     for (std::uint32_t i = 0; i < own.answers.size(); ++i) own.answers[i].taken = std::move(own.had[i]);
     for (const part& p : s.parts) merge(p, own);
     tell_why(s);
+    if (receipts_) update_receipts(s);
     for (std::uint32_t i = 0; i < own.answers.size(); ++i) conclude(s, i);
     own.answers.clear();
     own.had.clear();

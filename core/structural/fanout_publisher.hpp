@@ -11,6 +11,8 @@
 
 namespace mqb::core {
 
+class branch_receipts;
+
 // A message is done when all branches have taken it. One that comes back is remembered with the branches that have it, and when it
 // is sent again goes to the others alone. The worst of the answers counts: what may be tried again, then what is refused. Used by one
 // route.
@@ -18,6 +20,9 @@ class fanout_publisher final : public branching_publisher {
 public:
     fanout_publisher(std::vector<branch> all, bool keeps_order, partly_sent memory, stage_log log)
         : branching_publisher(std::move(all), keeps_order), memory_(std::move(memory)), log_(std::move(log)) {}
+
+    // Before the first send. `fingerprints` has one for each branch.
+    void keep_receipts(std::shared_ptr<branch_receipts> receipts, std::vector<std::uint64_t> fingerprints);
 
 private:
     // What is known of one message, of all branches together.
@@ -43,10 +48,15 @@ private:
     void tell_why(one_send& s) const;
     // What the caller gets for message `i`, and what is remembered of it.
     void conclude(one_send& s, std::uint32_t i);
+    void update_receipts(const one_send& send);
+    void apply_receipts(const message& replayed, taken_by& taken);
 
     partly_sent memory_;
     stage_log log_;
     bool has_told_ = false;  // that there was more than one response
+    bool has_warned_of_change_ = false;
+    std::shared_ptr<branch_receipts> receipts_;
+    std::vector<std::uint64_t> fingerprints_;
 };
 
 }  // namespace mqb::core

@@ -94,7 +94,8 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> request_factory::make
     const auto both = promises_inside(*context.nested);
     if (!both) co_return both.error();
     request_publisher::rules how;
-    how.keeps_order = keep_order(*both);
+    const bool only_replies = context.nested->type(next) == "response";  // each reply has a recipient of its own
+    how.keeps_order = keep_order(*both) && (context.keeps_order || !only_replies);
     how.forwards_failures = !fails_itself(config) && !both->forward_to.has(promises::responds);
     how.discards_answers = context.nested->type(next) == "null";
     const std::vector<std::string> all = context.nested->all();

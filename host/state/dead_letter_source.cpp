@@ -1,5 +1,7 @@
 #include "host/state/dead_letter_source.hpp"
 
+#include "core/ledger/branch_receipts.hpp"
+#include "core/route/dead_letter_expiry.hpp"
 #include "host/state/letter_stamp.hpp"
 
 #include <algorithm>
@@ -80,6 +82,27 @@ core::promises dead_letter_source::promised() noexcept {
     return out;
 }
 
+void dead_letter_source::follow(replay_rules rules, std::shared_ptr<core::branch_receipts> receipts) {
+    rules_ = std::move(rules);
+    receipts_ = std::move(receipts);
+    if (receipts_) receipts_->skips_branches = rules_.skips_delivered_branches;
+}
+
+void dead_letter_source::prepare(const letter& head, letter_content& content) const {
+    if (receipts_) receipts_->restore(content.message_id, stored_receipts(head));
+    const core::buffer metadata{reinterpret_cast<const std::uint8_t*>(content.metadata.data()), content.metadata.size(), nullptr};
+    const core::counted_block recorded = core::with_expiry_recorded(metadata, rules_.expiry_keys, core::marked_headers::kept);
+    if (!recorded.get().is_null()) content.metadata = recorded.get().text();
+    if (gives_stamps_) stamp_for_replay(head, content, !admits_, now_ns());
+}
+
+letter_archive::attempt dead_letter_source::attempt_of(const batch& from, std::size_t index, std::string error) const {
+    letter_archive::attempt failed{from.ids.at(index), std::move(error), now_ns()};
+    std::string receipts = receipts_ ? receipts_->saved(from.messages.at(index).id) : std::string{};
+    if (!receipts.empty()) failed.receipts = std::move(receipts);
+    return failed;
+}
+
 // Does the work on the thread and brings its answer through the mailbox.
 void dead_letter_source::run(core::call& c, status (dead_letter_source::*work)(core::call& c)) {
     auto mail = std::make_unique<answer_mail>();
@@ -151,7 +174,7 @@ core::result<bool> dead_letter_source::fill(batch& to, const core::receive_call&
             if (!content) return content.error();
             at_ = head.id;
             if (!*content) continue;
-            if (gives_stamps_) stamp_for_replay(head, **content, !admits_, now_ns());
+            prepare(head, **content);
             bytes += head.size + (*content)->metadata.size();
             ++given_;
             to.add(head, std::move(**content));
@@ -185,7 +208,7 @@ core::result<void> dead_letter_source::record_entries(core::settle_call& c) {
             gone.push_back(from.ids.at(entry.index));
             replayed.push_back(from.messages.at(entry.index).payload.text());
         } else {
-            failed.push_back({from.ids.at(entry.index), cleaned(entry.reason), now_ns()});
+            failed.push_back(attempt_of(from, entry.index, cleaned(entry.reason)));
         }
     }
     if (!gone.empty())
@@ -202,7 +225,7 @@ void dead_letter_source::free_batch(void* given) {
         const std::unique_ptr<batch> owned{ended};
         std::vector<letter_archive::attempt> failed;
         for (std::size_t i = 0; i < owned->ids.size(); ++i)
-            if (!owned->settled[i]) failed.push_back({owned->ids[i], {}, now_ns()});
+            if (!owned->settled[i]) failed.push_back(attempt_of(*owned, i, {}));
         // A fault here costs a count, not a letter.
         if (!failed.empty() && archive_) (void)archive_->add_attempts(failed);
     });

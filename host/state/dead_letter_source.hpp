@@ -1,6 +1,7 @@
 // dead_letter_source: reads dead letters as the messages that they were, so that a replay is an ordinary route.
 #pragma once
 
+#include "core/chain_links.hpp"
 #include "core/consumer.hpp"
 #include "core/mailbox.hpp"
 #include "core/promises.hpp"
@@ -20,6 +21,12 @@ namespace mqb::state {
 // Called once for each record, on the source's own thread. Empty: all are replayed.
 using letter_screen = std::function<bool(const letter&)>;
 
+// What a replay derives from its route.
+struct replay_rules {
+    std::vector<std::string> expiry_keys;  // of its outputs
+    bool skips_delivered_branches = false;
+};
+
 // Gives each letter that the filter names once, in the order of their ids, and ends; letters that are stored meanwhile wait for the
 // next replay. A message has the id, lane, payload and metadata that it had; its delivery_count is that of the attempts, this one
 // included. ack deletes the letter. nack, reject (the reason becomes its error) and a free without any keep it for the next replay
@@ -34,6 +41,8 @@ public:
     [[nodiscard]] static core::promises promised() noexcept;
 
     void give_stamps() noexcept { gives_stamps_ = true; }  // before connect
+    // Before connect. `receipts` are those of the replaying route, or null.
+    void follow(replay_rules rules, std::shared_ptr<core::branch_receipts> receipts);
 
     core::status connect(core::call& c) override;
     core::status receive(core::receive_call& c) override;
@@ -54,6 +63,8 @@ private:
     core::status record(core::call& c);
     core::status close_archive(core::call& c);
     [[nodiscard]] std::string cleaned(std::string_view error) const;
+    void prepare(const letter& head, letter_content& content) const;
+    [[nodiscard]] letter_archive::attempt attempt_of(const batch& from, std::size_t index, std::string error) const;
     [[nodiscard]] core::result<void> record_entries(core::settle_call& c);
     [[nodiscard]] core::result<bool> fill(batch& to, const core::receive_call& c);
 
@@ -63,6 +74,8 @@ private:
     text_filter clean_;
     letter_screen admits_;
     bool gives_stamps_ = false;
+    replay_rules rules_;
+    std::shared_ptr<core::branch_receipts> receipts_;
     std::optional<letter_archive> archive_;  // used on the thread only, as are the next two
     std::optional<std::int64_t> last_;       // where the replay ends
     std::int64_t at_ = 0;                    // the last letter given
@@ -76,6 +89,7 @@ class dead_letter_source_factory final : public core::endpoint_factory {
 public:
     explicit dead_letter_source_factory(std::filesystem::path file, text_filter clean = {}, letter_screen admits = {})
         : file_(std::move(file)), clean_(std::move(clean)), admits_(std::move(admits)) {}
+    void follow(replay_rules rules) { rules_ = std::move(rules); }  // before a consumer is made
     [[nodiscard]] std::uint32_t sides() const noexcept override { return core::consumer_side; }
     [[nodiscard]] std::string_view schema() const noexcept override;
     [[nodiscard]] core::result<core::promises> promise(std::string_view config, core::side which) const override;
@@ -88,6 +102,7 @@ private:
     std::filesystem::path file_;
     text_filter clean_;
     letter_screen admits_;
+    replay_rules rules_;
 };
 
 // The filter as such a configuration, and back.

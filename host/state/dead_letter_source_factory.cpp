@@ -1,5 +1,6 @@
 #include "host/state/dead_letter_source.hpp"
 
+#include "core/ledger/branch_receipts.hpp"
 #include "core/route/stamp_roles.hpp"
 
 #include <boost/json/array.hpp>
@@ -106,6 +107,7 @@ boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> dead_lette
     if (!filter) co_return filter.error();
     auto source = std::make_unique<dead_letter_source>(file_, std::move(*filter), context.box, clean_, admits_);
     if ((context.input_flags & core::gives_stamps) != 0) source->give_stamps();
+    source->follow(rules_, core::receipts_of(context.links));
     co_return std::unique_ptr<core::consumer>{std::move(source)};
 }
 

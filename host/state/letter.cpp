@@ -34,17 +34,35 @@ std::optional<core::death> class_of(std::string_view name) noexcept {
 
 namespace {
 
-std::optional<bool> source_flag(const letter& record, const char* key) {
+boost::json::value source_member(const letter& record, const char* key) {
     boost::system::error_code invalid;
     const boost::json::value source = boost::json::parse({record.source.data(), record.source.size()}, invalid);
-    const boost::json::value* flag = source.is_object() ? source.get_object().if_contains(key) : nullptr;
-    return flag && flag->is_bool() ? std::optional{flag->get_bool()} : std::nullopt;
+    const boost::json::value* member = source.is_object() ? source.get_object().if_contains(key) : nullptr;
+    return member ? *member : boost::json::value();
+}
+
+std::optional<bool> source_flag(const letter& record, const char* key) {
+    const boost::json::value flag = source_member(record, key);
+    return flag.is_bool() ? std::optional{flag.get_bool()} : std::nullopt;
 }
 
 }  // namespace
 
 std::optional<bool> is_unreadable(const letter& record) { return source_flag(record, "unreadable"); }
 bool needs_handler(const letter& record) { return source_flag(record, "needs_handler").value_or(false); }
+
+std::string stored_receipts(const letter& record) {
+    const boost::json::value receipts = source_member(record, receipts_key);
+    return receipts.is_string() ? std::string{receipts.get_string()} : std::string{};
+}
+
+std::string shown_source(const letter& record) {
+    if (record.source.find(receipts_key) == std::string::npos) return record.source;
+    boost::system::error_code invalid;
+    boost::json::value source = boost::json::parse(record.source, invalid);
+    if (source.is_object()) source.get_object().erase(receipts_key);
+    return boost::json::serialize(source);
+}
 
 std::string source_json(const core::message& m) { return source_json(m, {}); }
 
@@ -60,6 +78,7 @@ std::string source_json(const core::message& m, const core::failure_note& note, 
     while (const auto entry = walk.next())
         if (entry->key.starts_with(prefix) && is_utf8(entry->key)) out[{entry->key.data(), entry->key.size()}] = value_text(*entry);
     if (const std::string identity = stamp_identity(m.metadata.text()); !identity.empty()) out[stamp_key] = identity;
+    if (!note.receipts.empty()) out[receipts_key] = note.receipts;
     return boost::json::serialize(out);
 }
 

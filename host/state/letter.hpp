@@ -62,5 +62,9 @@ struct letter_filter {
 [[nodiscard]] std::optional<bool> is_unreadable(const letter& record);
 // Whether its route had a handler that no route file names.
 [[nodiscard]] bool needs_handler(const letter& record);
+// The key of letter::source for failure_note::receipts. It is never shown, because secrets are among what they hash.
+inline constexpr const char* receipts_key = "receipts";
+[[nodiscard]] std::string stored_receipts(const letter& record);
+[[nodiscard]] std::string shown_source(const letter& record);
 
 }  // namespace mqb::state

@@ -222,9 +222,11 @@ result<void> letter_archive::add_attempts(std::span<const attempt> failed) {
         statement update{*in_,
                          "UPDATE letters SET attempts = attempts + 1, last_at = max(last_at, ?2),"
                          " error = CASE WHEN length(?3) > 0 THEN ?3 ELSE error END WHERE id = ?1"};
+        statement set_receipts{*in_, "UPDATE letters SET source = json_set(source, '$.receipts', ?2) WHERE id = ?1 AND json_valid(source)"};
         for (const attempt& one : failed) {
             const std::string error = storable_text(one.error, longest_error);
             if (!update.bind(1, one.id).bind(2, static_cast<std::int64_t>(one.at)).bind_text(3, error).run()) return undo();
+            if (one.receipts && !set_receipts.bind(1, one.id).bind_text(2, *one.receipts).run()) return undo();
         }
     }
     if (!in_->run("COMMIT")) return undo();

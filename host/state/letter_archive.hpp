@@ -43,8 +43,9 @@ public:
     // Another attempt at a letter has failed.
     struct attempt {
         std::int64_t id = 0;
-        std::string error;     // empty: that of the letter stays
-        std::uint64_t at = 0;  // ns since 1970
+        std::string error;                         // empty: that of the letter stays
+        std::uint64_t at = 0;                      // ns since 1970
+        std::optional<std::string> receipts = {};  // replace the stored ones
     };
     [[nodiscard]] core::result<void> add_attempts(std::span<const attempt> failed);
 

@@ -75,7 +75,7 @@ json::object head_json(const letter& l, const text_filter& clean) {
     put(out, "first_at", rfc3339(l.first_at));
     put(out, "last_at", rfc3339(l.last_at));
     boost::system::error_code invalid;
-    json::value source = json::parse({l.source.data(), l.source.size()}, invalid);
+    json::value source = json::parse(shown_source(l), invalid);
     clean_strings(source, clean);
     out["source"] = std::move(source);
     out["size"] = l.size;

@@ -61,7 +61,7 @@ struct config : broker::settings, broker::header_settings {
     std::optional<int> ccsid, convert_to;
     int max_message_size, wait_timeout_ms, internal_buffer_size;
     bool bindings, browse, open_exclusive, convert, logical_order, complete_messages, action_reports, disable_status_inq, parse_rfh2;
-    bool properties, persistent, segmentation, new_message_id, pass_context;
+    bool properties, persistent, segmentation, new_message_id, pass_context, overlap_requests;
     std::optional<std::string> selector, application_name, token;
     map_form map_messages = map_form::xml;
     bool reject_if_missing = false;
@@ -185,6 +185,12 @@ struct config : broker::settings, broker::header_settings {
                        .by_default(false)
                        .consumer_only()
                        .doc("Reads messages without removing them from the queue."),
+                   option("overlap_requests", &config::overlap_requests)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("Sends each reply at once, outside the unit of work, and reads on while a request waits. An unordered route "
+                            "with "
+                            "`request_reply` sets it in edition 2, or if its attempts have no limit."),
                    option("open_exclusive", &config::open_exclusive)
                        .by_default(false)
                        .consumer_only()

@@ -4,7 +4,8 @@ namespace mqb::ibmmq {
 
 namespace {
 
-constexpr int longest_wait_ms = 2000;  // no call ends an MQGET that waits
+constexpr int longest_wait_ms = 2000;    // no call ends an MQGET that waits
+constexpr int overlapping_wait_ms = 10;  // replies wait as long
 constexpr std::chrono::seconds pause_after_refusal{1};
 
 }  // namespace
@@ -12,6 +13,7 @@ constexpr std::chrono::seconds pause_after_refusal{1};
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::batch).unsettled(0, 1).stable_identity().takes(MQB_REPLY);
+    if (with.overlap_requests) all.takes(MQB_REPLY_MORE).unsettled(0, 0);
     if (with.browse) return with.marks_browsed() ? all : all.clear(MQB_ACKNOWLEDGES);
     all.takes(MQB_REJECT);
     // The queue manager backs out the batch of a dead connection only when it notices. A subscription has one reader at a time.
@@ -57,6 +59,7 @@ void consumer::close() noexcept {
     recent_stamps_.clear();
     attributes_.reset();
     ending_ = ending::none;
+    unsettled_ = 0;
     is_inhibited_ = false;
 }
 
@@ -68,13 +71,17 @@ MQGMO consumer::get_options(bool waits) const {
     return {.Options = (config_.browse ? browsing : MQGMO_SYNCPOINT) | (waits && (rescans_ || marking == 0) ? MQGMO_WAIT : 0) |
                        (config_.logical_order ? MQGMO_LOGICAL_ORDER | MQGMO_ALL_MSGS_AVAILABLE : 0) |
                        (config_.complete_messages ? MQGMO_COMPLETE_MSG : 0),
-            .WaitInterval = std::min(config_.wait_timeout_ms, longest_wait_ms),
+            .WaitInterval = std::min(config_.wait_timeout_ms, unsettled_ == 0 ? longest_wait_ms : overlapping_wait_ms),
             .MatchOptions = MQMO_NONE};
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     is_empty_ = false;
     if (broker::clock::now() < not_before_) return;
+    if (unsettled_ == 0)
+        overlap_.start_unit();
+    else if (ending_ == ending::back_out || !overlap_.allows_batch())
+        return;
     hurry();
     taken_ = 0;
     // A group stays in one unit of work: nobody would get the rest of one whose beginning is gone.
@@ -96,16 +103,19 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         // One that was backed out goes without others, whose counts would grow with its own.
         const bool is_suspect = got_.descriptor.BackoutCount > 0 && (threshold_ > 0 || !stuck_.empty());
         add(to, receipts, options, got);
+        if (config_.overlap_requests) overlap_.add_message(!text_in(got_.descriptor.ReplyToQ).empty());
         is_in_group = config_.logical_order && (options.GroupStatus == 'G' || options.SegmentStatus == 'S');
         const auto next_size = static_cast<std::size_t>(config_.manager_converts ? config_.max_message_size : 1);
         goes_on = !config_.logical_order && !is_suspect && to.takes(call, next_size) && taken_ + 1 < most_in_unit_;
     }
-    if (taken_ != 0 && to.size() == 0) connection_->commit();  // all of it was moved
+    unsettled_ += to.size();
+    if (taken_ != 0 && unsettled_ == 0) connection_->commit();  // all of it was moved
 }
 
 void consumer::note_no_message(MQLONG reason, bool is_in_group) {
     is_empty_ = reason == MQRC_NO_MSG_AVAILABLE;
     const bool is_limit = reason == MQRC_SYNCPOINT_LIMIT_REACHED || reason == MQRC_DATA_LENGTH_ERROR;
+    if (is_limit && unsettled_ != 0) return overlap_.close_unit();
     if (!is_in_group && (remedy_of(reason) == remedy::none || (is_limit && taken_ != 0))) return;
     const sdk::failure why = failure_of("MQGET " + config_.target(), reason);
     if (is_limit) throw sdk::bad_config(why.what());
@@ -176,8 +186,14 @@ bool consumer::record(const receipt& of, const sdk::settle_entry& entry) {
         throw sdk::disconnected(stuck_ = sdk::join("a message that is rejected (", entry.reason(), ") stays first in its queue: ", why));
     }
     if (config_.action_reports && of.descriptor.Report & (is_rejected ? MQRO_NAN : MQRO_PAN)) report_action(of.descriptor, !is_rejected);
-    ending_ = ending::commit;
+    --unsettled_;
+    if (ending_ == ending::none) ending_ = ending::commit;
     return true;
+}
+
+void consumer::give_back(const receipt&) {
+    --unsettled_;
+    ending_ = ending::back_out;
 }
 
 void consumer::report_action(const MQMD& of, bool is_positive) try {
@@ -193,6 +209,7 @@ void consumer::reply(const receipt& of, sdk::message_view request, sdk::message_
     if (text_in(of.descriptor.ReplyToQ).empty()) throw sdk::rejected(broker::no_reply_wanted);
     wire_message& made = writer_.of(answer, &of.descriptor, request.metadata());
     MQPMO options = put_options();
+    if (config_.overlap_requests) options.Options = (options.Options & ~MQPMO_SYNCPOINT) | MQPMO_NO_SYNCPOINT;
     exits_.before_put(made, options);
     send_back(of.descriptor, made, options);
 }
@@ -211,6 +228,7 @@ void consumer::send_back(const MQMD& question, wire_message& answer, const MQPMO
 }
 
 void consumer::flush() {
+    if (unsettled_ != 0) return;
     const ending now = std::exchange(ending_, ending::none);
     if (now == ending::commit) connection_->commit();
     if (now != ending::back_out) return;

@@ -1,4 +1,5 @@
 // consumer: gets from a queue or a subscription. A batch is one unit of work, together with its replies and what it moves to the backout queue.
+// With overlap_requests, a unit of work can span batches and ends when all are settled, and replies are not part of it.
 #pragma once
 
 #include "connection.hpp"
@@ -7,6 +8,7 @@
 #include "support/id_stamper.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/broker/request_overlap.hpp>
 #include <mqb/sdk/promises.hpp>
 
 namespace mqb::ibmmq {
@@ -21,7 +23,8 @@ struct receipt {
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_), stamper_(made, with.id_retention) {
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_), stamper_(made, with.id_retention),
+          overlap_(made) {
         if (made.requires_order() && promise(with).has(MQB_REDELIVERS_LATE))
             host().info("to keep the order after a crash, set open_exclusive: true; the queue then has one reader at a time");
     }
@@ -39,7 +42,7 @@ private:
     bool is_drained() override { return is_empty_; }
     bool record(const receipt& of, const sdk::settle_entry& entry) override;
     void reply(const receipt& of, sdk::message_view request, sdk::message_view answer) override;
-    void give_back(const receipt&) override { ending_ = ending::back_out; }
+    void give_back(const receipt&) override;
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 
@@ -57,6 +60,7 @@ private:
     bool rescans_ = false;  // browsing has reached the end of the queue
     user_exit exits_;
     support::id_stamper stamper_;
+    broker::request_overlap overlap_;
     recent_stamps recent_stamps_;
     std::optional<connection> connection_;
     MQHOBJ queue_ = MQHO_NONE;
@@ -66,7 +70,8 @@ private:
     wire_message got_;
     message_reader reader_{host(), config_};
     message_writer writer_{host(), config_};
-    ending ending_ = ending::none;  // of the unit of work, at the next flush
+    ending ending_ = ending::none;  // of the unit of work, at the next flush without unsettled messages
+    std::size_t unsettled_ = 0;
     std::uint32_t taken_ = 0, most_in_unit_ = UINT32_MAX;
     bool is_empty_ = false, is_inhibited_ = false, has_moved_ = false;
     std::string stuck_;  // why a message that was rejected could go nowhere

@@ -25,7 +25,7 @@ struct config : broker::settings, broker::header_settings {
     std::optional<std::uint32_t> session_expiry_interval;
     std::uint32_t max_message_bytes;
     int qos;
-    bool clean_session, ignore_stored, envelope;
+    bool clean_session, ignore_stored, envelope, overlap_requests;
     version protocol;
     retention retain;
     std::uint16_t default_window = min_default_window;  // set by in_route()
@@ -83,6 +83,11 @@ struct config : broker::settings, broker::header_settings {
                            R"({"with":{"protocol":"v3"},"text":"has no effect with protocol: v3"},)"
                            R"({"is":"0","sides":["consumer"],"loss":true,"text":"the broker discards the session when the connection ends"}])")
                        .doc("How many seconds an MQTT 5 broker keeps the session of a disconnected input. The default is 3600."),
+                   option("overlap_requests", &config::overlap_requests)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("Sends each reply at once, and reads on while a request waits. An unordered route with `request_reply` sets "
+                            "it."),
                    option("keep_alive_seconds", &config::keep_alive_seconds)
                        .by_default(20)
                        .doc("The interval between pings: at least 5, or 0 to disable them."),

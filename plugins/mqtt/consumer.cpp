@@ -7,6 +7,7 @@ namespace mqb::mqtt {
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::batch).takes(MQB_REPLY).unsettled(0, 1);
+    if (with.overlap_requests) all.takes(MQB_REPLY_MORE).unsettled(0, 0);
     const bool is_kept = with.qos != 0 && !with.clean_session && (!with.is_v5() || with.session_expiry_interval != 0u);
     // A broker may pass the unacknowledged messages of a shared subscription to another member, or keep them for the first one.
     if (is_kept && with.has_shared_subscription()) all.redelivers_late();
@@ -54,6 +55,7 @@ void consumer::close() noexcept {
 }
 
 void consumer::serve() {
+    await_replies();
     // MQTT has no other way to have a message again.
     if (is_given_back_ && is_asked() && unsettled_ == 0) close(), open();
     expects_receive_ = false;
@@ -71,7 +73,7 @@ void consumer::serve() {
 }
 
 void consumer::flush() {
-    await_replies();
+    if (unsettled_ == 0) await_replies();  // otherwise serve() awaits those of several calls together
     if (!may_write()) return;
     window_check_.note_acknowledgement(session_->socket());
     session_->write_queued();
@@ -95,7 +97,8 @@ void consumer::report_stray(std::string_view topic) {
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
-    if (!may_read()) return;
+    if (!may_read() || !may_take()) return;
+    if (unacknowledged_ == 0) overlap_.start_unit();
     // A message that was read and did not fit holds up the acknowledgements of the batch before it: no more is read until they have left.
     const bool reads = unacknowledged_ == 0 || unsettled_ != 0;
     for (auto& messages = session_->messages; to.takes(call);) {
@@ -105,6 +108,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         }
         if (!to.takes(call, messages.front().payload.size())) break;
         messages.front().head.add_to(to, messages.front().payload);
+        if (config_.overlap_requests) overlap_.add_message(messages.front().head.metadata().get(broker::keys::reply_to).has_value());
         if (messages.front().needs_acknowledgement) check_window();
         if (!messages.front().stray_topic.empty()) report_stray(messages.front().stray_topic);
         messages.pop_front();

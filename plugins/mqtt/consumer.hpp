@@ -1,4 +1,4 @@
-// consumer: subscribes to filters. It reads one batch, and lets the session write its acknowledgements only when all of it is settled.
+// consumer: subscribes to filters. It lets the session write its acknowledgements only when all that it has read is settled.
 #pragma once
 
 #include "client_id.hpp"
@@ -7,6 +7,7 @@
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/broker/request_overlap.hpp>
 #include <mqb/sdk/broker/source_record.hpp>
 #include <mqb/sdk/promises.hpp>
 
@@ -20,7 +21,7 @@ public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<receipt>(made), config_(with.in_route(made)), id_(made, config_), guarantee_(made),
           shutdown_timeout_(made.shutdown_timeout()),
-          record_(made, sdk::join("the session \"", id_.text(), "\" on ", config_.servers().front().address())) {}
+          record_(made, sdk::join("the session \"", id_.text(), "\" on ", config_.servers().front().address())), overlap_(made) {}
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
     sdk::status control(sdk::control_call& call);
@@ -29,8 +30,10 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
-    pollfd watched() override { return session_->watched((is_asked() || expects_receive_) && may_read(), may_write()); }
-    bool can_run_inline(broker::inline_call /*call*/) noexcept override { return unconfirmed_replies_ == 0 && !is_given_back_; }
+    pollfd watched() override { return session_->watched(((is_asked() && may_take()) || expects_receive_) && may_read(), may_write()); }
+    bool can_run_inline(broker::inline_call /*call*/) noexcept override {
+        return unconfirmed_replies_ == 0 && !is_given_back_ && !config_.overlap_requests;
+    }
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
     bool record(const receipt&, const sdk::settle_entry&) override { return --unsettled_, true; }
@@ -41,6 +44,7 @@ private:
     bool may_write() const noexcept { return unsettled_ == 0 && session_->messages.empty() && !is_given_back_; }
     // Not while a packet is half written: a ping would stand in the middle of it.
     bool may_read() const noexcept { return !may_write() || !session_->has_unwritten(); }
+    bool may_take() const noexcept { return unsettled_ == 0 || !config_.overlap_requests || (!is_given_back_ && overlap_.allows_batch()); }
 
     void check_session();
     void check_window();
@@ -67,6 +71,7 @@ private:
     bool expects_receive_ = false;  // keeps the socket watched after a take, so that the next receive need not wake the thread
     broker::pace quiet_;
     broker::source_record record_;
+    broker::request_overlap overlap_;
 };
 
 }  // namespace mqb::mqtt

@@ -26,11 +26,12 @@ namespace json = boost::json;
 MQB_WIRE_MEMBERS(core::middleware_definition, type, config, path, nested, made_by)
 MQB_WIRE_MEMBERS(core::endpoint_definition, type, config, path, middlewares, nested)
 MQB_WIRE_MEMBERS(core::nested_definition, where, endpoint, store)
-MQB_WIRE_MEMBERS(core::dead_letters_definition, endpoint, max_bytes, stop_after)
+MQB_WIRE_MEMBERS(core::dead_letters_definition, endpoint, max_bytes, stop_after, replays_to_failed_branches)
 MQB_WIRE_MEMBERS(core::route_definition, name, input, output, drain, connect_only, batch_size, batch_bytes, max_in_flight_bytes,
                  send_window, concurrency, has_one_stack, commit_concurrency_limit, order_by, order_by_is_lane, max_deliveries, first_again,
                  longest_again, on_error, dead_letters, keep_order, allows_faults, startup_timeout, empty_batch_delay, reconnect_interval,
-                 shutdown_timeout, requires_at_least_once, counts_source_deliveries, replayed_route, borrows_output, requires_exactly_once)
+                 shutdown_timeout, requires_at_least_once, counts_source_deliveries, replayed_route, borrows_output, requires_exactly_once,
+                 sends_requests)
 MQB_WIRE_MEMBERS(core::ledger_totals, received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked,
                  returned, in_flight)
 MQB_WIRE_MEMBERS(core::control_outcome, answer, text)

@@ -93,6 +93,7 @@ json::object route_options_of(const config::planned_route& route) {
     json::object& limits = options["dead_letters"].emplace_object();
     limits["max_bytes"] = route.definition.dead_letters.max_bytes;
     limits["stop_after"] = route.definition.dead_letters.stop_after;
+    if (route.definition.dead_letters.replays_to_failed_branches.value_or(false)) limits["replay_to"] = "failed_branches";
     return options;
 }
 

@@ -40,6 +40,17 @@ void spell_out_discarding(const edit_context& context, element& route) {
     explain_pin(context, route, *output, "edition 2 asks for an output; this one discards the messages");
 }
 
+void pin_replay_branches(const edit_context& context, element& route) {
+    element* letters = route.find("dead_letters");
+    if (letters == nullptr) letters = &route.add("dead_letters");
+    if (letters->what != config::shape::map) letters->start_map_in(route);
+    element* pin = letters->find("replay_to");
+    if (pin != nullptr && pin->what != config::shape::null) return;
+    if (pin == nullptr) pin = &letters->add("replay_to");
+    pin->set_text("all_branches");
+    explain_pin(context, route, *pin, "a replay skips the branches that have the message");
+}
+
 }  // namespace
 
 void respell_route_option(const edit_context& context, element* map, const std::string& path, const config::schema& schema,
@@ -61,6 +72,7 @@ void upgrade_route(const edit_context& context, element& route, const config::pl
     for (const config::property& option : schema.properties) respell_route_option(context, &route, route.path, schema, option);
     upgrade_requirement(context, route);
     if (plan.lacks_output) spell_out_discarding(context, route);
+    if (plan.definition.dead_letters.replays_to_failed_branches.has_value()) pin_replay_branches(context, route);
     if (!is_unordered) return;
     element* pin = route.find("ordered");
     if (pin == nullptr) pin = &route.add("ordered");

@@ -7,9 +7,16 @@ namespace mqb::config {
 
 inline constexpr std::string_view shared_rules = R"json({
   "on_no_response": [
+    {"side": "output", "when": "request_reply == true and on_no_response != 'fail' and route.max_deliveries == 0", "fact": "repeats_requests"},
     {"edition": 2, "side": "output", "option": "on_no_response", "value": "fail",
      "when": "request_reply == true and route.max_deliveries == 0 and not ('retry' in route.steps)",
-     "effect": "a request without a response becomes a dead letter"}
+     "effect": "a request without a response becomes a dead letter"},
+    {"edition": 1, "side": "output", "option": "on_no_response",
+     "when": "request_reply == true and on_no_response == null and route.max_deliveries == 0 and 'reply_address' in route.input and not ('retry' in route.steps) and not ('request.to' in place.within)",
+     "warning": "is not set, so a request that the service ignores is repeated without limit unless it expires, and can stall the input; set it to fail, or set max_deliveries on the route"}
+  ],
+  "request_reply": [
+    {"side": "output", "when": "request_reply == true", "fact": "sends_requests"}
   ],
   "plain_headers": [
     {"edition": 2, "option": "plain_headers", "value": true,
