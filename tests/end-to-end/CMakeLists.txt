@@ -19,6 +19,7 @@ foreach(entry IN ITEMS
         config_files
         config_golden:all
         copy
+        dead_letters_branches
         dead_letters_broken
         dead_letters_replay
         dead_letters_store
