@@ -286,10 +286,10 @@ class MariaDb(Servers, Case):
     slow_trigger = ("CREATE TRIGGER {t} BEFORE INSERT ON {t} FOR EACH ROW SET @slept = SLEEP(0.01)",)
     inserting = "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%{t}%'"
 
-    def refuse_second_row(self, code, test="="):
+    def refuse_second_row(self, code, op="="):
         signal = f"SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = {code}"
         self.sql(
-            "CREATE TABLE {t} (id INT)", f"CREATE TRIGGER {{t}} BEFORE INSERT ON {{t}} FOR EACH ROW IF NEW.id {test} 2 THEN {signal}; END IF"
+            "CREATE TABLE {t} (id INT)", f"CREATE TRIGGER {{t}} BEFORE INSERT ON {{t}} FOR EACH ROW IF NEW.id {op} 2 THEN {signal}; END IF"
         )
         return self.host(
             "--drain", r=route(self.append(['{"id":1}', '{"id":2}', '{"id":3}']), self.table(), reconnect_interval_ms=50, max_deliveries=1)

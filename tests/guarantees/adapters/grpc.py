@@ -96,7 +96,7 @@ class Publisher(Service):
 
     def fail_one(self, number):
         if self.cell.options["require"]:
-            self.cell.skipTest("does not apply: in order, no other message can show that this is no outage")
+            self.cell.skipTest("known limit: in order, no other message can show that this is no outage")
         self.repeats_at_failure = True
         super().fail_one(number)
 

@@ -65,7 +65,7 @@ class Session(Endpoint):
     def fail_one(self, number):
         """Mosquitto ends the connection at a topic with over 200 levels."""
         if self.cell.options["require"]:
-            self.cell.skipTest("does not apply: in order, no other message can show that this is no outage")
+            self.cell.skipTest("known limit: in order, no other message can show that this is no outage")
         self.repeats_at_failure = True
         self.divert(number, "topic", "a/" * 300)
 

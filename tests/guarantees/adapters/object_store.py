@@ -69,7 +69,7 @@ class Bucket(Endpoint):
     def fail_one(self, number):
         """The link changes the signed path of one prefix, which then looks like a refused login."""
         if self.cell.options["require"]:
-            self.cell.skipTest("does not apply: in order, no other message can show that this is no outage")
+            self.cell.skipTest("known limit: in order, no other message can show that this is no outage")
         self.repeats_at_failure = True
         self.cell.addCleanup(setattr, self.link, "rewrite", self.link.rewrite)
         self.link.rewrite = lambda data: data.replace(b"/denied/", b"/DENIED/")
