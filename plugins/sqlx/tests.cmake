@@ -1,5 +1,6 @@
 mqb_add_python_test(chaos.mirror mirror_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(chaos.mirror_cascades mirror_cascades_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.mirror_recovery mirror_recovery_test.py PLUGINS sqlx split COST 20)
 mqb_add_python_test(e2e.postgres brokers/sqlx_test.py PostgreSql PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.mariadb brokers/sqlx_test.py MariaDb PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_sqlite brokers/sqlx_test.py Sqlite PLUGINS sqlx COST 40)

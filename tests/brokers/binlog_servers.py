@@ -30,3 +30,13 @@ class LoggingServer(databases.MySql if IS_MYSQL else databases.MariaDb):
 
     def reset_logs(self):
         self.sql("RESET BINARY LOGS AND GTIDS" if IS_MYSQL else "RESET MASTER")
+
+    def follow(self, primary):
+        """Prepares it to replicate the primary's next transactions, after START REPLICA."""
+        self.reset_logs()
+        link = f"SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {primary.port}, SOURCE_USER = 'root'"
+        if IS_MYSQL:
+            self.sql(f"SET GLOBAL gtid_purged = '{primary.gtids()}'", f"CHANGE REPLICATION {link}, SOURCE_AUTO_POSITION = 1")
+        else:
+            self.sql(*(f"SET GLOBAL {name} = '{primary.gtids()}'" for name in ("gtid_binlog_state", "gtid_slave_pos")))
+            self.sql(f"CHANGE {link.replace('SOURCE', 'MASTER')}, MASTER_USE_GTID = slave_pos")

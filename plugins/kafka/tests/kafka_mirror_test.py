@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import threading
 
 import bridge
 import mirroring
@@ -214,6 +215,31 @@ class Mirror(Clusters):
         result = self.bridge("check", "--connect", self.write("r.json", json.dumps({"r": self.route("checked")})))
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         self.assertNotIn("checked", self.b.topics())
+
+    def test_H07_a_connection_check_does_not_depend_on_which_end_finishes_first(self):
+        """The pause lets the input finish; the test passes however long that takes."""
+        self.a.create("paired")
+        route = self.route("paired") | {"startup_timeout_ms": 60_000}
+        route["output"]["kafka"]["connect_timeout_ms"] = 60_000
+        broker = int((self.b.folder / "pid").read_text())
+        os.kill(broker, signal.SIGSTOP)
+        threading.Timer(2, os.kill, (broker, signal.SIGCONT)).start()
+        result = self.bridge("check", "--connect", self.write("r.json", json.dumps({"r": route})))
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+
+    def test_X01_a_target_that_loses_records_is_reported(self):
+        self.fill("lossy", b"1", b"2", b"3")
+        running = self.run_routes(r=self.route("lossy", **QUICK))
+        self.until(lambda: "lossy" in self.b.topics() and len(self.b.values("lossy")) == 3)
+        self.b.admin.delete_topics(["lossy"])["lossy"].result()
+
+        def is_reported():
+            """The broker may still append to the old topic."""
+            self.a.produce("lossy", {"value": b"4"})
+            return running.wait_a_moment() and "lost confirmed records" in running.text
+
+        self.until(is_reported)
+        running.wait_for('"lossy", partition 0, offsets 0 to')
 
     def test_mistakes_are_named(self):
         self.a.create("bad")

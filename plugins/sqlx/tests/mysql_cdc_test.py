@@ -507,13 +507,7 @@ class Capture(Case):
     def test_a_replica_continues_the_position(self):
         replica = self.enterContext(LoggingServer(server_id=2))
         replica.sql(f"CREATE DATABASE {self.name} CHARACTER SET utf8mb4", f"CREATE TABLE {self.name}.t (id INT PRIMARY KEY, v TEXT)")
-        replica.reset_logs()
-        link = f"SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {self.server.port}, SOURCE_USER = 'root'"
-        if IS_MYSQL:
-            replica.sql(f"SET GLOBAL gtid_purged = '{self.server.gtids()}'", f"CHANGE REPLICATION {link}, SOURCE_AUTO_POSITION = 1")
-        else:
-            replica.sql(*(f"SET GLOBAL {name} = '{self.server.gtids()}'" for name in ("gtid_binlog_state", "gtid_slave_pos")))
-            replica.sql(f"CHANGE {link.replace('SOURCE', 'MASTER')}, MASTER_USE_GTID = slave_pos")
+        replica.follow(self.server)
         on_replica = {"url": replica.url().removesuffix("mqb") + self.name}
         self.messages()
         self.insert(1)

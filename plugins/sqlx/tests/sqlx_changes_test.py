@@ -243,7 +243,7 @@ class PostgreSql(ServerChanges, Case):
         self.drain(self.capture(), self.table("m" + self.name, mirror=True), require=["ordered"])
         self.assertEqual(self.sql("TABLE m{t}"), [(5, "x")])
 
-    def test_a_mirror_warns_of_a_restored_target(self):
+    def test_a_mirror_stops_at_a_restored_target(self):
         self.publish_table()
         target = self.table("m" + self.name, mirror=True, auto_create_table=True)
         routes = self.write("r.json", json.dumps({"r": route(self.capture(), target, require=["ordered"])}))
@@ -252,19 +252,19 @@ class PostgreSql(ServerChanges, Case):
             ("CREATE TABLE {t}backup AS TABLE mqb_mirror_positions; DELETE FROM {t}", False),
             ("TRUNCATE mqb_mirror_positions; INSERT INTO mqb_mirror_positions TABLE {t}backup", True),
         ]
-        for step, warns in steps:
+        for step, stops in steps:
             self.sql(step)
             done = self.bridge("run", routes, "--drain", "--state-dir", "kept")
-            self.assertEqual((done.returncode, "was restored" in done.stderr), (0, warns), done.stderr)
+            self.assertEqual((done.returncode, "has lost commits" in done.stderr), (int(stops), stops), done.stderr)
 
-    def test_a_mirror_warns_of_a_target_that_was_replaced_after_its_snapshot(self):
+    def test_a_mirror_stops_at_a_target_that_was_replaced_after_its_snapshot(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1)", "CREATE PUBLICATION {t} FOR TABLE {t}")
         self.addCleanup(self.drop_slot)
         target = self.table("m" + self.name, mirror=True, auto_create_table=True)
         routes = self.write("r.json", json.dumps({"r": route(self.capture(consume="capture_all"), target, require=["ordered"])}))
-        self.assertNotIn("or replaced", self.bridge("run", routes, "--drain").stderr)
+        self.assertNotIn("has lost commits", self.bridge("run", routes, "--drain").stderr)
         self.sql("DROP TABLE m{t}, mqb_mirror_positions")
-        self.assertIn("or replaced", self.bridge("run", routes, "--drain").stderr)
+        self.assertIn("rows of a snapshot", self.bridge("run", routes, "--drain").stderr)
 
     def test_a_mirror_remembers_the_source_of_a_table(self):
         self.publish_table()
