@@ -97,6 +97,14 @@ verdict verdict_of(const http_client::response& response) {
 
 bool is_syntax_error(const http_client::response& response) { return exception_code(response) == syntax_error_code; }
 
+// A dictionary fails for every row while its source is down.
+bool is_expression_error(const http_client::response& response) {
+    const auto mentions = [&](std::string_view text) { return response.body.find(text) != std::string::npos; };
+    return verdict_of(response) == verdict::unavailable && mentions("while executing 'FUNCTION ") && !mentions("'FUNCTION dict");
+}
+
+bool is_view_error(const http_client::response& response) { return response.body.find("while pushing to view ") != std::string::npos; }
+
 std::string error_text(const http_client::response& response) {
     constexpr std::size_t max_shown = 1024;
     if (response.failure != http_client::fault::none) return response.error;

@@ -17,6 +17,10 @@ enum class verdict {
 
 verdict verdict_of(const http_client::response& response);
 bool is_syntax_error(const http_client::response& response);
+// An expression of the table has failed with a code that verdict_of does not know, so a row is the likely cause.
+bool is_expression_error(const http_client::response& response);
+// A materialized view has failed, which does not undo the insert into the table.
+bool is_view_error(const http_client::response& response);
 std::string error_text(const http_client::response& response);
 // Empty if it is absent.
 std::string_view header_of(const http_client::response& response, std::string_view name);

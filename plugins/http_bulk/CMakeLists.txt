@@ -19,7 +19,7 @@ set_target_properties(mqb_http_bulk_results PROPERTIES POSITION_INDEPENDENT_CODE
 mqb_add_plugin(http_bulk SURFACE surface.json LIBS mqb_http_bulk_results mqb::aws mqb::changes mqb::http_auth mqb::http_pages mqb::http_sink mqb::json
     SOURCES config.cpp late_writes.cpp list_batch.cpp plugin.cpp request_settings.cpp
     elasticsearch/bulk_request.cpp elasticsearch/config.cpp elasticsearch/journal.cpp elasticsearch/mapping_check.cpp
-    elasticsearch/sink.cpp elasticsearch/write_mapper.cpp
+    elasticsearch/alias_check.cpp elasticsearch/sink.cpp elasticsearch/write_mapper.cpp
     presets/presets.cpp query/batch.cpp read/consumer.cpp
     write/batch.cpp write/encoder.cpp write/settings.cpp)
 

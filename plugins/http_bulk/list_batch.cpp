@@ -9,7 +9,7 @@ namespace {
 // These statuses can concern either the whole index or one document.
 std::string rejection_hint(int status) {
     if (status != 403 && status != 404) return {};
-    return sdk::join("; it is retried until it succeeds, unless reject_statuses has ", status);
+    return sdk::join("; it is retried unless reject_statuses has ", status);
 }
 
 }  // namespace
@@ -66,12 +66,8 @@ void list_batch::fail_item(const item_failure& failure) {
     const std::string reason = sdk::join("the server refused an item", status, ": ", failure.reason);
     if (!is_temporary(failure.status))
         reject(indexes_[failure.position], reason);
-    else if (retry_reason_.empty())
-        retry_reason_ = reason + rejection_hint(failure.status);
-}
-
-http_sink::step list_batch::finish_items() const {
-    return retry_reason_.empty() ? http_sink::step::confirm() : http_sink::step::throttle(retry_reason_);
+    else
+        defer({reason + rejection_hint(failure.status), indexes_[failure.position], failure.status});
 }
 
 }  // namespace mqb::http_bulk

@@ -27,10 +27,8 @@ protected:
     http_sink::step refuse_list(std::string reason) const;
     http_sink::step decode_error() override;
 
-    // Dead-letters the item's message, or leaves it without an outcome if its status is temporary.
+    // Dead-letters the item's message, or defers it if its status is temporary.
     void fail_item(const item_failure& failure);
-    // Ends the batch. The messages of temporary failures are sent again.
-    http_sink::step finish_items() const;
 
     const config& config_;
     const list_request* list_ = nullptr;
@@ -38,8 +36,6 @@ protected:
 
 private:
     bool is_temporary(int status) const;
-
-    std::string retry_reason_;
 };
 
 }  // namespace mqb::http_bulk

@@ -17,7 +17,8 @@ public:
     }
 
     static http_sink::policy policy(const config& options) {
-        if (!options.query) return {.keeps_order = true, .combines_sends = may_split(options.upsert) && may_split(options.update)};
+        if (!options.query)
+            return {.keeps_order = true, .combines_sends = may_split(options.upsert) && may_split(options.update), .sends_probes = true};
         const query_settings& query = options.query.value();
         return {.concurrency = query.concurrency.value_or(query.per_message ? 8 : 1), .responds = true, .is_idempotent = true};
     }

@@ -1,5 +1,6 @@
 mqb_add_shared_server(opensearch)
 mqb_add_python_test(e2e.elasticsearch elasticsearch_test.py PLUGINS http_bulk split SHARED opensearch COST 20)
+mqb_add_python_test(e2e.search_partial_writes partial_writes_test.py PLUGINS http_bulk SHARED opensearch)
 mqb_add_python_test(chaos.search_mirror search_mirror_test.py PLUGINS http_bulk sqlx SHARED opensearch CONFIGURATIONS long)
 mqb_add_python_test(e2e.http_bulk http_bulk_test.py PLUGINS http_bulk COST 10)
 mqb_add_python_test(e2e.http_bulk_servers http_bulk_servers_test.py PLUGINS http_bulk SHARED opensearch)

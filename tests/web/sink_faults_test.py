@@ -116,6 +116,19 @@ class Faults:
         self.deliver(self.output(url, tls=self.certificates("client") | {"ca_file": "ca.pem"}))
 
 
+class Isolation:
+    """For outputs whose server does not say which message has made a request fail."""
+
+    def test_Y03_only_the_message_that_fails_its_requests_uses_attempts(self):
+        for status, bad in ((500, 7), (503, 7), (503, 0)):
+            with self.subTest(status=status, bad=bad):
+                url = self.serve(itertools.repeat(self.refuse_document(status, bad)))
+                running = self.host("--drain", r=route(self.append(documents(), f"in{status}{bad}"), self.output(url), max_deliveries=2))
+                running.end()
+                self.assertEqual((set(self.stored), len(self.dead_letters(running))), (set(IDS) - {bad}, 1), running.text)
+                self.assertLessEqual(len(self.stored), len(IDS), "only a probe may be repeated")
+
+
 class BulkFaults(Faults):
     """For outputs that keep order and read the response."""
 
@@ -179,13 +192,16 @@ class BulkFaults(Faults):
         self.assertLess(max(len(gzip.decompress(write.body)) for write in self.writes), 300)
 
 
-class ItemFaults(BulkFaults):
+class ItemFaults(BulkFaults, Isolation):
     """For outputs with a result for each item, and with the option `auth`."""
 
     def response(self, ids, throttled=None):
         busy = {"status": 429, "error": {"type": "es_rejected_execution_exception", "reason": "busy"}}
         items = [{"index": busy if number == throttled else {"status": 201}} for number in ids]
         return json.dumps({"errors": throttled is not None, "items": items}).encode()
+
+    def test_the_search_for_a_failing_message_blames_none_in_an_outage(self):
+        self.deliver(self.output(self.serve([refusal(503)] * 9)), max_deliveries=1)
 
     def test_a_wrong_number_of_items_confirms_nothing(self):
         def too_few(request, ids):
@@ -271,7 +287,7 @@ class ItemFaults(BulkFaults):
             self.assertIn(text, self.check({"static": "x"}, self.output(url, **options)).stderr)
 
 
-class Http(Faults, web.Case):
+class Http(Faults, Isolation, web.Case):
     headers = "custom_headers"
 
     def output(self, url, **options):

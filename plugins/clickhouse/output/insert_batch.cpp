@@ -13,7 +13,10 @@ using http_sink::step;
 
 namespace {
 
-bool is_refusal(verdict result) { return result == verdict::bad_data || result == verdict::stale_columns; }
+bool is_refusal(const http_client::response& response) {
+    const verdict result = verdict_of(response);
+    return result == verdict::bad_data || result == verdict::stale_columns || is_expression_error(response);
+}
 
 }  // namespace
 
@@ -105,7 +108,7 @@ void insert_batch::on_result() {
     const bool was_sent = phase_ == phase::inserting && response.failure != http_client::fault::not_connected;
     const bool is_rejected = std::ranges::count(sink_.settings.reject_statuses, response.status) != 0;
     if (is_rejected && phase_ == phase::repeating) sink_.unconfirmed.remove(repeated_);
-    if (was_sent && !is_rejected && !is_stored() && !is_refusal(verdict_of(response))) {
+    if (was_sent && !is_rejected && !is_stored() && !is_refusal(response)) {
         open_insert& attempt = sink_.unconfirmed.add();
         attempt.body = body;
         attempt.token = token_;
@@ -124,16 +127,25 @@ step insert_batch::decode() {
         return phase_ == phase::repeating ? confirm_repeated() : step::confirm();
     }
     const verdict result = verdict_of(response);
-    if (!is_refusal(result)) return wait_for_server();
+    const bool is_final = phase_ == phase::inserting && result == verdict::bad_data && size() == 1;
+    if (is_view_error(response) && !is_final)
+        sink_.report_repeats(phase_ == phase::repeating ? repeated_->rows() : size(), error_text(response));
+    if (!is_refusal(response)) return wait_for_server();
     if (phase_ == phase::repeating) {
         sink_.unconfirmed.remove(repeated_);
         return step::restart();
     }
-    if (result == verdict::bad_data) {
-        sink_.max_rows = (size() + 1) / 2;
-        return step::split(error_text(response));
-    }
+    if (result != verdict::stale_columns) return isolate_row();
     return has_described_ ? wait_for_server() : describe();
+}
+
+step insert_batch::isolate_row() {
+    sink_.max_rows = (size() + 1) / 2;
+    std::string reason = error_text(response);
+    if (is_view_error(response)) reason += "; the table itself may have stored the row";
+    if (size() > 1 || !is_expression_error(response)) return step::split(std::move(reason));
+    defer({.reason = std::move(reason), .status = response.status, .is_at_fault = true});
+    return end_items(false);
 }
 
 step insert_batch::confirm_repeated() {

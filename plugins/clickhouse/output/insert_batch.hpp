@@ -25,6 +25,7 @@ private:
     http_sink::step insert();
     http_sink::step post_insert();
     http_sink::step confirm_repeated();
+    http_sink::step isolate_row();
     bool append_row(std::uint32_t index);
     std::string create_token() const;
     bool is_stored() const;

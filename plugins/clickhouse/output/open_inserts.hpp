@@ -21,6 +21,7 @@ public:
     bool contains(sdk::message_view message) const { return unconfirmed_.contains(fingerprint_of(message)); }
     // Each row confirms one message. False if none is left for this one.
     bool claim(sdk::message_view message) { return !unconfirmed_.extract(fingerprint_of(message)).empty(); }
+    std::int64_t rows() const noexcept { return std::ssize(unconfirmed_); }
     bool is_finished() const noexcept { return unconfirmed_.empty(); }
 
 private:

@@ -47,7 +47,8 @@ sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
 
 http_sink::policy sink::policy(const config& settings) {
     // Which sends are combined depends on timing, so a redelivery would get another token.
-    if (!settings.is_lookup()) return {.keeps_order = true, .combines_sends = !settings.deduplicate_redeliveries};
+    if (!settings.is_lookup())
+        return {.keeps_order = true, .combines_sends = !settings.deduplicate_redeliveries, .reports_partial_writes = true};
     return {.concurrency = 8, .responds = true};
 }
 
@@ -63,6 +64,16 @@ void sink::report_lost_cells(std::int64_t rows) {
     host.warn(
         "a captured change omits an unchanged large value, so its row is stored without it; set REPLICA IDENTITY FULL on the source "
         "table. Such rows are counted as rows_with_lost_cells");
+}
+
+void sink::report_repeats(std::int64_t rows, std::string_view error) {
+    host.count("possible_duplicates", rows);
+    if (std::exchange(has_reported_repeats, true)) return;
+    host.warn(
+        sdk::join("a materialized view has failed after the table received the rows. They are sent again so that the view gets them, "
+                  "which can leave duplicates in the table; make the view accept every row, or give the table a CHECK constraint. "
+                  "Such rows are counted as possible_duplicates: ",
+                  error));
 }
 
 step statement_batch::post(const url_parameters& parameters) {

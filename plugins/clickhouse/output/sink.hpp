@@ -15,6 +15,7 @@ struct sink {
     static http_sink::policy policy(const config& settings);
     std::unique_ptr<http_sink::batch> make_batch();
     void report_lost_cells(std::int64_t rows);
+    void report_repeats(std::int64_t rows, std::string_view error);
 
     sdk::host_ref host;
     const config& settings;
@@ -24,7 +25,7 @@ struct sink {
     std::unique_ptr<row_encoder> encoder;
     open_inserts unconfirmed;
     std::uint32_t max_rows = UINT32_MAX;  // lowered while halving, so that a lost response does not restart it
-    bool has_reported_lost_cells = false;
+    bool has_reported_lost_cells = false, has_reported_repeats = false;
 };
 
 // Leaves every complete response to decode(), whatever its status.

@@ -1,5 +1,6 @@
 #include "client/publisher.hpp"
 
+#include "client/partial_response.hpp"
 #include "client/response_relay.hpp"
 
 namespace mqb::http {
@@ -49,6 +50,7 @@ private:
         }
         if (response.status == 0) return step::incomplete();
         if (!response.is_success() && !sink_.session_.settings().pass_through_status) return step::by_status();
+        if (!needs_response() && admits_dropped_items(response.body)) sink_.report_partial_response();
         // A status proves that the server has the message, so a broken body matters only if it is needed.
         if (!needs_response()) return step::confirm();
         if (response.failure != http_client::fault::none) return step::incomplete();
@@ -108,6 +110,14 @@ request_sink::request_sink(const sdk::context& context, session& client)
       headers_(host_, client.settings().keep_names) {
     if (format_ && format_->info().is_plugin) schema_.emplace(context, *format_);
     if (const sdk::child_field& target = client.settings().stream_response_to) stream_target_ = context.publisher_child(target.path);
+}
+
+void request_sink::report_partial_response() {
+    host_.count("partial_responses", 1);
+    if (std::exchange(has_reported_partial_response_, true)) return;
+    host_.warn(
+        "a response says that the server has dropped a part of the request, but its messages count as delivered; http_bulk can read "
+        "a result for each item. Such responses are counted as partial_responses");
 }
 
 http_sink::policy request_sink::policy(const config& settings) {

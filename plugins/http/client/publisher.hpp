@@ -19,6 +19,8 @@ public:
 private:
     class delivery;
 
+    void report_partial_response();
+
     const sdk::host_ref host_;
     session& session_;
     const std::unique_ptr<formats::format> format_;  // null without the option
@@ -27,6 +29,7 @@ private:
     std::uint64_t builder_generation_ = 0;  // of the session's secrets
     header_reader headers_;
     mqb_publisher* stream_target_ = nullptr;
+    bool has_reported_partial_response_ = false;
 };
 
 using publisher = http_sink::publisher<config, request_sink>;

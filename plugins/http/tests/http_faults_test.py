@@ -82,6 +82,22 @@ class Refusals(web.Case):
         stub = self.stub(lambda h: h.reply(statuses.pop(0)))
         self.assertEqual(self.send("1", {"http": {"url": stub.url}}, max_deliveries=1).ledgers()["r"]["delivered"], 1)
 
+    def test_Y03_a_url_that_keeps_refusing_the_login_uses_attempts(self):
+        stub = self.stub(lambda h: h.reply(401 if h.path == "/1" else 200))
+        running = self.send([f'{{"n":{n}}}' for n in range(5)], {"http": {"url": stub.url + "/${payload:n}"}}, max_deliveries=1)
+        self.assertEqual((running.ledgers()["r"]["delivered"], len(self.dead_letters(running))), (4, 1))
+
+    def test_with_wait_in_outage_an_unavailable_server_dead_letters_nothing(self):
+        stub = self.stub(lambda h: h.reply(503 if len(stub.requests) <= 12 else 200))
+        running = self.send("123", {"http": {"url": stub.url, "wait_in_outage": True, "batch_concurrency": 1}}, max_deliveries=2)
+        self.assertEqual(running.ledgers()["r"]["delivered"], 3)
+
+    def test_Y08_a_success_that_admits_dropped_items_is_reported(self):
+        stub = self.stub(lambda h: h.reply(200, h.seen.body))
+        partial = ['{"took":1,"errors": true}', '{"partialSuccess":{"rejectedSpans":"2"}}']
+        whole = ['{"errors":false}', '{"partialSuccess":{}}', '{"partialSuccess":{"rejectedSpans":"0"}}', '"errors"']
+        self.assertEqual(self.counts(self.send(partial + whole, {"http": {"url": stub.url}})).get("partial_responses"), 2)
+
     def test_request_forwards_a_refused_login_as_an_error(self):
         self.send("1", {"request": {"to": {"http": {"url": self.stub(lambda h: h.reply(401)).url}}, "forward_to": web.envelopes()}})
         self.assertIn("status 401", self.messages()[0]["metadata"]["mqb.request.error"])

@@ -41,6 +41,26 @@ void bulk_request::add_action(action kind, const document_write& write, std::str
     body_ += "}}\n";
     actions_.push_back(kind);
     messages_.push_back(message);
+    has_key_.push_back(write.has_key);
+    const bool is_replacement = config_.mode != action::create && write.has_key && (write.is_change || !write.has_inferred_id);
+    if (is_replacement || kind == action::remove) replaces_documents_ = true;
+}
+
+// The name of an index needs no escapes.
+std::string_view bulk_request::index_of(std::size_t position, std::string_view body) const {
+    if (!config_.index.has_tokens()) return config_.index;
+    constexpr std::string_view label = R"({"_index":")";
+    const std::string_view rest = body.substr(addresses_[position].first + label.size());
+    return rest.substr(0, rest.find('"'));
+}
+
+std::optional<std::string> bulk_request::target_of(std::size_t message, std::string_view body) const {
+    const auto own_actions = std::ranges::equal_range(messages_, message);
+    if (own_actions.empty()) return "";
+    if (own_actions.size() > 1 || needs_lookup()) return std::nullopt;
+    const auto position = static_cast<std::size_t>(own_actions.begin() - messages_.begin());
+    if (!has_key_[position] && config_.on_truncate != "delete") return "";
+    return std::string(body.substr(addresses_[position].first, addresses_[position].second));
 }
 
 bool bulk_request::add_lookups(const document_write& write) {
@@ -128,9 +148,14 @@ std::int64_t bulk_request::fill_gaps(moved_documents& moved) {
     std::string filled;
     std::size_t copied = 0;
     std::int64_t incomplete = 0;
+    auto address = addresses_.begin();
+    const auto copy_until = [&](std::size_t end) {
+        for (; address != addresses_.end() && address->first < end; ++address) address->first += filled.size() - copied;
+        filled.append(body_, copied, end - copied);
+        copied = end;
+    };
     for (const gap& place : gaps_) {
-        filled.append(body_, copied, place.offset - copied);
-        copied = place.offset;
+        copy_until(place.offset);
         std::size_t found = 0;
         for (const json::node& field : json.try_read(previous_source(place, moved))) {
             if (std::ranges::count(place.fields, field.name) == 0) continue;
@@ -140,7 +165,7 @@ std::int64_t bulk_request::fill_gaps(moved_documents& moved) {
         }
         if (found < place.fields.size()) ++incomplete;
     }
-    filled.append(body_, copied);
+    copy_until(body_.size());
     body_ = std::move(filled);
     moved.resize(std::min(moved.size(), max_lookups));
     return incomplete;

@@ -42,6 +42,11 @@ public:
     std::string& body() noexcept { return body_; }
     std::span<const action> actions() const noexcept { return actions_; }
     std::span<const std::size_t> messages() const noexcept { return messages_; }  // of each action
+    // Whether a write must find the document that an earlier one has stored.
+    bool replaces_documents() const noexcept { return replaces_documents_; }
+    // These two take the body as it was sent. The first takes the position of an action, and the second is batch::target_of.
+    std::string_view index_of(std::size_t position, std::string_view body) const;
+    std::optional<std::string> target_of(std::size_t message, std::string_view body) const;
     // The number of messages with an inferred id that met an existing document. `items` has the result of each action.
     std::int64_t merged_messages(std::span<const item_result> items) const;
 
@@ -67,6 +72,8 @@ private:
     std::vector<std::pair<std::size_t, std::size_t>> addresses_;  // of each action: offset and size in the body
     std::vector<document_lookup> lookups_;
     std::vector<gap> gaps_;
+    std::vector<bool> has_key_;  // of each action
+    bool replaces_documents_ = false;
 };
 
 }  // namespace mqb::elasticsearch

@@ -30,6 +30,12 @@ bool is_index_unavailable(std::string_view type, std::string_view reason) {
     return type == "illegal_argument_exception" && (reason.starts_with("no write index") || reason.starts_with("pipeline with id"));
 }
 
+// A full disk has status 429, and a block of the whole cluster names no index.
+bool names_index(std::int64_t status, std::string_view type, std::string_view reason) {
+    if (type == "cluster_block_exception") return status == 403 && reason.starts_with("index [");
+    return type == "index_not_found_exception" || type == "index_closed_exception" || reason.starts_with("no write index");
+}
+
 verdict verdict_of(action kind, std::int64_t status, std::string_view type, std::string_view reason) {
     if (kind == action::remove && status == 404 && (type.empty() || type == "index_not_found_exception")) return verdict::applied;
     if (status == 409 && type == "version_conflict_engine_exception")
@@ -46,7 +52,8 @@ item_result read_item(std::int64_t status, const json::node& error, action kind)
     const std::string_view cause = error["caused_by"]["reason"].string();
     std::string text = sdk::join("item status ", status, ", ", start_of(type), ": ", start_of(reason));
     if (!cause.empty()) text += ": " + start_of(cause);
-    return {verdict_of(kind, status, type, reason), std::move(text), status == 409};
+    return {verdict_of(kind, status, type, reason), std::move(text), status == 409, names_index(status, type, reason),
+            static_cast<int>(status)};
 }
 
 }  // namespace
@@ -64,6 +71,7 @@ std::vector<item_result> read_items(std::string_view response, std::span<const a
         const std::optional<std::int64_t> status = integer_of(outcome["status"]);
         if (!item.is_object() || item.size() != 1 || !status) throw unusable("_bulk", response);
         results.push_back(read_item(*status, outcome["error"], actions[results.size()]));
+        results.back().index = outcome["_index"].string();
     }
     return results;
 }

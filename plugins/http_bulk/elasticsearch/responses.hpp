@@ -10,7 +10,7 @@
 namespace mqb::elasticsearch {
 
 // The filter_path that limits a bulk response to what `read_items` needs.
-inline constexpr std::string_view item_filter = "items.*.status,items.*.error,error";
+inline constexpr std::string_view item_filter = "items.*.status,items.*.error,items.*.failure_store,error";
 
 enum class action : std::uint8_t { index, create, update, remove };
 
@@ -31,7 +31,10 @@ enum class verdict : std::uint8_t {
 struct item_result {
     verdict outcome = verdict::applied;
     std::string reason;
-    bool had_document = false;  // the index had a document with this id
+    bool had_document = false;    // the index had a document with this id
+    bool concerns_index = false;  // the error names the index, so others may work
+    int status = 0;               // of an error
+    std::string index = {};       // if the response names it
 };
 
 // Of _bulk: one result for each action.

@@ -10,11 +10,11 @@ namespace mqb::elasticsearch {
 using http_sink::step;
 
 // A batch takes one of two paths, and `stage_` names the request in flight:
-//   writes:        [lookup -> [journal]] -> bulk -> [mapping ...]
+//   writes:        [lookup -> [journal]] -> bulk -> [alias ...] -> [mapping ...]
 //   one truncate:  refresh -> deletion, because a query finds only refreshed documents
 // The part `journal` is journal_read -> [[journal_creation] -> journal_write -> [journal_expiry]]. Creation and expiry are hourly upkeep.
 // Expiry follows a new entry, because the changes that are repeated after a long stop have then been applied.
-// A failure repeats the path from its start, except in `mapping`, where the outcomes are already known, and in `journal_expiry`.
+// A failure repeats the path from its start, except behind `bulk`, where the outcomes are already known, and in `journal_expiry`.
 class sink::index_batch final : public http_sink::batch {
 public:
     explicit index_batch(sink& owner) : owner_(owner), bulk_(owner.config_) {}
@@ -27,6 +27,7 @@ private:
         journal_write,
         journal_expiry,
         bulk,
+        alias,
         mapping,
         refresh,
         deletion
@@ -36,12 +37,21 @@ private:
         return step::stop(sdk::join("the mirror stops at a change that cannot be applied, and keeps its position: ", reason));
     }
 
+    // Its repeat restores the document, whatever the messages in between have done.
+    bool may_go_ahead(const document_write& write) const noexcept {
+        const bool is_plain = write.kind == document_write::effect::store && !write.is_change;
+        return is_plain && (!write.has_key || owner_.config_.mode == action::index);
+    }
+
+    std::optional<std::string> target_of(std::uint32_t index) const override { return bulk_.target_of(index, body); }
+
     step encode() override {
         bulk_.body().swap(body);  // reuses the memory of the previous request
         std::uint32_t count = 0;
         for (; count < size(); ++count) {
             try {
                 const document_write& write = owner_.mapper_.map(message(count));
+                if (is_probe() && !may_go_ahead(write)) return step::confirm();
                 if (write.kind == document_write::effect::truncate && count == 0) return send_refresh(write.index);
                 if (!bulk_.add(write, count)) break;
             } catch (const sdk::failure& error) {
@@ -57,6 +67,7 @@ private:
 
     step evaluate() override {
         switch (stage_) {
+            case stage::alias: owner_.aliases_.report(index_, response); return check_aliases();
             case stage::mapping: owner_.mappings_.report(index_, response.body); return check_mappings();
             case stage::journal_expiry: return send_filled_bulk();
             case stage::journal_creation:
@@ -97,13 +108,37 @@ private:
         const std::string reason = http_sink::describe_failure(*this);
         if (response.status == 429) return step::throttle(reason);
         const bool blames_content = stage_ == stage::bulk && blames_request_body(response.status, response.body);
-        if (!blames_content || owner_.config_.is_retryable(response.status)) return step::hold(reason);
+        if (!blames_content || owner_.config_.is_retryable(response.status))
+            return stage_ == stage::bulk && !owner_.config_.mirror ? step::suspect(reason) : step::hold(reason);
         return owner_.config_.mirror && size() == 1 ? stop_mirror(reason) : step::split(reason);
+    }
+
+    // An error that names its index blames the message only while another index works.
+    void note_indexes(std::span<const item_result> items) {
+        std::optional<std::size_t> last_stored;
+        for (std::size_t at = 0; at < items.size(); ++at) {
+            const item_result& item = items[at];
+            if (item.outcome > verdict::conflict || item.concerns_index) continue;
+            last_stored = at;
+            if (bulk_.replaces_documents()) owner_.aliases_.note_write(bulk_.index_of(at, body), item.index);
+        }
+        has_stored_ = last_stored.has_value();
+        if (last_stored) owner_.working_index_ = bulk_.index_of(*last_stored, body);
+        for (std::size_t at = 0; at < items.size(); ++at)
+            if (items[at].outcome == verdict::retryable && bulk_.index_of(at, body) == owner_.working_index_) owner_.working_index_.clear();
+    }
+
+    void fail_item(std::uint32_t index, const item_result& item) {
+        if (std::ranges::count(owner_.config_.reject_statuses, item.status) != 0) return reject(index, item.reason);
+        const int status = item.status == 409 ? 429 : item.status;  // a conflict of updates is contention
+        defer({item.reason, index, status, item.concerns_index && !owner_.working_index_.empty()});
     }
 
     // One result for each message. A skipped message has no item, and a key change has two.
     std::vector<item_result> message_results() {
         std::vector<item_result> items = read_items(response.body, bulk_.actions());
+        note_indexes(items);
+        owner_.failure_store_.read(owner_.host_, response.body);
         owner_.report_merges(bulk_.merged_messages(items));
         owner_.report_conflicts(std::ranges::count(items, verdict::conflict, &item_result::outcome));
         std::vector<item_result> results(size());
@@ -116,7 +151,6 @@ private:
 
     step decode_items() {
         const std::vector<item_result> results = message_results();
-        std::string_view retry_reason;
         for (std::uint32_t at = 0; at < size(); ++at) {
             if (has_outcome(at)) continue;
             const item_result& result = results[at];
@@ -125,13 +159,14 @@ private:
                 if (owner_.config_.mirror) return stop_mirror(result.reason);
                 reject(at, result.reason);
             } else if (result.outcome == verdict::retryable) {
-                retry_reason = result.reason;
-                if (!owner_.config_.generate_ids) break;  // the later messages are repeated too
+                if (owner_.config_.mirror) return step::throttle(result.reason);
+                fail_item(at, result);
             } else {
                 confirm(at);
             }
         }
-        return retry_reason.empty() ? check_mappings() : step::throttle(std::string(retry_reason));
+        const step result = end_items(has_stored_);
+        return result.next == step::action::confirm ? check_aliases() : result;
     }
 
     step send_lookup() {
@@ -190,7 +225,14 @@ private:
     step send_bulk() {
         stage_ = stage::bulk;
         body.swap(bulk_.body());
-        return send("POST", owner_.bulk_path_, "application/x-ndjson");
+        return send("POST", owner_.bulk_path_ + (bulk_.replaces_documents() ? "%2Citems.%2A._index" : ""), "application/x-ndjson");
+    }
+
+    step check_aliases() {
+        if (!owner_.aliases_.has_query() || is_cancelled()) return check_mappings();
+        stage_ = stage::alias;
+        index_ = owner_.aliases_.take_query();
+        return send("GET", sdk::join('/', base::percent_encoded(index_), "/_alias"));
     }
 
     step check_mappings() {
@@ -198,7 +240,6 @@ private:
         const mapping_check::query query = owner_.mappings_.take_query();
         stage_ = stage::mapping;
         index_ = query.index;
-        body.clear();
         return send("GET", sdk::join('/', base::percent_encoded(index_), "/_mapping/field/", base::percent_encoded(query.paths)));
     }
 
@@ -218,22 +259,24 @@ private:
     sink& owner_;
     bulk_request bulk_;
     std::vector<const document_lookup*> unsaved_;  // owned by `bulk_`
-    std::string index_;                            // of the truncate or the mapping
+    std::string index_;                            // of the truncate, the alias or the mapping
     stage stage_ = stage::bulk;
+    bool has_stored_ = false;
 };
 
 sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
     : host_(context.host()), config_(session.settings()),
-      index_path_(config_.index.has_tokens() ? "" : '/' + base::percent_encoded(config_.index)),
-      bulk_path_(sdk::join(index_path_, "/_bulk?filter_path=", base::percent_encoded(item_filter))), mappings_(host_),
+      index_path_(config_.index.has_tokens() ? "" : '/' + base::percent_encoded(config_.index)), bulk_path_(index_path_ + "/_bulk?"),
+      aliases_(host_), mappings_(host_),
       mapper_(host_, config_, [this](std::string_view index, std::string_view path) { mappings_.note_fraction(index, path); }) {
-    if (config_.pipeline) bulk_path_ += "&pipeline=" + base::percent_encoded(config_.pipeline.value());
+    if (config_.pipeline) bulk_path_ += "pipeline=" + base::percent_encoded(config_.pipeline.value()) + '&';
+    bulk_path_ += "filter_path=" + base::percent_encoded(item_filter);
     if (config_.can_overwrite_newer()) http_bulk::log_order_limit(host_, "set version_field to prevent that");
 }
 
 http_sink::policy sink::policy(const config& settings) {
     if (settings.generate_ids) return {.concurrency = 4};
-    return {.keeps_order = true, .combines_sends = true, .is_idempotent = true};
+    return {.keeps_order = true, .combines_sends = true, .is_idempotent = true, .sends_probes = true};
 }
 
 std::unique_ptr<http_sink::batch> sink::make_batch() { return std::make_unique<index_batch>(*this); }

@@ -1,7 +1,9 @@
 // The output `elasticsearch`: the requests for a batch of messages, and their outcomes.
 #pragma once
 
+#include "alias_check.hpp"
 #include "bulk_request.hpp"
+#include "failure_store.hpp"
 #include "mapping_check.hpp"
 
 #include "http_sink/publisher.hpp"
@@ -25,8 +27,11 @@ private:
 
     sdk::host_ref host_;
     const config& config_;
-    std::string index_path_;  // empty for a template
-    std::string bulk_path_;
+    std::string index_path_;     // empty for a template
+    std::string bulk_path_;      // ends with the list of filter_path
+    std::string working_index_;  // has stored the latest document, and has not failed since
+    alias_check aliases_;
+    http_bulk::failure_store_watch failure_store_;
     mapping_check mappings_;
     write_mapper mapper_;
     moved_documents moved_;

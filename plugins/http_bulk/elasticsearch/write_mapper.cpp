@@ -230,6 +230,8 @@ std::string write_mapper::id_of_message_key(std::string_view key) {
 void write_mapper::assign_id(sdk::message_view message, const changes::row_values& values, const scanned_document& document) {
     std::string& id = write_.id;
     write_.has_inferred_id = false;
+    write_.has_key = !config_.generate_ids;
+    write_.is_change = change_.action != changes::operation::record;
     if (config_.id_field.has_tokens()) {
         render("id_field", config_.id_field, message, id);
         if (id.empty()) throw sdk::rejected("id_field: the template is empty for this message");
@@ -256,6 +258,7 @@ void write_mapper::assign_id(sdk::message_view message, const changes::row_value
     if (needs_key && !reads_field) throw sdk::rejected("the document has no id; set key to the field that identifies it");
     if (needs_key || has_field)
         throw sdk::rejected("the document has no id: the field \"", id_path_, "\" is missing, null or empty; id_field selects another");
+    write_.has_key = false;
     if (!message.has_id()) return;
     id.resize(sdk::uuid_text_size);
     sdk::put_uuid(id.data(), message.id().data());

@@ -24,6 +24,8 @@ struct document_write {
     std::span<const std::string> unchanged;  // fields that `document` lacks, and that keep their stored values
     effect kind = effect::none;
     bool has_inferred_id = false;  // it is the field `id`, and nothing in the route says that messages should merge
+    bool has_key = false;          // other messages can have this id
+    bool is_change = false;        // of a captured row
     bool deletes_old_id = false;
     bool precedes_new_key = false;  // a delete whose document follows under another id
 };

@@ -63,7 +63,7 @@ http_sink::step query_batch::decode() {
         else
             reply(indexes_[position], answer.text);
     }
-    return finish_items();
+    return end_items(!std::ranges::all_of(answers, &query_answer::has_failed));
 }
 
 }  // namespace mqb::http_bulk

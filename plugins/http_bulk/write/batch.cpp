@@ -70,6 +70,7 @@ http_sink::step write_batch::encode_list() {
     std::uint32_t count = 0;
     while (count < size() && moved_document_.empty() && add_message(count)) ++count;
     take(count);
+    if (is_probe() && kind_ != write_kind::upsert) return http_sink::step::confirm();
     return send_list();
 }
 
@@ -109,6 +110,7 @@ http_sink::step write_batch::settle_items() {
     if (response.status == 207 && !list_->result->items && !list_->result->lines)
         return http_sink::step::reject("status 207 reports a result for each document; set result.items to tell which documents failed");
     std::vector<item_failure> failures = read_failures(shared_.parser, *list_->result, response.body, indexes_.size());
+    shared_.failure_store.read(shared_.host, response.body);
     if (kind_ == write_kind::remove) std::erase_if(failures, [](const item_failure& failure) { return failure.status == 404; });
     if (failures.empty()) return complete_list();
     std::vector<bool> has_failed(indexes_.size());
@@ -118,8 +120,22 @@ http_sink::step write_batch::settle_items() {
     }
     for (std::size_t position = 0; position < indexes_.size(); ++position)
         if (!has_failed[position]) confirm(indexes_[position]);
-    return finish_items();
+    return end_items(failures.size() < indexes_.size());
 }
+
+// Only the action line of the search servers' bulk API is known to name a document. Indexes can have aliases, so the id alone decides.
+std::optional<std::string> write_batch::target_of(std::uint32_t index) const try {
+    if (kind_ != write_kind::upsert || !config_.upsert.value().action || config_.on_truncate == "delete") return std::nullopt;
+    if (!std::ranges::binary_search(indexes_, index)) return "";
+    const write_item& item = shared_.encoder.encode(message(index));
+    const std::string_view line = std::string_view(item.text).substr(0, item.text.find('\n'));
+    const json::node action = shared_.parser.try_read(line).first_child();
+    const bool is_bulk_action = action.name == "index" || action.name == "create" || action.name == "update";
+    if (!is_bulk_action || !action.is_object() || !item.old_id.empty()) return std::nullopt;
+    if (const json::node id = action["_id"]; has_value(id)) return std::string(id.text);
+    if (list_->path.find("/_bulk") == std::string::npos) return std::nullopt;
+    return "";
+} catch (const sdk::failure&) { return std::nullopt; }
 
 http_sink::step write_batch::begin_job(const job_settings& job) {
     const auto [before, after] = split_at("poll", job.poll, "{id}");

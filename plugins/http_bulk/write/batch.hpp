@@ -1,6 +1,7 @@
 // Writes or deletes consecutive documents with one request.
 #pragma once
 
+#include "failure_store.hpp"
 #include "list_batch.hpp"
 #include "write/encoder.hpp"
 
@@ -14,6 +15,7 @@ struct write_context {
     write_encoder encoder;
     std::map<write_kind, list_request> requests;
     json::document parser;
+    failure_store_watch failure_store;
 };
 
 // A batch ends before the first message that needs another kind of request. Its states are:
@@ -29,6 +31,7 @@ private:
     http_sink::step encode() override;
     http_sink::step decode() override;
     http_sink::step evaluate() override;
+    std::optional<std::string> target_of(std::uint32_t index) const override;
 
     http_sink::step encode_list();
     http_sink::step evaluate_index();

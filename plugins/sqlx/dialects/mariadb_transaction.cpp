@@ -20,12 +20,6 @@ std::vector<std::string> shown_values(connection& database, const std::string& c
     return cells;
 }
 
-bool was_rollback_incomplete(connection& database) {
-    constexpr std::string_view incomplete_rollback = "1196";
-    if (mysql_warning_count(database.mariadb_handle()) == 0) return false;
-    return std::ranges::count(shown_values(database, "SHOW WARNINGS"), incomplete_rollback) > 0;
-}
-
 // For these, MariaDB calls a rollback to a savepoint incomplete, but not a whole one. MySQL has other warnings and lacks the counters.
 bool has_used_temporary_tables(connection& database) {
     const std::vector<std::string> counts = shown_values(database, "SHOW SESSION STATUS LIKE 'Com%temporary_table'");
@@ -38,6 +32,12 @@ std::vector<std::string> transaction_control_counts(connection& database) {
 }
 
 }  // namespace
+
+bool was_rollback_incomplete(connection& database) {
+    constexpr std::string_view incomplete_rollback = "1196";
+    if (database.mariadb_handle() == nullptr || mysql_warning_count(database.mariadb_handle()) == 0) return false;
+    return std::ranges::count(shown_values(database, "SHOW WARNINGS"), incomplete_rollback) > 0;
+}
 
 mariadb_transaction::mariadb_transaction(connection& database, const guard_settings& settings)
     : guarded_transaction(database, settings), block_(database, settings.state_table, settings.scope) {

@@ -6,6 +6,9 @@
 
 namespace mqb::sqlx {
 
+// Directly after a rollback: a table without transactions has kept its changes. False for other databases.
+bool was_rollback_incomplete(connection& database);
+
 class mariadb_transaction final : public guarded_transaction {
 public:
     mariadb_transaction(connection& database, const guard_settings& settings);

@@ -79,6 +79,11 @@ bool batch::has_outcome(std::uint32_t index) const noexcept {
     return place.call.outcome(place.index).result != MQB_UNSENT;
 }
 
+step batch::end_items(bool has_stored_item) {
+    has_stored_item_ = has_stored_item;
+    return {deferrals_.empty() ? step::action::confirm : step::action::by_items};
+}
+
 void batch::forget_outcomes(std::uint32_t first) const noexcept {
     for (; marked_ > first; --marked_) {
         const location place = locate(marked_ - 1);
@@ -134,9 +139,9 @@ step batch::decode_error() {
     const int status = response.status;
     const bool is_own_refusal = status < 500 && (selects_target() || selects_credentials());
     if (status == 429 || status == 500 || is_own_refusal) return step::by_status();
-    if (dispatcher_->client().settings().is_retryable(status)) return step::hold(describe_failure(*this));
+    if (dispatcher_->client().settings().is_retryable(status)) return step::suspect(describe_failure(*this));
     if (status == 400 || status == 409 || status == 413 || status == 422) return step::split(describe_failure(*this));
-    return step::hold(describe_failure(*this));
+    return step::suspect(describe_failure(*this));
 }
 
 void batch::on_result() { dispatcher_->on_result(*this); }

@@ -11,7 +11,7 @@ class dispatcher;
 
 // What happens next to a batch. "The rest" are its messages that have no outcome yet.
 struct [[nodiscard]] step {
-    enum class action { send, confirm, reject, throttle, hold, stop, split, uncertain, restart, incomplete, by_status };
+    enum class action { send, confirm, reject, throttle, hold, stop, split, uncertain, restart, incomplete, by_status, suspect, by_items };
 
     // Sends batch::request as it is. batch::send prepares the usual request.
     static step send() { return {action::send}; }
@@ -23,6 +23,9 @@ struct [[nodiscard]] step {
     static step throttle(std::string text) { return {action::throttle, std::move(text)}; }
     // The same for an outage or a missing table; the output also reports itself disconnected.
     static step hold(std::string text) { return {action::hold, std::move(text)}; }
+    // As hold, but one message may be the cause. If the batch keeps failing, it is halved. A message that keeps failing while others
+    // succeed counts towards max_deliveries.
+    static step suspect(std::string text) { return {action::suspect, std::move(text)}; }
     // The route fails with a configuration error. The rest, and the messages of the send that are still waiting, stay unsent.
     static step stop(std::string text) { return {action::stop, std::move(text)}; }
     // Forgets all outcomes and encodes each half as a new batch. A single message is rejected.
@@ -42,6 +45,14 @@ struct [[nodiscard]] step {
     action next;
     std::string reason = {};
     std::chrono::milliseconds delay = {};
+};
+
+// A message whose item of a response has failed, and may succeed later.
+struct deferral {
+    std::string reason;
+    std::uint32_t index = 0;
+    int status = 0;            // 429 if the server is busy
+    bool is_at_fault = false;  // the sink knows that the server accepts other messages
 };
 
 namespace detail {
@@ -76,6 +87,9 @@ public:
     // Counts towards max_deliveries. For a fault of the server, set no outcome and return step::throttle or step::hold.
     void retry(std::uint32_t index, std::string_view reason) const noexcept;
     bool has_outcome(std::uint32_t index) const noexcept;
+    // Leaves it to the library whether the failure counts towards max_deliveries. Give the other messages outcomes, then end_items.
+    void defer(deferral item) { deferrals_.push_back(std::move(item)); }
+    step end_items(bool has_stored_item);
 
     bool wants_replies() const noexcept { return wants_replies_; }
     // Confirms a message with a reply, which by default has the message's metadata. A reply cannot be withdrawn, so check the whole
@@ -96,7 +110,7 @@ protected:
     // For a complete response with status 2xx. An exception here or in decode_error means step::uncertain.
     virtual step decode() { return step::confirm(); }
     // For any other status that is not in reject_statuses. By default, 400, 409, 413 and 422 split the batch, 500 is retried, and the
-    // other statuses hold it.
+    // other statuses make it a suspect.
     virtual step decode_error();
     // For every result, including a failed connection. By default, it chooses between the functions above.
     virtual step evaluate();
@@ -104,6 +118,12 @@ protected:
     // True if the first message chooses the resource or the credentials, so that a refusal may concern only that message.
     virtual bool selects_target() const noexcept { return false; }
     virtual bool selects_credentials() const noexcept { return false; }
+
+    // With keeps_order, what the message writes, such as a document's address. Behind a deferred message, only those with its target are
+    // repeated. An empty string is a target of its own, and nothing stands for all targets.
+    virtual std::optional<std::string> target_of(std::uint32_t /*index*/) const { return std::nullopt; }
+    // The only message is ahead of its turn, and is sent again later. If that could do harm, encode returns step::confirm.
+    bool is_probe() const noexcept { return is_probe_; }
 
     // A batch with asynchronous work of its own overrides both, and calls batch::on_result when that work has ended.
     void on_result() override;
@@ -130,6 +150,7 @@ private:
 
     dispatcher* dispatcher_ = nullptr;
     std::vector<detail::part> parts_;  // in the order of sending
+    std::vector<deferral> deferrals_;
     std::string compressed_body_;
     std::list<std::unique_ptr<batch>>::iterator place_;
     std::optional<http_client::clock::time_point> send_time_;  // of a delayed request
@@ -138,7 +159,7 @@ private:
     std::uint32_t size_ = 0;
     std::uint32_t request_count_ = 0;
     mutable std::uint32_t marked_ = 0;  // no message from this index on has an outcome
-    bool wants_replies_ = false;
+    bool wants_replies_ = false, has_stored_item_ = false, is_probe_ = false;
 };
 
 }  // namespace mqb::http_sink

@@ -43,7 +43,7 @@ std::unique_ptr<detail::send_queue> detail::make_send_queue(const sdk::context& 
 dispatcher::dispatcher(const sdk::context& context, session& client, policy rules, detail::batch_factory make_batch)
     : host_(context.host()), session_(client), policy_(rules), make_batch_(std::move(make_batch)), breaker_(rules.concurrency_limit()),
       window_(std::max(rules.concurrency, 1U), rules.max_concurrency, client.settings().request_timeout()),
-      has_callers_(context.input_promises(MQB_RETURNS_FAILURES)) {}
+      has_callers_(context.input_promises(MQB_RETURNS_FAILURES)), requires_order_(context.requires_order()) {}
 
 sdk::status dispatcher::send(sdk::send_call& call) {
     if (call.flushes()) return sdk::status::done;
@@ -92,11 +92,12 @@ void dispatcher::start_batches() {
     if (std::exchange(is_starting_, true)) return;
     const std::unique_ptr<bool, void (*)(bool*)> reset(&is_starting_, [](bool* flag) { *flag = false; });
     const std::uint64_t window = window_.size(http_client::clock::now());
+    if (std::exchange(is_probe_due_, false) && !waiting_.empty()) start_probe();
     while (!waiting_.empty()) {
         if (is_behind_gap(*waiting_.front().send))
             return_blocked();
         else if (running_.size() < window && breaker_.admits(running_.size()))
-            start_batch();
+            start_next_batch();
         else
             break;
     }
@@ -107,7 +108,9 @@ bool dispatcher::is_behind_gap(const detail::pending_send& pending) const noexce
     return pending.has_gap || pending.earlier_gaps != gaps_;
 }
 
+// A send with a reason fails as a whole, which the step `retry` counts as an attempt.
 std::string dispatcher::blocked_reason() const {
+    if (is_gap_explained_) return {};
     return breaker_.is_tripped() ? backoff_reason_ : "an earlier message must be sent again first";
 }
 
@@ -125,11 +128,22 @@ void dispatcher::release_callers() {
     for (const detail::slice& messages : std::exchange(waiting_, {})) conclude(messages, retry_outcome(backoff_reason_, remaining));
 }
 
-void dispatcher::start_batch() {
+batch& dispatcher::create_batch() {
     batch& current = *running_.emplace_back(make_batch_());
     current.dispatcher_ = this;
     current.place_ = std::prev(running_.end());
+    return current;
+}
+
+void dispatcher::start_next_batch() {
+    batch& current = create_batch();
     fill(current);
+    if (history_.needs_own_request(id_of(current, 0))) current.take(1);
+    start_batch(current);
+}
+
+void dispatcher::start_batch(batch& current) {
+    is_gap_explained_ = false;
     current.wants_replies_ = policy_.responds && current.whole_send().raw().answer != nullptr;
     current.number_ = breaker_.number_request();
     current.body.swap(spare_body_);
@@ -196,10 +210,19 @@ void dispatcher::on_result(batch& current) {
 
 // Every step but send ends the batch.
 void dispatcher::follow(batch& current, const step& next) {
+    if (next.next == step::action::send && !current.is_cancelled()) return start_request(current, next.delay);
+    if (current.is_probe_)
+        conclude_probe(current, next);
+    else
+        decide(current, next);
+    constexpr std::size_t max_spare_bytes = 16 << 20;
+    if (current.body.capacity() <= max_spare_bytes) spare_body_.swap(current.body);
+    running_.erase(current.place_);
+}
+
+void dispatcher::decide(batch& current, const step& next) {
     switch (next.next) {
-        case step::action::send:
-            if (!current.is_cancelled()) return start_request(current, next.delay);
-            [[fallthrough]];
+        case step::action::send:  // of a cancelled batch
         case step::action::uncertain:
             if (!current.is_cancelled()) note_failure(current, false);
             current.forget_outcomes();
@@ -207,6 +230,7 @@ void dispatcher::follow(batch& current, const step& next) {
             break;
         case step::action::confirm:
             note_success(current);
+            history_.forget(id_of(current, 0));
             conclude(current, {MQB_DONE});
             break;
         case step::action::reject:
@@ -215,6 +239,7 @@ void dispatcher::follow(batch& current, const step& next) {
             break;
         case step::action::split:
             note_success(current);
+            report_halving(current);
             split(current, next.reason);
             break;
         case step::action::restart: current.requeue_from(0); break;
@@ -223,10 +248,11 @@ void dispatcher::follow(batch& current, const step& next) {
         case step::action::stop: stop(current, next.reason); break;
         case step::action::incomplete: decide_incomplete(current); break;
         case step::action::by_status: decide_by_status(current); break;
+        case step::action::by_items: decide_items(current); break;
+        case step::action::suspect:
+            if (!isolate(current, next.reason)) hold(current, next.reason);
+            break;
     }
-    constexpr std::size_t max_spare_bytes = 16 << 20;
-    if (current.body.capacity() <= max_spare_bytes) spare_body_.swap(current.body);
-    running_.erase(current.place_);
 }
 
 void dispatcher::start_request(batch& current, std::chrono::milliseconds delay) {
@@ -332,14 +358,20 @@ bool dispatcher::conclude(const detail::slice& messages, const outcome& verdict,
         if (!verdict.reason.empty()) pending.call->explain(index, verdict.reason);
     }
     const bool has_gap = policy_.keeps_order && unsend_behind_gap(messages, follows_gap);
+    release(messages);
+    return has_gap;
+}
+
+// Completes the send if these were its last messages.
+void dispatcher::release(const detail::slice& messages) {
+    detail::pending_send& pending = *messages.send;
     pending.undecided -= messages.end - messages.begin;
-    if (pending.undecided != 0) return has_gap;
+    if (pending.undecided != 0) return;
     // The ABI forbids a completion inside the call that starts a send.
     if (session_.is_inline())
         session_.post([this, finished = messages.send] { complete(*finished); });
     else
         complete(pending);
-    return has_gap;
 }
 
 void dispatcher::complete(detail::pending_send& pending) {

@@ -3,6 +3,7 @@
 
 #include "codec/compressor.hpp"
 #include "http_sink/circuit_breaker.hpp"
+#include "http_sink/failure_history.hpp"
 #include "http_sink/publisher.hpp"
 #include "http_sink/request_window.hpp"
 
@@ -31,11 +32,18 @@ inline outcome retry_outcome(std::string reason, std::chrono::nanoseconds delay)
 inline outcome refused_outcome(std::string reason) { return {MQB_REFUSED, std::move(reason)}; }
 inline outcome uncertain_outcome(std::string reason) { return {MQB_UNCERTAIN, std::move(reason)}; }
 
+inline sdk::message_id id_of(const batch& messages, std::uint32_t index) noexcept {
+    sdk::message_id id;
+    std::ranges::copy(messages.message(index).id(), id.begin());
+    return id;
+}
+
 // Invariants:
 //   - Each message of an open send is in one slice of `waiting_`, in one batch of `running_`, or concluded.
 //   - A waiting message has no outcome. A send completes when its last message is concluded.
 //   - With keeps_order, at most one batch runs, and `waiting_` is in the order of sending. Nothing is sent behind a gap: neither the rest
-//     of its send, nor a send that started before the completion of that send had returned.
+//     of its send, nor a send that started before the completion of that send had returned. The exception is a probe, whose message
+//     stays unsent.
 //   - Only with keeps_order can a batch span several sends. Only the last of them can also have waiting messages.
 //
 // Threads: send and cancel hand their work to the session's thread, which owns everything but `gaps_`. With starts_inline, send
@@ -56,13 +64,16 @@ public:
 
 private:
     void start_batches();
-    void start_batch();
+    batch& create_batch();
+    void start_next_batch();
+    void start_batch(batch& current);
     void fill(batch& current);
     bool may_combine() const noexcept;
     static step encode(batch& current);
     step evaluate(batch& current);
     void adapt_window(const batch& finished);
     void follow(batch& current, const step& next);
+    void decide(batch& current, const step& next);
     void start_request(batch& current, std::chrono::milliseconds delay);
     void reject(batch& failed, const std::string& reason);
     void split(batch& failed, const std::string& reason);
@@ -76,7 +87,23 @@ private:
     std::string blocked_reason() const;
     void conclude(const batch& finished, const outcome& verdict);
     bool conclude(const detail::slice& messages, const outcome& verdict, bool follows_gap = false);
+    void release(const detail::slice& messages);
     void complete(detail::pending_send& pending);
+
+    // In isolation.cpp.
+    bool isolate(batch& failed, const std::string& reason);
+    void blame_message(const batch& single, const std::string& reason);
+    bool search_batch(batch& failed, const std::string& reason);
+    bool awaits_isolation(const batch& failed) const;
+    void decide_items(batch& finished);
+    const deferral* blame_items(const batch& finished);
+    std::uint32_t unsend_dependents(const batch& finished, bool is_busy);
+    void conclude_items(const batch& finished, const std::string& reason);
+    void plan_probe(const sdk::message_id& suspect);
+    void start_probe();
+    void conclude_probe(batch& probe, const step& result);
+    void report_halving(const batch& refused);
+    void report_repeats(std::uint32_t messages, std::string_view cause);
 
     // In failures.cpp.
     void decide_by_status(batch& failed);
@@ -94,6 +121,7 @@ private:
     void note_failure(const batch& failed, bool blames_server);
     void back_off(const batch& failed, std::string reason);
     void report_disconnected(int status, std::string_view reason);
+    bool needs_failure(const batch& failed) const noexcept;
     bool is_proxied(const batch& request) const noexcept;
 
     const sdk::host_ref host_;
@@ -101,6 +129,7 @@ private:
     const policy policy_;
     const detail::batch_factory make_batch_;
     circuit_breaker breaker_;
+    failure_history history_;
     request_window window_;
     std::unique_ptr<codec::compressor> compressor_;
     std::deque<detail::slice> waiting_;
@@ -108,9 +137,12 @@ private:
     std::atomic<std::uint64_t> gaps_{0};  // completed sends that had one
     std::string spare_body_;              // keeps its capacity for the next batch
     std::string backoff_reason_;
+    std::size_t probe_count_ = 0;
     std::optional<int> outage_status_;  // with which the output has reported itself disconnected
     const bool has_callers_;            // a sender waits for each message, and repeats it after a failure
-    bool is_starting_ = false;
+    const bool requires_order_;
+    bool is_gap_explained_ = false;  // the latest batch has failed only for messages that are at fault
+    bool is_starting_ = false, is_probe_due_ = false, has_reported_repeats_ = false;
 };
 
 }  // namespace mqb::http_sink

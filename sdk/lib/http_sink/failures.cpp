@@ -13,11 +13,7 @@ std::string describe_with_remedy(const http_client::transfer& failed) {
                      "]` to dead-letter them");
 }
 
-sdk::message_id first_id_of(const batch& messages) noexcept {
-    sdk::message_id id;
-    std::ranges::copy(messages.message(0).id(), id.begin());
-    return id;
-}
+sdk::message_id first_id_of(const batch& messages) noexcept { return id_of(messages, 0); }
 
 }  // namespace
 
@@ -26,6 +22,7 @@ void dispatcher::decide_by_status(batch& failed) {
     const int status = failed.response.status;
     if (std::ranges::count(config.reject_statuses, status) != 0) return decide_rejected(failed);
     if (status == 401 && failed.selects_credentials()) return decide_refused_own_login(failed);
+    if ((status == 401 || config.is_retryable(status)) && isolate(failed, describe_failure(failed))) return;
     if (status == 401 || status == 407) return decide_refused_login(failed);
     if (config.is_retryable(status)) return decide_unavailable(failed);
     if (status == 403 || status == 301 || status == 308) return decide_denied(failed);
@@ -81,9 +78,12 @@ void dispatcher::decide_refused_own_login(const batch& failed) {
 }
 
 // An unsent message does not count towards max_deliveries. A component that waits for the response needs the failure instead.
+bool dispatcher::needs_failure(const batch& failed) const noexcept {
+    return has_callers_ || (failed.wants_replies() && !policy_.waits_in_outage);
+}
+
 void dispatcher::return_unsent(const batch& failed, std::string reason) {
-    const bool needs_failure = has_callers_ || (failed.wants_replies() && !policy_.waits_in_outage);
-    if (needs_failure) return conclude(failed, retry_outcome(std::move(reason), failed.response.retry_after));
+    if (needs_failure(failed)) return conclude(failed, retry_outcome(std::move(reason), failed.response.retry_after));
     first_undecided_send(failed).unsent_reason = std::move(reason);
     conclude(failed, {});
 }
@@ -111,7 +111,8 @@ void dispatcher::decide_unavailable(const batch& failed) {
         back_off(failed, describe_failure(failed));
     else if (suggests_overload)
         note_failure(failed, false);
-    if (status == 429) return return_unsent(failed, describe_failure(failed));
+    const bool is_outage = suggests_overload && policy_.waits_in_outage && history_.suggests_outage();
+    if (status == 429 || is_outage || awaits_isolation(failed)) return return_unsent(failed, describe_failure(failed));
     conclude(failed, retry_outcome_of(failed));
 }
 
@@ -119,12 +120,14 @@ void dispatcher::decide_rejected(batch& failed) {
     note_success(failed);
     const int status = failed.response.status;
     const bool blames_content = status == 400 || status == 413 || status == 422;
-    if (blames_content) return split(failed, describe_failure(failed));
-    reject(failed, describe_failure(failed));
+    if (!blames_content) return reject(failed, describe_failure(failed));
+    report_halving(failed);
+    split(failed, describe_failure(failed));
 }
 
 void dispatcher::note_success(const batch& finished) {
     if (finished.request_count_ == 0) return;
+    history_.note_success(finished.number_);
     breaker_.on_success(finished.number_, first_id_of(finished));
     if (!outage_status_ || breaker_.is_tripped()) return;
     outage_status_.reset();

@@ -23,6 +23,10 @@ struct policy {
     bool starts_inline = false;
     // A failed connection is an outage, and no outage counts as an attempt, even if the route uses the responses.
     bool waits_in_outage = false;
+    // With keeps_order, unless the route asks for order: while the first message keeps failing, a later one may be sent as a probe.
+    bool sends_probes = false;
+    // The sink knows when a refused request has been applied in part, so halving does not count as possible_duplicates.
+    bool reports_partial_writes = false;
 
     std::uint32_t concurrency_limit() const noexcept { return keeps_order ? 1 : std::max({concurrency, max_concurrency, 1U}); }
     sdk::promises promises() const noexcept;

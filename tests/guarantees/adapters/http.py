@@ -8,6 +8,7 @@ import time
 import bridge
 import listings
 import peers
+import verdict
 import web
 from endpoint import SIZE_LIMIT, NotApplicable, Peer
 
@@ -69,10 +70,18 @@ class Service(Peer):
 class Requests(Service):
     output_row = 'http: {url: "http://h"}'
     is_main = True
-    is_throttling = False
+    is_throttling = joins_lines = False
+    failing_body = None
 
     def output(self):
-        return self.config()
+        return self.config(batch_format="lines") if self.joins_lines else self.config()
+
+    def fail_one(self, number):
+        self.failing_body = verdict.payload_of(number).encode()
+
+    def apply_in_part(self):
+        """As InfluxDB does, the server stores the valid lines and responds with 400."""
+        self.joins_lines = True
 
     def respond(self, request):
         body = request.seen.body
@@ -80,6 +89,11 @@ class Requests(Service):
             request.close_connection = True
         elif self.is_throttling:
             request.reply(429)
+        elif body == self.failing_body:
+            request.reply(503)
+        elif self.joins_lines:
+            self.arrived += [line for line in body.splitlines() if len(line) <= SIZE_LIMIT]
+            request.reply(400 if len(body) > SIZE_LIMIT else 204)
         elif len(body) > SIZE_LIMIT:
             request.reply(413)
         else:

@@ -1,5 +1,7 @@
 """The output of http_bulk on OpenSearch, which generates the ids so that every repeat is visible."""
 
+import json
+
 from adapters import opensearch
 
 serve = opensearch.serve
@@ -11,6 +13,7 @@ class Items(opensearch.Index):
 
     def output(self):
         result = {"items": {"path": "/items", "error": "/index/error/reason"}}
-        upsert = {"path": f"/{self.name}/_bulk", "action": '{"index":{}}', "result": result}
+        action = json.dumps({"index": {"_index": self.index} if self.index else {}})
+        upsert = {"path": f"/{self.name}/_bulk", "action": action, "result": result}
         url = f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}"
         return {"http_bulk": {"url": url, "headers": {"authorization": f"ApiKey {self.secret()}"}, "upsert": upsert} | self.tls}

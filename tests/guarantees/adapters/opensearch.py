@@ -32,6 +32,11 @@ class Index(Endpoint):
     is_main = True
     long_faults = ("output_server_crash", "output_refused_login")
     options = {}
+    index = None  # a template in place of the name
+
+    @property
+    def repeats_at_failure(self):
+        return "ordered" in self.cell.options["require"]
 
     def create(self):
         """A keyword has at most 32,766 bytes."""
@@ -40,7 +45,17 @@ class Index(Endpoint):
 
     def output(self):
         url = self.server.url().replace("http", "https" if self.tls else "http")
-        return self.server.output(self.name, url=url, api_key=self.secret(), **self.tls, **self.options)
+        return self.server.output(self.index or self.name, url=url, api_key=self.secret(), **self.tls, **self.options)
+
+    def fail_one(self, number):
+        """The template sends that document to a blocked index."""
+        blocked = f"{self.name}-old"
+        self.server.call("PUT", f"/{blocked}", {"settings": {"index.blocks.write": True}})
+        self.cell.addCleanup(self.server.call, "DELETE", f"/{blocked}")
+        self.index = f"${{expr:n == {number} ? '{blocked}' : '{self.name}'}}"
+
+    def apply_in_part(self):
+        """The server has a result for each message of a request."""
 
     def read(self):
         return [hit["_source"] for hit in sorted(self.server.hits(self.name), key=lambda hit: hit["_seq_no"])]
@@ -56,7 +71,7 @@ class Mirror(Index):
     output_row = 'elasticsearch: {url: "http://e", index: i, mirror: true}'
     is_main = False
     long_faults = ("output_crash",)
-    oversize = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
+    oversize = fail_one = apply_in_part = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
     options = {"mirror": True, "id_field": "n"}
 
 

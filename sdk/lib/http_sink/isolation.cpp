@@ -1,0 +1,200 @@
+// The part of the dispatcher that keeps a failing message from holding up or repeating the others.
+#include "http_sink/dispatcher.hpp"
+
+#include <mqb/independent.h>
+
+#include <set>
+
+namespace mqb::http_sink {
+
+namespace {
+
+// Halving or probing would only add load, or cannot change the result.
+bool concerns_client(const http_client::response& response) noexcept {
+    return response.status == 401 || response.status == 407 || response.status == 429 || response.retry_after.count() > 0;
+}
+
+// The targets of the messages that will be sent again. A later write to one of them must follow its retry.
+class blocked_targets {
+public:
+    void add(const std::optional<std::string>& target) {
+        if (!target)
+            has_all_ = true;
+        else if (!target->empty())
+            names_.insert(*target);
+    }
+    bool contains(const std::optional<std::string>& target) const {
+        return has_all_ || (target ? names_.contains(*target) : !names_.empty());
+    }
+
+private:
+    std::set<std::string> names_;
+    bool has_all_ = false;
+};
+
+}  // namespace
+
+// For a request that has failed as a whole. Returns false if the caller must conclude it, because no message is known to be the cause.
+bool dispatcher::isolate(batch& failed, const std::string& reason) {
+    const int status = failed.response.status;
+    const bool is_shared_limit = status == 429 && !failed.selects_target() && !failed.selects_credentials();
+    if (needs_failure(failed) || is_shared_limit) return false;
+    for (std::uint32_t index = 0; index < failed.size(); ++index) history_.note_failure(id_of(failed, index), status, failed.number_);
+    if (failed.size() > 1) return search_batch(failed, reason);
+    const sdk::message_id message = id_of(failed, 0);
+    history_.isolate(message);
+    const bool is_at_fault = history_.is_at_fault(message);
+    if (is_at_fault)
+        blame_message(failed, reason);
+    else if (!concerns_client(failed.response))
+        plan_probe(message);
+    return is_at_fault;
+}
+
+// During an outage, an ordered output halves down to its first message once. Any other halves once, because both halves go on.
+// The repeats before that start from here, because the step `retry` would count them for every message.
+bool dispatcher::search_batch(batch& failed, const std::string& reason) {
+    constexpr std::uint32_t threshold = failure_history::min_failures;
+    const sdk::message_id first = id_of(failed, 0);
+    const std::uint32_t failures = history_.failures_of(first);
+    const bool is_due = policy_.keeps_order || (failures > 1 && failures <= threshold);
+    if (!history_.is_at_fault(first) && (!is_due || concerns_client(failed.response))) return false;
+    if (failures >= threshold) {
+        split(failed, reason);
+        return true;
+    }
+    back_off(failed, reason);
+    failed.requeue_from(0);
+    return true;
+}
+
+void dispatcher::blame_message(const batch& single, const std::string& reason) {
+    const batch::location place = single.mark(0);
+    const std::chrono::nanoseconds delay = single.response.retry_after;
+    place.call.again(place.index, reason, static_cast<std::uint64_t>(delay.count()));
+    if (policy_.keeps_order) unsend_dependents(single, false);
+    is_gap_explained_ = true;
+    conclude_items(single, reason);
+}
+
+// Whether `isolate` is still going to search this batch, whose messages use no attempts until then.
+bool dispatcher::awaits_isolation(const batch& failed) const {
+    if (failed.size() == 1) return false;
+    return policy_.keeps_order || history_.failures_of(id_of(failed, 0)) <= failure_history::min_failures + 1;
+}
+
+void dispatcher::decide_items(batch& finished) {
+    const std::vector<deferral>& deferrals = finished.deferrals_;
+    if (needs_failure(finished)) return throttle(finished, deferrals.front().reason);
+    if (finished.has_stored_item_) history_.note_success(finished.number_);
+    for (const deferral& item : deferrals) history_.note_failure(id_of(finished, item.index), item.status, finished.number_);
+    const deferral* const unexplained = blame_items(finished);
+    const bool is_busy = unexplained != nullptr && unexplained->status == 429;
+    if (finished.has_stored_item_ && (!is_busy || finished.has_outcome(0))) note_success(finished);
+    if (unexplained != nullptr) {
+        back_off(finished, unexplained->reason);
+        if (!is_busy) plan_probe(id_of(finished, unexplained->index));
+    }
+    const std::uint32_t repeats = policy_.keeps_order ? unsend_dependents(finished, is_busy) : 0;
+    if (repeats > 0 && !is_busy) history_.isolate(id_of(finished, deferrals.front().index));
+    is_gap_explained_ = unexplained == nullptr;
+    conclude_items(finished, is_gap_explained_ ? "" : unexplained->reason);
+}
+
+// Returns the first item that the server as a whole may have caused, or null.
+const deferral* dispatcher::blame_items(const batch& finished) {
+    const deferral* unexplained = nullptr;
+    for (const deferral& item : finished.deferrals_) {
+        const sdk::message_id message = id_of(finished, item.index);
+        if (finished.has_stored_item_ && item.status != 429) history_.blame(message);
+        if (item.is_at_fault || history_.is_at_fault(message))
+            finished.retry(item.index, item.reason);
+        else if (unexplained == nullptr)
+            unexplained = &item;
+    }
+    return unexplained;
+}
+
+// Returns the number of stored messages that must be sent again behind a failed one. Marks the failed ones that others may pass.
+std::uint32_t dispatcher::unsend_dependents(const batch& finished, bool is_busy) {
+    blocked_targets blocked;
+    std::uint32_t repeats = 0;
+    std::uint32_t unkeyed_repeats = 0;
+    for (std::uint32_t index = 0; index < finished.size(); ++index) {
+        const batch::location place = finished.locate(index);
+        mqb_outcome& entry = place.call.outcome(place.index);
+        const std::optional<std::string> target = finished.target_of(index);
+        const bool has_key = target && !target->empty();
+        if (blocked.contains(target)) {
+            if (entry.result == MQB_DONE) ++repeats;
+            if (entry.result == MQB_DONE && !has_key) ++unkeyed_repeats;
+            place.call.unsent(place.index);
+        }
+        if (entry.result == MQB_DONE || entry.result == MQB_REFUSED) continue;
+        const bool blocks_all = requires_order_ || !target || (is_busy && has_key);
+        blocked.add(blocks_all ? std::nullopt : target);
+        if (entry.result == MQB_AGAIN && !blocks_all && !has_key) entry.flags |= MQB_INDEPENDENT;
+    }
+    report_repeats(unkeyed_repeats, "stored messages are sent again behind a failed one, to keep their order");
+    return repeats;
+}
+
+// Unlike `conclude`, it keeps the outcomes behind a gap.
+void dispatcher::conclude_items(const batch& finished, const std::string& reason) {
+    for (const detail::part& messages : finished.parts_) {
+        detail::pending_send& pending = *messages.send;
+        for (std::uint32_t index = messages.begin; index < messages.end; ++index) {
+            const mqb_outcome& entry = pending.call->outcome(index);
+            if (entry.result == MQB_DONE || entry.result == MQB_REFUSED || (entry.flags & MQB_INDEPENDENT) != 0) continue;
+            if (entry.result == MQB_UNSENT && pending.unsent_reason.empty()) pending.unsent_reason = reason;
+            pending.has_gap = policy_.keeps_order;
+        }
+        release(messages);
+    }
+}
+
+// Nothing passes the first message of an ordered output, so only a probe can show that the server accepts others.
+void dispatcher::plan_probe(const sdk::message_id& suspect) {
+    if (!policy_.sends_probes || !policy_.keeps_order || requires_order_) return;
+    is_probe_due_ = history_.failures_of(suspect) >= failure_history::min_failures;
+}
+
+// All waiting messages are about to return unsent. The choice varies, because the chosen one may be at fault too.
+void dispatcher::start_probe() {
+    ++probe_count_;
+    const auto source = waiting_.begin() + static_cast<std::ptrdiff_t>(probe_count_ % waiting_.size());
+    batch& probe = create_batch();
+    probe.is_probe_ = true;
+    probe.append({source->send, source->end - 1, source->end});
+    --source->end;
+    if (source->begin == source->end) waiting_.erase(source);
+    start_batch(probe);
+}
+
+// The message is sent again in its turn, whatever the result.
+void dispatcher::conclude_probe(batch& probe, const step& result) {
+    if (result.next == step::action::confirm && probe.request_count_ > 0) {
+        note_success(probe);
+        if (probe.target_of(0).value_or("").empty()) report_repeats(1, "a message was sent ahead to test the server, and is sent again");
+    }
+    probe.forget_outcomes();
+    detail::pending_send& pending = *probe.parts_.front().send;
+    if (pending.unsent_reason.empty()) pending.unsent_reason = blocked_reason();
+    conclude(probe, {});
+}
+
+// HTTP does not say whether a refused request has had an effect.
+void dispatcher::report_halving(const batch& refused) {
+    const int status = refused.response.status;
+    if (refused.size() == 1 || policy_.reports_partial_writes || status == 413 || status == 414 || status < 400) return;
+    report_repeats(refused.size(), "a refused request is sent again in halves, and the server may have stored a part of it");
+}
+
+void dispatcher::report_repeats(std::uint32_t messages, std::string_view cause) {
+    if (messages == 0 || policy_.is_idempotent) return;
+    host_.count("possible_duplicates", messages);
+    if (std::exchange(has_reported_repeats_, true)) return;
+    host_.info(cause, ". That is harmless if the server recognizes a repeat. Such messages are counted as possible_duplicates");
+}
+
+}  // namespace mqb::http_sink
