@@ -160,6 +160,7 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
             ++resumed;
             continue;
         }
+        if (transaction_) gaps_.warn_of_new_group(source);
         if (committed) gaps_.note_no_group_offset(source);
         if (mirror_ && !takeover) takeover = mirror_->takeover_offsets();
         if (gaps_.was_recreated(source.topic)) {
@@ -303,6 +304,7 @@ void consumer::finish_commit(rd_kafka_event_t* answer) {
     const auto started = commit_window_.finish(reinterpret_cast<std::uintptr_t>(rd_kafka_event_opaque(answer)), !error);
     const auto* const offsets = rd_kafka_event_topic_partition_list(answer);
     if (offsets) marks_.note_commit(*offsets, partitions_);
+    if (error == RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE) return;
     if (error)
         return host().log(error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS ? MQB_LOG_DEBUG : MQB_LOG_WARNING,
                           "an offset commit failed: ", rd_kafka_err2str(error));
@@ -316,6 +318,10 @@ void consumer::commit_now() {
     next_commit_.reset();
     await_commits(parting_ms);
     if (commit_window_.is_empty() && await_replies(parting_ms)) start_commit(), await_commits(parting_ms);
+    if (commit_window_.is_empty() && marks_.are_refused()) {  // that commit may have been the first with marks
+        start_commit();
+        await_commits(parting_ms);
+    }
     if (config_.group_id && !has_lost_offsets_ && partitions_.uncommitted())
         host().warning("the last offsets were not committed: records after the previous commit will be redelivered");
 }

@@ -47,6 +47,15 @@ void gap_tracker::note_no_group_offset(const partition& source) {
     if (!marker.empty()) std::filesystem::remove_all(marker.parent_path(), ignored);
 }
 
+void gap_tracker::warn_of_new_group(const partition& source) {
+    std::string earlier_group;
+    std::getline(std::ifstream(marker_of(source)), earlier_group);
+    if (earlier_group.empty() || earlier_group == group_ || std::exchange(has_warned_of_new_group_, true)) return;
+    host_.warning("this route has read the topic \"", source.topic, "\" as the group \"", earlier_group, "\", and the group \"", group_,
+                  "\" has no offsets, so exactly_once does not know which records are written; to continue where it was, use the earlier "
+                  "group or copy its offsets");
+}
+
 // Compaction and transaction markers skip offsets too. A jump forward is a gap only if the log now begins after the expected offset.
 void gap_tracker::note_jump(const partition& source, std::int64_t expected, std::int64_t actual, std::int64_t log_start,
                             bool resets_to_end) {

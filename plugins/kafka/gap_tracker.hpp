@@ -21,6 +21,8 @@ public:
     void note_group_offset(const partition& source);
     // The group has no offset for the partition. That is a gap if it has had one.
     void note_no_group_offset(const partition& source);
+    // For a partition without an offset, where only the offsets prevent duplicates. Warns once.
+    void warn_of_new_group(const partition& source);
     // Reading has moved from `expected` to `actual`, and the log now begins at `log_start`.
     void note_jump(const partition& source, std::int64_t expected, std::int64_t actual, std::int64_t log_start, bool resets_to_end);
     // The topic was replaced while this input was reading it, so all its records are new.
@@ -43,6 +45,7 @@ private:
     const std::filesystem::path directory_;
     const std::string group_;
     std::map<std::string, topic_history> topics_;
+    bool has_warned_of_new_group_ = false;
 };
 
 }  // namespace mqb::kafka

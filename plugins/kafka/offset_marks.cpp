@@ -57,8 +57,7 @@ void offset_marks::note_commit(const rd_kafka_topic_partition_list_t& result, as
     if (max_bytes_ == 0 || std::ranges::none_of(elements(result), is_refused)) return;
     max_bytes_ = 0;
     partitions.clear_metadata();
-    host_.info(
-        "the broker's offset.metadata.max.bytes is too low, so only this host's state directory can show that the output has lost commits");
+    host_.info("the broker's offset.metadata.max.bytes is too low for the output's marks, so only the state directory has them");
 }
 
 }  // namespace mqb::kafka

@@ -15,6 +15,7 @@ public:
     explicit offset_marks(sdk::host_ref host) : host_(host) {}
 
     [[nodiscard]] bool is_loaded() const noexcept { return is_loaded_; }
+    [[nodiscard]] bool are_refused() const noexcept { return max_bytes_ == 0; }
     [[nodiscard]] bool awaits_check() const noexcept { return state_ != state::checked; }
 
     // Reads the marks of all partitions of the topics that are not patterns.

@@ -79,10 +79,13 @@ class Harness(bridge.Case):
         route = {"input": self.source.input(), "output": self.sink.output(), "batch_size": self.batch_size, "reconnect_interval_ms": 300}
         return route | {"require": ["exactly_once"] if self.is_exactly_once else []} | self.options
 
+    def route_file(self):
+        return promise.route_file({"r": self.route()})
+
     def launch(self, *arguments):
         folder = self.folder / self.host_name
         folder.mkdir(exist_ok=True)
-        (folder / "routes.json").write_text(promise.route_file({"r": self.route()}))
+        (folder / "routes.json").write_text(self.route_file())
         self.host = bridge.Running(folder, ["run", "routes.json", *arguments])
         self.addCleanup(self.host.close)
         self.hosts.append(self.host)

@@ -4,6 +4,7 @@ import time
 
 import ends
 import pair
+from ledger import Ledger
 from log_history import History
 
 
@@ -47,6 +48,17 @@ class JetStreamToSqlite(pair.Pair):
 class JetStreamHistory(History, pair.Harness):
     source_kind = JetStreamLog
 
+    def test_X08_a_wider_subject_stops_the_route_before_it_repeats_messages(self):
+        self.prepare()
+        self.deliver(20)
+        self.options = {"input": self.source.config(stream=self.source.name, subject="*")}
+        self.launch("--drain")
+        self.assertEqual(self.host.end(), 1, self.report())
+        self.assertRegex(self.host.text, "another filter.*second route.*new exactly_once_scope")
+        self.options = {}
+        self.deliver(20)
+        self.assertEqual(self.finish(), [])
+
 
 class JetStreamUpdate(pair.Harness):
     source_kind = JetStreamLog
@@ -71,3 +83,44 @@ class JetStreamUpdate(pair.Harness):
 class JetStreamHistoryInKafka(JetStreamHistory):
     output_kind = ends.KafkaOutput
     test_the_stored_positions_of_filtering_replicas_shrink = None  # it reads an SQL table
+
+
+class JetStreamLedger(Ledger, pair.Harness):
+    source_kind = JetStreamLog
+    first_position = "the stream now begins at sequence 191"
+
+    def input(self):
+        return self.source.config(stream=self.source.name)
+
+    def test_X01_a_work_queue_stops_the_route_and_keeps_its_messages(self):
+        source = self.source
+        source.settings["retention"] = "workqueue"
+        source.recreate()
+        self.lose_postings()
+        self.send(10)
+        self.assert_stops_before_writing("the stream now begins at sequence 201")
+        self.assertEqual(source.run(source.streams().stream_info(source.name)).state.messages, 10)
+
+    def test_X08_a_new_consumer_keeps_the_identity_of_an_updated_stream(self):
+        source = self.source
+        self.deliver(20)
+        self.wait("another second", lambda: int(time.time()) > source.created)
+        source.crash_server()
+        source.run(source.streams().update_stream(**source.settings | {"max_msgs": 100_000}))
+        source.crash_server()
+        self.input_options["group"] = "renamed"
+        self.deliver(20)
+
+    def test_X01_a_user_who_may_not_create_the_consumer_does_not_delete_it(self):
+        source = self.source
+        self.deliver(20)
+        self.sink.back_up()
+        denied = f'"$JS.API.CONSUMER.DURABLE.CREATE.{source.name}.*"'
+        config = source.server.folder / "extra.conf"
+        with source.offline():
+            config.write_text(config.read_text().replace('"denied.*"', denied))
+        self.deliver(20)
+        self.assertNotIn("Violation", self.host.text)
+        self.sink.restore()
+        self.assert_stops_before_writing("may not delete and create .* at sequence 21")
+        self.assertEqual(len(source.run(source.streams().consumers_info(source.name))), 1)

@@ -3,6 +3,7 @@
 import ends
 import pair
 from adapters import redis_streams
+from ledger import Ledger
 from log_history import History
 
 
@@ -56,3 +57,19 @@ class RedisHistory(History, pair.Harness):
         self.source.write = super(NumberedRedisLog, self.source).write
         self.deliver(80)
         self.assertEqual(self.finish(), [])
+
+
+class RedisLedger(Ledger, pair.Harness):
+    source_kind = RedisLog
+    first_position = "the stream now begins at the entry"
+
+    def input(self):
+        return {"redis_streams": {"url": self.source.server.url(), "stream": self.source.name, "group": "g"}}
+
+    def test_X01_pending_entries_follow_the_lost_ones(self):
+        self.input_options |= {"consumer_name": "only"}
+        self.lose_postings()
+        self.send(20)
+        self.source.client.xreadgroup("g", "only", {self.source.name: ">"})
+        self.assert_drain_is_exact(has_loss=True)
+        self.assertEqual(self.host.ledgers()["r"]["received"], 120)
