@@ -118,7 +118,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .by_default("message-id")
                 .doc("The header that carries the message id. An empty name disables it."),
             option("keep_names", &config::keep_names)
-                .doc("Received headers and query parameters that become ordinary metadata, although they look like credentials or can "
+                .doc("Received headers and query parameters that are not masked or renamed, although they look like credentials or can "
                      "delete or expire data. A final `*` matches any ending."),
             option("request_timeout_ms", &config::request_timeout_ms)
                 .by_default(30000)

@@ -115,8 +115,8 @@ void publisher::take_confirmation(broker::ticket number, int reason) {
             if (!retains(*message)) {
                 if (broker::association::is_request(*message)) return refused(number, sdk::join(broker::association::no_target, why));
                 if (broker::association::is_for_requester(*message)) return refused(number, "the requester has gone: " + why);
+                if (!std::exchange(has_told_of_nobody_, true)) host().warn(why + ": the broker keeps only retained messages");
             }
-            if (!std::exchange(has_told_of_nobody_, true)) host().warn(why + ": the broker keeps only retained messages");
             return confirmed(number);
         case MQTT_RC_QUOTA_EXCEEDED: return back_off(number, why);
         case MQTT_RC_NOT_AUTHORIZED:

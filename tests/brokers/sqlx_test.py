@@ -131,6 +131,11 @@ class Tables:
         self.send(['{"id":1}', '{"id":2}'], file("out") | {"middlewares": [{"lookup": {"into": "who", "from": asked}}]})
         self.assertEqual(self.lines(), ['{"id":1,"who":{"name":"Ada"}}', '{"id":2,"who":null}'])
 
+    def test_a_lookup_without_any_value_is_reported(self):
+        self.create("id INTEGER PRIMARY KEY, name TEXT")
+        asked = self.server.table(self.name, lookup_query="SELECT name FROM {table} WHERE id = ${metadata:id}")
+        self.assertIn("no value for any token", self.send(['{"id":1}'], asked).text)
+
     def test_a_missing_table_fails_the_route(self):
         self.server.sql("CREATE TABLE IF NOT EXISTS other (n INTEGER)")
         self.assert_fails(self.append(["x"]), self.server.table(self.name), "does not exist; create it, or set auto_create_table")

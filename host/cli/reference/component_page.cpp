@@ -40,7 +40,7 @@ Beside `routes`:
 Values:
   duration, size  A number with a unit: 500ms, 5s, 10m, 2h, 7d; 64kB, 10MB, 1GiB.
   variable        ${NAME}, ${NAME:-default} and ${file:/path} are replaced when the file is loaded.
-  template        ${payload:a.b} and ${metadata:key} are replaced for each message.
+  template        ${payload:a.b}, ${metadata:key} and ${expr:lower(a)} are replaced for each message.
   expression      a.b[0] is a payload field, $root the JSON payload, $text any payload as text, and meta["key"] metadata.
                   Functions include contains($text, "a"), lower(name), merge($root, {a: 1}) and omit($root, ["a"]).
                   `mqbridge eval` tries an expression.

@@ -382,7 +382,7 @@ void supervisor::set_blocked(const std::string& name, const std::string& cause) 
         if (w->plan.definition.name != name || !w->route || w->has_ended) continue;
         w->blocked = cause;
         w->route->set_blocked(cause);
-        if (!cause.empty()) log_.write(core::log_level::warning, name, "", cause);
+        w->blocked_warning_at = clock::now() + std::chrono::seconds{1};  // a busy machine causes shorter stalls
     }
     look_at_limits();
 }
@@ -402,8 +402,15 @@ void supervisor::look_at_limits() {
         }
     }
     clock::time_point next = clock::time_point::max();
-    for (const auto& w : routes_)
-        if (!w->has_ended) next = std::min(next, deadline_of(*w));
+    for (const auto& w : routes_) {
+        if (w->has_ended) continue;
+        const clock::time_point deadline = deadline_of(*w);
+        if (w->blocked_warning_at && std::min(*w->blocked_warning_at, deadline) <= now) {
+            w->blocked_warning_at.reset();
+            if (!w->blocked.empty()) log_.write(core::log_level::warning, w->name(), "", w->blocked);
+        }
+        next = std::min({next, deadline, w->blocked_warning_at.value_or(deadline)});
+    }
     if (next <= now) return give_up(now);
     timer_.cancel();
     if (next == clock::time_point::max()) return;

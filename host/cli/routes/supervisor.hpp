@@ -97,6 +97,7 @@ private:
         std::string blocked;                                 // "blocked in PLUGIN.FUNCTION"
         clock::time_point limit = clock::time_point::max();  // after which it is given up
         bool is_stopped = false;                             // and the limit stays
+        std::optional<clock::time_point> blocked_warning_at;
         bool is_retired = false;
         bool has_completed = false;  // in a run before a rollback
         bool starts_paused = false;  // an operator has paused it

@@ -95,6 +95,11 @@ class Mqtt(contract.Contract, routes.Case):
         self.assertEqual({name: getattr(client.got[0].properties, name) for name in wanted}, wanted)
         self.assertIn(client.got[0].properties.MessageExpiryInterval, range(50, 56 if LONG else 59))
 
+    def test_only_a_message_that_is_not_retained_needs_a_subscriber(self):
+        server = self.enterContext(servers.Mosquitto())
+        self.assertIn("No matching subscribers", self.send(["x"], server.output(self.name)).text)
+        self.assertNotIn("No matching subscribers", self.send(["x"], server.output(self.name, retain="always")).text)
+
     def test_C040_what_is_retained_says_so_and_its_deletion_goes_on(self):
         second, client = self.enterContext(servers.Mosquitto()), self.client()
         client.publish(self.name, "v1", 1, retain=True).wait_for_publish()
