@@ -187,6 +187,10 @@ void consumer::report_change(const object_info& object) {
         host().warning(url,
                        " has grown, and its earlier records are delivered again; set on_change: continue to deliver only new ones, "
                        "or reread to confirm this");
+    else if (change == object_reader::change::incomparable && !std::exchange(has_reported_repeat_, true))
+        host().warning(url,
+                       " has changed and is delivered again in full, because its format, compression or encryption hides which records "
+                       "are new; write new records to new objects, or set on_change: reread to confirm this");
     else
         host().info(url, " was replaced, so it is read from its beginning");
 }

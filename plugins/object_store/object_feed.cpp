@@ -33,16 +33,18 @@ void object_feed::list_page(pass& current, bool drains) {
         current.unlisted.erase(key);
         if (listed_.has_read(object, current.earlier_keys)) continue;
         listed_.add(object);
-        const bool skips_start = object.is_append_only() && marks().find(key).value_or(object_mark{}).line_offset > 0;
+        const std::optional<object_mark> mark = marks().find(key);
+        count_found(current, object, mark.has_value());
+        const bool skips_start = object.is_append_only() && mark && mark->line_offset > 0;
         const bool prefetches = can_prefetch(object) && !skips_start;
         queue_.push_back({std::move(object), prefetches});
-        ++current.found;
     }
     is_caught_up_ = page.is_complete && current.after.empty() && current.found == 0;
     if (!page.is_complete) return;
     const auto now = broker::clock::now();
     if (current.after.empty()) {
         if (current.listed == 0 && drains) report_no_objects();
+        report_unmarked(current);
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
         survey_ = {newest_ms_ - progress::margin_ms, current.listed, std::move(current.unlisted)};
         if (current.listed > listed_.known_objects())
@@ -57,6 +59,29 @@ void object_feed::list_page(pass& current, bool drains) {
     newest_ms_ = std::max(newest_ms_, current.newest_ms);
     next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.polling_interval_ms);
     pass_.reset();
+}
+
+void object_feed::count_found(pass& current, const object_info& object, bool has_mark) const {
+    const bool is_automatic = config_.on_change == change_policy::by_store && object.is_append_only();
+    const bool should_continue = is_automatic || config_.on_change == change_policy::continue_reading;
+    ++current.found;
+    if (has_mark) {
+        ++current.marked;
+    } else if (should_continue && current.earlier_keys.contains(object.key)) {
+        ++current.unmarked;
+        current.unmarked_key = object.key;
+    }
+}
+
+// Without a mark, a changed object looks like a new one, except that the number of objects has not grown.
+void object_feed::report_unmarked(const pass& complete) {
+    const std::uint64_t explained = complete.listed + complete.marked + complete.unlisted.size();
+    if (listed_.known_objects() <= explained) return;
+    const std::uint64_t changed = listed_.known_objects() - explained;
+    if (changed > complete.unmarked || std::exchange(has_reported_unmarked_, true)) return;
+    host_.warning("objects without a saved digest seem to have changed, and are delivered again in full: ", changed, " of the ",
+                  complete.unmarked, " found up to ", objects_.store().url_of(complete.unmarked_key),
+                  ". If as many others were deleted instead, nothing is repeated");
 }
 
 void object_feed::report_no_objects() const {

@@ -57,9 +57,14 @@ private:
         std::string continuation = {};
         std::size_t scanned = 0, listed = 0, found = 0;
         std::int64_t newest_ms = 0;
+        std::size_t marked = 0;    // of those found
+        std::size_t unmarked = 0;  // of those found among `earlier_keys` that should continue an earlier version
+        std::string unmarked_key = {};
     };
 
     void list_page(pass& current, bool drains);
+    void count_found(pass& current, const object_info& object, bool has_mark) const;
+    void report_unmarked(const pass& complete);
     void report_no_objects() const;
     bool can_prefetch(const object_info& object) const noexcept;
     void prefetch();
@@ -77,6 +82,7 @@ private:
     std::optional<progress::survey> survey_;
     broker::clock::time_point next_poll_, next_rescan_;
     bool is_caught_up_ = false;
+    bool has_reported_unmarked_ = false;
 };
 
 }  // namespace mqb::object_store

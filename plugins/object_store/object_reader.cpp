@@ -62,11 +62,18 @@ void object_reader::compare(const object_mark& earlier) {
     earlier_.reset();
     if (!*is_same || !continues) {
         if (earlier.records > 0) change_ = *is_same ? change::repeated : change::replaced;
+        if (change_ == change::replaced && may_hide_growth(earlier)) change_ = change::incomparable;
         return;
     }
     continue_from(earlier);
     mark_.grows = mark_.grows || has_grown;
     if (is_trusted && !object_.is_append_only()) mark_.line_offset = mark_.records_before_line = 0;  // the digest needs every byte
+}
+
+// Whether the earlier records can still be there although the stored bytes differ.
+bool object_reader::may_hide_growth(const object_mark& earlier) const {
+    if (config_.on_change != change_policy::continue_reading) return false;
+    return earlier.digested_bytes == 0 || format_.info().is_plugin || !format_.packing_of(url_).is_plain();
 }
 
 void object_reader::continue_from(const object_mark& earlier) {

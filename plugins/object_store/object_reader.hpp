@@ -20,7 +20,7 @@ bool may_continue(const config& settings, const object_info& object, std::uint64
 class object_reader {
 public:
     // What the comparison with the earlier version has found.
-    enum class change : std::uint8_t { none, replaced, repeated };
+    enum class change : std::uint8_t { none, replaced, repeated, incomparable };
     struct batch_marks {
         object_mark before;
         object_mark after;
@@ -42,6 +42,7 @@ public:
 
 private:
     void compare(const object_mark& earlier);
+    bool may_hide_growth(const object_mark& earlier) const;
     void continue_from(const object_mark& earlier);
     void open();
     void check_last_record(sdk::batch& batch, std::vector<std::uint64_t>& positions);

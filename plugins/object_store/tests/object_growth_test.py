@@ -86,6 +86,23 @@ class Directory(Case):
         self.put("a\nb\nc\n")
         self.assertEqual(self.received(self.source()), ["c"])
 
+    def warns_of_repeat(self, **options):
+        return "delivered again in full" in self.drain(self.source(**options), file("out")).text
+
+    def test_a_recompressed_object_is_repeated_with_a_warning(self):
+        for content, warns in ((b"a\n", False), (b"a\nb\n", True)):
+            self.put(gzip.compress(content))
+            self.assertEqual(self.warns_of_repeat(compression="gzip"), warns)
+        self.assertEqual(self.lines(), list("aab"))
+
+    def test_an_object_without_a_digest_is_repeated_with_a_warning(self):
+        self.put("x\n", "last")
+        self.assertFalse(self.warns_of_repeat(on_change="reread"))
+        for key, content, warns in (("first", "a", False), ("last", "xy", True), ("last", "xyz", False)):
+            self.put(text_of(content), key)
+            self.assertEqual(self.warns_of_repeat(), warns, content)
+        self.assertEqual(self.lines(), list("xaxyz"))
+
     def test_Y07_edition_1_reads_a_rewritten_object_again_and_warns(self):
         source = self.source()
         del source["object_store"]["on_change"]
