@@ -37,6 +37,23 @@ url_parameters fixed_insert_parameters(const config& settings) {
             {"min_insert_block_size_bytes", "0"}};
 }
 
+url_parameters portable_select_parameters() {
+    return {{"output_format_decimal_trailing_zeros", "0"},
+            {"output_format_json_map_as_array_of_tuples", "0"},
+            {"output_format_json_named_tuples_as_objects", "1"},
+            {"output_format_json_quote_64bit_floats", "0"},
+            {"output_format_json_quote_decimals", "0"},
+            {"output_format_json_skip_null_value_in_named_tuples", "0"},
+            {"output_format_trim_fixed_string", "0"}};
+}
+
+url_parameters portable_insert_parameters() {
+    return {{"input_format_json_empty_as_default", "0"},
+            {"input_format_json_map_as_array_of_tuples", "0"},
+            {"input_format_json_try_infer_numbers_from_strings", "0"},
+            {"input_format_null_as_default", "1"}};
+}
+
 }  // namespace
 
 void config::check(std::uint32_t side) const {
@@ -97,12 +114,7 @@ url_parameters config::select_parameters() const {
                        {"result_overflow_mode", "throw"},
                        {"sort_overflow_mode", "throw"},
                        {"timeout_overflow_mode", "throw"}});
-    if (portable_values)
-        parameters.insert({{"output_format_decimal_trailing_zeros", "0"},
-                           {"output_format_json_named_tuples_as_objects", "1"},
-                           {"output_format_json_quote_64bit_floats", "0"},
-                           {"output_format_json_quote_decimals", "0"},
-                           {"output_format_json_skip_null_value_in_named_tuples", "0"}});
+    if (portable_values) parameters.merge(portable_select_parameters());
     return parameters;
 }
 
@@ -111,12 +123,14 @@ url_parameters config::insert_parameters() const {
     parameters.merge(fixed_insert_parameters(*this));
     // A JSON column would otherwise rewrite strings that look like times.
     parameters.insert({{"input_format_try_infer_dates", "0"}, {"input_format_try_infer_datetimes", "0"}});
-    if (portable_values)
-        parameters.insert({{"input_format_json_empty_as_default", "0"},
-                           {"input_format_json_try_infer_numbers_from_strings", "0"},
-                           {"input_format_null_as_default", "1"}});
+    if (portable_values) parameters.merge(portable_insert_parameters());
     if (async_insert) parameters.emplace("async_insert_deduplicate", "1");
     return parameters;
+}
+
+bool config::is_optional_parameter(const std::string& name) const {
+    if (name.empty() || !portable_values || common_parameters().contains(name)) return false;
+    return portable_select_parameters().contains(name) || portable_insert_parameters().contains(name);
 }
 
 std::pair<std::string, std::string> config::table_parts() const {

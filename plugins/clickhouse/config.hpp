@@ -38,7 +38,7 @@ struct config : http_sink::settings {
             option("password", &config::password).secret().doc("The user's password."),
             option("portable_values", &config::portable_values)
                 .by_default(false)
-                .doc("Overrides the format settings of the user's profile that change values. An output then needs ClickHouse 24.9."),
+                .doc("Overrides the format settings of the user's profile that change values."),
             option("settings", &config::server_settings)
                 .schema(R"("type":"object","additionalProperties":{"type":["string","number","boolean"]})")
                 .doc("ClickHouse settings for every query, such as `{insert_quorum: auto}`."));
@@ -135,6 +135,8 @@ struct config : http_sink::settings {
     url_parameters common_parameters() const;
     url_parameters select_parameters() const;
     url_parameters insert_parameters() const;
+    // Whether it only restores a default, so that a server without this setting does not need it.
+    bool is_optional_parameter(const std::string& name) const;
 
     // The database, which may be empty, and the name.
     std::pair<std::string, std::string> table_parts() const;

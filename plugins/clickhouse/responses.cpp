@@ -9,6 +9,7 @@ namespace {
 
 constexpr int readonly_code = 164;
 constexpr int syntax_error_code = 62;
+constexpr int unknown_setting_code = 115;
 
 int exception_code(const http_client::response& response) {
     return sdk::broker::number_in<int>(header_of(response, "x-clickhouse-exception-code")).value_or(0);
@@ -99,11 +100,31 @@ bool is_syntax_error(const http_client::response& response) { return exception_c
 
 // A dictionary fails for every row while its source is down.
 bool is_expression_error(const http_client::response& response) {
+    switch (exception_code(response)) {
+        case 159:  // TIMEOUT_EXCEEDED
+        case 173:  // CANNOT_ALLOCATE_MEMORY
+        case 209:  // SOCKET_TIMEOUT
+        case 210:  // NETWORK_ERROR
+        case 394:  // QUERY_WAS_CANCELLED
+            return false;
+        default: break;
+    }
     const auto mentions = [&](std::string_view text) { return response.body.find(text) != std::string::npos; };
     return verdict_of(response) == verdict::unavailable && mentions("while executing 'FUNCTION ") && !mentions("'FUNCTION dict");
 }
 
 bool is_view_error(const http_client::response& response) { return response.body.find("while pushing to view ") != std::string::npos; }
+
+std::string unknown_setting(const http_client::response& response) {
+    if (exception_code(response) != unknown_setting_code) return {};
+    for (const std::string_view prefix : {"Unknown setting '", "Unknown setting ", "Setting "}) {
+        const std::size_t start = response.body.find(prefix);
+        if (start == std::string::npos) continue;
+        const std::string_view rest = std::string_view(response.body).substr(start + prefix.size());
+        return std::string(rest.substr(0, rest.find_first_of(" '.:")));
+    }
+    return {};
+}
 
 std::string error_text(const http_client::response& response) {
     constexpr std::size_t max_shown = 1024;

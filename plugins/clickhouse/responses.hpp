@@ -21,6 +21,8 @@ bool is_syntax_error(const http_client::response& response);
 bool is_expression_error(const http_client::response& response);
 // A materialized view has failed, which does not undo the insert into the table.
 bool is_view_error(const http_client::response& response);
+// The setting that the server has refused because it does not know it, or an empty string.
+std::string unknown_setting(const http_client::response& response);
 std::string error_text(const http_client::response& response);
 // Empty if it is absent.
 std::string_view header_of(const http_client::response& response, std::string_view name);

@@ -24,6 +24,9 @@ cat >"$DIR/users.xml" <<XML
       <output_format_json_quote_decimals>1</output_format_json_quote_decimals>
       <output_format_json_skip_null_value_in_named_tuples>1</output_format_json_skip_null_value_in_named_tuples>
       <output_format_tsv_crlf_end_of_line>1</output_format_tsv_crlf_end_of_line>
+      <input_format_json_map_as_array_of_tuples>1</input_format_json_map_as_array_of_tuples>
+      <output_format_json_map_as_array_of_tuples>1</output_format_json_map_as_array_of_tuples>
+      <output_format_trim_fixed_string>1</output_format_trim_fixed_string>
     </unusual>
   </profiles>
   <users>

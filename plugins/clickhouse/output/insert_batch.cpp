@@ -108,7 +108,8 @@ void insert_batch::on_result() {
     const bool was_sent = phase_ == phase::inserting && response.failure != http_client::fault::not_connected;
     const bool is_rejected = std::ranges::count(sink_.settings.reject_statuses, response.status) != 0;
     if (is_rejected && phase_ == phase::repeating) sink_.unconfirmed.remove(repeated_);
-    if (was_sent && !is_rejected && !is_stored() && !is_refusal(response)) {
+    if (was_sent && !is_rejected && !is_stored() && !is_refusal(response) &&
+        !sink_.settings.is_optional_parameter(unknown_setting(response))) {
         open_insert& attempt = sink_.unconfirmed.add();
         attempt.body = body;
         attempt.token = token_;
@@ -121,6 +122,7 @@ void insert_batch::on_result() {
 
 step insert_batch::decode() {
     if (phase_ == phase::describing) return read_description();
+    if (drop_unknown_setting(sink_)) return post_insert();
     if (is_stored()) {
         sink_.max_rows = UINT32_MAX;
         sink_.report_lost_cells(phase_ == phase::repeating ? std::exchange(repeated_->lossy_rows, 0) : lossy_rows_);

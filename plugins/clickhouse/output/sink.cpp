@@ -23,6 +23,7 @@ private:
     }
 
     step decode() override {
+        if (drop_unknown_setting(sink_)) return step::restart();
         const verdict result = verdict_of(response);
         if (is_syntax_error(response)) return step::stop("lookup_query: " + error_text(response));
         if (result == verdict::bad_data) return step::reject(error_text(response));
@@ -80,6 +81,14 @@ step statement_batch::post(const url_parameters& parameters) {
     step next = send("POST", query_string(parameters), "text/plain");
     request.keeps_headers = true;
     return next;
+}
+
+// A concurrent batch may have dropped it already, so the request decides.
+bool statement_batch::drop_unknown_setting(sink& output) const {
+    const std::string setting = unknown_setting(response);
+    if (!output.settings.is_optional_parameter(setting)) return false;
+    output.parameters.erase(setting);
+    return request.url.find(setting + '=') != std::string::npos;
 }
 
 step statement_batch::wait_for_server() const {

@@ -32,6 +32,8 @@ struct sink {
 class statement_batch : public http_sink::batch {
 protected:
     http_sink::step post(const url_parameters& parameters);
+    // Whether the server has refused a setting that the output can do without, and from now on omits.
+    bool drop_unknown_setting(sink& output) const;
     // For a response that is no success and is not the fault of a message.
     http_sink::step wait_for_server() const;
 

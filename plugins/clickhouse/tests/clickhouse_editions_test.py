@@ -1,5 +1,8 @@
 """The names and defaults of edition 2 for clickhouse, and where its input starts."""
 
+import re
+from unittest import mock
+
 import bridge
 import clickhouse_server
 from database_editions import Case
@@ -43,6 +46,28 @@ class Editions(Case):
         result = self.bridge("copy", f"{address}?table=mqb.{self.name}&cursor_column=id&cursor_id=c", "-", "--drain")
         self.assertEqual((result.returncode, result.stdout), (1, ""), result.stderr)
         self.assertIn("no state directory", result.stderr)
+
+
+class OlderServer(clickhouse_server.Case):
+    def post(self, path, *request):
+        """The server refuses the newer settings in its own words."""
+        renamed = re.sub(r"(empty_as_default|array_of_tuples|trim_fixed_string)=", r"\1_absent=", path)
+        status, headers, body = self.server.post(renamed, *request)
+        return status, headers, body.replace(b"_absent", b"")
+
+    def test_portable_values_omits_the_settings_that_the_server_lacks(self):
+        self.enterContext(mock.patch.object(self.server.relay, "post", self.post))
+        self.create("id UInt8", "ORDER BY id")
+        rows = [{"id": number} for number in range(10)]
+        self.assertEqual(self.insert(rows, portable_values=True), [])
+        lookup = self.output(lookup_query=f"SELECT id FROM {self.table} WHERE id = ${{payload:id}}", portable_values=True)
+        self.drain(input=self.server.input(self.table, portable_values=True), steps=[{"lookup": {"from": lookup, "into": "row"}}])
+        self.assertEqual(self.lines(), [row | {"row": row} for row in rows])
+
+        own = self.server.input(self.table, portable_values=True, settings={"output_format_trim_fixed_string": 1})
+        host = self.launch("--drain", input=own)
+        self.assertEqual(host.end(), 1)
+        self.assertIn("output_format_trim_fixed_string", host.text)
 
 
 if __name__ == "__main__":

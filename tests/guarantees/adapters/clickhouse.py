@@ -24,6 +24,8 @@ class Table(Endpoint):
         "amount": ("Decimal(20, 4) DEFAULT 1.5", 1.5),
         "ratio": ("Float64 DEFAULT 0.1", 0.1),
         "pair": ("Tuple(a Nullable(Int8), b String) DEFAULT (NULL, 'b')", {"a": None, "b": "b"}),
+        "tags": ("Map(String, Int8) DEFAULT map('a', 1)", {"a": 1}),
+        "code": ("FixedString(3) DEFAULT 'a'", "a\0\0"),
         "blank": ("String DEFAULT 'unset'", ""),
         "moment": ("DateTime DEFAULT 1772586000", "2026-03-04T01:00:00Z"),
     }
