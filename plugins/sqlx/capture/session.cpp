@@ -14,6 +14,13 @@ std::string url_of_primary(const std::string& url) {
     return sdk::join(url, separator, "target_session_attrs=primary");
 }
 
+// For omission_report, which runs after the locale C has hidden the server's currency.
+void record_money_scale(postgres& session) {
+    std::string scale;
+    session.simple_query("SELECT scale(1::money::numeric)", [&](columns, values row) { scale = row[0].data; });
+    if (scale != "2") session.set_parameter("mqb.money_scale", scale);
+}
+
 }  // namespace
 
 // Without row_security, a policy that would hide rows is an error. A setting that the server lacks is skipped.
@@ -30,6 +37,7 @@ std::unique_ptr<postgres> open_capture_session(const capture_config& settings, c
     session->simple_query(sdk::join("SELECT pair[1], pair[2] FROM regexp_matches('", wanted,
                                     "', '([^ ]+)=([^ ]+)', 'g') pair WHERE current_setting(pair[1], true) <> pair[2]"),
                           [&](columns, values row) { differing.emplace(row[0].data, row[1].data); });
+    if (differing.contains("lc_monetary")) record_money_scale(*session);
     for (const auto& [name, setting] : differing) session->set_parameter(name, setting);
     return session;
 }

@@ -182,6 +182,15 @@ class Money(Case):
         drain_edition_2(self, file(self.write("in", '{"m":12}\n')), self.table("is_IS"))
         self.assertEqual(self.server.sql(f"SELECT m::numeric::text FROM {self.name}"), [("12",)])
 
+    def test_a_typed_capture_warns_of_a_currency_without_two_decimals(self):
+        options = {"url": self.server.url(), "publication": self.name, "consume": "snapshot"}
+        self.table("C")
+        self.server.sql(f"CREATE PUBLICATION {self.name} FOR TABLE {self.name}")
+        for locale, is_typed, warns in (("is_IS", True, True), ("is_IS", False, False), ("de_DE", True, False)):
+            self.table(locale)
+            log = self.drain({"postgres_cdc": options | {"column_types": is_typed}}, file("out")).text
+            self.assertEqual(f"the decimal point is misplaced in {self.name}.m" in log, warns, log)
+
     def test_edition_1_warns_of_a_decimal_comma(self):
         self.assertIn("can store 12.34 as 1234", self.send(['{"m":12.34}'], self.table("de_DE", columns="auto")).text)
 
