@@ -80,6 +80,7 @@ void check_output(const config& with) {
 void endpoint_config::check(std::uint32_t side) const {
     check_server();
     sdk::accepted_loss_ms(accept_loss_until.value_or(""));
+    sdk::read_again_ms(read_again_until.value_or(""));
     broker::check_name_field("table", table, side);
     // A query takes the name without quotes.
     const bool needs_plain_name = publication || select_query || !insert_query.text.empty() || !lookup_query.text.empty();

@@ -19,8 +19,8 @@
    id, digest   Hashes of the message's id, and of its payload as it was received.
    retention-ms How long the output remembers the id, at least. Not 0.
    flags        The low byte is 0, unless the host replays a dead letter. The floor says nothing about a replay, because its message
-                was settled. If the high byte of a position's flags is N > 0, what follows the Nth slash of `log` names the reader,
-                and is no part of the message's identity.
+                was settled. If bits 8 to 14 of a position's flags are N > 0, what follows the Nth slash of `log` names the reader,
+                and is no part of the message's identity. With bit 15, what follows the last slash of `incarnation` names a filter.
    age-ms       Only with MQB_STAMP_REPLAY: the time since the message first failed.
    contents,    A middleware that makes several messages of one appends a hash of all of them, and the index of each. An output
    index        refuses a part if it has written parts of the same message with other contents. */

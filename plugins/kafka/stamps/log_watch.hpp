@@ -59,6 +59,7 @@ private:
     // An empty set records that its reader began after everything that was written, so that it did not mean to write the source again.
     std::string admit_reader(const sdk::stamp& stamp) {
         std::string log = state_.stored_log_of(stamp);
+        if (log == stamp.log) require_no_other_selection(stamp);
         if (log == stamp.log || policy_ == sdk::new_reader_policy::skip || stamp.is_replay() || state_.find_written(stamp)) return log;
         sdk::stamp stored = stamp;
         stored.log = log;
@@ -66,6 +67,16 @@ private:
         if (written != nullptr && stamp.end <= written->top()) throw sdk::bad_config(sdk::new_reader_error(stamp.log, log));
         state_.add_reader(stamp);
         return log;
+    }
+
+    void require_no_other_selection(const sdk::stamp& stamp) {
+        const std::string_view prefix = sdk::selection_prefix_of(stamp);
+        if (prefix.empty() || stamp.is_replay() || state_.find_written(stamp) != nullptr) return;
+        for (const auto& [log, incarnation] : state_.logs_of(sdk::source_of(stamp))) {
+            if (!incarnation.starts_with(prefix)) continue;
+            const sdk::committed_set* const written = state_.find_written(sdk::position_stamp(log, incarnation, {}, {}, {}));
+            if (written != nullptr && stamp.end <= written->top()) throw sdk::bad_config(sdk::new_selection_error(stamp.log, log));
+        }
     }
 
     const std::string& key_of(const sdk::stamp& stamp) {

@@ -199,7 +199,7 @@ void output::check_timeout() const {
 bool output::take_over() {
     const bool is_needed = std::exchange(has_waiting_message_, false) || wants_state_;
     if (!is_needed || broker::clock::now() < next_takeover_) return false;
-    producer_.emplace(host_, config_, state_topic_, limits_, *bell_);
+    producer_.emplace(host_, config_, state_topic_, limits_, *bell_, ends_);
     ++fruitless_takeovers_;
     enter(stage::initialising);
     return true;

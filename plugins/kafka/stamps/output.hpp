@@ -100,6 +100,7 @@ private:
     state_cursor cursor_{state_};
     topic_memory topic_memory_;
     log_watch logs_;
+    partition_ends ends_;
     broker::pace idle_time_;  // since the last commit, or the last look at the topic's end
     bool is_verified_ = false;
     bool wants_state_ = false;

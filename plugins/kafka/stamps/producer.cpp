@@ -38,8 +38,9 @@ properties producer_defaults(const std::string& id, std::chrono::milliseconds ti
 
 }  // namespace
 
-producer::producer(sdk::host_ref host, config settings, const std::string& state_topic, const limits& target, const broker::doorbell& bell)
-    : config_(std::move(settings)), state_topic_(state_topic), timeout_(timeout_of(config_)),
+producer::producer(sdk::host_ref host, config settings, const std::string& state_topic, const limits& target, const broker::doorbell& bell,
+                   partition_ends& ends)
+    : host_(host), ends_(ends), config_(std::move(settings)), state_topic_(state_topic), timeout_(timeout_of(config_)),
       client_(host, config_, RD_KAFKA_PRODUCER, producer_defaults(state_topic, timeout_, target), bell) {
     client_.mute();
     client_.defer_fatal_errors();
@@ -144,7 +145,10 @@ void producer::note_reports(rd_kafka_event_t* reports) {
         const auto number = reinterpret_cast<broker::ticket>(record->_private);
         const bool is_state = number == 0;
         if (!record->err && !is_only_inferred(*record)) {
-            if (is_state) last_state_offset_ = record->offset;
+            if (is_state)
+                last_state_offset_ = record->offset;
+            else
+                watch_for_loss(*record);
             continue;
         }
         const char* const cause = record->err ? rd_kafka_err2str(record->err) : "the broker did not confirm a record";
@@ -155,6 +159,13 @@ void producer::note_reports(rd_kafka_event_t* reports) {
         fault_->refused_batch.push_back(number);
         if (!record->key) fault_->lacks_key = true;
     }
+}
+
+void producer::watch_for_loss(const rd_kafka_message_t& record) {
+    const std::string loss = ends_.note(record);
+    if (loss.empty()) return;
+    host_.warning("exactly_once: ", loss, ". To write them again, set a new exactly_once_scope and rewind the input, ",
+                  "which also repeats the other messages since then");
 }
 
 void producer::note_error(rd_kafka_resp_err_t error, const std::string& reason) {

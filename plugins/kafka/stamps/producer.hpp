@@ -1,6 +1,7 @@
 // One epoch of a transactional id. It is replaced after any failure, because only its successor can learn what was committed.
 #pragma once
 
+#include "../partition_ends.hpp"
 #include "../record.hpp"
 #include "state.hpp"
 
@@ -24,7 +25,9 @@ public:
         int batch_size = 0;
     };
 
-    producer(sdk::host_ref host, config settings, const std::string& state_topic, const limits& target, const broker::doorbell& bell);
+    // `ends` must outlive it.
+    producer(sdk::host_ref host, config settings, const std::string& state_topic, const limits& target, const broker::doorbell& bell,
+             partition_ends& ends);
     producer(const producer&) = delete;
     // Aborts the open transaction if the brokers answer in time. Otherwise the next producer, or the timeout, does.
     ~producer();
@@ -53,8 +56,11 @@ private:
     bool is_complete(rd_kafka_error_t* result);
     bool is_queued(rd_kafka_resp_err_t error, std::string_view topic);
     void note_reports(rd_kafka_event_t* reports);
+    void watch_for_loss(const rd_kafka_message_t& record);
     void note_error(rd_kafka_resp_err_t error, const std::string& reason);
 
+    sdk::host_ref host_;
+    partition_ends& ends_;
     config config_;
     const std::string state_topic_;
     const std::chrono::milliseconds timeout_;

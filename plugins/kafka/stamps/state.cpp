@@ -121,21 +121,26 @@ const sdk::committed_set* state::find_written(const sdk::stamp& stamp) { return 
 
 void state::add_reader(const sdk::stamp& stamp) { pending_log(log_tag, stamp); }
 
+std::set<std::pair<std::string, std::string>> state::logs_of(std::string_view source) const {
+    const std::string prefix = sdk::join(source, '/');
+    std::set<std::pair<std::string, std::string>> found;
+    const auto collect = [&](std::string_view key) {
+        sdk::detail::stamp_fields fields(key.substr(1));
+        const std::string_view log = fields.bytes(fields.number(2));
+        if (log.starts_with(prefix) || log == source) found.emplace(log, fields.rest());
+    };
+    for (const auto& [key, log] : logs_) collect(key);
+    archive_.for_each_key(collect);
+    return found;
+}
+
 std::string state::stored_log_of(const sdk::stamp& stamp) {
     std::string furthest(stamp.log);
     const sdk::committed_set* const own = find_written(stamp);
     if (own && own->top() != sdk::log_position()) return furthest;
-    const std::string prefix = sdk::join(sdk::source_of(stamp), '/');
-    std::set<std::string> readers;
-    const auto collect = [&](std::string_view key) {
-        sdk::detail::stamp_fields fields(key.substr(1));
-        const std::string_view log = fields.bytes(fields.number(2));
-        if (log.starts_with(prefix) || log == sdk::source_of(stamp)) readers.emplace(log);
-    };
-    for (const auto& [key, log] : logs_) collect(key);
-    archive_.for_each_key(collect);
     sdk::log_position furthest_top;
-    for (const std::string& log : readers) {
+    for (const auto& [log, incarnation] : logs_of(sdk::source_of(stamp))) {
+        if (incarnation != stamp.incarnation) continue;
         sdk::stamp other = stamp;
         other.log = log;
         const sdk::committed_set* const written = find_written(other);

@@ -60,6 +60,8 @@ public:
     [[nodiscard]] bool has_logs() const noexcept { return !logs_.empty(); }
     // Null if the log is unknown. Valid until the next call.
     [[nodiscard]] const sdk::committed_set* find_written(const sdk::stamp& stamp);
+    // The names and incarnations of its logs, under all readers.
+    [[nodiscard]] std::set<std::pair<std::string, std::string>> logs_of(std::string_view source) const;
     // The stamp's own log, unless only other readers of its source have written; then that of the furthest.
     [[nodiscard]] std::string stored_log_of(const sdk::stamp& stamp);
 

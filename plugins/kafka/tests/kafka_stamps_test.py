@@ -245,6 +245,18 @@ class Stamps(kafka_exactly_once_test.Case):
         self.assertTrue(running.wait_for("reading these messages again"), running.text)
         self.assert_values(out, numbers(10))
 
+    def test_X01_a_partition_that_loses_its_tail_is_reported(self):
+        out = self.topic()
+        self.append(numbers(20))
+        running = self.host(r=route(file("in", mode="group_subscribe", group_id="g"), self.target(out), **ONCE))
+        self.assert_values(out, numbers(20))
+        self.server.stop("kill")
+        (segment,) = self.server.folder.glob(f"*/{out}-0/*.log")
+        segment.write_bytes(b"")
+        self.server.start()
+        self.append(["20"])
+        self.assertTrue(running.wait_for(f'"{out}", partition 0, offsets '), running.text)
+
     def is_stable(self, topic):
         """No transaction is waiting for its marker."""
         with contextlib.closing(Consumer(self.client | {"group.id": "stable"})) as committed:

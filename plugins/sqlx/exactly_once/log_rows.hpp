@@ -44,7 +44,8 @@ public:
     log_rows(connection& database, std::string scope, sdk::new_reader_policy policy)
         : database_(database), scope_(std::move(scope)), policy_(policy) {}
 
-    // The row need not exist yet. Throws bad_config if a new reader repeats messages and the policy is to stop.
+    // The row need not exist yet. Throws bad_config if a new reader repeats messages and the policy is to stop, or if a
+    // new selection may repeat some.
     name find(const sdk::stamp& stamp) {
         name own{id_of(stamp.log, stamp.incarnation), ascii_label(stamp.log)};
         if (sdk::source_of(stamp) == stamp.log) return own;
@@ -80,7 +81,10 @@ private:
     name choose(const sdk::stamp& stamp, const name& own) {
         const std::string source_id = id_of(sdk::source_of(stamp), stamp.incarnation);
         std::map<std::string, summary> rows = rows_of_source(stamp, source_id, own.id);
-        if (rows.empty()) return {source_id, own.label};
+        if (rows.empty()) {
+            require_no_other_selection(stamp);
+            return {source_id, own.label};
+        }
         const bool has_own_row = rows.contains(own.id);
         const auto by_top = [](const auto& row) { return row.second.top; };
         const auto& [id, row] = rows.contains(source_id) ? *rows.find(source_id) : *std::ranges::max_element(rows, {}, by_top);
@@ -89,6 +93,23 @@ private:
         if (stamp.end <= row.top) throw sdk::bad_config(sdk::new_reader_error(own.label, row.label));
         if (id == source_id || row.top != sdk::log_position()) insert(own, stamp.log, stamp.incarnation);
         return {id, row.label};
+    }
+
+    void require_no_other_selection(const sdk::stamp& stamp) {
+        const std::string prefix = ascii_label(sdk::selection_prefix_of(stamp));
+        if (prefix.empty() || stamp.is_replay()) return;
+        const std::string scope = ascii_label(scope_);
+        const std::string source = ascii_label(sdk::source_of(stamp)) + '/';
+        statement query = database_.sql(sdk::join("SELECT id, log, incarnation, log_id, positions FROM ", log_table_name));
+        query << " WHERE scope = " << value{type::text, scope};
+        query << sdk::join(" AND SUBSTR(incarnation, 1, ", prefix.size(), ") = ") << value{type::text, prefix};
+        for (const auto& row : database_.rows(query)) {
+            const std::string& label = row.at(1);
+            const bool is_of_source = label.starts_with(source) && row.at(3) == hash_of_pair(scope_, label);
+            if (!is_of_source || row.at(2) == stamp.incarnation) continue;
+            if (stamp.end <= decode_positions(row.at(0), row.at(4)).top())
+                throw sdk::bad_config(sdk::new_selection_error(ascii_label(stamp.log), label));
+        }
     }
 
     // By id. A label has a question mark for each byte that it cannot hold, and then does not give the id.

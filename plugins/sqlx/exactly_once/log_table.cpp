@@ -119,4 +119,12 @@ std::vector<std::optional<sdk::mark_loss>> log_table::check(std::span<const sdk:
     return losses;
 }
 
+bool log_table::has_row_before(std::uint64_t time_ms) {
+    const std::string scope = ascii_label(scope_);
+    const std::string time = std::to_string(time_ms);
+    statement query = database_.sql(sdk::join("SELECT 1 FROM ", log_table_name, " WHERE scope = "));
+    query << value{type::text, scope} << " AND written_ms < " << value{type::integer, time} << " LIMIT 1";
+    return !database_.rows(query).empty();
+}
+
 }  // namespace mqb::sqlx

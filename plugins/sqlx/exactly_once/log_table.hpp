@@ -39,6 +39,8 @@ public:
     void confirm();
     // Outside a transaction.
     std::vector<std::optional<sdk::mark_loss>> check(std::span<const sdk::commit_mark> marks);
+    // Whether the scope has a row that was last written before this time.
+    bool has_row_before(std::uint64_t time_ms);
 
 private:
     void lock_existing();

@@ -1,5 +1,7 @@
 #include "stamped_transaction.hpp"
 
+#include "empty_target.hpp"
+
 namespace mqb::sqlx {
 
 namespace {
@@ -31,7 +33,7 @@ std::optional<table_description> configured_table(const config& options, connect
 
 stamped_transaction::stamped_transaction(sdk::host_ref host, const config& options, connection& database, const std::string& scope,
                                          stamp_finder finder, bool retries_refused, sdk::position_witness& witness)
-    : host_(host), witness_(witness), retries_refused_(retries_refused),
+    : host_(host), options_(options), database_(database), witness_(witness), retries_refused_(retries_refused),
       transaction_(database.language.guard_transactions(database, guard_settings_of(host, options, scope))),
       logs_(host, database, scope, options.on_new_reader), ids_(database, scope), find_stamp_(std::move(finder)), floor_skips_(host) {
     if (const auto table = configured_table(options, database)) transaction_->require_transactional(table.value());
@@ -67,10 +69,20 @@ void stamped_transaction::lock_and_load() {
     }
 }
 
+// For marks without a row. An older row shows that the positions were restored, not deleted.
+bool stamped_transaction::may_have_data_of(std::span<const sdk::commit_mark> marks) {
+    const auto oldest = std::ranges::min_element(marks, {}, &sdk::commit_mark::time_ms);
+    return oldest != marks.end() && !logs_.has_row_before(oldest->time_ms) && !is_target_empty(options_, database_);
+}
+
 // A table that cannot be read may be in the middle of a restore, which reconnecting would disturb by creating it.
 std::vector<std::optional<sdk::mark_loss>> stamped_transaction::check(std::span<const sdk::commit_mark> marks) {
     try {
-        return logs_.check(marks);
+        std::vector<std::optional<sdk::mark_loss>> losses = logs_.check(marks);
+        const auto is_absent = [](const std::optional<sdk::mark_loss>& loss) { return loss && loss->is_absent; };
+        if (!std::ranges::all_of(losses, is_absent) || !may_have_data_of(marks)) return losses;
+        for (std::optional<sdk::mark_loss>& loss : losses) loss->is_unproven = true;
+        return losses;
     } catch (const sql_error& error) {
         if (error.answer == sdk::status::retry || error.answer == sdk::status::disconnected) throw;
         return std::vector<std::optional<sdk::mark_loss>>(marks.size());

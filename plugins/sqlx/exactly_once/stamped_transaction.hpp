@@ -45,6 +45,7 @@ private:
         log_table::log_state* log;
     };
 
+    bool may_have_data_of(std::span<const sdk::commit_mark> marks);
     void clear() noexcept;
     void want(std::uint64_t ticket);
     void lock_and_load();
@@ -54,6 +55,8 @@ private:
     [[noreturn]] void stop_at_reuse(const candidate& message);
 
     sdk::host_ref host_;
+    const config& options_;
+    connection& database_;
     sdk::position_witness& witness_;
     bool retries_refused_;
     bool has_reported_unproven_ = false;

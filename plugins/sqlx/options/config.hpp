@@ -52,6 +52,7 @@ struct config : server_settings {
     bool trust_topic_order, quote_table, keep_order, stop_at_refusal, lowercase_columns;
     std::optional<std::string> exactly_once_scope;
     std::optional<std::string> accept_loss_until;
+    std::optional<std::string> read_again_until;
     sdk::new_reader_policy on_new_reader = sdk::new_reader_policy::stop;
     std::optional<connect_envelope> connect_record;
     std::optional<key_source> key_from;
@@ -312,7 +313,8 @@ struct config : server_settings {
                        R"({"is":"true","with":{"mirror":"true"},"text":"has no effect with mirror, because COPY cannot update rows"},)"
                        R"({"is":"true","with":{"key":"*"},"text":"has no effect with key, because COPY cannot update rows"}])")
                 .doc("Inserts with PostgreSQL's `COPY`, which is faster, and raises the default `send_window` to 48."),
-            sdk::accept_loss_until_option(&config::accept_loss_until), sdk::on_new_reader_option(&config::on_new_reader),
+            sdk::accept_loss_until_option(&config::accept_loss_until), sdk::read_again_until_option(&config::read_again_until),
+            sdk::on_new_reader_option(&config::on_new_reader),
             option("exactly_once_scope", &config::exactly_once_scope)
                 .not_empty()
                 .publisher_only()

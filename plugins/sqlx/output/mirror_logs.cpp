@@ -1,5 +1,7 @@
 #include "mirror_logs.hpp"
 
+#include "exactly_once/empty_target.hpp"
+
 #include <fstream>
 
 namespace mqb::sqlx {
@@ -159,7 +161,16 @@ std::optional<sdk::mark_loss> mirror_logs::loss_of(const sdk::commit_mark& mark,
     return loss;
 }
 
-std::vector<std::optional<sdk::mark_loss>> mirror_logs::check(std::span<const sdk::commit_mark> marks) {
+// For marks without a row. False also if the route stops in any case.
+bool mirror_logs::may_have_data_of(std::span<const sdk::commit_mark> marks, const config& options) {
+    const auto is_repeatable = [](const sdk::commit_mark& mark) { return mark.incarnation.empty() || mark.log.starts_with(binlog_prefix); };
+    if (!obstacle_.empty() || !std::ranges::all_of(marks, is_repeatable)) return false;
+    statement positions = database_->sql("SELECT 1 FROM ");
+    positions << mirror_table_name << " WHERE route = " << value{type::text, route_} << " LIMIT 1";
+    return database_->rows(positions).empty() && !is_target_empty(options, *database_);
+}
+
+std::vector<std::optional<sdk::mark_loss>> mirror_logs::check(std::span<const sdk::commit_mark> marks, const config& options) {
     std::vector<std::string> ids(marks.size());
     std::vector<value> keys(marks.size());
     for (std::size_t i = 0; i < marks.size(); ++i) {
@@ -167,14 +178,18 @@ std::vector<std::optional<sdk::mark_loss>> mirror_logs::check(std::span<const sd
         keys[i] = {type::text, ids[i]};
     }
     std::map<std::string, mirror_progress> rows = read(keys);
+    const bool has_rows = !rows.empty();
     std::vector<std::optional<sdk::mark_loss>> losses(marks.size());
     for (std::size_t i = 0; i < marks.size(); ++i) losses[i] = loss_of(marks[i], rows[ids[i]]);
+    if (has_rows || !may_have_data_of(marks, options)) return losses;
+    for (std::optional<sdk::mark_loss>& loss : losses)
+        if (loss) loss->is_unproven = true;
     return losses;
 }
 
 std::string mirror_logs::explain(std::string response) const {
     std::optional<sdk::position_report> report = sdk::decode_report(response);
-    if (!report || report->gaps.empty()) return response;
+    if (!report || report->gaps.empty() || report->obstacle == sdk::unproven_loss_obstacle) return response;
     if (!obstacle_.empty()) report->obstacle = obstacle_;
     if (std::ranges::count(report->gaps, snapshot_log, &sdk::position_gap::log) > 0)
         report->obstacle = "the source's log does not have the rows of a snapshot";

@@ -32,7 +32,7 @@ public:
     void confirm();
 
     // A mark_check. Needs a free connection.
-    std::vector<std::optional<sdk::mark_loss>> check(std::span<const sdk::commit_mark> marks);
+    std::vector<std::optional<sdk::mark_loss>> check(std::span<const sdk::commit_mark> marks, const config& options);
     // Adds to the witness's response what is particular to a mirror.
     [[nodiscard]] std::string explain(std::string response) const;
 
@@ -60,6 +60,7 @@ private:
     statement upsert_of(const log_state& log) const;
     std::optional<sdk::mark_loss> loss_of(const sdk::commit_mark& mark, const mirror_progress& stored);
     bool predates_logs();
+    bool may_have_data_of(std::span<const sdk::commit_mark> marks, const config& options);
 
     sdk::host_ref host_;
     sdk::position_witness& witness_;

@@ -47,6 +47,7 @@ publisher::publisher(const sdk::context& made, const config& with)
         mirror_logs_ = std::make_unique<mirror_logs>(made, *witness_);
         positions_->follow(*mirror_logs_);
     }
+    if (witness_) witness_->read_again_until(config_.read_again_until.value_or(""));
     keeps_order_ = config_.keep_order || made.requires_ordered_retry();
     config_.warn_of_server_risks(host());
     if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
@@ -123,7 +124,7 @@ std::string publisher::compare_positions(std::string_view request) {
 }
 
 std::vector<std::optional<sdk::mark_loss>> publisher::check_marks(std::span<const sdk::commit_mark> marks) {
-    return mirror_logs_ ? mirror_logs_->check(marks) : stamps_->check(marks);
+    return mirror_logs_ ? mirror_logs_->check(marks, config_) : stamps_->check(marks);
 }
 
 void publisher::make_durable() {
@@ -267,6 +268,9 @@ void publisher::refuse(broker::ticket number, const std::string& reason) {
 void publisher::look_up(broker::ticket number, sdk::message_view message) {
     statement lookup = database_->sql(query_shape_->head);
     const values bound = bind(message);
+    const bool is_first = !std::exchange(has_looked_up_, true);
+    if (is_first && !bound.empty() && std::ranges::all_of(bound, &value::is_null))
+        host().warn("lookup_query: the first message has no value for any token, so the query runs with NULL; check the tokens' names");
     lookup.parameters.assign(bound.begin(), bound.end());
     lookup.has_message_values = true;
     std::string_view first;

@@ -72,6 +72,7 @@ private:
     std::string numbered_column_;                     // in which insert_query would replace a 0; empty after the warning
     bool expects_tombstones_ = false;                 // after a delete event or a warning
     bool has_reported_duplicate_ = false;
+    bool has_looked_up_ = false;
 };
 
 }  // namespace mqb::sqlx

@@ -199,6 +199,17 @@ class FromMySql(Mirror):
         self.assert_stops_before_writing("would get them twice")
         self.assertEqual(len(self.lines()), self.written)
 
+    def test_X01_it_stops_if_only_the_positions_may_be_lost(self):
+        self.catch_up()
+        self.insert(10)
+        self.catch_up()
+        self.target.sql("DROP TABLE mqb_mirror_positions")
+        log = self.catch_up(code=1)
+        self.assertEqual(self.mirrored(), list(range(10)))
+        self.target.sql("DROP TABLE a")
+        self.output_options["read_again_until"] = re.search(r'accept_loss_until.*read_again_until: "(.*?)"', log)[1]
+        self.assert_in_step()
+
     def test_X01_it_stops_if_the_log_has_expired(self):
         self.lose_changes()
         self.source.purge_logs(self.until)

@@ -207,6 +207,31 @@ class Stamps:
         self.assertIn("reading these messages again", running.text)
         self.assertEqual((self.values(), len(self.errors(running))), ([1, 2], 2))
 
+    def test_X01_a_target_without_positions_is_written_again_only_if_it_is_empty_or_on_request(self):
+        def resume(objects, code=0, **options):
+            definition = self.definition(objects, **options)
+            definition["input"]["file"] |= {"mode": "group_subscribe", "group_id": "g"}
+            with mock.patch.object(self, "hosts", iter(["shared"])):
+                running = self.host("--drain", r=definition)
+            self.assertEqual(running.end(), code, running.text)
+            return dict(re.findall(r'`(\w+_until): "(.+?)"`', running.text))
+
+        resume(records(1))
+        self.sql("DROP TABLE mqb_exactly_once", "DELETE FROM {t}")
+        resume([])
+        self.assertEqual(self.values(), [1])
+
+        self.sql("DROP TABLE mqb_exactly_once", "UPDATE {t} SET n = 0")
+        first = resume(records(2), code=1)["read_again_until"]
+        self.assertEqual(self.values(), [0])
+        resume([], read_again_until=first)
+        self.assertEqual(self.values(), [0, 1, 2])
+
+        self.sql("DROP TABLE mqb_exactly_once")
+        second = resume(records(3), code=1, read_again_until=first)["accept_loss_until"]
+        resume([], accept_loss_until=second)
+        self.assertEqual(self.values(), [0, 1, 2, 3])
+
     def test_damaged_positions_stop_the_route(self):
         self.load(records(1))
         self.sql("UPDATE mqb_exactly_once SET positions = 'x'")
@@ -411,6 +436,18 @@ class Sqlite(Stamps, DeferredKeys, Case):
     def test_commits_also_flush_the_directory(self):
         self.load(records(1), query="INSERT INTO {t} SELECT ${payload:n}, synchronous FROM pragma_synchronous")
         self.assertEqual(self.values(), [3])
+
+    def test_X01_a_loss_during_a_drain_is_repaired_before_it_ends(self):
+        """The trigger restores the backup once, when a commit has stored the positions of the message 1."""
+        self.load(records(0))
+        self.back_up()
+        self.sql(
+            "CREATE TRIGGER {t}r AFTER UPDATE OF written_ms ON mqb_exactly_once "
+            "WHEN 1 IN (SELECT n FROM {t}) AND EXISTS (SELECT 1 FROM {t}s) BEGIN "
+            "DELETE FROM {t} WHERE n > 0; UPDATE mqb_exactly_once SET positions = (SELECT positions FROM {t}s); DELETE FROM {t}s; END"
+        )
+        self.assertIn("reading these messages again", self.load(records(*range(1, 3000))).text)
+        self.assertEqual(self.values(), list(range(3000)))
 
     def test_a_mirror_does_not_warn_of_redeliveries(self):
         self.addCleanup(self.sql, "DROP TABLE mqb_mirror_positions")

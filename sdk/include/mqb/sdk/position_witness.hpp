@@ -11,10 +11,13 @@ namespace mqb::sdk {
 
 // The target lacks the message of a mark.
 struct mark_loss {
-    log_position resume{};   // it lacks nothing up to here
-    bool is_absent = false;  // it has no record of the log
-    bool is_passed = false;  // it would skip the message
+    log_position resume{};     // it lacks nothing up to here
+    bool is_absent = false;    // it has no record of the log
+    bool is_passed = false;    // it would skip the message
+    bool is_unproven = false;  // it may have lost only its positions, and would then get the messages twice
 };
+
+inline constexpr std::string_view unproven_loss_obstacle = "the target has no stored positions, but may still have the data";
 
 // Reads the target, and returns one result for each mark.
 using mark_check = std::function<std::vector<std::optional<mark_loss>>(std::span<const commit_mark>)>;
@@ -38,6 +41,9 @@ public:
         if (!journal_.has_file()) adopt(exchange_marks_in_memory(output_, {}));
         trim();
     }
+
+    // Unproven losses up to this RFC 3339 time count as proven.
+    void read_again_until(std::string_view time) { read_again_ms_ = read_again_ms(time); }
 
     [[nodiscard]] bool is_empty() const noexcept { return entries_.empty(); }
     // Other writers of the target may not have noticed their losses yet.
@@ -242,16 +248,24 @@ private:
 
     void describe_loss(position_report& response) const {
         std::uint64_t newest_ms = 0;
+        bool is_unproven = false;
         for (const auto& [name, known] : entries_) {
             if (!known.loss) continue;
             response.gaps.push_back({known.mark.log, known.mark.incarnation, known.loss->resume, known.mark.end});
             newest_ms = std::max(newest_ms, known.mark.time_ms);
+            if (known.loss->is_unproven && known.mark.time_ms > read_again_ms_) is_unproven = true;
             if (known.loss->is_passed) response.obstacle = "another writer has since stored later positions";
         }
         if (response.gaps.size() >= max_marks) response.obstacle = "more logs may be affected than the output remembers";
         std::string time;
         base::append_utc_time(time, static_cast<std::int64_t>(newest_ms / 1000), static_cast<std::uint32_t>(newest_ms % 1000) * 1'000'000);
         response.loss = loss_text();
+        if (is_unproven && response.obstacle.empty()) {
+            response.obstacle = unproven_loss_obstacle;
+            response.remedy = join("If it has the data, set `accept_loss_until: \"", time, "\"` on the output to continue. ",
+                                   "If it has none of these messages, set `read_again_until: \"", time, "\"` to write them again");
+            return;
+        }
         response.remedy = join("Restore a later state of the target, or set `accept_loss_until: \"", time,
                                "\"` on the output to continue without these messages");
     }
@@ -259,6 +273,7 @@ private:
     host_ref host_;
     std::string output_;
     std::uint64_t accepted_ms_;
+    std::uint64_t read_again_ms_ = 0;
     mark_journal journal_;
     std::map<key, entry> entries_;
     clock::time_point next_probe_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/skip_reports.hpp>
 
@@ -52,15 +53,7 @@ namespace detail {
 // Names are any bytes, and JSON is UTF-8.
 inline std::string percent_encoded(std::string_view bytes) {
     std::string text;
-    for (const char letter : bytes) {
-        const auto byte = static_cast<unsigned char>(letter);
-        if (byte >= ' ' && byte <= '~' && byte != '%') {
-            text += letter;
-            continue;
-        }
-        text += '%';
-        base::append_hex_number(text, byte, 2);
-    }
+    base::append_percent_encoded(text, bytes, [](char letter) { return letter >= ' ' && letter <= '~' && letter != '%'; });
     return text;
 }
 
