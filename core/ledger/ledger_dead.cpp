@@ -1,5 +1,6 @@
 // ledger_dead: what becomes of a message that can never be delivered.
 #include "core/broken_record.hpp"
+#include "core/expired_request.hpp"
 #include "core/ledger/branch_receipts.hpp"
 #include "core/ledger/ledger_ops.hpp"
 
@@ -60,7 +61,8 @@ void ledger::die(ledger_batch& b, std::uint32_t index, death why) {
         return decide(b, e, fate::rejected);
     }
     if (policy_.on_error == error_policy::stop || !policy_.store) return stop_for(b, index);
-    longest_dead_row_ = std::max(longest_dead_row_, ++dead_in_a_row_);
+    if (note.error.find(expired_request_reason) == std::string::npos) ++dead_in_a_row_;
+    longest_dead_row_ = std::max(longest_dead_row_, dead_in_a_row_);
     if (!dying_) dying_ = std::make_unique<bury_op>();
     b.states[index] = entry_state::burying;
     dying_->places.push_back({&b, index});

@@ -1,6 +1,7 @@
 // Refuses to repeat a request whose `expiry` has passed: nobody waits for its reply, and the service may act on it again.
 #pragma once
 
+#include "core/expired_request.hpp"
 #include "core/metadata_time.hpp"
 #include "core/route/screening_publisher.hpp"
 #include "core/timers.hpp"
@@ -18,7 +19,9 @@ private:
     static constexpr std::size_t max_unanswered = 65536;
 
     static std::optional<std::uint64_t> deadline_of(const message& request) noexcept {
-        return metadata_time_ms(last_entry(request.metadata, expiry_metadata_key));
+        const metadata_entry expiry = last_entry(request.metadata, expiry_metadata_key);
+        const bool is_plain_header = last_entry(request.metadata, "mqb.src.header.expiry").value == expiry.value;
+        return is_plain_header ? std::nullopt : metadata_time_ms(expiry);
     }
 
     verdict screen(const message& request) override {
@@ -27,7 +30,7 @@ private:
         if (!deadline || *deadline > clock_.now_wall() / 1'000'000) return {};
         const bool is_repeat = unanswered_.erase({*deadline, request.id}) != 0 || request.delivery_count > 1;
         if (!is_repeat) return {};
-        return {.refusal = "the request has expired without a response, so it is not sent again"};
+        return {.refusal = expired_request_reason};
     }
 
     void on_outcome(const message& request, const outcome& result) override {

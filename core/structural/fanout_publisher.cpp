@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 namespace mqb::core {
 
@@ -64,7 +65,13 @@ void fanout_publisher::update_receipts(const one_send& send) {
 
 void fanout_publisher::apply_receipts(const message& replayed, taken_by& taken) {
     const std::vector<branch_receipt> receipts = receipts_->find(replayed.id);
-    if (receipts.empty()) return;
+    if (receipts.empty()) {
+        if (!std::exchange(has_warned_of_no_receipt_, true))
+            log_.warn(
+                "a replayed message goes to all branches, because none is known to have it; that can repeat it if it was split, "
+                "or stored by an earlier release");
+        return;
+    }
     const std::uint64_t content = content_fingerprint(replayed);
     for (std::size_t number = 0; number < fingerprints_.size(); ++number) {
         if (std::ranges::count(receipts, branch_receipt{fingerprints_[number], content}) != 0) {

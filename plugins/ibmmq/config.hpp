@@ -189,8 +189,7 @@ struct config : broker::settings, broker::header_settings {
                        .by_default(false)
                        .consumer_only()
                        .doc("Sends each reply at once, outside the unit of work, and reads on while a request waits. An unordered route "
-                            "with "
-                            "`request_reply` sets it in edition 2, or if its attempts have no limit."),
+                            "with `request_reply` sets it in edition 2."),
                    option("open_exclusive", &config::open_exclusive)
                        .by_default(false)
                        .consumer_only()

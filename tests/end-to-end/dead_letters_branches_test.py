@@ -95,7 +95,7 @@ class Branches(Letters):
         with contextlib.closing(sqlite3.connect(self.folder / "state/letters.db")) as store, store:
             store.execute("UPDATE letters SET source = json_remove(source, '$.receipts') WHERE id = 1")
             store.execute("UPDATE letters SET source = json_set(source, '$.receipts', ?) WHERE id = 2", ["z" * 33])
-        self.replay(fanout(branch("a"), branch("b")))
+        self.assertIn("goes to all branches", self.replay(fanout(branch("a"), branch("b"))).stderr)
         self.assert_files(a=sorted(ORDERS * 2), b=ORDERS)
 
     def test_edition_1_repeats_all_branches_and_upgrade_keeps_that(self):

@@ -30,7 +30,8 @@ def ends_of(cell):
     if (name == "nats" and not endpoint.is_durable) or (name in BROKERS and endpoint.is_main):
         if name == "kafka":
             endpoint.create_topic(endpoint.name + ".replies")
-        return {name: endpoint.output()[name] | PATIENT}, endpoint.input()
+        edition_2 = {"overlap_requests": True} if name == "ibmmq" and cell.side == "input" else {}
+        return {name: endpoint.output()[name] | PATIENT}, {name: endpoint.input()[name] | edition_2}
     if name == "memory" and endpoint.input_row == "memory: {topic: t}":
         return channel("tested")
     if name == "zeromq" and "router" in endpoint.input_row:

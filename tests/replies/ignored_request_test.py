@@ -11,6 +11,8 @@ class Ignoring(exchange.Case):
     def routes(self, timeout_ms=3_600_000, **options):
         all_routes = manual.request_reply(self.front, self.back, self.name, request_timeout_ms=timeout_ms, **options)
         del all_routes["requests"]["max_deliveries"]
+        if self.front.type == "ibmmq":
+            all_routes["requests"]["input"]["ibmmq"]["overlap_requests"] = True  # as in edition 2
         return all_routes
 
     def new_caller(self):
@@ -84,12 +86,13 @@ class Attempts(Ignoring):
         for count, options in enumerate(({}, {"ordered": True}, {"steps": [{"retry": {"max_attempts": 100}}]}), 1):
             with self.subTest(options):
                 all_routes = self.routes(timeout_ms=3100)
-                all_routes["requests"] |= options
+                all_routes["requests"] |= options | {"dead_letters": {"stop_after": 1}}
                 self.start_bridge(all_routes)
                 requester = self.new_caller().client
                 requester.publish(self.name, "late", ResponseTopic=requester.topic, MessageExpiryInterval=3)
                 self.wait(lambda count=count: len(self.dead_letters(self.running)) == count)
                 self.stop_bridge()
+                self.assertNotIn("stop_after", self.running.text)
                 self.assertIn("the request has expired", self.dead_letters(self.running)[-1]["error"])
                 self.assertEqual([request.body for request in self.service.poll()], ["late"])
 
@@ -101,6 +104,7 @@ class Attempts(Ignoring):
 
         unlimited = self.routes()["requests"]
         self.assertTrue(warns(unlimited))
+        self.assertTrue(warns(unlimited | {"output": {"memory": {"topic": "t", "request_reply": True}}}))
         self.assertFalse(warns(unlimited | {"max_deliveries": 3}))
         self.assertFalse(warns(unlimited | {"input": {"static": "x"}}))
         self.assertFalse(warns(self.routes(on_no_response="retry")["requests"]))
@@ -111,10 +115,10 @@ class Editions(bridge.Case):
         resolved = json.loads(self.bridge("explain", "--resolved", "--json", "routes.json").stdout)
         return resolved["routes"]["r"]["input"]["options"]["overlap_requests"]
 
-    def test_ibmmq_keeps_replies_in_the_unit_of_work_of_a_released_route_that_cannot_hang(self):
+    def test_ibmmq_keeps_replies_in_the_unit_of_work_of_a_released_route(self):
         manager = {"queue_manager": "Q", "bindings": True, "target": "mq"}
         relay = {"input": {"ibmmq": manager | {"queue": "A"}}, "output": {"ibmmq": manager | {"queue": "B", "request_reply": True}}}
-        for edition, limit, expected in ((1, 0, True), (1, 3, False), (2, 3, True)):
+        for edition, limit, expected in ((1, 0, False), (1, 3, False), (2, 3, True)):
             with self.subTest(edition=edition, limit=limit):
                 self.write("routes.json", json.dumps({"edition": edition, "routes": {"r": relay | {"max_deliveries": limit}}}))
                 self.assertEqual(self.overlaps(), expected)

@@ -7,7 +7,6 @@ namespace mqb::config {
 
 inline constexpr std::string_view shared_rules = R"json({
   "on_no_response": [
-    {"side": "output", "when": "request_reply == true and on_no_response != 'fail' and route.max_deliveries == 0", "fact": "repeats_requests"},
     {"edition": 2, "side": "output", "option": "on_no_response", "value": "fail",
      "when": "request_reply == true and route.max_deliveries == 0 and not ('retry' in route.steps)",
      "effect": "a request without a response becomes a dead letter"},
