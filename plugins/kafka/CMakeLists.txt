@@ -62,7 +62,7 @@ mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws SQLite::SQL
             partition_gate.cpp plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
             mirror/first_start.cpp mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp
-            mirror/topic_filter.cpp mirror/topic_sync.cpp
+            mirror/copy_witness.cpp mirror/topic_filter.cpp mirror/topic_sync.cpp
             login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp record_stamper.cpp
             stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp
             stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp topic_id.cpp offset_marks.cpp rewind_plan.cpp)

@@ -57,6 +57,13 @@ offset_map::range offset_map::translate(std::int64_t source_offset) const {
     return {exact, exact};
 }
 
+std::int64_t offset_map::source_end_at(std::int64_t target_end) const {
+    const auto next = std::ranges::upper_bound(runs_, target_end, {}, &run::target);
+    if (next == runs_.begin()) return 0;
+    const run& kept = *std::prev(next);
+    return kept.source + std::min(kept.count, target_end - kept.target);
+}
+
 std::int64_t offset_map::count_unexplained(std::int64_t begin, std::int64_t end) const noexcept {
     std::int64_t count = 0;
     const run* last = nullptr;

@@ -34,6 +34,9 @@ public:
     // False if the map has records beyond these end offsets, as after a truncation.
     [[nodiscard]] bool fits(std::int64_t source_end, std::int64_t target_end) const noexcept;
     [[nodiscard]] std::size_t size() const noexcept { return runs_.size(); }
+    [[nodiscard]] run last_run() const noexcept { return runs_.empty() ? run{0, 0, 0} : runs_.back(); }
+    // A target that was truncated to this end lacks no record below the result.
+    [[nodiscard]] std::int64_t source_end_at(std::int64_t target_end) const;
 
     // "SOURCE_GAP,TARGET_GAP,COUNT," for each run. Omits runs to stay within max_bytes, which is at least 120.
     [[nodiscard]] std::string encode(std::size_t max_bytes) const;

@@ -24,16 +24,20 @@ source_position position_of(sdk::message_view message) {
 }
 
 output::output(const sdk::context& context, const config& target)
-    : host_(context.host()), target_(target), drains_(context.drains()), link_(context, target) {}
+    : host_(context.host()), target_(target), drains_(context.drains()), link_(context, target) {
+    if (!link_.is_replay()) witness_.emplace(context, target);
+}
 
 void output::open(const client& producer) {
     target_cluster_ = fetch_cluster_id(producer, target_.connect_timeout_ms);
     if (link_.is_replay()) return;
+    if (witness_) witness_->open(producer);
     topics_.emplace(host_, link_.partner(), target_, drains_);
     if (!target_.mirror->groups.empty()) group_source_ = link_.partner();
 }
 
-void output::serve() {
+void output::serve(const client& producer) {
+    if (witness_) witness_->serve(producer);
     if (topics_) topics_->require_running();
     groups();
 }
@@ -46,6 +50,7 @@ group_sync* output::groups() {
 
 void output::close() noexcept {
     try {
+        if (witness_) witness_->save();
         groups();  // a drain without records may end before the next serve()
     } catch (const std::exception& failed) { host_.warning("mirror.groups: offsets are not translated: ", failed.what()); }
     topics_.reset();
@@ -75,25 +80,10 @@ std::string_view output::origin_of_copy(const source_position& record) {
     return origin_;
 }
 
-void output::watch_for_loss(sdk::message_view message, const rd_kafka_message_t& copy) {
-    if (copy.offset < 0) return;  // a broker may confirm a retried batch without its offset
-    const std::string_view topic = rd_kafka_topic_name(copy.rkt);
-    auto known = ends_.find(topic);
-    if (known == ends_.end()) known = ends_.try_emplace(std::string(topic)).first;
-    const auto partition = static_cast<std::size_t>(copy.partition);
-    if (known->second.size() <= partition) known->second.resize(partition + 1);
-    const std::int64_t end = std::exchange(known->second[partition], copy.offset + 1);
-    if (copy.offset >= end) return;
-    host_.warning("the target has lost confirmed records, as after a restore, an unclean election or a deletion: topic \"", topic,
-                  "\", partition ", copy.partition, ", offsets ", copy.offset, " to ", end - 1, ". They precede the source's offset ",
-                  position_of(message).offset, "; to copy them again, stop the route and move its group back");
-}
-
 void output::note_copy(sdk::message_view message, const rd_kafka_message_t& copy) {
-    watch_for_loss(message, copy);
-    if (!groups()) return;
     const source_position source = position_of(message);
-    groups_->note_copy(source.topic, source.offset, copy);
+    if (witness_) witness_->note_copy(source.topic, source.offset, copy);
+    if (groups()) groups_->note_copy(source.topic, source.offset, copy);
 }
 
 int output::prepare(const source_position& record, const client& producer) {
@@ -103,7 +93,10 @@ int output::prepare(const source_position& record, const client& producer) {
     // The brokers learn of a change shortly after the controller has confirmed it.
     for (broker::pace waited; !waited.is_due(std::chrono::milliseconds(target_.connect_timeout_ms));) {
         const int count = count_partitions(producer, target, target_.connect_timeout_ms);
-        if (record.partition < count) return count;
+        if (record.partition < count) {
+            if (witness_) witness_->identify(target, producer);
+            return count;
+        }
         if (!topics_) throw sdk::rejected("the topic \"", target, "\" lacks partition ", record.partition, ", and a replay creates none");
         std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }

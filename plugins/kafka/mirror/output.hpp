@@ -1,6 +1,7 @@
 // Decides where a mirror's output writes each record.
 #pragma once
 
+#include "copy_witness.hpp"
 #include "group_sync.hpp"
 #include "link.hpp"
 #include "origin.hpp"
@@ -24,7 +25,7 @@ public:
 
     void open(const client& producer);
     void close() noexcept;
-    void serve();
+    void serve(const client& producer);
 
     // True: the record came from the target, and is not written.
     bool skips(const source_position& record);
@@ -38,7 +39,6 @@ public:
 private:
     const hop& hop_of(const source_position& record);
     group_sync* groups();
-    void watch_for_loss(sdk::message_view message, const rd_kafka_message_t& copy);
 
     const sdk::host_ref host_;
     const config& target_;
@@ -47,9 +47,9 @@ private:
     std::optional<topic_sync> topics_;  // none in a replay, which writes to existing topics
     std::string target_cluster_;
     std::optional<config> group_source_;
-    std::optional<group_sync> groups_;                                    // outlives reconnections
-    std::map<std::string, hop, std::less<>> hops_;                        // by source topic
-    std::map<std::string, std::vector<std::int64_t>, std::less<>> ends_;  // behind the last copy, by target topic and partition
+    std::optional<group_sync> groups_;              // outlives reconnections
+    std::map<std::string, hop, std::less<>> hops_;  // by source topic
+    std::optional<copy_witness> witness_;           // none in a replay
     std::string origin_;
     bool has_skipped_ = false;
 };

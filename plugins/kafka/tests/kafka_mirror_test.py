@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import threading
 
@@ -240,6 +241,52 @@ class Mirror(Clusters):
 
         self.until(is_reported)
         running.wait_for('"lossy", partition 0, offsets 0 to')
+
+    def test_X01_a_truncated_target_stops_the_mirror_until_the_loss_is_accepted(self):
+        """One restart of the broker serves three routes. In `cut`, the source's offsets are one above the target's."""
+        for topic in ("cut", "live", "expired"):
+            self.fill(topic, b"0", b"1", b"2")
+        self.a.delete_records("cut", 1)
+        routes = {topic: self.route_from("earliest", topic) for topic in ("cut", "live", "expired")}
+        for route in routes.values():
+            route["output"]["kafka"]["connect_timeout_ms"] = 30_000
+
+        def drain(topic, code=0):
+            drained = self.run_routes("--drain", **{topic: routes[topic]})
+            self.assertEqual(drained.end(), code, drained.text)
+            return drained.text
+
+        drain("cut")
+        drain("expired")
+        running = self.start("run", self.write("live.json", json.dumps({"live": routes["live"]})), "--state-dir", "live")
+        self.until(lambda: any('"end":"3"' in path.read_text() for path in (self.folder / "live").rglob("marks.jsonl")))
+        (cut,) = self.b.folder.glob("*/cut-0/*.log")
+        (live,) = self.b.folder.glob("*/live-0/*.log")
+        backup = cut.read_bytes()
+        self.a.produce("cut", {"value": b"3"}, {"value": b"4"})
+        drain("cut")
+        with self.b.down("kill"):
+            cut.write_bytes(backup)
+            live.write_bytes(b"")
+        self.assertEqual(self.b.values("cut"), [b"1", b"2"])
+
+        self.a.produce("cut", {"value": b"5"})
+        self.assertIn("kafka:cut/0 after position 3 up to 5", drain("cut", code=1))
+        (time,) = set(re.findall('accept_loss_until: "(.+?)"', drain("cut", code=1)))
+        routes["cut"]["output"]["kafka"]["accept_loss_until"] = time
+        drain("cut")
+        self.assertEqual(self.b.values("cut"), [b"1", b"2", b"5"])
+
+        self.a.produce("live", {"value": b"3"})
+        self.assertTrue(running.wait_for('"live", partition 0, offsets 0 to 2'), running.text)
+        self.a.produce("live", {"value": b"4"})
+        self.assertTrue(running.wait_for("kafka:live/0 after position 0 up to 3"), running.text)
+
+        self.b.delete_records("expired", 3)
+        self.assertNotIn("has lost", drain("expired"))
+        self.b.admin.delete_topics(["expired"])["expired"].result()
+        self.until(lambda: "expired" not in self.b.topics())
+        self.assertIn('"expired", partition 0, offsets 0 to 2', drain("expired"))
 
     def test_mistakes_are_named(self):
         self.a.create("bad")
