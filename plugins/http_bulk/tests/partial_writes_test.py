@@ -63,6 +63,14 @@ class PartialWrites(Output):
         self.finish(self.host("--drain", r=routes.route(source, output, max_deliveries=3, batch_size=10)), ["status 403"])
         self.assert_written_once(59)
 
+    def test_http_bulk_sends_no_create_ahead_of_its_turn(self):
+        gateway = self.gateway(*[lambda call: call.reply({"items": [{"create": {"status": 503, "error": "down"}}]})] * 3)
+        action = json.dumps({"create": {"_index": self.name, "_id": "${payload:id}"}})
+        upsert = {"path": "/_bulk", "action": action, "max_documents": 1, "result": bulk.items("/create/error")}
+        source = self.source([{"id": number} for number in range(5)])
+        self.finish(self.host("--drain", r=routes.route(source, {"http_bulk": {"url": gateway.url, "upsert": upsert}})))
+        self.assert_stored([{"id": number} for number in range(5)])
+
     def test_a_block_of_every_index_uses_no_attempts(self):
         gateway = self.gateway()
         running = self.launch(self.events(range(60)), {"max_deliveries": 1, "batch_size": 10}, index=self.index, url=gateway.url)

@@ -70,8 +70,21 @@ http_sink::step write_batch::encode_list() {
     std::uint32_t count = 0;
     while (count < size() && moved_document_.empty() && add_message(count)) ++count;
     take(count);
-    if (is_probe() && kind_ != write_kind::upsert) return http_sink::step::confirm();
+    if (is_probe() && !may_go_ahead()) return http_sink::step::confirm();
     return send_list();
+}
+
+// Ahead of its turn, a create would win over an earlier one of its id, and a scripted update would be applied twice.
+bool write_batch::may_go_ahead() const {
+    if (indexes_.empty() || kind_ != write_kind::upsert || list_->path.find("action=create") != std::string::npos) return false;
+    if (!config_.upsert.value().action) return true;
+    const json::node action = action_of(shared_.encoder.encode(message(0)));
+    return action.name == "index" || !has_value(action["_id"]);
+}
+
+json::node write_batch::action_of(const write_item& item) const {
+    const std::string_view line = std::string_view(item.text).substr(0, item.text.find('\n'));
+    return shared_.parser.try_read(line).first_child();
 }
 
 bool write_batch::add_message(std::uint32_t index) try {
@@ -128,8 +141,7 @@ std::optional<std::string> write_batch::target_of(std::uint32_t index) const try
     if (kind_ != write_kind::upsert || !config_.upsert.value().action || config_.on_truncate == "delete") return std::nullopt;
     if (!std::ranges::binary_search(indexes_, index)) return "";
     const write_item& item = shared_.encoder.encode(message(index));
-    const std::string_view line = std::string_view(item.text).substr(0, item.text.find('\n'));
-    const json::node action = shared_.parser.try_read(line).first_child();
+    const json::node action = action_of(item);
     const bool is_bulk_action = action.name == "index" || action.name == "create" || action.name == "update";
     if (!is_bulk_action || !action.is_object() || !item.old_id.empty()) return std::nullopt;
     if (const json::node id = action["_id"]; has_value(id)) return std::string(id.text);

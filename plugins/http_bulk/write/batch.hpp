@@ -34,6 +34,8 @@ private:
     std::optional<std::string> target_of(std::uint32_t index) const override;
 
     http_sink::step encode_list();
+    bool may_go_ahead() const;
+    json::node action_of(const write_item& item) const;
     http_sink::step evaluate_index();
     // Returns false if the message belongs to the next batch.
     bool add_message(std::uint32_t index);
