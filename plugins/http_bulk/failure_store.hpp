@@ -7,16 +7,21 @@
 
 namespace mqb::http_bulk {
 
+// Quotes inside a JSON string are escaped, so only a member can match.
+inline std::int64_t count_in_failure_store(std::string_view response) {
+    constexpr std::string_view name = R"("failure_store")";
+    std::int64_t documents = 0;
+    for (std::size_t at = response.find(name); at != response.npos; at = response.find(name, at + 1)) {
+        const std::size_t value = response.find_first_not_of(": ", at + name.size());
+        if (value != response.npos && response.substr(value).starts_with(R"("used")")) ++documents;
+    }
+    return documents;
+}
+
 class failure_store_watch {
 public:
-    // Quotes inside a JSON string are escaped, so only a member can match.
     void read(sdk::host_ref host, std::string_view response) {
-        constexpr std::string_view name = R"("failure_store")";
-        std::int64_t documents = 0;
-        for (std::size_t at = response.find(name); at != response.npos; at = response.find(name, at + 1)) {
-            const std::size_t value = response.find_first_not_of(": ", at + name.size());
-            if (value != response.npos && response.substr(value).starts_with(R"("used")")) ++documents;
-        }
+        const std::int64_t documents = count_in_failure_store(response);
         if (documents == 0) return;
         host.count("documents_in_failure_store", documents);
         if (std::exchange(has_warned_, true)) return;

@@ -49,14 +49,20 @@ std::string topic_setting(const client& of, const std::string& topic, std::strin
     return {};
 }
 
-}  // namespace
+using owned_metadata = broker::owned<const rd_kafka_metadata_t, rd_kafka_metadata_destroy>;
 
-int count_partitions(const client& of, const std::string& topic, int timeout_ms) {
+owned_metadata fetch_topic_metadata(const client& of, const std::string& topic, int timeout_ms) {
     const topic_handle handle(rd_kafka_topic_new(of.get(), topic.c_str(), nullptr));
     if (!handle) throw sdk::bad_config("topic \"", topic, "\": ", rd_kafka_err2str(rd_kafka_last_error()));
     const rd_kafka_metadata_t* found = nullptr;
     if (const auto error = rd_kafka_metadata(of.get(), 0, handle.get(), &found, timeout_ms)) fail_topic(topic, error);
-    const broker::owned<const rd_kafka_metadata_t, rd_kafka_metadata_destroy> held(found);
+    return owned_metadata(found);
+}
+
+}  // namespace
+
+int count_partitions(const client& of, const std::string& topic, int timeout_ms) {
+    const owned_metadata found = fetch_topic_metadata(of, topic, timeout_ms);
     if (found->topic_cnt == 0 || found->topics->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) return 0;
     if (found->topics->err) fail_topic(topic, found->topics->err);
     return found->topics->partition_cnt;
@@ -75,6 +81,20 @@ required_topic require_topic(const client& of, const std::string& topic, const c
     }
     if (count == 0) throw sdk::retry_later("topic \"", topic, "\" does not exist");
     return {count, creates};
+}
+
+std::string write_obstacle(const client& of, const std::string& topic, bool needs_replicas, int timeout_ms) {
+    const owned_metadata found = fetch_topic_metadata(of, topic, timeout_ms);
+    if (found->topic_cnt == 0) return {};
+    const std::string setting = needs_replicas ? topic_setting(of, topic, "min.insync.replicas", timeout_ms) : "";
+    const int minimum = broker::number_in<int>(setting).value_or(0);
+    for (const auto& partition : std::span(found->topics->partitions, static_cast<std::size_t>(found->topics->partition_cnt))) {
+        const std::string place = sdk::join("topic \"", topic, "\": partition ", partition.id);
+        if (partition.leader < 0) return place + " has no leader";
+        const int needed = std::min(minimum, partition.replica_cnt);
+        if (partition.isr_cnt < needed) return sdk::join(place, " has ", partition.isr_cnt, " of the ", needed, " min.insync.replicas");
+    }
+    return {};
 }
 
 std::optional<int> size_limit(const client& of, const std::string& topic, int timeout_ms) {

@@ -38,6 +38,7 @@ publisher::publisher(const sdk::context& made, config with)
     if (transaction_) return;
     order_on_request(made, promise(config_));
     if (is_order_required() && !stamps_) pipeline_ = ordered_pipeline();
+    if (topic_names_.is_templated() && !pipeline_ && !stamps_ && !config_.request_reply) stalls_.emplace(waits_for_all(config_));
     const std::string obstacle = order_obstacle(config_);
     if (!obstacle.empty() && made.requires_order())
         host().warning("with ", obstacle, ", the route keeps order by waiting for each message, which is much slower");
@@ -70,6 +71,7 @@ void publisher::open_producer() {
     mirrored_topics_.clear();
     gate_.reset();
     lookups_ = 0;
+    if (stalls_) stalls_->forget_producer();
     producer_.emplace(host(), config_, RD_KAFKA_PRODUCER, ours, *bell_).reach();
     if (pipeline_) producer_->defer_fatal_errors();
     if (has_fixed_topic()) fixed_topic_.handle.reset(rd_kafka_topic_new(producer_->get(), topic_name_.c_str(), nullptr));
@@ -271,12 +273,14 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const auto [to, partition, is_skipped] = place(number, message);
     if (!to) return is_skipped;
     if (transaction_) return publish_in_transaction(number, message, *to, partition);
+    if (stalls_ && put_off_if_stalled(number, *to)) return true;
     has_suspect_in_flight_ = suspect != suspects_.end();
     if (has_suspect_in_flight_) suspects_.erase(suspect);
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {reply_topic_, correlation_of(number)};
     const rd_kafka_resp_err_t error =
         writer_.produce(*producer_, to->handle.get(), message, address ? &*address : nullptr, number, partition);
+    if (!error && stalls_) stalls_->note_sent(rd_kafka_topic_name(to->handle.get()));
     if (!error) return ++in_flight_, true;
     if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL && in_flight_ != 0) return false;
     const std::string text = why(to->handle.get(), error, message.payload().size());
@@ -428,8 +432,16 @@ void publisher::serve_in_order() {
     }
 }
 
+bool publisher::put_off_if_stalled(broker::ticket number, const topic& target) {
+    const std::string obstacle = stalls_->obstacle_of(*producer_, rd_kafka_topic_name(target.handle.get()));
+    if (!obstacle.empty()) put_off(number, obstacle);
+    return !obstacle.empty();
+}
+
 // librdkafka retries silently, for example while a partition has too few replicas.
 void publisher::report_stall() {
+    const std::string obstacle = stalls_ ? stalls_->search(*producer_) : "";
+    if (!obstacle.empty()) throw sdk::disconnected(obstacle, "; reconnecting to continue with the other topics");
     if (in_flight_ == 0) last_report_.restart();
     if (!last_report_.is_due(std::chrono::seconds(30)) || producer_->is_in_trouble()) return;
     producer_->set_trouble("the brokers have confirmed no record for 30 s; check the topic's leaders, in-sync replicas and quotas");
@@ -445,7 +457,7 @@ void publisher::serve() {
     }
     in_flight_before_turn_ = in_flight_;
     report_stall();
-    if (mirror_) mirror_->serve();
+    if (mirror_) mirror_->serve(*producer_);
     if (stamps_) stamps_->serve();
     if (pipeline_) serve_in_order();
     if (!answers_) return;
@@ -468,6 +480,7 @@ void publisher::flush() {
 void publisher::report(const rd_kafka_message_t& record, bool was_alone) {
     const auto number = reinterpret_cast<broker::ticket>(record._private);
     --in_flight_;
+    if (stalls_) stalls_->note_report(rd_kafka_topic_name(record.rkt));
     if (pipeline_) return report_in_order(record);
     if (is_only_inferred(record) && acks_of(config_) != "0")
         return uncertain(number, sdk::join("topic \"", rd_kafka_topic_name(record.rkt), "\": the broker did not confirm the record"));

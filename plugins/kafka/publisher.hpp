@@ -5,6 +5,7 @@
 #include "ordered_pipeline.hpp"
 #include "partition_gate.hpp"
 #include "record.hpp"
+#include "stalled_topics.hpp"
 #include "stamps/output.hpp"
 #include "transaction.hpp"
 
@@ -68,6 +69,7 @@ private:
     [[nodiscard]] bool is_refusal(rd_kafka_resp_err_t error) const noexcept;
     void check_compression(rd_kafka_resp_err_t error, const std::string& text);
     void report_stall();
+    bool put_off_if_stalled(broker::ticket number, const topic& target);
     void report(const rd_kafka_message_t& record, bool was_alone);
     void take_answer(const rd_kafka_message_t& record);
     std::string why(const rd_kafka_topic_t* of, rd_kafka_resp_err_t error, std::size_t size) const;
@@ -99,6 +101,7 @@ private:
     std::multiset<std::string, std::less<>> suspects_;
     bool has_suspect_in_flight_ = false;
     broker::pace last_report_;
+    std::optional<stalled_topics> stalls_;  // set if the topics of a template may pass each other
 
     std::optional<ordered_pipeline> pipeline_;  // set if the route relies on this output for order
     partition_gate gate_;

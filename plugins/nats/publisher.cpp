@@ -43,6 +43,12 @@ void publisher::open() {
     if (config_.stream && !config_.no_jetstream && !config_.request_reply) open_stream();
     if (expects_replies()) connection_->subscribe(sdk::join(inbox_prefix, name(), ".*"));
     denial_.clear();
+    permissions_.forget_connection();
+    if (learns_permissions())
+        connection_->on_denied_reply = [this](const std::string& reason) {
+            permissions_.note_denial(reason);
+            host().warning(reason, "; that message is dead-lettered, and others of its batch may be sent again");
+        };
     if (subjects_.is_templated() && !config_.no_jetstream && !config_.request_reply)
         connection_->on_denied_reply = [this](const std::string& reason) { take_denial(reason); };
 }
@@ -117,10 +123,6 @@ std::string publisher::reply_subject_of(sdk::message_view from, const std::strin
 
 // The reply subject only serves to learn that the requester has gone. Outside an inbox, a subscriber might take it for a request.
 bool publisher::publish_to_requester(broker::ticket number, sdk::message_view from, const std::string& subject) {
-    if (subjects_.is_templated() && config_.no_jetstream)
-        connection_->on_denied_reply = [this](const std::string& why) {
-            host().warning(why, "; that reply is dead-lettered, and the others of its batch are sent again");
-        };
     const bool is_watched = subject.starts_with(inbox_prefix) && config_.reply_subject != reply_subject_policy::never;
     return publish_checked(number, from, subject, is_watched ? sdk::join(inbox_prefix, correlation_of(number), ".status") : "");
 }
@@ -165,11 +167,13 @@ bool publisher::publish(broker::ticket number, sdk::message_view from) {
     if (is_core_reply && !config_.request_reply) return publish_to_requester(number, from, subject);
     const std::string reply = expects_replies() ? sdk::join(inbox_prefix, correlation_of(number)) : reply_subject_of(from, subject);
     if (!expects_replies() && !reply.empty() && broker::association::is_request(from)) return publish_checked(number, from, subject, reply);
+    if (learns_permissions() && !may_publish_to(subject)) return false;
     message made = write_message(from, subject, reply.empty() ? nullptr : reply.c_str(), config_, left_out_);
     if (!forwards_ttl_ && natsMsgHeader_Delete(made.get(), ttl_header) == NATS_OK)
         left_out_.add(ttl_header, "the stream does not allow message TTLs");
     if (is_order_required() && !config_.no_jetstream && !chain_.link(made, unconfirmed_.empty())) return false;
     connection_->publish(made);
+    if (learns_permissions()) permissions_.add(subject);
     spent_.add(std::move(made), from.payload().size() + from.metadata().raw().size);
     has_published_ = true;
     if (unconfirmed_.empty()) progress_.restart();
@@ -194,8 +198,32 @@ void publisher::flush() {
     for (const receiver_check::result& result : receivers_.finish(*connection_)) take_result(result);
     if (expects_replies() || unconfirmed_.empty()) return;
     connection_->round_trip();
-    for (const broker::ticket number : std::exchange(unconfirmed_, {})) confirmed(number);
+    settle_core_messages();
     hurry();
+}
+
+// False: the message has to wait for the next turn or connection.
+bool publisher::may_publish_to(const std::string& subject) {
+    if (!permissions_.is_denied(subject)) return permissions_.admits(subject);
+    const std::string reason = "the user may not publish to the subject " + broker::quoted(subject);
+    if (!permissions_.is_outdated()) throw sdk::rejected(reason);
+    denial_ = reason + "; reconnecting to check that again";
+    hurry();
+    return false;
+}
+
+void publisher::settle_core_messages() {
+    using verdict = subject_permissions::verdict;
+    const std::vector<verdict> verdicts = permissions_.finish(*connection_);
+    for (std::size_t index = 0; index < unconfirmed_.size(); ++index) {
+        const broker::ticket number = unconfirmed_[index];
+        switch (verdicts.empty() ? verdict::allowed : verdicts.at(index)) {
+            case verdict::allowed: confirmed(number); break;
+            case verdict::denied: refused(number, "the user may not publish to the subject " + subject_text(number)); break;
+            case verdict::unknown: resend(number); break;
+        }
+    }
+    unconfirmed_.clear();
 }
 
 void publisher::serve() {
@@ -260,7 +288,8 @@ void publisher::take_error(broker::ticket number, const sdk::json_value& error) 
                             std::cmp_greater_equal(sent->payload().size() + sent->metadata().raw().size, stream_max_bytes_);
     if (code == JSStreamRollupFailedErr || never_fits || (is_bad_request && !is_about_stream)) return refused(number, why);
     const bool others_can_pass = subjects_.is_templated() && (!config_.stream || description.find("per subject") != std::string::npos);
-    if (!others_can_pass) return back_off(number, why);
+    const bool is_outage = code == JSInsufficientResourcesErr || code == JSAccountResourcesExceededErr || code == JSClusterNotAvailErr;
+    if (!others_can_pass || (is_outage && is_order_required())) return back_off(number, why);
     put_off(number, why);
     if (is_order_required()) throw sdk::disconnected(why);  // returns the later messages, which the chain has kept out of the stream
 }

@@ -5,6 +5,7 @@
 #include "receiver_check.hpp"
 #include "release_batch.hpp"
 #include "stream_lookup.hpp"
+#include "subject_permissions.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
@@ -39,6 +40,9 @@ private:
     bool publish_checked(broker::ticket number, sdk::message_view from, const std::string& subject, const std::string& reply);
     void take_result(const receiver_check::result& result);
     void take_confirmation(broker::ticket number, std::string_view json);
+    bool may_publish_to(const std::string& subject);
+    void settle_core_messages();
+    bool learns_permissions() const noexcept { return subjects_.is_templated() && !expects_replies(); }
     void take_denial(const std::string& reason);
     void take_error(broker::ticket number, const sdk::json_value& error);
     bool expects_replies() const noexcept { return config_.request_reply || !config_.no_jetstream; }
@@ -55,6 +59,7 @@ private:
     bool forwards_ttl_ = true;    // until a stream refuses the header
     std::optional<connection> connection_;
     receiver_check receivers_;
+    subject_permissions permissions_;
     stream_lookup streams_;
     bool has_warned_of_header_ = false, has_warned_of_watch_ = false;
     broker::omissions left_out_{host()};

@@ -56,6 +56,7 @@ class Endpoint:
     stop_signal = signal.SIGTERM
     data_folder = "data"
     fail_one = NotApplicable("the destination has no error for a single message besides a refusal")
+    block_destination = NotApplicable("a single destination has no failure besides that of fail_one")
     holds_behind_failure = False  # it keeps order unasked, so later messages wait for one that keeps failing
     repeats_at_failure = False  # the error of fail_one ends the connection, so messages in flight are repeated
     refuses_failing = False  # the error of fail_one is permanent

@@ -50,6 +50,12 @@ def limited(cell):
     verify_others(cell)
 
 
+def blocked_destination(cell):
+    """For an endpoint whose fail_one is a refusal, and whose destinations can also fail for a while."""
+    cell.endpoint.fail_one = cell.endpoint.block_destination
+    limited(cell)
+
+
 def with_dlq(cell):
     path = cell.folder / "failed"
     retry = {"retry": {"max_attempts": 2, "initial_interval_ms": 10}}

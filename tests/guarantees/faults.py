@@ -402,6 +402,7 @@ FAULTS = (
     Fault("Y03_failing_message_ordered", failing_message.limited, OUTPUT, (), "fail_one", ORDERED),
     Fault("H03_failing_message_dlq", failing_message.with_dlq, OUTPUT, (), "fail_one"),
     Fault("H03_failing_message_unlimited", failing_message.unlimited, OUTPUT, (), "fail_one"),
+    Fault("Y03_blocked_destination", failing_message.blocked_destination, OUTPUT, OUTPUT, "block_destination"),
     Fault("partial_request", partial_request, OUTPUT, OUTPUT, "apply_in_part"),
     Fault("replaced_secret", replaced_secret, BOTH, INPUT, "change_login"),
     Fault("replaced_certificate", replaced_certificate, BOTH, (), "use_certificate"),

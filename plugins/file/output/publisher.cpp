@@ -44,9 +44,6 @@ std::optional<std::uint64_t> end_of_elements(int file, std::uint64_t size) {
     return is_json_list(next_piece) ? std::optional(size) : std::nullopt;
 }
 
-// The host stops a replay whose error contains this text, because the paused route would hold the lock forever.
-constexpr std::string_view has_other_publisher = "is open in another publisher";
-
 // A payload is usually in the cache of the core that produced it.
 [[gnu::always_inline]] inline void prefetch(std::string_view payload) noexcept {
     for (std::size_t at = 0; at < std::min<std::size_t>(payload.size(), 256); at += 64) __builtin_prefetch(payload.data() + at);

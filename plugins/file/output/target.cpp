@@ -3,12 +3,17 @@
 #include <algorithm>
 #include <exception>
 
+#include "write_failure.hpp"
+
 namespace mqb::file {
 namespace {
 
 // Of the file systems here; a file of ours has a neighbour with this behind its name.
 constexpr std::size_t longest_name = 255, longest_path = 4095;
 constexpr std::string_view neighbour = ".writing";
+constexpr std::size_t max_locked_paths = 1024;
+
+bool is_lock_error(std::string_view reason) noexcept { return reason.find(has_other_publisher) != reason.npos; }
 
 }  // namespace
 
@@ -87,10 +92,16 @@ sdk::status target::send_to_files(sdk::send_call& call) {
             for (std::size_t k = 0; k < i; ++k) take_back(groups_[k], why);
             for (std::size_t k = 0; k <= i; ++k) tell(call, groups_[k]);
             if (answer != sdk::status::retry) files_.drop(groups_[i].path);
+            if (locked_paths_.size() >= max_locked_paths) locked_paths_.clear();
+            if (is_lock_error(why)) locked_paths_.insert(groups_[i].path);
             return call.fail(answer, why);
         }
         for (std::size_t i = 0; i < count_; ++i) tell(call, groups_[i]);
         for (const auto& [index, why] : refused_) call.refused(index, sdk::join("file target: ", why));
+        if (!lock_error_.empty()) {
+            call.again(end, lock_error_);  // not independent, because each file keeps its order
+            break;
+        }
         first = end;
     }
     return sdk::status::done;
@@ -100,6 +111,7 @@ std::uint32_t target::gather(const sdk::send_call& call, std::uint32_t first) {
     count_ = 0;
     place_of_.clear();
     refused_.clear();
+    lock_error_.clear();
     for (std::uint32_t i = first; i < call.size(); ++i) {
         mqb_message message;
         mqb_message_copy(&call.raw().messages, i, &message);
@@ -108,12 +120,23 @@ std::uint32_t target::gather(const sdk::send_call& call, std::uint32_t first) {
             continue;
         }
         const auto known = place_of_.find(path_);
-        if (known == place_of_.end() && count_ == config_.max_open_files) return i;
+        if (known == place_of_.end() && (count_ == config_.max_open_files || is_still_locked(path_))) return i;
         group& g = known == place_of_.end() ? group_of(path_) : groups_[known->second];
         g.messages.push_back(message);
         g.indexes.push_back(i);
     }
     return call.size();
+}
+
+bool target::is_still_locked(const std::string& path) {
+    if (!locked_paths_.contains(path)) return false;
+    try {
+        files_.open(path);
+    } catch (const std::exception& failed) {
+        if (is_lock_error(failed.what())) lock_error_ = failed.what();  // write() reports any other error
+    }
+    if (lock_error_.empty()) locked_paths_.erase(path);
+    return !lock_error_.empty();
 }
 
 target::group& target::group_of(const std::string& path) {

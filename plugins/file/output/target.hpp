@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -44,6 +45,7 @@ private:
     sdk::status send_to_files(sdk::send_call& call);
     // Sorts messages from `first` on by their files. The answer is behind the last of them.
     std::uint32_t gather(const sdk::send_call& call, std::uint32_t first);
+    bool is_still_locked(const std::string& path);
     group& group_of(const std::string& path);
     // Empty, or why the path of this message, in path_, is none.
     std::string_view fault_of(const mqb_message& message);
@@ -60,6 +62,8 @@ private:
     std::unordered_map<std::string, std::size_t> place_of_;       // of each path in groups_
     std::vector<std::pair<std::uint32_t, std::string>> refused_;  // messages without a path
     std::string path_;
+    std::unordered_set<std::string> locked_paths_;  // that another publisher had open
+    std::string lock_error_;                        // of the message at which gather has stopped, or empty
 };
 
 }  // namespace mqb::file

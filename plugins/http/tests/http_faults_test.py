@@ -51,6 +51,36 @@ class Refusals(web.Case):
         self.outage(403, burst=40, state="reconnecting", path="/${message:id}")
         self.outage(401, burst=40, state="reconnecting", custom_headers={"authorization": "Bearer ${message:id}"})
 
+    def pass_failing_url(self, fail, paths, **options):
+        """Returns the number of requests that /bad has had when all messages for /good have arrived."""
+        stored, failed = set(), []
+
+        def script(handler):
+            if handler.path == "/bad":
+                failed.append(handler.seen.body)
+                return fail(handler)
+            stored.add(handler.seen.body)
+            return handler.reply()
+
+        stub = self.stub(script)
+        lines = "".join(f'{{"n":{number},"to":"{path}"}}\n' for number, path in enumerate(paths))
+        target = {"http": {"url": stub.url + "/${payload:to}"} | options}
+        running = self.host(r=route(file(self.write("in", lines)), target, batch_size=1000))
+        self.until(lambda: len(stored) == paths.count("good"))
+        running.close()
+        return len(failed)
+
+    def test_Y03_a_run_of_messages_for_a_refused_url_holds_up_no_others(self):
+        for status in (403, 404, 503):
+            self.pass_failing_url(lambda h, status=status: h.reply(status), ["bad"] * 120 + ["good"] * 40)
+
+    def test_Y03_a_url_that_cuts_connections_holds_up_no_others(self):
+        self.pass_failing_url(lambda h: setattr(h, "close_connection", True), ["bad"] * 120 + ["good"] * 40)
+
+    def test_Y03_a_url_that_times_out_does_not_occupy_all_requests(self):
+        requests = self.pass_failing_url(lambda h: h.rfile.read(1), ["bad", "good"] * 200, request_timeout_ms=1000, batch_concurrency=8)
+        self.assertLess(requests, 150)
+
     def test_a_message_whose_own_credential_is_wrong_is_one_dead_letter(self):
         stub = self.stub(lambda h: h.reply(401 if h.headers["authorization"] == "wrong" else 200))
         target = {"http": {"url": stub.url, "custom_headers": {"authorization": "${payload:token}"}}}

@@ -67,6 +67,7 @@ void dispatcher::cancel(std::uint64_t operation) {
 }
 
 void dispatcher::tick(http_client::clock::time_point now) {
+    if (pause_end_ <= now) pause_end_.reset();
     std::vector<batch*> due;
     for (const std::unique_ptr<batch>& current : running_) {
         if (!current->send_time_) continue;
@@ -96,7 +97,7 @@ void dispatcher::start_batches() {
     while (!waiting_.empty()) {
         if (is_behind_gap(*waiting_.front().send))
             return_blocked();
-        else if (running_.size() < window && breaker_.admits(running_.size()))
+        else if (!pause_end_ && running_.size() < window && breaker_.admits(running_.size()))
             start_next_batch();
         else
             break;
@@ -136,6 +137,7 @@ batch& dispatcher::create_batch() {
 }
 
 void dispatcher::start_next_batch() {
+    if (suspects_destination_ && breaker_.is_tripped()) advance_later_message();
     batch& current = create_batch();
     fill(current);
     if (history_.needs_own_request(id_of(current, 0))) current.take(1);
@@ -153,7 +155,13 @@ void dispatcher::start_batch(batch& current) {
     current.request.max_response_bytes = config.max_response_bytes;
     current.request.expects_continue = config.expect_continue;
     current.request.keeps_headers = false;
-    follow(current, encode(current));
+    const step first = encode(current);
+    if (first.next == step::action::send && withhold(current)) {
+        running_.erase(current.place_);
+        return;
+    }
+    destinations_.note_start(current.request.url, current.number_);
+    follow(current, first);
 }
 
 void dispatcher::fill(batch& current) {
@@ -203,6 +211,7 @@ void dispatcher::adapt_window(const batch& finished) {
 }
 
 void dispatcher::on_result(batch& current) {
+    pause_end_.reset();
     adapt_window(current);
     follow(current, evaluate(current));
     start_batches();

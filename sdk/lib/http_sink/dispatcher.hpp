@@ -3,6 +3,7 @@
 
 #include "codec/compressor.hpp"
 #include "http_sink/circuit_breaker.hpp"
+#include "http_sink/destination_history.hpp"
 #include "http_sink/failure_history.hpp"
 #include "http_sink/publisher.hpp"
 #include "http_sink/request_window.hpp"
@@ -102,6 +103,9 @@ private:
     void plan_probe(const sdk::message_id& suspect);
     void start_probe();
     void conclude_probe(batch& probe, const step& result);
+    void note_failed_destination(const batch& failed);
+    void advance_later_message();
+    bool withhold(batch& current);
     void report_halving(const batch& refused);
     void report_repeats(std::uint32_t messages, std::string_view cause);
 
@@ -130,6 +134,8 @@ private:
     const detail::batch_factory make_batch_;
     circuit_breaker breaker_;
     failure_history history_;
+    destination_history destinations_;
+    std::optional<http_client::clock::time_point> pause_end_;  // of the wait for a silent URL; any result ends it
     request_window window_;
     std::unique_ptr<codec::compressor> compressor_;
     std::deque<detail::slice> waiting_;
@@ -141,7 +147,8 @@ private:
     std::optional<int> outage_status_;  // with which the output has reported itself disconnected
     const bool has_callers_;            // a sender waits for each message, and repeats it after a failure
     const bool requires_order_;
-    bool is_gap_explained_ = false;  // the latest batch has failed only for messages that are at fault
+    bool is_gap_explained_ = false;      // the latest batch has failed only for messages that are at fault
+    bool suspects_destination_ = false;  // the latest failure may concern only its URL
     bool is_starting_ = false, is_probe_due_ = false, has_reported_repeats_ = false;
 };
 

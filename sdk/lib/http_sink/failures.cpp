@@ -128,6 +128,7 @@ void dispatcher::decide_rejected(batch& failed) {
 void dispatcher::note_success(const batch& finished) {
     if (finished.request_count_ == 0) return;
     history_.note_success(finished.number_);
+    destinations_.note_success(finished.request.url, finished.number_);
     breaker_.on_success(finished.number_, first_id_of(finished));
     if (!outage_status_ || breaker_.is_tripped()) return;
     outage_status_.reset();
@@ -136,9 +137,11 @@ void dispatcher::note_success(const batch& finished) {
 
 // Unless the failure blames the server, only a series of them makes the output back off.
 void dispatcher::note_failure(const batch& failed, bool blames_server) {
+    note_failed_destination(failed);
     if (is_proxied(failed) || breaker_.is_singled_out(first_id_of(failed))) return;
     breaker_.on_failure(first_id_of(failed));
-    if (blames_server || breaker_.has_long_streak() || breaker_.is_tripped()) back_off(failed, describe_failure(failed));
+    const bool is_series = breaker_.has_long_streak() && !destinations_.is_at_fault(failed.request.url);
+    if (blames_server || is_series || breaker_.is_tripped()) back_off(failed, describe_failure(failed));
 }
 
 void dispatcher::back_off(const batch& failed, std::string reason) {

@@ -183,6 +183,43 @@ void dispatcher::conclude_probe(batch& probe, const step& result) {
     conclude(probe, {});
 }
 
+void dispatcher::note_failed_destination(const batch& failed) {
+    const bool may_reorder = !policy_.keeps_order && !requires_order_ && policy_.concurrency_limit() > 1;
+    suspects_destination_ = may_reorder && !has_callers_ && failed.selects_target();
+    if (!suspects_destination_) return;
+    auto silence = http_client::clock::now() - failed.start_time_;
+    if (failed.response.status != 0 || silence < failed.request.timeout / 2) silence = {};
+    destinations_.note_failure(failed.request.url, id_of(failed, 0), failed.number_, silence);
+}
+
+// A run of messages for one failing URL looks like an outage, so the requests of a backoff come from the ends of the waiting sends.
+void dispatcher::advance_later_message() {
+    const auto source = waiting_.end() - 1 - static_cast<std::ptrdiff_t>(probe_count_ % waiting_.size());
+    ++probe_count_;
+    detail::slice last{source->send, source->end - 1, source->end};
+    --source->end;
+    if (source->begin == source->end) waiting_.erase(source);
+    waiting_.push_front(std::move(last));
+}
+
+// A silent URL gets one request at a time, or it would occupy all of them. Once that request is overdue, the URL's other messages
+// fail as if they had timed out. Returns false if the batch may start.
+bool dispatcher::withhold(batch& current) {
+    const std::string& url = current.request.url;
+    if (current.size() != 1 || !destinations_.is_silent(url)) return false;
+    const auto is_trial = [&](const std::unique_ptr<batch>& other) { return other->request_count_ > 0 && other->request.url == url; };
+    const auto trial = std::ranges::find_if(running_, is_trial);
+    if (trial == running_.end()) return false;
+    const auto overdue = (*trial)->start_time_ + current.request.timeout / 10;
+    if (http_client::clock::now() >= overdue) {
+        conclude(current, retry_outcome("not sent, because its URL keeps timing out while others respond", current.request.timeout));
+    } else {
+        pause_end_ = overdue;
+        current.requeue_from(0);
+    }
+    return true;
+}
+
 // HTTP does not say whether a refused request has had an effect.
 void dispatcher::report_halving(const batch& refused) {
     const int status = refused.response.status;

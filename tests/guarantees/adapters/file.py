@@ -1,5 +1,6 @@
 """Files of JSON lines."""
 
+import fcntl
 import math
 
 from endpoint import NO_HISTORY, NO_RETENTION, SIZE_LIMIT, Local, append_lines, complete_lines
@@ -36,6 +37,13 @@ class File(Local):
         (self.path / "directory").mkdir()
         self.file = self.path / f"${{expr:n == {number} ? 'directory' : 'log'}}"
         self.read = lambda: complete_lines(self.path / "log")
+
+    def block_destination(self, number):
+        """Another writer has its file open, and a compressed file allows only one."""
+        claim = self.cell.enterContext((self.path / "locked.gz.writing").open("w"))
+        fcntl.flock(claim, fcntl.LOCK_EX)
+        path = self.path / f"${{expr:n == {number} ? 'locked.gz' : 'log'}}"
+        self.output = lambda: {"file": {"path": str(path), "format": "raw", "compression": "auto"}}
 
     def expire(self):
         self.file.write_text("")

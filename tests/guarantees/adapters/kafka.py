@@ -1,6 +1,8 @@
 """Kafka, through confluent-kafka. The bridge logs in on a listener of its own."""
 
 import contextlib
+import os
+import re
 import socket
 import struct
 
@@ -33,6 +35,24 @@ listener.name.proxied.plain.sasl.jaas.config={module} required user_bob="{BROKER
 
 def wire_string(text):
     return struct.pack(">h", len(text)) + text.encode()
+
+
+def compact_string(text):
+    return bytes([len(text) + 1]) + text.encode()
+
+
+def register_absent_broker(server, cluster):
+    """Broker 2 can then hold replicas, which are never in sync. This is the request BrokerRegistration, version 2."""
+    features = ("metadata", "kraft", "group", "transaction", "eligible.leader.replicas", "share", "streams")
+    request = struct.pack(">hhihxi", 62, 2, 1, -1, 2) + compact_string(cluster) + os.urandom(16)
+    request += b"\2" + compact_string("PLAINTEXT") + compact_string("127.0.0.1") + struct.pack(">Hhx", server.port, 0)
+    request += bytes([len(features) + 1]) + b"".join(compact_string(name + ".version") + struct.pack(">hhx", 0, 99) for name in features)
+    request += b"\0\0\2" + os.urandom(16) + b"\0"  # no rack, no migration, one log directory
+    port = re.search(r"CONTROLLER://[\d.]+:(\d+)", (server.folder / "server.properties").read_text())[1]
+    with socket.create_connection(("127.0.0.1", int(port)), bridge.PATIENCE) as connection, connection.makefile("rb") as stream:
+        connection.sendall(struct.pack(">i", len(request)) + request)
+        error = stream.read(15)[13:]
+    assert error == b"\0\0", error
 
 
 class Kafka(Endpoint):
@@ -100,6 +120,16 @@ class Kafka(Endpoint):
         self.refuses_failing = True
         self.divert(number, "topic", "missing", create_topic=False)
 
+    def block_destination(self, number):
+        """Its topic has too few replicas."""
+        other = self.name + "-blocked"
+        admin = confluent_kafka.admin.AdminClient(self.settings)
+        register_absent_broker(self.server, admin.list_topics(timeout=bridge.PATIENCE).cluster_id)
+        topic = confluent_kafka.admin.NewTopic(other, 1, replica_assignment=[[1, 2]], config={"min.insync.replicas": "2"})
+        admin.create_topics([topic])[other].result()
+        self.repeats_at_failure = True
+        self.divert(number, "topic", other)
+
     def set_quota(self, is_removed):
         """Debian's client has no call for it, so this is the request AlterClientQuotas, version 0."""
         request = struct.pack(">hhihii", 49, 0, 1, -1, 1, 1) + wire_string("user") + wire_string("bob")
@@ -124,7 +154,7 @@ class Group(Kafka):
     input_row = "kafka: {url: k, group_id: g}"
     output_row = "kafka: {url: k}"
     is_main = True
-    long_faults = ("input_server_crash", "input_pause", "input_replaced_secret", "output_full_ordered")
+    long_faults = ("input_server_crash", "input_pause", "input_replaced_secret", "output_full_ordered", "output_Y03_blocked_destination")
 
 
 class NoGroup(Kafka):

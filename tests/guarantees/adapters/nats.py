@@ -151,6 +151,12 @@ class Core(Nats):
 
     output = input
 
+    def fail_one(self, number):
+        """The user may not publish to its subject."""
+        self.refuses_failing = True
+        self.divert(number, "subject", "denied." + self.name)
+        self.read()  # subscribes
+
     def write(self, payloads):
         client = self.client()
         for payload in payloads:

@@ -1,4 +1,6 @@
 // Reads any bytes as the response to a bulk write, a job poll and a query. No result may refer to a message that was not sent.
+#include "plugins/http/client/partial_response.hpp"
+#include "plugins/http_bulk/failure_store.hpp"
 #include "plugins/http_bulk/query/answers.hpp"
 #include "plugins/http_bulk/write/results.hpp"
 
@@ -35,6 +37,14 @@ void read_as_job(mqb::json::document& parser, std::string_view body) try {
     if (read_job(parser, job, body).state == job_state::succeeded) std::abort();
 } catch (const mqb::sdk::failure&) {}
 
+// A cut response must not report more than the whole one.
+void scan_for_dropped_items(std::string_view body) {
+    const std::string_view start = body.substr(0, body.size() / 2);
+    if (count_in_failure_store(start) > count_in_failure_store(body)) std::abort();
+    const bool has_dropped_items = mqb::http::admits_dropped_items(body);
+    if (mqb::http::admits_dropped_items(start) && !has_dropped_items) std::abort();
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -50,6 +60,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     read_as_write(parser, body, result);
     read_as_query(parser, body);
     read_as_job(parser, body);
+    scan_for_dropped_items(body);
     while (!body.empty()) take_json_line(body);
     return 0;
 }
