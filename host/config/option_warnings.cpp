@@ -179,8 +179,9 @@ std::string loss_cause(const node& options, const schema& against, std::uint32_t
         for (const warning_rule& rule : option.what.warnings) {
             if (!rule.is_about_loss || (rule.sides & side) == 0) continue;
             const auto value = given_value(options, against, option.name);
-            if (rule.is_unset != value.has_value() && applies(rule, value.value_or(""), options, against))
-                return option.name + " is " + (value ? rule.equals.value_or("set") : "not set");
+            if (rule.is_unset == value.has_value() || !applies(rule, value.value_or(""), options, against)) continue;
+            if (!rule.prefix.empty()) return rule.text;  // the option's name alone would not explain it
+            return option.name + " is " + (value ? rule.equals.value_or("set") : "not set");
         }
     return {};
 }

@@ -42,7 +42,9 @@ Values:
   variable        ${NAME}, ${NAME:-default} and ${file:/path} are replaced when the file is loaded.
   template        ${payload:a.b}, ${metadata:key} and ${expr:lower(a)} are replaced for each message.
   expression      a.b[0] is a payload field, $root the JSON payload, $text any payload as text, and meta["key"] metadata.
-                  Functions include contains($text, "a"), lower(name), merge($root, {a: 1}) and omit($root, ["a"]).
+                  Text: contains($text, "a"), lower(s), upper(s), trim(s), split(s, ","), replace(s, "a", "b"), matches(s, "^a").
+                  Values: number(s), string(n), round(n, 2), parseJson(s), parseDate(s, "%d.%m.%Y"), formatDate(now(), "%Y-%m-%d").
+                  Collections: merge($root, {a: 1}), omit($root, ["a"]), len(a), filter(a, #.n > 0), sum(map(a, #.n)).
                   `mqbridge eval` tries an expression.
   store           A URL such as redis://localhost. `mqbridge plugins` lists the schemes.
 

@@ -23,6 +23,11 @@ def mysql_cdc(**options):
 
 
 class Options(Case):
+    def test_the_loss_of_a_mysql_cursor_names_its_remedy(self):
+        route = {"input": table(url=MYSQL, cursor_column="id"), "output": TARGET}
+        path = self.write("cursor.json", json.dumps({"edition": 2, "routes": {"r": route}}))
+        self.assertRegex(self.bridge("check", path).stderr, "can lose messages .* set single_writer")
+
     def test_inputs(self):
         snapshot = {"consume": "capture_all", "initial_snapshot": "beside_changes", "on_schema_change": "snapshot", "timestamps": "rfc3339"}
         rows = [
