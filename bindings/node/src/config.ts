@@ -13,6 +13,7 @@ export interface _RouteConfigIsolation {
 export interface _RouteConfigDeadLetters {
   "endpoint"?: null | "null" | OutputConfig;
   "max_bytes"?: number | bigint | string | Variable;
+  "replay_to"?: "all_branches" | "failed_branches" | Variable;
   "stop_after"?: number | bigint | Variable;
 }
 
@@ -123,6 +124,7 @@ export interface _InputAbfs {
   "rescan_interval_ms"?: number | bigint | Variable;
   "max_object_bytes"?: number | bigint | string | Variable;
   "max_record_bytes"?: number | bigint | string | Variable;
+  "on_change"?: "auto" | "continue" | "reread" | Variable | null;
   "on_decode_error"?: "dead_letter" | "skip" | "fail" | Variable;
   "region"?: string;
   "endpoint_url"?: string;
@@ -256,6 +258,7 @@ export interface _InputClickHouse {
   "database"?: string;
   "username"?: string;
   "password"?: string;
+  "portable_values"?: boolean | Variable | null;
   "settings"?: Record<string, boolean | number | string>;
   "cursor_column"?: string;
   "cursor_id"?: string;
@@ -332,6 +335,7 @@ export interface _InputFile {
   "max_message_bytes"?: number | bigint | string | Variable;
   "group"?: string | null;
   "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "accept_pipe_loss"?: boolean | Variable | null;
 }
 
 export interface _InputGrpc {
@@ -600,6 +604,7 @@ export interface _InputIbmMq {
   "max_message_size"?: number | bigint | string | Variable;
   "wait_timeout_ms"?: number | bigint | Variable;
   "browse"?: boolean | Variable;
+  "overlap_requests"?: boolean | Variable | null;
   "open_exclusive"?: boolean | Variable;
   "convert"?: boolean | string;
   "convert_to"?: number | bigint | Variable;
@@ -720,6 +725,7 @@ export interface _InputMariadb {
   "polling_interval_ms"?: number | bigint | Variable;
   "max_polling_interval_ms"?: number | bigint | Variable;
   "timestamps"?: "text" | "rfc3339" | Variable | null;
+  "portable_values"?: boolean | Variable | null;
   "bits"?: "base64" | "number" | Variable | null;
   "connect_record"?: "with_schema" | "without_schema" | Variable;
   "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
@@ -865,6 +871,7 @@ export interface _InputMqtt {
   "protocol"?: "v5" | "v3" | Variable;
   "clean_session"?: boolean | Variable;
   "session_expiry_interval"?: number | bigint | Variable;
+  "overlap_requests"?: boolean | Variable | null;
   "keep_alive_seconds"?: number | bigint | Variable;
   "queue_capacity"?: number | bigint | Variable;
   "max_inflight"?: number | bigint | Variable;
@@ -979,6 +986,7 @@ export interface _InputPgcdc {
   "publication_tables"?: ReadonlyArray<string>;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
+  "portable_values"?: boolean | Variable | null;
   "status_interval_ms"?: number | bigint | Variable;
   "logical_messages"?: boolean | Variable;
   "unchanged_values"?: "fetch" | "omit" | Variable;
@@ -1185,7 +1193,7 @@ export interface _InputZeromq {
 }
 
 export interface _InputStdin {
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "accept_pipe_loss"?: boolean | Variable | null;
   "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
@@ -1208,6 +1216,7 @@ export interface _InputStdin {
   "resume"?: boolean | Variable | null;
   "max_message_bytes"?: number | bigint | string | Variable;
   "group"?: string | null;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface InputConfig {
@@ -1310,6 +1319,7 @@ export interface _OutputAbfs {
   "delimiter"?: string;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
+  "warn_of_dropped_keys"?: boolean | Variable | null;
   "key_prefix"?: string;
   "escape_partitions"?: boolean | Variable | null;
   "rolling"?: _OutputAbfsRolling;
@@ -1463,6 +1473,7 @@ export interface _OutputClickHouse {
   "database"?: string;
   "username"?: string;
   "password"?: string;
+  "portable_values"?: boolean | Variable | null;
   "settings"?: Record<string, boolean | number | string>;
   "columns"?: Record<string, string>;
   "skip_unknown_fields"?: boolean | Variable;
@@ -1578,6 +1589,7 @@ export interface _OutputFile {
   "idempotency"?: boolean | Variable;
   "fsync_interval"?: string | 0 | Variable;
   "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "accept_pipe_loss"?: boolean | Variable | null;
 }
 
 export interface _OutputGrpc {
@@ -1898,6 +1910,8 @@ export interface _OutputKafka {
   "brokers"?: string;
   "url"?: string | ReadonlyArray<string>;
   "topic"?: string | ReadonlyArray<string> | null;
+  "accept_loss_until"?: string;
+  "on_new_reader"?: "stop" | "skip" | Variable | null;
   "exactly_once_scope"?: string;
   "partition_key"?: string;
   "on_missing_key"?: "message_id" | "no_key" | "fail" | Variable | null;
@@ -1939,6 +1953,7 @@ export interface _OutputMariadb {
   "url": string | ReadonlyArray<string>;
   "table": string;
   "timestamps"?: "text" | "rfc3339" | Variable | null;
+  "portable_values"?: boolean | Variable | null;
   "bits"?: "base64" | "number" | Variable | null;
   "columns"?: "auto" | Variable | null;
   "key"?: string | ReadonlyArray<string>;
@@ -1946,6 +1961,7 @@ export interface _OutputMariadb {
   "fields"?: ReadonlyArray<string>;
   "table_changes"?: ReadonlyArray<string>;
   "lowercase_columns"?: boolean | Variable;
+  "keep_order"?: boolean | Variable | null;
   "stop_at_refusal"?: boolean | Variable;
   "quote_table"?: boolean | Variable;
   "mirror"?: boolean | Variable;
@@ -1965,6 +1981,9 @@ export interface _OutputMariadb {
   "auto_create_table"?: boolean | Variable;
   "max_columns"?: number | bigint | Variable;
   "bulk_copy"?: boolean | Variable;
+  "accept_loss_until"?: string;
+  "read_again_until"?: string;
+  "on_new_reader"?: "stop" | "skip" | Variable | null;
   "exactly_once_scope"?: string;
   "stall_timeout_ms"?: number | bigint | Variable;
   "max_destinations"?: number | bigint | Variable;
@@ -2315,7 +2334,7 @@ export interface _OutputZeromq {
 }
 
 export interface _OutputStdout {
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "accept_pipe_loss"?: boolean | Variable | null;
   "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "record_bytes"?: number | bigint | string | Variable;
@@ -2332,6 +2351,7 @@ export interface _OutputStdout {
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
   "fsync_interval"?: string | 0 | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface OutputConfig {

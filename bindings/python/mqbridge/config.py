@@ -18,6 +18,7 @@ _RouteConfigIsolation = TypedDict("_RouteConfigIsolation", {
 _RouteConfigDeadLetters = TypedDict("_RouteConfigDeadLetters", {
     "endpoint": "None | Literal['null'] | OutputConfig",
     "max_bytes": "int | _String",
+    "replay_to": "Literal['all_branches'] | Literal['failed_branches']",
     "stop_after": "int",
 }, total=False)
 
@@ -128,6 +129,7 @@ _InputAbfs = TypedDict("_InputAbfs", {
     "rescan_interval_ms": "int",
     "max_object_bytes": "int | _String",
     "max_record_bytes": "int | _String",
+    "on_change": "Literal['auto'] | Literal['continue'] | Literal['reread'] | None",
     "on_decode_error": "Literal['dead_letter'] | Literal['skip'] | Literal['fail']",
     "region": "_String",
     "endpoint_url": "_String",
@@ -261,6 +263,7 @@ _InputClickHouse = TypedDict("_InputClickHouse", {
     "database": "_String",
     "username": "_String",
     "password": "_String",
+    "portable_values": "bool | None",
     "settings": "Mapping[str, bool | float | _String]",
     "cursor_column": "_String",
     "cursor_id": "_String",
@@ -337,6 +340,7 @@ _InputFile = TypedDict("_InputFile", {
     "max_message_bytes": "int | _String",
     "group": "_String | None",
     "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
+    "accept_pipe_loss": "bool | None",
 }, total=False)
 
 _InputGrpc = TypedDict("_InputGrpc", {
@@ -605,6 +609,7 @@ _InputIbmMq = TypedDict("_InputIbmMq", {
     "max_message_size": "int | _String",
     "wait_timeout_ms": "int",
     "browse": "bool",
+    "overlap_requests": "bool | None",
     "open_exclusive": "bool",
     "convert": "bool | _String",
     "convert_to": "int",
@@ -725,6 +730,7 @@ _InputMariadb = TypedDict("_InputMariadb", {
     "polling_interval_ms": "int",
     "max_polling_interval_ms": "int",
     "timestamps": "Literal['text'] | Literal['rfc3339'] | None",
+    "portable_values": "bool | None",
     "bits": "Literal['base64'] | Literal['number'] | None",
     "connect_record": "Literal['with_schema'] | Literal['without_schema']",
     "numeric_mapping": "Literal['none'] | Literal['precision_only'] | Literal['best_fit']",
@@ -870,6 +876,7 @@ _InputMqtt = TypedDict("_InputMqtt", {
     "protocol": "Literal['v5'] | Literal['v3']",
     "clean_session": "bool",
     "session_expiry_interval": "int",
+    "overlap_requests": "bool | None",
     "keep_alive_seconds": "int",
     "queue_capacity": "int",
     "max_inflight": "int",
@@ -984,6 +991,7 @@ _InputPgcdc = TypedDict("_InputPgcdc", {
     "publication_tables": "Sequence[_String]",
     "cursor_id": "_String",
     "checkpoint_store": "_String | Mapping[str, Any]",
+    "portable_values": "bool | None",
     "status_interval_ms": "int",
     "logical_messages": "bool",
     "unchanged_values": "Literal['fetch'] | Literal['omit']",
@@ -1190,7 +1198,7 @@ _InputZeromq = TypedDict("_InputZeromq", {
 }, total=False)
 
 _InputStdin = TypedDict("_InputStdin", {
-    "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
+    "accept_pipe_loss": "bool | None",
     "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
     "mode": "Literal['consume'] | Literal['subscribe'] | Literal['group_subscribe'] | None",
@@ -1213,6 +1221,7 @@ _InputStdin = TypedDict("_InputStdin", {
     "resume": "bool | None",
     "max_message_bytes": "int | _String",
     "group": "_String | None",
+    "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
 }, total=False)
 
 InputConfig = TypedDict("InputConfig", {
@@ -1315,6 +1324,7 @@ _OutputAbfs = TypedDict("_OutputAbfs", {
     "delimiter": "_String",
     "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto'] | None",
     "encryption": "_InputAbfsEncryption",
+    "warn_of_dropped_keys": "bool | None",
     "key_prefix": "_String",
     "escape_partitions": "bool | None",
     "rolling": "_OutputAbfsRolling",
@@ -1468,6 +1478,7 @@ _OutputClickHouse = TypedDict("_OutputClickHouse", {
     "database": "_String",
     "username": "_String",
     "password": "_String",
+    "portable_values": "bool | None",
     "settings": "Mapping[str, bool | float | _String]",
     "columns": "Mapping[str, _String]",
     "skip_unknown_fields": "bool",
@@ -1583,6 +1594,7 @@ _OutputFile = TypedDict("_OutputFile", {
     "idempotency": "bool",
     "fsync_interval": "_String | Literal[0]",
     "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
+    "accept_pipe_loss": "bool | None",
 }, total=False)
 
 _OutputGrpc = TypedDict("_OutputGrpc", {
@@ -1903,6 +1915,8 @@ _OutputKafka = TypedDict("_OutputKafka", {
     "brokers": "_String",
     "url": "_String | Sequence[_String]",
     "topic": "_String | Sequence[_String] | None",
+    "accept_loss_until": "_String",
+    "on_new_reader": "Literal['stop'] | Literal['skip'] | None",
     "exactly_once_scope": "_String",
     "partition_key": "_String",
     "on_missing_key": "Literal['message_id'] | Literal['no_key'] | Literal['fail'] | None",
@@ -1944,6 +1958,7 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
     "url": Required["_String | Sequence[_String]"],
     "table": Required["_String"],
     "timestamps": "Literal['text'] | Literal['rfc3339'] | None",
+    "portable_values": "bool | None",
     "bits": "Literal['base64'] | Literal['number'] | None",
     "columns": "Literal['auto'] | None",
     "key": "_String | Sequence[_String]",
@@ -1951,6 +1966,7 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
     "fields": "Sequence[_String]",
     "table_changes": "Sequence[_String]",
     "lowercase_columns": "bool",
+    "keep_order": "bool | None",
     "stop_at_refusal": "bool",
     "quote_table": "bool",
     "mirror": "bool",
@@ -1970,6 +1986,9 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
     "auto_create_table": "bool",
     "max_columns": "int",
     "bulk_copy": "bool",
+    "accept_loss_until": "_String",
+    "read_again_until": "_String",
+    "on_new_reader": "Literal['stop'] | Literal['skip'] | None",
     "exactly_once_scope": "_String",
     "stall_timeout_ms": "int",
     "max_destinations": "int",
@@ -2320,7 +2339,7 @@ _OutputZeromq = TypedDict("_OutputZeromq", {
 }, total=False)
 
 _OutputStdout = TypedDict("_OutputStdout", {
-    "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
+    "accept_pipe_loss": "bool | None",
     "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
     "record_bytes": "int | _String",
@@ -2337,6 +2356,7 @@ _OutputStdout = TypedDict("_OutputStdout", {
     "name_by": "Literal['auto'] | Literal['write_time'] | Literal['source_position']",
     "idempotency": "bool",
     "fsync_interval": "_String | Literal[0]",
+    "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
 }, total=False)
 
 OutputConfig = TypedDict("OutputConfig", {
