@@ -133,7 +133,8 @@ value date_result(const call& c, nanosecond_count instant, zone z) {
     return value::of(*result);
 }
 
-value current_date(const call& c) { return date_result(c, wall_time_ns(), c.size() > 0 ? zone_argument(c, 0) : nullptr); }
+// In whole microseconds, which SQL columns store without rounding.
+value current_date(const call& c) { return date_result(c, wall_time_ns() / 1000 * 1000, c.size() > 0 ? zone_argument(c, 0) : nullptr); }
 
 value date_from_text(const call& c) {
     if (c.size() == 1) return value::of(date_subject(c));

@@ -153,6 +153,11 @@ class PostgreSql(OnServer, Case):
         self.until(lambda: not self.server.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
         self.server.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots", "DROP PUBLICATION IF EXISTS mqb_r")
 
+    def test_the_current_time_fits_a_timestamp_column(self):
+        self.server.sql(f"ALTER TABLE {self.name} ADD at timestamptz")
+        self.store([{"id": 1}, {"id": 2}], self.server.table(self.name) | {"steps": [{"transform": "{id: id, at: now()}"}]})
+        self.assertEqual(self.server.sql(f"SELECT count(at) FROM {self.name}"), [(2,)])
+
     def capture(self, **options):
         return postgres_cdc(**{"url": self.server.url(), "tables": [self.name]} | options)
 
