@@ -33,7 +33,9 @@ std::string reported_text(const boost::json::value& text) { return text.is_strin
 
 std::string request_with_marks_of(std::string_view response, bool is_start, bool is_dry_run) {
     boost::json::object request;
-    append_reported(request["marks"].emplace_array(), position_report_in(response)["marks"]);
+    boost::json::object of_input = position_report_in(response);
+    append_reported(request["marks"].emplace_array(), of_input["marks"]);
+    if (is_start && of_input.contains("full_copy")) request["full_copy"] = of_input["full_copy"];
     request["start"] = is_start;
     request["dry_run"] = is_dry_run;
     return boost::json::serialize(request);

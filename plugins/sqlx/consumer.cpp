@@ -139,7 +139,8 @@ void consumer::exchange_positions(sdk::operation<sdk::control_call>& call) {
     std::string obstacle;
     if (why_closed() != nullptr) return call.complete(*why_closed());
     guarded([&] {
-        response.marks = marks_->exchange(request.marks);
+        response.is_full_copy = source_->begins_with_full_copy();
+        response.marks = marks_->exchange(request.marks, response.is_full_copy);
         if (!request.gaps.empty()) obstacle = source_->go_back(request.gaps);
     });
     if (why_closed() != nullptr) return call.complete(*why_closed());

@@ -101,6 +101,26 @@ TEST_CASE("X01: a target that is restored to any commit gets each wanted message
     }
 }
 
+TEST_CASE("X01: a second restore during the repair is noticed on the same connection") {
+    for (const bool has_repaired : {false, true}) {
+        marked_target target;
+        marking_output output(target, has_repaired ? "during repair" : "before repair");
+        std::vector<marked_target> backups;
+        for (std::uint64_t end = 1; end <= 9; ++end) {
+            backups.push_back(target);
+            output.commit(end, end - 1);
+        }
+        target = backups[4];
+        REQUIRE(output.start().gaps.size() == 1);
+        output.note_rewind();
+        if (has_repaired) output.commit(5, 4);
+        const std::uint64_t kept = has_repaired ? 4 : 2;
+        target = backups[kept];
+        CHECK_THROWS_AS(output.commit(6, 4), sdk::failure);
+        CHECK(output.start().gaps.at(0).begin.low == kept);
+    }
+}
+
 TEST_CASE("X01: a lost part of a message is a gap, also for the next instance") {
     marked_target target;
     marking_output output(target, "parts");

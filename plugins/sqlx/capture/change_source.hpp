@@ -27,6 +27,9 @@ public:
     void give_back(const receipt& of) override;
     void flush() override;
     std::optional<std::string> lag() override;
+    bool begins_with_full_copy() const noexcept override {
+        return is_finite() || (has_new_slot_ && config_.consume != capture_mode::capture_new);
+    }
     std::string go_back(std::span<const sdk::position_gap> /*gaps*/) override { return "a replication slot cannot go back"; }
     sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override { return records_.handle(request); }
     snapshots::engine* snapshot_engine() override { return is_finite() ? nullptr : engine_.get(); }

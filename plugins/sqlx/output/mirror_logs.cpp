@@ -107,8 +107,11 @@ void mirror_logs::verify_staged_logs() {
     for (log_state* const log : staged_logs_) {
         log->stored = std::move(rows[log->id]);
         const sdk::commit_mark* const mark = witness_.find(log->name, log->incarnation);
-        if (mark == nullptr) continue;
-        if (const auto loss = loss_of(*mark, log->stored)) witness_.report(*mark, loss.value());
+        const auto loss_in_row = [&](const sdk::commit_mark& expected) { return loss_of(expected, log->stored); };
+        if (mark == nullptr)
+            witness_.verify_rewind(log->name, log->incarnation, loss_in_row);
+        else if (const auto loss = loss_in_row(*mark))
+            witness_.report(*mark, loss.value());
     }
 }
 

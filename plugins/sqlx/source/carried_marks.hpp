@@ -17,12 +17,13 @@ public:
             checkpoint_.emplace(context, key, std::move(storage), support::checkpoint_source{"marks"});
     }
 
-    // Stores these marks. The first call returns the earlier ones, and throws as support::checkpoint does.
-    std::vector<sdk::commit_mark> exchange(std::span<const sdk::commit_mark> newer) {
+    // Stores these marks. The first call returns the earlier ones, or drops them for a full copy. It throws as support::checkpoint does.
+    std::vector<sdk::commit_mark> exchange(std::span<const sdk::commit_mark> newer, bool is_full_copy) {
         std::vector<sdk::commit_mark> earlier;
         if (!checkpoint_) return earlier;
         if (!stored_) {
             stored_ = sdk::decode_report(checkpoint_->load().value_or("")).value_or(sdk::position_report());
+            if (is_full_copy) stored_->marks.clear();
             earlier = stored_->marks;
         }
         if (newer.empty()) return earlier;

@@ -46,6 +46,8 @@ public:
     virtual std::span<const std::string> created_tables() const { return {}; }
     // Null unless it is an open capture that can take snapshots on request.
     virtual snapshots::engine* snapshot_engine() { return nullptr; }
+    // After the first open(): it has no earlier position, and reads all existing rows.
+    virtual bool begins_with_full_copy() const noexcept { return false; }
     // Before the first take(): delivers the messages of these gaps again, or returns why it cannot.
     virtual std::string go_back(std::span<const sdk::position_gap> /*gaps*/) { return "the input cannot go back"; }
     // Serves `mqbridge checkpoint`, on a source that is never opened.

@@ -238,7 +238,16 @@ class FromPostgres(Mirror):
 
     def capture(self):
         names = {"slot_name": self.name, "publication": self.name}
-        return {"postgres_cdc": {"url": self.source.url(), "create_publication": True, "column_types": True} | names}
+        return {"postgres_cdc": {"url": self.source.url(), "create_publication": True, "column_types": True} | names | self.input_options}
+
+    def test_a_new_snapshot_fills_a_new_target(self):
+        self.insert(5)
+        for slot in ("first_copy", "second_copy"):
+            self.input_options = {"consume": "capture_all", "slot_name": slot}
+            self.target = self.enterContext(databases.Sqlite())
+            self.assert_in_step()
+        self.insert(5)
+        self.assert_in_step()
 
     def test_X01_it_stops_because_a_slot_cannot_go_back(self):
         self.lose_changes()

@@ -24,7 +24,7 @@ struct cursor_settings {
             option("link", &self::link).by_default(false).doc("Follows the `Link` header with `rel=\"next\"`."),
             option("next_url", &self::next_url)
                 .doc("The JSON pointer to the URL of the next page in the response. If that URL counts in another parameter than `page`, "
-                     "`offset`, `skip` or `start`, put `{cursor}` in the first URL instead, so that a removed item is noticed."),
+                     "`offset`, `skip` or `start`, omit this and put `{cursor}` in the first URL, so that a removed item is noticed."),
             option("response", &self::response).doc("The JSON pointer to the next `{cursor}` in the response."),
             option("header", &self::header).not_empty().doc("The response header that holds the next `{cursor}`."),
             option("item", &self::item).doc("The JSON pointer to the next `{cursor}` in the last item of a page."),

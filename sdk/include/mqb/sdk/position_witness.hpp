@@ -53,8 +53,12 @@ public:
     void note(commit_mark mark) {
         const auto [place, is_new] = entries_.try_emplace(key_of(mark));
         entry& known = place->second;
-        if (known.loss || (known.is_awaited && mark.end < known.mark.end)) return;
+        if (known.loss) return;
         if (!is_new) mark.origin = std::min(mark.origin, known.mark.origin);
+        if (known.is_awaited && mark.end < known.mark.end) {
+            known.repair_mark = std::move(mark);
+            return;
+        }
         mark.output = output_;
         mark.time_ms = static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1));
         known.mark = std::move(mark);
@@ -73,7 +77,20 @@ public:
     [[nodiscard]] const commit_mark* find(std::string_view log, std::string_view incarnation) const {
         require_intact();
         const auto found = entries_.find(key(log, incarnation));
-        return found == entries_.end() || found->second.is_awaited ? nullptr : &found->second.mark;
+        if (found == entries_.end()) return nullptr;
+        const entry& known = found->second;
+        if (!known.is_awaited) return &known.mark;
+        return known.repair_mark ? &*known.repair_mark : nullptr;
+    }
+
+    // Where find() returns null: throws like report() if the target has lost more since the input went back.
+    void verify_rewind(std::string_view log, std::string_view incarnation,
+                       const std::function<std::optional<mark_loss>(const commit_mark&)>& check) {
+        const auto found = entries_.find(key(log, incarnation));
+        if (found == entries_.end() || !found->second.is_awaited) return;
+        const entry& known = found->second;
+        const std::optional<mark_loss> loss = check(known.mark);
+        if (loss && std::max(loss->resume, known.mark.origin) < known.rewind_position) report(known.mark, *loss);
     }
 
     // Also of an awaited mark.
@@ -108,6 +125,7 @@ public:
         constexpr std::size_t max_probed_marks = 256;
         const position_report request = decode_report(request_json).value_or(position_report());
         is_dry_run_ = request.is_dry_run;
+        if (request.is_full_copy) forget_if([](const commit_mark&) { return true; });
         const bool has_adopted = adopt(request.marks);
         if (request.is_start || has_adopted)
             verify(check);
@@ -179,6 +197,8 @@ private:
     struct entry {
         commit_mark mark;
         std::optional<mark_loss> loss;
+        log_position rewind_position;            // while it is awaited: where the input has gone back to
+        std::optional<commit_mark> repair_mark;  // and the last commit since
         bool is_awaited = false;
         bool is_reported = true;
     };
@@ -225,7 +245,10 @@ private:
 
     void await_gaps() {
         for (auto& [name, known] : entries_) {
-            if (known.loss) known.is_awaited = true;
+            if (!known.loss) continue;
+            known.is_awaited = true;
+            known.rewind_position = known.loss->resume;
+            known.repair_mark.reset();
             known.loss.reset();
         }
         has_loss_ = false;

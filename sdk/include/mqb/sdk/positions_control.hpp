@@ -42,6 +42,8 @@ struct position_report {
     bool is_rewound = false;  // the input will deliver the gaps again
     bool is_start = false;    // nothing has been received yet
     bool is_dry_run = false;  // and nothing will be
+    // From an input, and on to the outputs at the start: it begins with a copy of its whole source, so earlier marks are void.
+    bool is_full_copy = false;
     // From an output with gaps, for the operator.
     std::string loss{};
     std::string obstacle{};  // why going back would not help; usually empty
@@ -147,6 +149,7 @@ inline position_report read_report(const report_fields& fields) {
     report.is_rewound = fields.member("rewound").boolean;
     report.is_start = fields.member("start").boolean;
     report.is_dry_run = fields.member("dry_run").boolean;
+    report.is_full_copy = fields.member("full_copy").boolean;
     report.loss = fields.member("loss").text;
     report.obstacle = fields.member("obstacle").text;
     report.remedy = fields.member("remedy").text;
@@ -165,6 +168,7 @@ inline std::string encode_report(const position_report& report) {
     if (report.is_rewound) json += R"(,"rewound":true)";
     if (report.is_start) json += R"(,"start":true)";
     if (report.is_dry_run) json += R"(,"dry_run":true)";
+    if (report.is_full_copy) json += R"(,"full_copy":true)";
     detail::append_report_text(json, "loss", report.loss);
     detail::append_report_text(json, "obstacle", report.obstacle);
     detail::append_report_text(json, "remedy", report.remedy);

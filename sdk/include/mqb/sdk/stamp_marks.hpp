@@ -35,6 +35,10 @@ public:
         mark_.incarnation = incarnation;
         mark_.note = set_name;
         const commit_mark* const known = witness.find(source, incarnation);
+        const auto loss_in_set = [&](const commit_mark& mark) {
+            return set_name_of(mark) == set_name ? loss_of(mark, &set) : std::nullopt;
+        };
+        if (known == nullptr) witness.verify_rewind(source, incarnation, loss_in_set);
         if (known == nullptr || set_name_of(*known) != set_name) return;
         if (const std::optional<mark_loss> loss = loss_of(*known, &set)) {
             witness.report(*known, *loss);
