@@ -9,14 +9,18 @@
 
 namespace mqb::conversion {
 
-// Threads: one at a time. The result depends only on the payload.
+// Threads: one at a time. The result depends only on the payload and its types.
 class converter {
 public:
     virtual ~converter() = default;
 
     // Writes the converted payload to `result`, which is empty. Throws sdk::rejected for a payload that cannot be converted.
     virtual void convert(std::string_view payload, std::string& result) = 0;
-    // Called after a large payload, also if it has failed.
+    // Called before each `convert` with the notation of the payload's types, or an empty one. It is valid until `convert` returns.
+    virtual void set_source_types(std::string_view) {}
+    // The notation of the last result's types. It replaces that of the message, and an empty one removes it.
+    virtual std::string_view result_types() const { return {}; }
+    // Called after a large payload, also if it has failed. It must not change `result_types`.
     virtual void release_memory() {}
 
     // Logs a warning. A converter calls it only for the first case of each kind.

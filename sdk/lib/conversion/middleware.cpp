@@ -1,6 +1,7 @@
 #include "conversion/middleware.hpp"
 
 #include "payload/part_stamp.hpp"
+#include "types/message_types.hpp"
 
 #include <strings.h>
 
@@ -28,6 +29,8 @@ bool is_content_type(const sdk::metadata_entry& entry) noexcept {
     return key == "content_type" || (key.size() == header.size() && strncasecmp(key.data(), header.data(), header.size()) == 0);
 }
 
+bool describes_payload(const sdk::metadata_entry& entry) noexcept { return is_content_type(entry) || entry.key() == types::metadata_key; }
+
 std::uint64_t count_lines(std::string_view text) noexcept {
     return text.empty() ? 0 : 1 + static_cast<std::uint64_t>(std::ranges::count(text, '\n'));
 }
@@ -47,14 +50,16 @@ void distinguish_record(mqb_message& message, std::uint64_t number, std::uint64_
 
 }  // namespace
 
-std::optional<std::string> message_converter::convert(std::string_view payload) {
+std::optional<std::string> message_converter::convert(const mqb_message& message) {
     constexpr std::size_t max_kept_bytes = 1 << 20;
+    const std::string_view payload = sdk::view(message.payload);
     if (payload.size() > max_bytes_) return sdk::join("the payload has ", payload.size(), " bytes, more than max_bytes (", max_bytes_, ")");
     result_.clear();
     if (result_.capacity() > max_kept_bytes) result_.shrink_to_fit();
     const bool is_large = payload.size() > max_kept_bytes;
     std::optional<std::string> error;
     try {
+        converter_->set_source_types(types::notation_in(sdk::metadata_view(message.metadata)));
         converter_->convert(payload, result_);
     } catch (const sdk::failure& failure) { error = failure.what(); } catch (const std::bad_alloc&) {
         if (!is_large) throw;  // it is not the cause, so the host tries again
@@ -65,17 +70,19 @@ std::optional<std::string> message_converter::convert(std::string_view payload) 
     return error;
 }
 
-void message_converter::update_content_type(mqb_message& message, std::vector<payload::byte_block>& storage) {
+void message_converter::update_metadata(mqb_message& message, std::vector<payload::byte_block>& storage) {
     const sdk::metadata_view entries(message.metadata);
-    if (std::ranges::none_of(entries, is_content_type)) return;
+    const std::string_view notation = converter_->result_types();
+    if (notation.empty() && std::ranges::none_of(entries, describes_payload)) return;
     metadata_.clear();
     for (const sdk::metadata_entry entry : entries) {
         if (is_content_type(entry))
             metadata_.text(entry.key(), content_type_);
-        else
+        else if (entry.key() != types::metadata_key)
             metadata_.entry(entry);
     }
-    message.metadata = stored_copy(sdk::view(metadata_.buffer()), storage);
+    if (!notation.empty()) metadata_.text(types::metadata_key, notation);
+    message.metadata = metadata_.empty() ? mqb_buffer{} : stored_copy(sdk::view(metadata_.buffer()), storage);
 }
 
 // While `is_converted`, the converter holds the result of message `next`. No other batch can replace it, because part_consumer finishes
@@ -117,7 +124,7 @@ std::optional<payload::left_out> consumer::convert_next(converted_batch& batch, 
     if (batch.is_converted) return std::nullopt;
     std::uint64_t records = 1;
     if (message.payload.data) {
-        if (const auto error = converter_.convert(sdk::view(message.payload))) return refused(batch.next, *error);
+        if (const auto error = converter_.convert(message)) return refused(batch.next, *error);
         if (converter_.splits()) records = count_lines(converter_.result());
     }
     if (records == 0) return payload::left_out{batch.next, MQB_ACK, "filtered", {}};
@@ -138,7 +145,7 @@ void consumer::take_record(converted_batch& batch, mqb_message& message, payload
         distinguish_record(message, batch.position.number, batch.contents, part.bytes);
     }
     message.payload = stored_copy(record, part.bytes);
-    converter_.update_content_type(message, part.bytes);
+    converter_.update_metadata(message, part.bytes);
 }
 
 void consumer::fill(const sdk::receive_call& call, payload::source_batch& source, payload::part& part,
@@ -181,12 +188,12 @@ sdk::status consumer::settle(sdk::settle_call& call) {
 }
 
 std::optional<std::string> publisher::examine(mqb_message& message, std::vector<payload::byte_block>& storage) {
-    if (auto error = converter_.convert(sdk::view(message.payload))) return error;
+    if (auto error = converter_.convert(message)) return error;
     const std::uint64_t records = converter_.splits() ? count_lines(converter_.result()) : 1;
     if (records != 1)
         return sdk::join("the payload has ", records, " records, and an output cannot split a message; convert it on the input");
     message.payload = stored_copy(converter_.result(), storage);
-    converter_.update_content_type(message, storage);
+    converter_.update_metadata(message, storage);
     return std::nullopt;
 }
 

@@ -59,11 +59,12 @@ public:
     }
 
     // Returns the reason for a failure, or nothing.
-    std::optional<std::string> convert(std::string_view payload);
+    std::optional<std::string> convert(const mqb_message& message);
     std::string_view result() const noexcept { return result_; }
     bool splits() const noexcept { return splits_; }
-    // Corrects the content type, if the message has one. Adding one would make some outputs add headers or an envelope.
-    void update_content_type(mqb_message& message, std::vector<payload::byte_block>& storage);
+    // Sets the types of the result, and corrects the content type if the message has one. Adding a content type would make some outputs
+    // add headers or an envelope.
+    void update_metadata(mqb_message& message, std::vector<payload::byte_block>& storage);
 
 private:
     std::unique_ptr<converter> converter_;
