@@ -48,6 +48,8 @@ class codec {
 public:
     virtual ~codec() = default;
     virtual record_details decode(std::string_view body, std::string& to) = 0;
+    // The notation (types/notation.hpp) of what the last `decode` gave, or empty. The codec owns it, and builds it on the first call.
+    virtual std::string_view result_types() { return {}; }
     // Once, before the first encode.
     virtual void prepare_encoding() {}
     virtual void encode(std::string_view json, std::string& to, const encoding_hints& hints) = 0;
