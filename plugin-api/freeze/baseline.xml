@@ -3,7 +3,7 @@
     <elf-symbol name='mqb_plugin_v1' type='func-type' binding='global-binding' visibility='default-visibility' is-defined='yes'/>
     <elf-symbol name='mqb_witness' type='func-type' binding='global-binding' visibility='default-visibility' is-defined='yes'/>
   </elf-function-symbols>
-  <abi-instr address-size='64' path='../../plugin-api/freeze/witness.c' language='LANG_C99'>
+  <abi-instr address-size='64' path='witness.c' language='LANG_C99'>
     <type-decl name='char' size-in-bits='8' id='a84c031d'/>
     <type-decl name='int' size-in-bits='32' id='95e97e5e'/>
     <type-decl name='long int' size-in-bits='64' id='95e97e5f'/>
@@ -359,7 +359,7 @@
         <var-decl name='create' type-id='9be144bc' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_format' size-in-bits='1408' is-struct='yes' visibility='default' id='158e9a77'>
+    <class-decl name='mqb_format' size-in-bits='1472' is-struct='yes' visibility='default' id='158e9a77'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
       </data-member>
@@ -417,8 +417,11 @@
       <data-member access='public' layout-offset-in-bits='1344'>
         <var-decl name='learn' type-id='52081f85' visibility='default'/>
       </data-member>
+      <data-member access='public' layout-offset-in-bits='1408'>
+        <var-decl name='append_typed' type-id='1512aa4a' visibility='default'/>
+      </data-member>
     </class-decl>
-    <class-decl name='mqb_format_batch' size-in-bits='256' is-struct='yes' visibility='default' id='7e06a230'>
+    <class-decl name='mqb_format_batch' size-in-bits='320' is-struct='yes' visibility='default' id='7e06a230'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
       </data-member>
@@ -433,6 +436,9 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='192'>
         <var-decl name='put' type-id='3f00ce08' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='256'>
+        <var-decl name='set_types' type-id='71c14457' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_format_record' size-in-bits='384' is-struct='yes' visibility='default' id='5b31698d'>
@@ -1149,6 +1155,8 @@
     <pointer-type-def type-id='36b53dd3' size-in-bits='64' id='ea00c347'/>
     <pointer-type-def type-id='8c630f16' size-in-bits='64' id='3f00ce08'/>
     <pointer-type-def type-id='d284498e' size-in-bits='64' id='187426d8'/>
+    <pointer-type-def type-id='791bfa23' size-in-bits='64' id='71c14457'/>
+    <pointer-type-def type-id='20643270' size-in-bits='64' id='1512aa4a'/>
     <pointer-type-def type-id='87ec8133' size-in-bits='64' id='eb901647'/>
     <pointer-type-def type-id='09de2cb6' size-in-bits='64' id='76ec1228'/>
     <pointer-type-def type-id='67fa6321' size-in-bits='64' id='b3a36295'/>
@@ -1275,6 +1283,19 @@
     <function-type size-in-bits='64' id='2c0e01da'>
       <parameter type-id='cd535185'/>
       <parameter type-id='c078b0c2'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='791bfa23'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='20643270'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='4aafb922'/>
       <return type-id='dbb5060b'/>
     </function-type>
     <function-type size-in-bits='64' id='87ec8133'>

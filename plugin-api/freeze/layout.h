@@ -408,13 +408,14 @@ MQB_FIELD(mqb_format_record, reserved, 4, 4);
 MQB_FIELD(mqb_format_record, payload, 8, 16);
 MQB_FIELD(mqb_format_record, rejection, 24, 16);
 MQB_FIELD(mqb_format_record, position, 40, 8);
-MQB_TYPE(mqb_format_batch, 32);
+MQB_TYPE(mqb_format_batch, 40);
 MQB_FIELD(mqb_format_batch, struct_size, 0, 4);
 MQB_FIELD(mqb_format_batch, max_records, 4, 4);
 MQB_FIELD(mqb_format_batch, max_bytes, 8, 8);
 MQB_FIELD(mqb_format_batch, self, 16, 8);
 MQB_FIELD(mqb_format_batch, put, 24, 8);
-MQB_TYPE(mqb_format, 176);
+MQB_FIELD(mqb_format_batch, set_types, 32, 8);
+MQB_TYPE(mqb_format, 184);
 MQB_FIELD(mqb_format, struct_size, 0, 4);
 MQB_FIELD(mqb_format, flags, 4, 4);
 MQB_FIELD(mqb_format, name, 8, 16);
@@ -434,6 +435,7 @@ MQB_FIELD(mqb_format, free_writer, 144, 8);
 MQB_FIELD(mqb_format, save_state, 152, 8);
 MQB_FIELD(mqb_format, load_state, 160, 8);
 MQB_FIELD(mqb_format, learn, 168, 8);
+MQB_FIELD(mqb_format, append_typed, 176, 8);
 
 /* ---- route.h ---- */
 MQB_TYPE(mqb_route_settings, 16);

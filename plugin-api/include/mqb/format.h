@@ -67,6 +67,9 @@ typedef struct mqb_format_batch {
     void *self;
     /* [call] Inside read, on its thread. A status other than OK fails the read. */
     mqb_status (*put)(void *self, const mqb_format_record *record);
+    /* [call] Inside read, on its thread. States the types of the records that this read puts afterwards, in the notation of the
+       metadata entry `mqb.types`; empty: none. Null, or beyond struct_size, if the caller does not use types. */
+    mqb_status (*set_types)(void *self, mqb_text types);
 } mqb_format_batch;
 
 /* Flags of `begin`. */
@@ -121,6 +124,9 @@ typedef struct mqb_format {
     mqb_status (*load_state)(void *instance, mqb_text state, mqb_text_sink explain);
     /* [serial] Continues with the state of an existing file. */
     mqb_status (*learn)(void *instance, const mqb_byte_source *source, mqb_text_sink explain);
+
+    /* [serial] May be null. Replaces `append` for a record that has types, which are its unchecked metadata entry `mqb.types`. */
+    mqb_status (*append_typed)(void *writer, mqb_text payload, mqb_text types, mqb_text_sink explain, int32_t *outcome);
 } mqb_format;
 
 #ifdef __cplusplus

@@ -9,7 +9,7 @@
 //   void read(format_batch&)                       adds records while the batch is not full; adding none ends the file
 // Writer, or `none`:
 //   Writer(Format&, byte_sink) or Writer(Format&, byte_sink, std::uint32_t flags)
-//   append_result append(std::string_view payload)
+//   append_result append(std::string_view payload), or append(std::string_view payload, std::string_view types) with empty for none
 //   void finish(), std::uint64_t buffered()        each optional
 // An exception fails the whole file. Throw `rejected` for a malformed one, and let the failures of the source and the sink pass.
 #pragma once
@@ -86,6 +86,14 @@ public:
     bool empty() const noexcept { return count_ == 0; }
     bool full() const noexcept { return count_ >= raw_->max_records || (raw_->max_bytes != 0 && bytes_ >= raw_->max_bytes); }
 
+    bool wants_types() const noexcept { return MQB_HAS(mqb_format_batch, raw_, set_types) && raw_->set_types != nullptr; }
+    // Applies to the records that are added to this batch afterwards. Does nothing unless wants_types().
+    void set_types(std::string_view notation) {
+        if (!wants_types()) return;
+        const mqb_status result = raw_->set_types(raw_->self, text_of(notation));
+        if (result != MQB_OK) throw failure(static_cast<status>(result), "the endpoint did not take the types of the records");
+    }
+
     // `position` is where a reader continues behind this record.
     void add(std::string_view payload, std::uint64_t position) { put(payload, position, {}); }
     void reject(std::string_view payload, std::uint64_t position, std::string_view reason) {
@@ -138,6 +146,19 @@ void delete_as(void* object) noexcept {
     delete static_cast<Object*>(object);
 }
 
+template <class Writer>
+concept typed_writer = requires(Writer& writer, std::string_view text) {
+    writer.append(text, text);
+};
+
+template <class Writer>
+append_result append_record(Writer& writer, std::string_view payload, [[maybe_unused]] std::string_view notation) {
+    if constexpr (typed_writer<Writer>)
+        return writer.append(payload, notation);
+    else
+        return writer.append(payload);
+}
+
 template <class Config, class Format, class Reader, class Writer>
 struct format_edge {
     static constexpr bool reads = !std::same_as<Reader, none>;
@@ -177,8 +198,12 @@ struct format_edge {
         });
     }
     static mqb_status append(void* writer, mqb_text payload, mqb_text_sink explain, std::int32_t* outcome) noexcept {
+        return append_typed(writer, payload, {}, explain, outcome);
+    }
+    static mqb_status append_typed(void* writer, mqb_text payload, mqb_text notation, mqb_text_sink explain,
+                                   std::int32_t* outcome) noexcept {
         return guard_format_call(explain, MQB_RETRY, [&] {
-            const append_result result = static_cast<Writer*>(writer)->append(view(payload));
+            const append_result result = append_record(*static_cast<Writer*>(writer), view(payload), view(notation));
             if (!result.reason.empty()) explain.put(explain.self, text_of(result.reason));
             *outcome = result.outcome;
         });
@@ -221,6 +246,7 @@ struct format_edge {
         if constexpr (writes) {
             table.begin = begin;
             table.append = append;
+            if constexpr (typed_writer<Writer>) table.append_typed = append_typed;
             table.buffered = buffered;
             table.finish = finish;
             table.free_writer = delete_as<Writer>;

@@ -45,7 +45,7 @@ bool plugin_reader::deliver_overflow(const destination& target) {
 void plugin_reader::read_from_plugin(destination& target) {
     const std::uint32_t max_records = target.limits.max_messages - target.batch.size();
     const std::uint64_t max_bytes = target.limits.max_bytes == 0 ? 0 : target.limits.max_bytes - target.batch.payload_bytes();
-    const mqb_format_batch request{sizeof(mqb_format_batch), max_records, max_bytes, &target, put_for_plugin};
+    const mqb_format_batch request{sizeof(mqb_format_batch), max_records, max_bytes, &target, put_for_plugin, nullptr};
     const std::uint64_t records_before = records_;
     status_ = owner_.table().read(handle_.get(), &request, call_.start());
     if (status_ != MQB_OK || records_ != records_before) return;
