@@ -50,7 +50,7 @@ endfunction()
 # Installs the sources that sdk/cmake/mqb_sdk_components.cmake compiles. Of codec and net, these are only the files that the components use.
 function(mqb_install_sdk_components)
     set(root "${PROJECT_SOURCE_DIR}/sdk/lib")
-    set(patterns http_client/* http_sink/* json/* payload/*
+    set(patterns http_client/* http_sink/* json/* payload/* types/*
         codec/broken codec/compression codec/compressor codec/decompressor codec/formats codec/gzip codec/lz4 codec/zstd
         net/file_watch net/headers net/secret_watch net/settings net/tls)
     list(TRANSFORM patterns PREPEND "${root}/")

@@ -1,4 +1,4 @@
-# The optional components of find_package(mqbridge-sdk): json, payload, http_client and http_sink. They are installed as sources and compiled in
+# The optional components of find_package(mqbridge-sdk): json, payload, types, http_client and http_sink. They are installed as sources and compiled in
 # the plugin's project, so they do not depend on the compiler and the libraries of the system that built the package.
 include_guard(GLOBAL)
 
@@ -29,6 +29,14 @@ endfunction()
 
 function(mqb_define_payload_)
     mqb_component_library_(payload payload)
+endfunction()
+
+function(mqb_define_types_)
+    if(NOT TARGET mqb::json)
+        mqb_define_json_()
+    endif()
+    mqb_component_library_(types types)
+    target_link_libraries(mqb_types PUBLIC mqb::json)
 endfunction()
 
 function(mqb_define_http_client_)
@@ -80,7 +88,7 @@ function(mqb_find_components_)
         if(TARGET mqb::${name})
             set(mqbridge-sdk_${name}_FOUND TRUE PARENT_SCOPE)
         elseif(NOT missing)
-            message(WARNING "mqbridge-sdk has no component '${name}'. The optional ones are http_client, http_sink, json and payload.")
+            message(WARNING "mqbridge-sdk has no component '${name}'. The optional ones are http_client, http_sink, json, payload and types.")
         elseif(mqbridge-sdk_FIND_REQUIRED_${name})
             set(mqbridge-sdk_FOUND FALSE PARENT_SCOPE)
             set(mqbridge-sdk_NOT_FOUND_MESSAGE "The component ${name} needs ${missing}." PARENT_SCOPE)
