@@ -83,12 +83,13 @@ bool append_from_flag(std::string& to, std::string_view text) {
     return is_true || text == "0" || text == "false";
 }
 
-void append_in_utc(std::string& to, const json::node& value) {
+void append_in_utc(std::string& to, const json::node& value, type_kind kind) {
     const std::size_t clock = value.string().find(':');
     const bool lacks_offset =
         clock != std::string_view::npos && value.text.find_first_not_of("0123456789:.", clock) == std::string_view::npos;
     to += value.raw;
-    if (lacks_offset) to.insert(to.end() - 1, 'Z');
+    if (kind == type_kind::timestamp && lacks_offset) to.insert(to.end() - 1, 'Z');
+    if (kind == type_kind::local_timestamp && value.raw.ends_with("Z\"")) to.erase(to.end() - 2);
 }
 
 bool append_day(std::string& to, std::int64_t days) {
@@ -147,7 +148,7 @@ bool append_scalar(std::string& to, const json::node& value, const value_type& t
         case encoding::unscaled: return append_from_unscaled(to, value, type);
         case encoding::text: return value.is_string() && append_from_json_text(to, value.text);
         case encoding::number: return append_from_flag(to, value.text);
-        case encoding::utc: append_in_utc(to, value); return true;
+        case encoding::utc: append_in_utc(to, value, type.kind); return true;
         default: return append_from_count(to, value, type);
     }
 }
@@ -234,7 +235,7 @@ field without_encodings(field root) {
 void append_plain(std::string& to, std::string_view json, const field& root) {
     try {
         json::document parsed;
-        append_value(to, parsed.read(json), root, {});
+        append_value(to, parsed.read(json), root, {.name = root.name});
     } catch (const sdk::failure& error) { throw type_error(error.what()); }
 }
 
