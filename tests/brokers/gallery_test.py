@@ -223,7 +223,7 @@ class Gallery(web.Case):
         self.assertEqual(running.end(), 0, running.text)
         ((key, content),) = [item for item in minio.objects("views").items() if item[0].endswith(".parquet")]
         self.assertRegex(key, r"^year=\d{4}/month=\d\d/day=\d\d/part-kafka-views-")
-        self.assertEqual(pq.read_table(pa.BufferReader(content)).to_pylist(), [{"page": "home"}])
+        self.assertEqual(pq.read_table(pa.BufferReader(content)).to_pylist(), [{"page": "home", "price": None, "at": None}])
 
 
 if __name__ == "__main__":

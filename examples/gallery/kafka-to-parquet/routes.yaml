@@ -8,6 +8,9 @@ routes:
       s3:
         url: "s3://${BUCKET:-lake}/views"
         format: parquet
+        format_options:
+          schema: {page: string, price: "decimal(18,2)", at: timestamp}
+          on_unknown_field: infer
         compression: zstd
         name_by: source_position
         date_partition_time: "${metadata:timestamp}"
