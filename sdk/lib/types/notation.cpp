@@ -62,7 +62,7 @@ constexpr named_encoding named_encodings[] = {
     {"unscaled", encoding::unscaled, type_kind::decimal, type_kind::decimal},
     {"text", encoding::text, type_kind::json, type_kind::json},
     {"number", encoding::number, type_kind::boolean, type_kind::boolean},
-    {"utc", encoding::utc, type_kind::timestamp, type_kind::local_timestamp},
+    {"utc", encoding::utc, type_kind::time, type_kind::local_timestamp},
     {"days", encoding::days, type_kind::date, type_kind::date},
     {"s", encoding::seconds, type_kind::time, type_kind::local_timestamp},
     {"ms", encoding::milliseconds, type_kind::time, type_kind::local_timestamp},

@@ -56,6 +56,10 @@ std::optional<Integer> whole_number(std::string_view text) {
 
 bool append_from_unscaled(std::string& to, const json::node& value, const value_type& type) {
     constexpr std::size_t max_characters = 82'000;  // enough for PostgreSQL's largest numeric
+    if (value.is_number()) {                        // Connect's decimal.format=NUMERIC has the same schema
+        to += value.raw;
+        return true;
+    }
     if (!value.is_object() && type.width == 0) return false;
     const std::string_view encoded = value.is_object() ? value["value"].string() : value.string();
     std::optional<int> scale = type.scale;
@@ -89,7 +93,7 @@ void append_in_utc(std::string& to, const json::node& value, type_kind kind) {
         clock != std::string_view::npos && value.text.find_first_not_of("0123456789:.", clock) == std::string_view::npos;
     to += value.raw;
     if (kind == type_kind::timestamp && lacks_offset) to.insert(to.end() - 1, 'Z');
-    if (kind == type_kind::local_timestamp && value.raw.ends_with("Z\"")) to.erase(to.end() - 2);
+    if (kind != type_kind::timestamp && value.raw.ends_with("Z\"")) to.erase(to.end() - 2);
 }
 
 bool append_day(std::string& to, std::int64_t days) {
