@@ -184,6 +184,15 @@ add_library(mqb_builtins STATIC
     middlewares/transform/transform_mapping.cpp
     middlewares/transform/transform_metadata.cpp
     middlewares/transform/transform_schema.cpp
+    middlewares/transform/transform_shapes.cpp
+    middlewares/types/declaration.cpp
+    middlewares/types/expression_shape.cpp
+    middlewares/types/key_shapes.cpp
+    middlewares/types/path_shapes.cpp
+    middlewares/types/shape.cpp
+    middlewares/types/type_forecast.cpp
+    middlewares/types/type_rewriter.cpp
+    middlewares/types/types_step.cpp
     stateful/aggregate.cpp
     stateful/aggregate_fields.cpp
     stateful/aggregate_stage.cpp
@@ -220,10 +229,11 @@ add_library(mqb_builtins STATIC
     structural/switch.cpp
     structural/switch_choice.cpp
     structural/switch_publisher.cpp)
-target_link_libraries(mqb_builtins PUBLIC mqb_expressions PRIVATE Boost::json simdjson::simdjson)
+target_link_libraries(mqb_builtins PUBLIC mqb_expressions PRIVATE mqb_type_model Boost::json simdjson::simdjson)
 
 # One archive with the objects of all three, as every release has installed it.
-add_library(mqb_core STATIC $<TARGET_OBJECTS:mqb_engine> $<TARGET_OBJECTS:mqb_expressions> $<TARGET_OBJECTS:mqb_builtins>)
+add_library(mqb_core STATIC $<TARGET_OBJECTS:mqb_engine> $<TARGET_OBJECTS:mqb_expressions> $<TARGET_OBJECTS:mqb_builtins>
+    $<TARGET_OBJECTS:mqb_type_model>)
 set_target_properties(mqb_core PROPERTIES LINKER_LANGUAGE CXX)
 target_link_libraries(mqb_core PRIVATE Boost::json simdjson::simdjson mqb::re2 OpenSSL::Crypto)
 

@@ -1,5 +1,7 @@
 #include "core/expressions/date_format.hpp"
 
+#include "core/wall_time.hpp"
+
 #include <algorithm>
 #include <bit>
 #include <chrono>
@@ -14,7 +16,8 @@ constexpr std::string_view upper_case_letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 // What a text says, before it is checked against the calendar.
 struct date_fields {
-    int year = 1970, month = 1, day = 1;
+    int year = -1;  // -1: not given
+    int month = 1, day = 1;
     int hour = 0, minute = 0, second = 0, nanosecond = 0;
     int year_day = 0;  // 0: not given
     int weekday = -1;  // 0 and 7 are Sunday; -1: not given
@@ -231,6 +234,22 @@ parsed_date resolve_local_time(std::int64_t local, const date_fields& fields, zo
     return {.problem = is_old_real ? "the time zone repeats this local time" : "the time zone skips this local time"};
 }
 
+// Of last year, this year and the next, the one in which the day exists and is nearest to today.
+int nearest_year(const date_fields& fields) {
+    namespace chrono = std::chrono;
+    const chrono::sys_days today{chrono::days{wall_time_ns() / ns_per_second / base::seconds_per_day}};
+    const int this_year = static_cast<int>(chrono::year_month_day{today}.year());
+    int nearest = this_year;
+    chrono::days distance = chrono::days::max();
+    for (int year = this_year - 1; year <= this_year + 1; ++year) {
+        const chrono::year_month_day civil = chrono::year{year} / fields.month / fields.day;
+        if (!civil.ok() || chrono::abs(chrono::sys_days{civil} - today) >= distance) continue;
+        distance = chrono::abs(chrono::sys_days{civil} - today);
+        nearest = year;
+    }
+    return nearest;
+}
+
 parsed_date resolve_fields(const date_fields& fields, zone z, dst_choice choice) {
     // strftime counts the fraction forwards, and a decimal number counts it backwards.
     if (fields.is_epoch_negative && fields.nanosecond != 0)
@@ -359,7 +378,7 @@ std::string parse_format_problem(std::string_view format) {
     const auto has_any = [&](std::string_view letters) {
         return std::ranges::any_of(letters, [&](char letter) { return is_used[known.find(letter)]; });
     };
-    if (!has_any("YyFs")) return "the format needs a year (%Y); if the text has none, put one in front of it";
+    if (!has_any("YyFs") && !has_any("de")) return "the format needs a year (%Y), or a month and a day, which take the nearest year";
     if (has_any("de") && !has_any("mBbh")) return "the format has a day but no month; %m is the month and %M the minute";
     if (has_any("I") != has_any("p")) return "%I and %p must be used together; %H is the hour from 00 to 23";
     if (has_any("s") && has_any("HR")) return "%s is the seconds since 1970; %S is the second of the minute";
@@ -370,6 +389,7 @@ parsed_date parse_date(std::string_view text, std::string_view format, zone z, d
     if (format == "rfc3339" || format == "iso8601") return parse_iso8601(text, z, choice);
     date_scanner scanner{text};
     if (!scanner.read_all(format)) return {.problem = scanner.problem, .offset = text.size() - scanner.rest.size()};
+    if (scanner.fields.year < 0 && !scanner.fields.epoch_second) scanner.fields.year = nearest_year(scanner.fields);
     return resolve_fields(scanner.fields, z, choice);
 }
 

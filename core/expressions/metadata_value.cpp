@@ -4,6 +4,7 @@
 #include "core/expressions/repeated_keys.hpp"
 #include "core/metadata_entries.hpp"
 #include "core/stamp_entry.hpp"
+#include "core/types_entry.hpp"
 
 #include <simdjson.h>
 
@@ -104,13 +105,13 @@ std::span<const member> metadata_members(const buffer& block, arena& memory) {
     const std::span<member> members = memory.array<member>(capacity);
     std::size_t count = 0;
     each_metadata_entry(block.text(), [&](std::string_view key, const metadata_entry& item) {
-        if (item.type == stamp_entry_type && key == stamp_entry_key) return;
+        if (key == types_entry_key || (item.type == stamp_entry_type && key == stamp_entry_key)) return;
         if (!simdjson::validate_utf8(key)) throw mistake{0, 1, "$meta cannot be read because a metadata key is not UTF-8"};
         bool is_readable = true;
         const value content = entry_value(item, memory, is_readable);
         members[count++] = {key, is_readable ? content : value::of(item.value, kind::bytes)};
     });
-    return members.first(without_repeated(members, memory));
+    return members.first(without_repeated(members.first(count), memory));
 }
 
 }  // namespace mqb::core::expressions

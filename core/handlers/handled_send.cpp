@@ -1,5 +1,7 @@
 #include "core/handlers/handled_send.hpp"
 
+#include "core/types_entry.hpp"
+
 #include <mqb/base/hex.hpp>
 
 #include <array>
@@ -88,6 +90,10 @@ message handled_send::outgoing(const published& from, std::uint32_t which) {
     out.id = id_of_answer(in.id, which);
     out.lane = in.lane;
     out.delivery_count = in.delivery_count;
+    if (has_stale_types(in, out)) {
+        const text_edit removal{types_entry_key};
+        out.metadata = edited_.emplace_back(edited(out.metadata, std::span{&removal, 1})).get();
+    }
     if (has_key(out.metadata, "correlation_id")) return out;
     std::string_view asked_with = text_of(in.metadata, "correlation_id");
     const std::string own = asked_with.empty() ? base::to_hex(in.id) : std::string{};

@@ -5,6 +5,7 @@
 #include "core/stamp_entry.hpp"
 #include "core/templates/renderer.hpp"
 #include "core/templates/text_forms.hpp"
+#include "core/types_entry.hpp"
 
 #include <algorithm>
 #include <map>
@@ -81,7 +82,8 @@ private:
         if (key == stamp_entry_key && last_entry(metadata, key).type == stamp_entry_type) return key;
         if (const auto found = rules_.rename.find(key); found != rules_.rename.end()) return found->second;
         const auto removes = [&](std::string_view pattern) {
-            return pattern.ends_with('*') ? key.starts_with(pattern.substr(0, pattern.size() - 1)) : key == pattern;
+            if (!pattern.ends_with('*')) return key == pattern;
+            return key.starts_with(pattern.substr(0, pattern.size() - 1)) && key != types_entry_key;
         };
         const auto replaces = [&](const auto& rule) { return rule.second == key && has_key(metadata, rule.first); };
         return std::ranges::any_of(rules_.remove, removes) || std::ranges::any_of(rules_.rename, replaces) ? std::string_view{} : key;

@@ -2,6 +2,7 @@
 
 #include "core/expressions/date_format.hpp"
 #include "core/expressions/dates.hpp"
+#include "core/stateful/enriched_types.hpp"
 #include "core/stateful/store_batch.hpp"
 
 #include <algorithm>
@@ -201,6 +202,7 @@ void aggregate_stage::write(stage_item& item, std::span<const share> shares) {
         }
         if (one.state && one.is_late) late += ',' + into.text();
     }
+    if (item.what == verdict::goes_on) rewrite_enriched_types(item, rules_.entries, types_);
     if (!skipped.empty()) item.change.metadata.emplace_back("mqb.aggregate.skipped", skipped.substr(1));
     if (!late.empty()) item.change.metadata.emplace_back("mqb.aggregate.late", late.substr(1));
 }

@@ -12,6 +12,8 @@
 
 namespace mqb::core {
 
+class type_rewriter;
+
 struct aggregate_entry {
     std::optional<templates::text_template> key;
     payload_path into;
@@ -80,6 +82,7 @@ private:
     templates::renderer renderer_;
     expressions::evaluator evaluator_;
     expressions::json_document document_;
+    std::shared_ptr<type_rewriter> types_;  // null until a message has types
     backoff pauses_{500'000, 50'000'000};
     alarm_clock pause_{clock_};
     bool has_warned_ = false;

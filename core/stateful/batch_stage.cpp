@@ -1,6 +1,7 @@
 #include "core/stateful/batch_stage.hpp"
 
 #include "core/stateful/store_batch.hpp"
+#include "core/types_entry.hpp"
 
 namespace mqb::core {
 
@@ -30,9 +31,10 @@ message stage_item::changed() {
     message out = given;
     if (change.payload) out.payload = buffer_of(*change.payload);
     if (change.whole_metadata) out.metadata = change.whole_metadata->empty() ? buffer{} : buffer_of(*change.whole_metadata);
-    if (change.metadata.empty()) return out;
     std::vector<text_edit> edits;
-    for (const auto& [key, value] : change.metadata) edits.push_back({key, value});
+    if (change.whole_metadata && has_stale_types(given, out)) edits.push_back({types_entry_key});
+    for (const auto& [key, value] : change.metadata) edits.push_back(key == types_entry_key ? types_edit(value) : text_edit{key, value});
+    if (edits.empty()) return out;
     metadata = edited(out.metadata, edits);
     if (!metadata.get().is_null()) out.metadata = metadata.get();
     return out;

@@ -1,11 +1,13 @@
 #include "core/stateful/join_consumer.hpp"
 
 #include "core/expressions/json_text.hpp"
+#include "core/middlewares/types/type_rewriter.hpp"
 #include "core/stateful/payload_path.hpp"
 #include "core/stateful/store_batch.hpp"
 #include "core/templates/text_forms.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace mqb::core {
 
@@ -149,6 +151,30 @@ void join_consumer::end_group(std::list<group>::iterator at, settlements& into) 
     forget(one);
 }
 
+// Valid until the next call. The members' types are put into an object, whose keys have the notation's escape.
+std::string_view join_consumer::joined_types(const group& one) {
+    if (std::ranges::all_of(one.members, [](const member& m) { return types_in(m.get().metadata).empty(); })) return {};
+    const bool by_branch = !rules_.branch_by.empty();
+    if (!types_)
+        types_ = std::make_shared<type_rewriter>([by_branch](shapes::shape members) {
+            members.rest = shapes::others::none;
+            return shapes::thinned(by_branch ? std::move(members) : shapes::list_of(shapes::any_child_of(members)));
+        });
+    std::string combined;
+    std::set<std::string_view> seen;
+    for (const member& m : one.members) {
+        const std::string_view notation = types_in(m.get().metadata);
+        if (!seen.insert(by_branch ? std::string_view{m.branch} : notation).second) continue;
+        combined += combined.empty() ? '{' : ',';
+        expressions::append_json(combined, std::string(1, '\\').append(by_branch ? m.branch : std::to_string(seen.size())));
+        combined.append(1, ':').append(notation.empty() ? R"("unknown")" : notation);
+    }
+    combined += '}';
+    const std::string& joined = types_->result_for(combined);
+    const bool is_unreadable = joined == combined;
+    return is_unreadable ? std::string_view{} : std::string_view{joined};
+}
+
 void join_consumer::join(group& one) {
     const message& first = one.members.front().get();
     message made{{}, first.lane, first.delivery_count, 0, {}, first.metadata};
@@ -161,7 +187,7 @@ void join_consumer::join(group& one) {
         payload += as_json(m.get().payload, reader_);
     }
     payload += by_branch ? '}' : ']';
-    std::vector<text_edit> marks;
+    std::vector<text_edit> marks{types_edit(joined_types(one))};
     if (!label_of(made, rules_.group_by)) marks.push_back({rules_.group_by, one.key});
     if (by_branch) marks.insert(marks.end(), {{"join_branches", branches}, {"join_complete", is_complete(one) ? "true" : "false"}});
     const counted_block metadata = edited(made.metadata, marks);

@@ -13,6 +13,8 @@
 
 namespace mqb::core {
 
+class type_rewriter;
+
 struct join_rules {
     std::string group_by, branch_by;
     std::vector<std::string> required;
@@ -65,6 +67,7 @@ private:
     [[nodiscard]] bool is_complete(const group& one) const;
     void end_group(std::list<group>::iterator one, settlements& into);
     void end_groups(bool all);
+    [[nodiscard]] std::string_view joined_types(const group& one);
     void join(group& one);
     [[nodiscard]] std::unique_ptr<joined_batch> take_ready(const receive_call& c);
     void forget(const group& one, std::string_view lost_because = {});
@@ -81,6 +84,7 @@ private:
     alarm_clock due_{clock_};
     message_ids ids_;
     expressions::json_document reader_;
+    std::shared_ptr<type_rewriter> types_;  // null until a message has types
     bool stops_ = false, has_warned_ = false;
 };
 

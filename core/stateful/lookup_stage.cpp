@@ -1,5 +1,6 @@
 #include "core/stateful/lookup_stage.hpp"
 
+#include "core/stateful/enriched_types.hpp"
 #include "core/stateful/store_batch.hpp"
 
 #include <algorithm>
@@ -169,6 +170,7 @@ void lookup_stage::enrich(stage_item& item, std::size_t number, const std::vecto
         else if (!item.put(into, json, document_))
             return;
     }
+    rewrite_enriched_types(item, rules_.entries, types_);
     item.change.metadata.emplace_back("lookup.found", has_all ? "true" : "false");
 }
 

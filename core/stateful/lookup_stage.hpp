@@ -7,6 +7,8 @@
 
 namespace mqb::core {
 
+class type_rewriter;
+
 struct lookup_entry {
     std::string where;  // of its endpoint, in the configuration
     const branch* from = nullptr;
@@ -61,6 +63,7 @@ private:
     std::uint64_t largest_result_ = 0;  // of the last window; 0: none yet
     templates::renderer renderer_;
     expressions::json_document document_;
+    std::shared_ptr<type_rewriter> types_;  // null until a message has types
 };
 
 }  // namespace mqb::core

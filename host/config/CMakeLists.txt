@@ -53,6 +53,7 @@ add_library(mqb_config STATIC
     test_schema.cpp
     text_decoding.cpp
     tree_builder.cpp
+    type_warnings.cpp
     uri_text.cpp
     validation.cpp
     variables.cpp

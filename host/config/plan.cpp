@@ -6,6 +6,7 @@
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 #include "host/config/shared_positions.hpp"
+#include "host/config/type_warnings.hpp"
 
 #include <boost/json.hpp>
 
@@ -204,6 +205,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
         fix_window_if_held(out.definition, types);
         check_promises(from, ends, types, out, to);
         warn_of_responses(ends, to);
+        warn_of_types(from, out.definition, ends, types, to);
     }
     return out;
 }

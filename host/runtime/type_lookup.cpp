@@ -1,6 +1,7 @@
 #include "host/runtime/type_lookup.hpp"
 
 #include "core/middlewares/builtin.hpp"
+#include "core/middlewares/types/types_step.hpp"
 #include "core/structural/fanout.hpp"
 #include "core/structural/null.hpp"
 #include "core/structural/reader.hpp"
@@ -102,6 +103,8 @@ void look_up(const config::type_names& names, loading::plugin_catalogue& in, con
         look_up_one(name, to.endpoints, to.missing_endpoints, to.broken_endpoints, [&] { return in.find_endpoint(name); });
     for (const std::string& name : names.middlewares)
         look_up_one(name, to.middlewares, to.missing_middlewares, to.broken_middlewares, [&] { return in.find_middleware(name); });
+    // A plugin or an application may have had this name before the host did.
+    if (to.missing_middlewares.erase("types") != 0) to.middlewares.add("types", std::make_shared<core::types_factory>());
     for (const std::string& name : names.handlers)
         look_up_one(name, to.handlers, to.missing_handlers, to.broken_handlers, [&] { return in.find_handler(name); });
     for (const std::string& name : names.stores)

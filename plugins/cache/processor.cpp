@@ -1,6 +1,8 @@
 #include "processor.hpp"
 
+#include "result_types.hpp"
 #include "stateful/duration.hpp"
+#include "types/message_types.hpp"
 
 #include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/headers.hpp>
@@ -269,6 +271,7 @@ void processor::insert_value(item& current) {
     const bool replaces = current.value || get.on_miss == miss_policy::use_default;
     const auto is_replaced = [&](std::string_view key) {
         if (replaces && get.into == "$" && is_content_type_key(key)) return true;
+        if (replaces && get.into && key == types::metadata_key) return true;
         return key == found_key || (replaces && key == get.into_metadata);
     };
     current.metadata.append_without(sdk::metadata_view(current.original.metadata), is_replaced);
@@ -287,6 +290,9 @@ void processor::insert_value(item& current) {
     const std::string json = current.value ? as_json(*current.value) : default_json_;
     current.payload = json::with_field(json_.read(sdk::view(current.original.payload)), *get.into, json);
     if (!current.payload) throw sdk::rejected("get.into: cannot set ", *get.into, " inside a value that is not an object");
+    const std::string_view notation = types::notation_in(sdk::metadata_view(current.original.metadata));
+    const auto derive = [&](std::string_view incoming) { return types_after_get(incoming, *get.into); };
+    if (!notation.empty()) current.metadata.text(types::metadata_key, *result_types_.get(notation, derive));
 }
 
 void processor::expect_retry(const item& failed) {

@@ -5,6 +5,7 @@
 
 #include "json/path.hpp"
 #include "stateful/store_client.hpp"
+#include "types/schema_cache.hpp"
 
 #include <mqb/sdk/metadata_writer.hpp>
 
@@ -73,6 +74,7 @@ private:
     stateful::store_client store_;
     json::document json_;
     std::string rendered_;
+    types::schema_cache<std::string> result_types_;
 
     phase phase_ = phase::idle;
     bool has_warned_of_deletes_ = false;

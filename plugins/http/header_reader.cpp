@@ -95,7 +95,8 @@ sdk::metadata_block header_reader::response_metadata(const http_client::response
 
 void header_reader::add_header(sdk::metadata_block& metadata, std::string_view name, std::string_view value) {
     const bool is_destructive = can_destroy_data(name, value) && !net::is_listed(name, kept_names_);
-    if (!is_destructive && !is_own_key(name)) return net::add_value(metadata, name, value);
+    const bool sets_types = name == "mqb.types" && !net::is_listed(name, kept_names_);
+    if (!is_destructive && !sets_types && !is_own_key(name)) return net::add_value(metadata, name, value);
     net::add_value(metadata, sdk::join(keys::renamed_prefix, name), value);
     if (!is_destructive || has_warned_of_prefix_) return;
     has_warned_of_prefix_ = true;

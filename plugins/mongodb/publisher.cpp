@@ -98,6 +98,8 @@ void publisher::warn_of_wrapping(sdk::message_view message) {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (keeps_order_) require_no_gap();
+    const bool overwrites_fields = config_.format == form::connect || config::is_set(config_.update);
+    if (overwrites_fields && placeholders_.is_first_in(message.text())) host().warn(changes::placeholder_watch::warning);
     if (config_.applies_changes()) {
         if (bytes_ >= bulk_bytes || turn_.is_due(tick)) {
             hurry();
@@ -293,7 +295,8 @@ void publisher::written(broker::ticket number, bool is_new) {
 void publisher::respond(broker::ticket number, std::string_view key, std::string_view text, std::optional<std::string_view> payload,
                         std::uint64_t as) {
     sdk::metadata_block metadata;
-    metadata.append_without(message_of(number)->metadata(), [&](std::string_view other) { return other == key; }).text(key, text);
+    const auto is_outdated = [&](std::string_view other) { return other == key || (key == "mongodb.found" && other == "mqb.types"); };
+    metadata.append_without(message_of(number)->metadata(), is_outdated).text(key, text);
     responded(number, metadata.view(), payload, as);
 }
 

@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "payload/part_stamp.hpp"
+#include "types/message_types.hpp"
 
 #include <mqb/sdk/metadata_writer.hpp>
 
@@ -29,6 +30,7 @@ mqb_buffer copy_into(payload::part& part, std::string_view bytes) {
     return sdk::borrowed(copy.text());
 }
 
+// The metadata of `whole` is that of its elements.
 void add_element(const mqb_message& whole, const mqb_buffer& element, std::uint64_t number, std::uint64_t contents, payload::part& to) {
     mqb_message made = whole;
     made.payload = element;
@@ -50,10 +52,11 @@ struct consumer::split_batch final : payload::expanding_batch {
     void mark() noexcept override { source_batch::mark(), marked_given_ = given; }
     void go_back() noexcept override { source_batch::go_back(), given = marked_given_, elements.clear(); }
 
-    std::vector<std::string_view> elements;  // of the message `next`; empty: not found yet
-    std::size_t given = 0;                   // of those
-    std::uint64_t contents = 0;              // their fingerprint
-    payload::byte_block decoded;             // holds the elements, unless they are parts of the payload
+    std::vector<std::string_view> elements;       // of the message `next`; empty: not found yet
+    std::size_t given = 0;                        // of those
+    std::uint64_t contents = 0;                   // their fingerprint
+    std::optional<sdk::metadata_block> metadata;  // for the elements, if their types are not the message's
+    payload::byte_block decoded;                  // holds the elements, unless they are parts of the payload
 
 private:
     std::size_t marked_given_ = 0;
@@ -69,6 +72,18 @@ std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_lis
     return std::make_unique<split_batch>(batch, messages);
 }
 
+std::optional<sdk::metadata_block> consumer::element_metadata(sdk::metadata_view whole) {
+    const std::string_view incoming = types::notation_in(whole);
+    std::string_view notation = decoder_ ? decoder_->record_types() : std::string_view();
+    if (is_array_ && !incoming.empty())
+        notation = *element_types_.get(incoming, [this](std::string_view text) { return element_types(text, reader_.path()); });
+    if (notation == incoming) return std::nullopt;
+    sdk::metadata_block metadata;
+    metadata.append_without(whole, [](std::string_view key) { return key == types::metadata_key; });
+    if (!notation.empty()) metadata.text(types::metadata_key, notation);
+    return metadata;
+}
+
 // False: the message has none, and is settled here.
 bool consumer::find_elements(split_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out) {
     std::string error;
@@ -82,6 +97,7 @@ bool consumer::find_elements(split_batch& from, const mqb_message& whole, std::v
         out.push_back(error.empty() ? payload::left_out{from.next, MQB_ACK, "filtered", {}} : refused(from.next, error));
         return false;
     }
+    from.metadata = element_metadata(sdk::metadata_view(whole.metadata));
     from.contents = payload::contents_of(sdk::metadata_view(whole.metadata), from.elements);
     if (from.given == 0) from.tallies[from.next].count = from.tallies[from.next].left = from.elements.size();
     return true;
@@ -93,6 +109,7 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
         mqb_message whole;
         mqb_message_copy(&from.messages, from.next, &whole);
         if (from.elements.empty() && !find_elements(from, whole, out)) continue;
+        if (from.metadata) whole.metadata = from.metadata->empty() ? mqb_buffer{} : copy_into(to, sdk::view(from.metadata->buffer()));
         for (; from.given < from.elements.size(); ++from.given) {
             const std::string_view element = from.elements[from.given];
             const std::uint64_t size = element.size() + whole.metadata.size;

@@ -1,6 +1,7 @@
 #include "elements.hpp"
 
 #include "json/path.hpp"
+#include "types/notation.hpp"
 
 #include <mqb/sdk/status.hpp>
 
@@ -20,6 +21,19 @@ std::vector<std::string_view> lines_of(std::string_view text) {
     }
     return lines;
 }
+
+std::string element_types(std::string_view notation, std::string_view path) try {
+    const types::field root = types::parse_notation(notation, types::metadata_key);
+    const types::field* array = &root;
+    while (array != nullptr && !path.empty()) {
+        const std::string_view name = path.substr(0, path.find('.'));
+        path.remove_prefix(std::min(name.size() + 1, path.size()));
+        array = array->type.is_repeated() ? &array->children.back() : array->find(name);
+    }
+    if (array == nullptr || array->type.kind != types::type_kind::list) return {};
+    const types::field& element = array->children.back();
+    return element.type.kind == types::type_kind::unknown ? std::string() : types::notation_of(element);
+} catch (const types::type_error&) { return std::string(notation); }
 
 array_reader::array_reader(std::string path)
     : path_(std::move(path)), pointer_(path_.empty() ? "" : "/"),

@@ -12,6 +12,9 @@ namespace mqb::splitting {
 // Without their line breaks. Empty lines are left out.
 std::vector<std::string_view> lines_of(std::string_view text);
 
+// The types of the elements of the array at `path`, or empty. A malformed notation stays, so that the output reports it.
+std::string element_types(std::string_view notation, std::string_view path);
+
 // Threads: one.
 class array_reader {
 public:
@@ -19,6 +22,7 @@ public:
 
     // Each element exactly as it is written. Returns why the payload has no array at the path, or nothing.
     std::string read(std::string_view json, std::vector<std::string_view>& elements);
+    const std::string& path() const noexcept { return path_; }
 
 private:
     std::string path_, pointer_;

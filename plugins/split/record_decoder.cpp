@@ -1,5 +1,7 @@
 #include "record_decoder.hpp"
 
+#include "types/message_types.hpp"
+
 namespace mqb::splitting {
 
 record_decoder::record_decoder(const sdk::context& context, const config& settings)
@@ -39,6 +41,8 @@ std::string record_decoder::decode(std::string_view file, payload::byte_block& s
         for (std::uint32_t i = 0; i < batch->size(); ++i) {
             const sdk::message_view record(&(*batch)[i]);
             if (const auto rejection = record.metadata().get(MQB_META_BROKEN_KEY)) return std::string(rejection->as_text().value());
+            if (sizes.empty()) types_ = types::notation_in(record.metadata());
+            if (!types_.empty() && types_ != types::notation_in(record.metadata())) types_.clear();
             sizes.push_back(record.text().size());
             if (storage.size() + sizes.back() + sizes.size() * record_overhead > max_bytes_)
                 return sdk::join("the records of the payload take more than ", max_bytes_, " bytes; raise max_decoded_bytes");

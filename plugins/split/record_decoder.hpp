@@ -17,6 +17,8 @@ public:
 
     // Sets `records` to views into `storage`. Returns why the payload cannot be decoded, or an empty string.
     std::string read(std::string_view file, payload::byte_block& storage, std::vector<std::string_view>& records);
+    // Of the records of the last read; empty if they have none, or differ in them.
+    std::string_view record_types() const noexcept { return types_; }
 
 private:
     std::string decode(std::string_view file, payload::byte_block& storage, std::vector<std::size_t>& sizes);
@@ -24,6 +26,7 @@ private:
     const std::uint64_t max_bytes_;
     std::unique_ptr<formats::format> format_;
     sdk::batch_pool<> batches_;
+    std::string types_;
 };
 
 }  // namespace mqb::splitting

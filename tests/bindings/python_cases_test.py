@@ -219,6 +219,21 @@ class Extensions(Case):
         route.run()
         self.assertEqual((self.sink.texts(), self.sink[0].metadata, route.status()["filtered"]), (["a!", "b!"], {"mark": "5"}, 1))
 
+    def test_Y01_a_payload_that_a_step_or_a_handler_changes_loses_its_types(self):
+        class Changing:
+            def on_send(self, messages):
+                return [one.with_payload(one.text().replace("a", "x")) for one in messages]
+
+        changing = self.register("changing", Changing(), mqbridge.register_middleware, mqbridge.unregister_middleware)
+        route = self.route("abc", [{"types": {"n": "int8"}}], [changing])
+        route.with_handler(lambda one: one.with_payload(one.text().replace("b", "x"))).run()
+        self.assertEqual(["mqb.types" in one.metadata for one in self.sink], [False, False, True])
+
+    def test_an_application_may_have_its_own_step_called_types(self):
+        dropping = type("Dropping", (), {"on_send": lambda _, messages: [None for _ in messages]})()
+        self.route("a", on_output=[self.register("types", dropping, mqbridge.register_middleware, mqbridge.unregister_middleware)]).run()
+        self.assertEqual(self.sink, [])
+
     def test_a_retry_keeps_apart_copies_that_differ_in_metadata(self):
         class Passing:
             def on_send(self, messages):

@@ -119,13 +119,19 @@ class Cases(OracleTest):
         for expression in ("parseDate(x)", 'parseDate(x, ["%FT%TZ", "%F %T"])', "date(x)", "d(x)", "d(x).year()", "d(x) < now()"):
             self.fails(expression, "no such day at character 9", '{"x":"2026-02-30T10:00:00Z"}')
 
+    def test_H10_a_format_without_a_year_takes_the_nearest(self):
+        for days in (-180, -1, 0, 180):
+            date = datetime.now(UTC) + timedelta(days=days)
+            self.gives(f'parseDate("{date:%b %e} 23:59:59", "%b %e %T")', f'"{date:%F}T23:59:59Z"')
+        self.fails('parseDate(x, "%b %e")', "no such day", '{"x":"Feb 30"}')
+
     def test_wrong_literals_fail_at_load(self):
         for expression, reason in {
             'parseDate(x, "Europe/Berlin")': "third argument",
             'parseDate(x, ["%F", "%Y %Q"])': "%Q",
             'parseDate(x, "%Y-%M-%d")': "%m is the month",
             'parseDate(x, "%F %I:%M")': "%p",
-            'parseDate(x, "%b %e")': "needs a year",
+            'parseDate(x, "%b %T")': "needs a year",
             'parseDate(x, "%F", "Berlin")': "time zone",
             'parseDate(x, "%F", "UTC", "first")': "earlier",
             'formatDate(x, "yyyy-MM-dd")': "no directive",

@@ -14,6 +14,8 @@
 #include "core/middlewares/transform/transform_mapping.hpp"
 #include "core/middlewares/transform/transform_metadata.hpp"
 #include "core/middlewares/transform/transform_schema.hpp"
+#include "core/middlewares/types/expression_shape.hpp"
+#include "core/middlewares/types/type_rewriter.hpp"
 #include "core/tombstone.hpp"
 
 #include <algorithm>
@@ -78,6 +80,19 @@ std::string result_charset(const transform_config& config) {
     return std::string{code.constants[literal.data].view()};
 }
 
+shapes::shape result_shape(const transform_config& config, shapes::shape payload) {
+    if (config.format != payload_format::json) return {};
+    if (config.mapping) payload = config.mapping->result_shape(payload);
+    if (config.expression) payload = shapes::result_of(*config.expression, payload);
+    if (config.schema) payload = config.schema->result_shape(payload);
+    return payload;
+}
+
+bool derives_types(const transform_config& config) {
+    const bool assigns_types = std::ranges::find(config.metadata, types_entry_key, &metadata_assignment::key) != config.metadata.end();
+    return !assigns_types && (config.mapping || config.expression || config.schema);
+}
+
 class transform_stage final : public message_stage {
 public:
     explicit transform_stage(transform_config config) : config_(std::move(config)) {
@@ -95,6 +110,8 @@ public:
         try {
             if (watch_) watch_->observe(m);
             const bool has_changed = edits_metadata_ || m.payload.size == 0 ? rewrite_message(m, made) : rewrite_payload(m, made);
+            if (!types_in(m.metadata).empty()) [[unlikely]]
+                return rewrite_types(m, made, why);
             return has_changed ? staged::changed : staged::passes;
         } catch (const transform_failure& failed) { why = failed.text; } catch (const expressions::arena::exhausted&) {
             why = "failed: the message needs more than " + std::to_string(most_memory >> 20) + " MiB of memory";
@@ -145,6 +162,15 @@ private:
         has_changed |= metadata_.write(output, blocks);
         m = output;
         return has_changed;
+    }
+
+    // A tombstone keeps the types, which also describe its key.
+    [[gnu::noinline]] staged rewrite_types(message& m, std::vector<counted_block>& blocks, std::string& why) try {
+        if (derives_types_ && !m.payload.is_null()) types_.rewrite(m, types_in(m.metadata), blocks);
+        return staged::changed;
+    } catch (const types::type_error& error) {
+        why = error.what();
+        return staged::refused;
     }
 
     bool writes_tombstone(const message& m) {
@@ -253,6 +279,8 @@ private:
     const bool may_change_type_ = may_change_payload_type(config_);
     const bool edits_metadata_ = may_change_type_ || config_.tombstone || !config_.metadata.empty();
     transform_metadata metadata_{config_.metadata, result_charset(config_)};
+    const bool derives_types_ = derives_types(config_);
+    type_rewriter types_{[this](shapes::shape payload) { return result_shape(config_, std::move(payload)); }};
     bool is_in_chain_ = false;  // which pins the payload in document_
     std::shared_ptr<expressions::json_document> document_ = std::make_shared<expressions::json_document>();
     expressions::arena memory_{most_memory};
@@ -471,6 +499,11 @@ failure unenforced_schema_keywords(std::string_view transform_config) {
     if (!keywords.empty()) out.text += "; set validate: true to enforce them";
     if (has_format) out.text += ". format is never enforced; use pattern with validate: true instead";
     return out;
+}
+
+shapes::shape transformed_shape(std::string_view config, const shapes::shape& payload) {
+    std::vector<failure> reported_elsewhere;
+    return result_shape(read(config, reported_elsewhere), payload);
 }
 
 result<std::unique_ptr<message_stage>> transform_factory::make(std::string_view config, side) const {

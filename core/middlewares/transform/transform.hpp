@@ -5,6 +5,10 @@
 
 namespace mqb::core {
 
+namespace shapes {
+struct shape;
+}
+
 class transform_factory final : public stage_factory {
 public:
     transform_factory() : stage_factory("transform") {}
@@ -15,5 +19,7 @@ public:
 
 // A warning that lists the keywords of the configured schema that are not enforced. Its text is empty if there are none.
 [[nodiscard]] failure unenforced_schema_keywords(std::string_view transform_config);
+// What the step makes of a payload of this shape.
+[[nodiscard]] shapes::shape transformed_shape(std::string_view config, const shapes::shape& payload);
 
 }  // namespace mqb::core

@@ -119,6 +119,7 @@ void transform_mapping::prepare(const branch& from, node& to) const {
     if (from.field >= 0) to.what = &fields_[static_cast<std::size_t>(from.field)];
     for (const auto& [name, member] : from.members) {
         node& made = to.members.emplace_back();
+        made.name = name;
         made.key = ',';
         expressions::append_json(made.key, name);
         made.key += ':';

@@ -15,6 +15,10 @@
 
 namespace mqb::core {
 
+namespace shapes {
+struct shape;
+}
+
 class transform_mapping {
 public:
     transform_mapping(transform_mapping&&) = default;
@@ -28,6 +32,7 @@ public:
     void write(const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
     // The source fields that the mapping reads.
     [[nodiscard]] std::vector<expressions::path> fields() const;
+    [[nodiscard]] shapes::shape result_shape(const shapes::shape& payload) const;
 
 private:
     transform_mapping() = default;
@@ -50,8 +55,11 @@ private:
         std::string first_key;  // the same behind the beginning of its object
         std::vector<node> members;
         const field* what = nullptr;
+        std::string name;
     };
     [[nodiscard]] static result<field> read_field(const json_view& what);
+    [[nodiscard]] shapes::shape result_shape(const node& target, const shapes::shape& payload,
+                                             const std::vector<expressions::path>& sources) const;
     void prepare(const branch& from, node& to) const;
     bool write(const node& n, const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
     bool write(const field& f, const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;

@@ -14,6 +14,10 @@
 
 namespace mqb::core {
 
+namespace shapes {
+struct shape;
+}
+
 // What has nothing to be changed in it is copied from the document as it stands there.
 //
 // Keywords: type (one or a list), nullable, properties, required, default, items, enum, contentMediaType "application/json",
@@ -31,6 +35,7 @@ public:
 
     // The fields that the schema names; an array is represented by its first element.
     [[nodiscard]] std::vector<expressions::path> fields() const;
+    [[nodiscard]] shapes::shape result_shape(const shapes::shape& payload) const;
 
     // Gives back what a very long text needed.
     void shrink();
@@ -91,6 +96,8 @@ private:
     [[nodiscard]] static result<std::shared_ptr<const rule>> read_rule(const json_view& schema, const std::string& where, options how);
     static void collect_fields(const rule& r, expressions::path& at, std::vector<expressions::path>& to);
     [[nodiscard]] static result<std::uint32_t> read_types(const json_view& all, const std::string& where);
+    [[nodiscard]] static std::uint32_t json_types_of(const shapes::shape& value);
+    [[nodiscard]] shapes::shape result_shape(const rule* applied, shapes::shape value) const;
     void put_document(const rule& r, const expressions::json_document& from, const place& at, expressions::arena& memory, std::string& to);
     void put(const rule& r, std::uint32_t where, const place& at, writing& w);
     void put_value(const rule& r, std::uint32_t where, const place& at, writing& w);

@@ -46,9 +46,11 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     config::environment variables = instead.variables;
     variables.merge(config::process_environment());
     config::read_dotenv_file(".env", variables, out.found);
-    const config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets)
-                                                        : config::read_route_texts(options.texts, variables, out.found, out.secrets);
+    config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets)
+                                                  : config::read_route_texts(options.texts, variables, out.found, out.secrets);
     refuse_no_routes(set, out.found);
+    for (config::route_file& file : set.files)
+        for (config::route_shape& route : file.routes) route.definition.drain |= options.drain;
     out.set = set.all_settings();
     plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());
     add_built_in(out.types);

@@ -34,6 +34,7 @@ struct load_options {
     config::findings earlier = {};               // reported first; after an error, the route files are not read
     config::upgrade_notes* upgrade = nullptr;
     std::vector<std::pair<std::string, std::string>> texts = {};  // by file name; read in place of the files
+    bool drain = false;                                           // of all routes
 };
 [[nodiscard]] loaded_routes load_routes_with(const std::vector<std::string>& files, plugin_options plugins, const load_options& options,
                                              const stand_ins& instead = {});

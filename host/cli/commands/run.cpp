@@ -67,10 +67,9 @@ failure_action failure_action_of(const run_options& options) {
 
 route_source source_of(const run_options& options) {
     const auto load = [&options](const config::known_types& known) {
-        loaded_routes loaded =
-            load_routes_with(options.files, options.plugins, {options.metrics_addr, &known, env_files::of_process().diagnostics()});
-        for (config::planned_route& r : loaded.routes) r.definition.drain = r.definition.drain || options.drain;
-        return loaded;
+        load_options loading{options.metrics_addr, &known, env_files::of_process().diagnostics()};
+        loading.drain = options.drain;
+        return load_routes_with(options.files, options.plugins, loading);
     };
     return {[&options] { return route_files::examine(options.files, options.plugins.dirs); }, load};
 }

@@ -4,6 +4,7 @@
 #include "host/config/editions/option_tree.hpp"
 #include "host/config/editions/rule_runner.hpp"
 #include "host/config/schema_validator.hpp"
+#include "host/config/steps.hpp"
 
 #include <algorithm>
 #include <array>
@@ -43,6 +44,12 @@ boost::json::array json_list(const Texts& texts) {
 
 bool has_rules(const schema& options) { return options.appearance && options.appearance->is_declared; }
 
+// A step may encode on an input, or decode on an output.
+core::side side_of_fact(std::string_view fact, core::side of_step) {
+    if (fact == "typed" || fact == "infers_types") return core::publisher_side;
+    return fact == "gives_types" ? core::consumer_side : of_step;
+}
+
 // `order_by` and exactly once bring their own order.
 bool leaves_order_open(const route_shape& route) {
     const core::route_definition& definition = route.definition;
@@ -65,9 +72,12 @@ void resolver::start_route(const route_shape* route) {
     positions_.clear();
     if (!route || wanted_) return;
     facts_.reads_source = has_source_key(route->options.limits.order_by);
-    survey(route->input, core::consumer_side, facts_.input, {});
-    survey(route->output, core::publisher_side, facts_.output, {});
-    survey_steps(route->options.steps);
+    endpoint_shape input = route->input;
+    endpoint_shape output = route->output;
+    findings reported_later;
+    assign_route_steps(route->options.steps, types_.middlewares, input, output, reported_later);
+    survey(std::move(input), core::consumer_side, facts_.input, {});
+    survey(std::move(output), core::publisher_side, facts_.output, {});
     const bool is_ordered_in_edition_2 = leaves_order_open(*route) && facts_.input.contains("capture");
     facts_.is_ordered = route->definition.keep_order || (is_ordered_in_edition_2 && route->edition >= 2);
     if (upgrade_ && is_ordered_in_edition_2 && route->edition == 1) upgrade_->unordered_routes.push_back(route->at);
@@ -80,7 +90,7 @@ void resolver::survey(endpoint_shape endpoint, core::side which, std::set<std::s
     endpoint = names_.resolve(std::move(endpoint), which, severity::warning, open, reported_later);
     typed_config& component = endpoint.what;
     expand_stream(component, which, reported_later);
-    survey_steps(endpoint.middlewares);
+    for (const typed_config& step : endpoint.middlewares) survey_step(step, which);
     facts_.reads_source = facts_.reads_source || mentions_source(component.config);
     const auto factory = types_.endpoints.find(component.type);
     const auto options = schema_of(factory ? factory->schema() : "");
@@ -107,11 +117,16 @@ void resolver::survey_nested(const node& value, const schema& against, const std
     }
 }
 
-void resolver::survey_steps(const std::vector<typed_config>& steps) {
-    for (const typed_config& step : steps) {
-        facts_.steps.insert(step.type);
-        facts_.reads_source = facts_.reads_source || mentions_source(step.config);
-    }
+void resolver::survey_step(typed_config step, core::side which) {
+    facts_.steps.insert(step.type);
+    facts_.reads_source = facts_.reads_source || mentions_source(step.config);
+    const auto factory = types_.middlewares.find(step.type);
+    const auto options = schema_of(factory ? factory->schema() : "");
+    if (!options || !has_rules(**options)) return;
+    findings reported_later;
+    step.config = name_translator{reported_later}.translate(step.config, **options, {step.at, {}, which});
+    for (const std::string& fact : rule_runner{step, **options, context_of(step, which, {})}.facts())
+        (side_of_fact(fact, which) == core::consumer_side ? facts_.input : facts_.output).insert(fact);
 }
 
 // `stdin` and `stdout` are `file` with the path "-", unless a plugin has one of these names.

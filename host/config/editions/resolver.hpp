@@ -48,7 +48,7 @@ public:
 private:
     void survey(endpoint_shape endpoint, core::side which, std::set<std::string>& facts, std::vector<std::string> open);
     void survey_nested(const node& value, const schema& against, const std::function<void(const node&, const schema&)>& visit);
-    void survey_steps(const std::vector<typed_config>& steps);
+    void survey_step(typed_config step, core::side which);
     void expand_stream(typed_config& endpoint, core::side which, findings& found) const;
     [[nodiscard]] rule_context context_of(const typed_config& component, core::side which, const nesting& place) const;
     [[nodiscard]] bool is_plugin_format(const std::string& name) const;

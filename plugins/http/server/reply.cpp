@@ -55,8 +55,9 @@ void reply_writer::add_metadata(response& to, sdk::metadata_view metadata, sdk::
     const bool is_plain = service_.settings().plain_headers;
     const sdk::metadata_block plain = is_plain ? plain_metadata(metadata, left_out_) : sdk::metadata_block();
     add_outgoing_headers(headers, is_plain ? plain.view() : metadata, of_request, left_out_);
-    // The connection sets the date, and the id is that of the request.
-    to.headers.append_without(headers.view(), [&](std::string_view name) { return name == "date" || name == service_.id_header(); });
+    // The connection sets the date, the id is that of the request, and the types are for outputs.
+    to.headers.append_without(headers.view(),
+                              [&](std::string_view name) { return name == "date" || name == "mqb.types" || name == service_.id_header(); });
     std::string name;
     for (const sdk::metadata_entry entry : metadata) {
         if (entry.key() == keys::status) to.status = status_of(entry);

@@ -110,6 +110,14 @@ class Control(web.Case):
             self.assertEqual([row[0] for row in database.execute("SELECT id FROM t ORDER BY id")], rows)
             database.executescript("DELETE FROM t WHERE id = 9")
 
+    def test_Y01_only_a_trusted_caller_sets_types_and_no_response_has_them(self):
+        steps = [{"transform": "[meta['mqb.types']]"}, {"types": {"a": "int8"}}]
+        for options, body in (({}, b"[null]"), ({"keep_names": ["mqb.types"]}, b'["{}"]')):
+            running = self.listen({"response": {}, "steps": steps}, **options)
+            response = self.post(b"{}", {"mqb.types": "{}"})
+            self.assertEqual((response.body, response.headers.get("mqb.types")), (body, None))
+            self.stop(running)
+
     def test_W17_names_that_expire_or_delete_data_get_a_prefix(self):
         names = ("timestamp", "expiry", "amqp.expiration", "mqtt.retain", "kafka.header.postgres.operation")
         names += ("mysql.operation", "cdc.position", "__debezium.oldkey")

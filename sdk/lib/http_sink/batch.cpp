@@ -96,7 +96,10 @@ void batch::reply(std::uint32_t index, std::string_view payload, const sdk::meta
     mqb_message answer;
     mqb_message_copy(&place.call.raw().messages, place.index, &answer);
     answer.payload = sdk::borrowed(payload);
-    if (metadata != nullptr) answer.metadata = metadata->buffer();
+    sdk::metadata_block inherited;
+    if (metadata == nullptr)
+        inherited.append_without(sdk::metadata_view(answer.metadata), [](std::string_view key) { return key == "mqb.types"; });
+    answer.metadata = (metadata != nullptr ? *metadata : inherited).buffer();
     place.call.answer(place.index, answer);
     confirm(index);
 }

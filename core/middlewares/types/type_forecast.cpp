@@ -1,0 +1,86 @@
+#include "core/middlewares/types/type_forecast.hpp"
+
+#include "core/middlewares/config_fields.hpp"
+#include "core/middlewares/transform/transform.hpp"
+#include "core/middlewares/types/declaration.hpp"
+#include "core/middlewares/types/path_shapes.hpp"
+#include "core/middlewares/types/types_step.hpp"
+#include "core/route/component_traits.hpp"
+
+#include <algorithm>
+
+namespace mqb::core {
+
+namespace {
+
+shapes::shape behind_enrichment(std::string_view config, shapes::shape payload) {
+    const auto options = config_fields::read(config);
+    if (!options) return payload;
+    std::vector<config_fields> targets = options->maps("entries");
+    targets.push_back(*options);
+    for (const config_fields& target : targets)
+        if (target.has("into")) payload = shapes::enriched(std::move(payload), target.text("into", {}));
+    return payload;
+}
+
+void list_untyped(const shapes::shape& value, const std::string& path, std::vector<std::string>& fields) {
+    if (value.is(types::type_kind::unknown)) fields.push_back(path);
+    if (value.is(types::type_kind::list)) list_untyped(value.children.back(), path + "[*]", fields);
+    if (!value.is(types::type_kind::object)) return;
+    const std::string prefix = path.empty() ? path : path + '.';
+    for (const shapes::shape& member : value.children) list_untyped(member, prefix + member.name, fields);
+}
+
+// Follows a payload through steps. Without types so far, it stays unknown until a declaration.
+struct payload_forecast {
+    const CustomMiddlewareFactory& steps;
+    bool may_have_types;
+    shapes::shape payload = may_have_types ? shapes::empty_object(shapes::others::typed) : shapes::shape{};
+
+    void pass(const middleware_definition& step, side which) {
+        const component_traits traits = step_traits(step, steps);
+        if (is_types_step(step.type, steps)) return declare(step.config);
+        const bool encodes = which == publisher_side && !traits.sides_differ.empty();
+        if (!may_have_types || traits.keeps_payload || traits.filters || encodes) return;
+        if (traits.holds_windows)
+            payload = {};
+        else if (!traits.transforms && !traits.enriches)
+            payload = shapes::empty_object(shapes::others::typed);
+        else if (!payload.is(types::type_kind::unknown))
+            payload = traits.transforms ? transformed_shape(step.config, payload) : behind_enrichment(step.config, payload);
+    }
+
+    // Steps inside the branches count as if every message passed them, but only with their declarations.
+    void pass_branches(const endpoint_definition& output) {
+        for (const nested_definition& branch : output.nested) {
+            for (const middleware_definition& step : branch.endpoint.middlewares)
+                if (is_types_step(step.type, steps)) declare(step.config);
+            pass_branches(branch.endpoint);
+        }
+    }
+
+    void declare(std::string_view config) try {
+        std::vector<failure> reported_elsewhere;
+        may_have_types = true;
+        payload = shapes::with_declaration(payload, shapes::read_declaration(config, reported_elsewhere));
+    } catch (const types::type_error&) {
+        // The step rejects each message with this error.
+    }
+};
+
+}  // namespace
+
+type_forecast forecast_types(const route_definition& route, bool is_source_typed, const CustomMiddlewareFactory& steps) {
+    payload_forecast forecast{steps, is_source_typed};
+    for (const side which : {consumer_side, publisher_side}) {
+        const auto& list = which == consumer_side ? route.input.middlewares : route.output.middlewares;
+        for (auto step = list.rbegin(); step != list.rend(); ++step) forecast.pass(*step, which);
+    }
+    forecast.pass_branches(route.output);
+    type_forecast result;
+    result.lacks_all = forecast.payload.is(types::type_kind::unknown);
+    if (!result.lacks_all) list_untyped(forecast.payload, {}, result.untyped_fields);
+    return result;
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,60 @@
+#include "host/config/type_warnings.hpp"
+
+#include "core/middlewares/config_fields.hpp"
+#include "core/middlewares/types/type_forecast.hpp"
+#include "core/middlewares/types/types_step.hpp"
+
+#include <algorithm>
+
+namespace mqb::config {
+
+namespace {
+
+// Whether the endpoint, one of its steps or a nested endpoint has this value for the option.
+bool has_setting(const core::endpoint_definition& endpoint, std::string_view option, bool value) {
+    const auto is_set_in = [&](const auto& component) {
+        const auto options = core::config_fields::read(component.config);
+        return options && options->truth(option, !value) == value;
+    };
+    const auto is_set_inside = [&](const core::nested_definition& part) { return has_setting(part.endpoint, option, value); };
+    return is_set_in(endpoint) || std::ranges::any_of(endpoint.middlewares, is_set_in) ||
+           std::ranges::any_of(endpoint.nested, is_set_inside);
+}
+
+bool gives_types(const core::route_definition& route, const route_facts& facts) {
+    if (!facts.input.contains("gives_types")) return false;
+    const bool is_on = has_setting(route.input, "source_types", true) || has_setting(route.output, "source_types", true);
+    return is_on || !has_setting(route.input, "source_types", false);
+}
+
+std::string untyped_subject(const core::type_forecast& forecast) {
+    constexpr std::size_t max_named_fields = 8;
+    if (forecast.lacks_all) return "all fields";
+    std::string names;
+    for (std::size_t i = 0; i < std::min(forecast.untyped_fields.size(), max_named_fields); ++i)
+        names.append(i == 0 ? "" : ", ").append(forecast.untyped_fields[i]);
+    if (forecast.untyped_fields.size() > max_named_fields) names += " and others";
+    return names;
+}
+
+}  // namespace
+
+void warn_of_types(const route_shape& route, const core::route_definition& planned, const planned_ends& ends, const known_types& types,
+                   findings& to) {
+    const route_facts& facts = ends.facts;
+    const bool declares = facts.steps.contains("types") && core::is_types_step("types", types.middlewares);
+    if (declares && !facts.output.contains("typed") && !has_setting(planned.output, "plain_headers", false))
+        to.warning(route.output.what.at, route.output.path,
+                   "does not use types, so the step `types` has no effect on what it writes; to convert values, use `transform`");
+
+    const bool has_end = planned.drain || route.is_copy || ends.input_chain.front().has.has(core::promises::finite);
+    // A released route must still pass `check --strict`.
+    if (has_end || !facts.output.contains("infers_types") || (route.edition < 2 && !declares)) return;
+    const std::string subject = untyped_subject(core::forecast_types(planned, gives_types(planned, facts), types.middlewares));
+    if (subject.empty()) return;
+    to.warning(route.output.what.at, route.output.path,
+               "infers the types of " + subject +
+                   " from the first messages, so a later value may not fit, such as 19.99 after 20; declare them with the step `types`");
+}
+
+}  // namespace mqb::config
