@@ -280,8 +280,10 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
     auto making = factory->make_publisher(std::move(context), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
-    if (parts.dead_letters != dead_letter_role::none || !parts.definition.replayed_route.empty())
-        *leaf = removing_recorded_expiry(std::move(*leaf), expiry_keys_of(e, parts.endpoints));
+    if (parts.dead_letters != dead_letter_role::none)
+        *leaf = removing_recorded_expiry(std::move(*leaf), expiry_keys_of(e, parts.endpoints, letter_path::to_destination));
+    else if (!parts.definition.replayed_route.empty())
+        *leaf = removing_recorded_expiry(std::move(*leaf), expiry_keys_of(e, parts.endpoints, letter_path::replay));
     else if (parts.definition.sends_requests && e.nested.empty() && promised->has(promises::responds))
         *leaf = std::make_unique<request_deadlines>(std::move(*leaf), parts.clock);
     if (e.nested.empty()) *leaf = with_isolation(std::move(*leaf), *promised, parts);

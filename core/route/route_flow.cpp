@@ -497,6 +497,11 @@ void running_route::tell_comes_again(std::string_view text, std::size_t how_many
     const bool may_set_limit = definition_.max_deliveries == 0 && !definition_.requires_exactly_once;
     if (!is_endless && may_set_limit && attempts > 1)
         advice = "; to dead-letter a message that keeps failing, set max_deliveries on the route";
+    if (!is_endless && may_set_limit && attempts > 0 && definition_.sends_requests && input_->leaf.unit == settle_unit::batch &&
+        input_->leaf.has(promises::acknowledges))
+        advice =
+            "; the input cannot acknowledge past this request, so it stalls once its window is full; to prevent that, set max_deliveries "
+            "on the route";
     log_.write(log_level::warning, definition_.name, definition_.output.path,
                (how_many == 1 ? "a message" : std::to_string(how_many) + " messages") + " will be " + std::string{what} +
                    (text.empty() ? std::string{} : ": " + std::string{text}) + advice);

@@ -25,6 +25,12 @@ step configured_step(const json_value* entry, const std::string& place, bool is_
     return result;
 } catch (const setting_error& error) { throw sdk::bad_config(place, ": ", error.key, ' ', error.what()); }
 
+bool can_redefine_fields(const json_value& entry) {
+    const std::string& type = entry.find("type")->text;
+    if (!type.ends_with("$Value")) return false;
+    return type.ends_with("Cast$Value") || type.ends_with("TimestampConverter$Value") || entry.find("renames") != nullptr;
+}
+
 }  // namespace
 
 chain::chain(const std::vector<json_value>& entries) {
@@ -37,6 +43,7 @@ chain::chain(const std::vector<json_value>& entries) {
         added.name = sdk::join(place, " (", property_text("type", *entry.find("type")), ')');
         if ((added.transform.uses & access::value) != 0) changes_value_ = true;
         if (entry.find("type")->text.ends_with("$Key")) edits_key_ = true;
+        if (can_redefine_fields(entry)) redefines_fields_ = true;
         uses_ |= added.transform.uses | added.when.uses | added.unless.uses;
     }
 }

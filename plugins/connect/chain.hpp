@@ -14,6 +14,8 @@ public:
     bool uses(unsigned parts) const noexcept { return (uses_ & parts) != 0; }
     bool edits_key() const noexcept { return edits_key_; }
     bool changes_value() const noexcept { return changes_value_; }
+    // Whether a field of the value can get another name or encoding.
+    bool redefines_fields() const noexcept { return redefines_fields_; }
     // Returns false if a transform dropped the record. Throws rejected.
     bool apply(record& item) const;
 
@@ -26,6 +28,7 @@ private:
     unsigned uses_ = 0;
     bool edits_key_ = false;  // a transform has the suffix $Key
     bool changes_value_ = false;
+    bool redefines_fields_ = false;
 };
 
 }  // namespace mqb::connect

@@ -20,6 +20,7 @@ struct config {
     record_parts numeric_decimals = record_parts::none;
     bool named_map_entries = false;
     bool typed_nulls = false;
+    bool source_types = false;
     payload::on_error policy = payload::on_error::fail;
 
     static constexpr auto form_option(std::string_view name, auto member) {
@@ -65,6 +66,9 @@ struct config {
             sdk::option("typed_nulls", &config::typed_nulls)
                 .by_default(false)
                 .doc("Writes a null key or value that has a schema as JSON, as JsonConverter does, instead of as Kafka's null."),
+            sdk::option("source_types", &config::source_types)
+                .by_default(false)
+                .doc("Gives a value that has a schema its types in the metadata `mqb.types`, for outputs that store types."),
             sdk::option("on_error", &config::policy)
                 .by_default("fail")
                 .value("fail", payload::on_error::fail)

@@ -1,6 +1,8 @@
 #include "mapper.hpp"
 
 #include "connect/hash_order.hpp"
+#include "types/connect_types.hpp"
+#include "types/notation.hpp"
 
 #include <mqb/sdk/broker/headers.hpp>
 
@@ -61,7 +63,9 @@ mapper::mapper(sdk::host_ref host, const config& options) : host_(host), config_
     config_.value_to = options.value_to.value_or(options.value);
     maps_key_ = chain_.uses(access::key) || config_.key_to != config_.key || has_numeric_decimals(record_parts::key);
     const bool edits_value = config_.fill_defaults != fill_stage::never || has_numeric_decimals(record_parts::value);
-    maps_value_ = chain_.uses(access::value) || config_.value_to != config_.value || edits_value;
+    outdates_types_ = chain_.changes_value() || config_.value_to != config_.value;
+    const bool reads_schema = config_.source_types && config_.value == form::connect_json;
+    maps_value_ = chain_.uses(access::value) || outdates_types_ || edits_value || reads_schema;
 }
 
 bool mapper::map(mqb_message& message, std::vector<payload::byte_block>& storage) {
@@ -101,10 +105,16 @@ record mapper::read_record(sdk::message_view message) {
 
 void mapper::read_metadata(sdk::metadata_view metadata, record& item) {
     entries_.clear();
+    had_types_ = false;
     for (const sdk::metadata_entry entry : metadata) {
         std::string_view name = entry.key();
         // A capture's copies of single values would reveal a field that a transform masks or removes.
         if (name.starts_with("cdc.exact") && chain_.changes_value()) continue;
+        if (name == "cdc.encodings" && chain_.redefines_fields()) continue;
+        if (name == types::metadata_key) {
+            had_types_ = !entry.value().empty();
+            if (outdates_types_) continue;
+        }
         if (name == "mqb.src.kafka_partition") item.partition = parse_number<std::int64_t>(sdk::text_form(entry));
         if (name == "mqb.src.kafka_offset") item.offset = parse_number<std::int64_t>(sdk::text_form(entry));
         if (const auto time = name == keys::timestamp ? broker::time_of(entry) : std::nullopt) item.timestamp = time->ms();
@@ -144,6 +154,17 @@ bool mapper::has_uncertain_order(const datum& key) const {
     return is_uncertain && !key.schema && has_member_order(key.value);
 }
 
+void mapper::write_types(const datum& value) {
+    const bool has_record = config_.value_to == form::connect_json;
+    if (!value.schema || value.is_null() || (!has_record && config_.value_to != form::json)) return;
+    if (value.schema != typed_schema_) {
+        const types::field root = types::field_of(*value.schema);
+        notation_ = types::notation_of(has_record ? types::connect_record_of(root) : root);
+        typed_schema_ = value.schema;
+    }
+    metadata_.text(types::metadata_key, notation_);
+}
+
 void mapper::write_metadata(record& item, bool has_new_timestamp) {
     const bool has_new_topic = chain_.uses(access::writes_topic);
     metadata_.clear();
@@ -156,6 +177,7 @@ void mapper::write_metadata(record& item, bool has_new_timestamp) {
         metadata_.entry(entry);
     }
     if (has_new_timestamp) metadata_.time(keys::timestamp, sdk::time_point::from_ms(*item.timestamp));
+    if (had_types_ ? outdates_types_ : config_.source_types) write_types(item.value);
     if (has_new_topic) metadata_.text(routed_topic, item.topic);
     if (maps_key_) add_key(metadata_, write_part(item.key, record_parts::key));
     for (const header& entry : item.headers) {

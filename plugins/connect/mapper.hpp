@@ -23,12 +23,17 @@ private:
     std::optional<std::string> write_part(datum& data, record_parts part) const;
     bool has_numeric_decimals(record_parts part) const noexcept;
     bool has_uncertain_order(const datum& key) const;
+    void write_types(const datum& value);
     void write_metadata(record& item, bool has_new_timestamp);
 
     sdk::host_ref host_;
     config config_;
     chain chain_;
     bool maps_key_, maps_value_;
+    bool outdates_types_;     // those that a message arrives with
+    bool had_types_ = false;  // the current message
+    schema_ptr typed_schema_;
+    std::string notation_;  // of `typed_schema_`
     datum_reader reader_;
     std::vector<sdk::metadata_entry> entries_;
     sdk::metadata_block metadata_;

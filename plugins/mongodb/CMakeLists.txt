@@ -16,6 +16,7 @@ if(COMMAND mqb_add_room)
 else()
     set(MQB_SDK_LIB "${CMAKE_CURRENT_SOURCE_DIR}/../../sdk/lib" CACHE PATH "The directory sdk/lib of mqbridge's sources")
     add_subdirectory("${MQB_SDK_LIB}/json" json)
+    add_subdirectory("${MQB_SDK_LIB}/types" types)
     add_subdirectory("${MQB_SDK_LIB}/changes" changes)
 endif()
 

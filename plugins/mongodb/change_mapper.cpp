@@ -25,8 +25,10 @@ bool has_any_field(const document& content, std::span<const std::string> names) 
 
 change_mapper::change_mapper(sdk::host_ref host, const config& settings, key_change_journal& journal)
     : host_(host), config_(settings), journal_(journal),
-      reader_(settings.format == form::debezium ? changes::format::debezium : changes::format::row,
-              [this](const std::string& text) { warn_once(text); }) {}
+      reader_(
+          settings.format == form::debezium ? changes::format::debezium : changes::format::row,
+          [this](const std::string& text) { warn_once(text); },
+          changes::event_settings::for_documents(settings.flattened, settings.decode_values)) {}
 
 void change_mapper::warn_once(const std::string& text) {
     if (warnings_.insert(text).second) host_.warn(text);

@@ -1,6 +1,7 @@
 // config: what a route file may say about a mongodb endpoint.
 #pragma once
 
+#include "changes/options.hpp"
 #include "support/checkpoint.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -32,6 +33,7 @@ struct config : broker::settings {
     duplicates on_duplicate;
     lost_history on_history_lost;
     bool change_stream, change_timestamp, report_outcome, shared, pending_first, mirror, connect_schema, overwrite_id;
+    bool flattened, decode_values;
     int polling_interval_ms, reply_polling_ms, lease_seconds;
     std::optional<std::int64_t> ttl_seconds, capped_size_bytes;
     sdk::json_value id_field, find, aggregate_query, update;  // the number of a template; id_field may be a text
@@ -59,6 +61,7 @@ struct config : broker::settings {
                 .publisher_only()
                 .doc("Keeps collections equal to their captured source: replaces and deletes documents by key, applies truncates, and "
                      "stops at a change that is refused."),
+            changes::flattened_option(&config::flattened), changes::decode_values_option(&config::decode_values),
             option("on_delete", &config::on_delete)
                 .value("delete")
                 .value("ignore")

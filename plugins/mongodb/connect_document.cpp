@@ -3,6 +3,7 @@
 #include "changes/loose_json.hpp"
 #include "changes/value_text.hpp"
 #include "connect/java_hash.hpp"
+#include "json/tree.hpp"
 #include "row_document.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -30,17 +31,18 @@ Number number_of_field(const json::node& field) {
 
 value double_value(double number) { return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}}; }
 
-// A schema is given as its members, of which a missing schema has none.
+// A missing schema has an empty type.
 class connect_converter {
 public:
     explicit connect_converter(bool is_key) : is_key_(is_key) {}
 
-    document container(const json::node& parent, const json::nodes& schema, int depth) {
+    document container(const json::node& parent, const types::connect_schema& schema, int depth) {
         constexpr int max_depth = 180;
         if (depth > max_depth) throw sdk::rejected("the record is nested more than ", max_depth, " levels deep");
-        if (json::member(schema, "type").string() == "struct") return structure(parent, schema, depth);
-        const json::nodes child_schema = children_of(json::member(schema, parent.is_array() ? "items" : "values"));
-        if (child_schema.empty() && !schema.empty()) reject_field(parent, "of its declared type, or is a map whose keys are not strings");
+        if (schema.type == "struct") return structure(parent, schema, depth);
+        const bool is_declared = schema.type == (parent.is_array() ? "array" : "map");
+        const types::connect_schema& child_schema = is_declared ? *schema.items : schema;
+        if (!is_declared && !schema.type.empty()) reject_field(parent, "of its declared type, or is a map whose keys are not strings");
         document result = parent.is_array() ? document::array() : document();
         json::nodes children = children_of(parent);
         // MongoDB compares embedded documents, such as an _id, in order. The connect middleware has already ordered a key.
@@ -55,25 +57,37 @@ public:
     }
 
 private:
-    document structure(const json::node& parent, const json::nodes& schema, int depth) {
+    document structure(const json::node& parent, const types::connect_schema& schema, int depth) {
         if (!parent.is_object()) reject_field(parent, "an object");
         std::map<std::string_view, json::node> members;
         for (const json::node& child : parent) members[child.name] = child;
         document result;
-        for (const json::node& field : json::member(schema, "fields")) {
-            const json::nodes field_schema = children_of(field);
-            const std::string name(json::member(field_schema, "field").string());
+        for (const auto& [name, field_schema] : schema.fields) {
             const auto entry = members.extract(name);
-            const bool has_value = entry && !entry.mapped().is_null();
-            add(result, name, has_value ? entry.mapped() : json::member(field_schema, "default"), field_schema, depth);
+            if (entry && !entry.mapped().is_null())
+                add(result, name, entry.mapped(), *field_schema, depth);
+            else
+                add_default(result, name, *field_schema, depth);
         }
         if (!members.empty()) reject_field(members.begin()->second, "in the record's schema");
         return result;
     }
 
-    void add(document& target, const std::string& name, const json::node& field, const json::nodes& schema, int depth) {
+    void add_default(document& target, const std::string& name, const types::connect_schema& schema, int depth) {
+        if (!schema.has_default()) return add(target, name, {}, schema, depth);
+        std::string text;
+        types::append_connect_value(text, schema.default_value);
+        work_ += text.size();
+        json::document parsed;
+        json::node fallback = parsed.read(text);
+        fallback.name = name;
+        add(target, name, fallback, schema, depth);
+    }
+
+    void add(document& target, const std::string& name, const json::node& field, const types::connect_schema& schema, int depth) {
         constexpr std::size_t max_work = 256 << 20;  // an array repeats the schema and the defaults of its items
-        for (const json::node& part : schema) work_ += part.raw.size();
+        constexpr std::size_t work_per_value = 16;
+        work_ += name.size() + work_per_value;
         if (work_ > max_work) throw sdk::rejected("the record's schema is too large for its number of values");
         if (name.find('\0') != std::string::npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
         if (field.is_object() || field.is_array())
@@ -82,15 +96,14 @@ private:
             target.add(name, scalar(field, schema));
     }
 
-    value scalar(const json::node& field, const json::nodes& schema) {
+    value scalar(const json::node& field, const types::connect_schema& schema) {
         constexpr std::int64_t day_ms = 86'400'000;
         if (field.is_null()) return nullptr;
-        const std::string_view name = json::member(schema, "name").string();
-        if (name == "org.apache.kafka.connect.data.Decimal") return decimal(field, schema);
-        if (name == "org.apache.kafka.connect.data.Date") return value::date(number_of_field<std::int32_t>(field) * day_ms);
-        if (name == "org.apache.kafka.connect.data.Time" || name == "org.apache.kafka.connect.data.Timestamp")
-            return value::date(number_of_field<std::int64_t>(field));
-        const std::string_view type = json::member(schema, "type").string();
+        const std::string_view name = schema.name;
+        if (name == types::connect_decimal) return decimal(field, schema);
+        if (name == types::connect_date) return value::date(number_of_field<std::int32_t>(field) * day_ms);
+        if (name == types::connect_time || name == types::connect_timestamp) return value::date(number_of_field<std::int64_t>(field));
+        const std::string_view type = schema.type;
         if (type == "int64") return number_of_field<std::int64_t>(field);
         if (type.starts_with("int")) return number_of_field<std::int32_t>(field);
         if (type == "float") return double_value(static_cast<double>(number_of_field<float>(field)));
@@ -102,13 +115,13 @@ private:
         return double_value(number_of_field<double>(field));
     }
 
-    value decimal(const json::node& field, const json::nodes& schema) {
+    value decimal(const json::node& field, const types::connect_schema& schema) {
         constexpr std::size_t max_text = 100;
         constexpr std::string_view expectation = "a decimal of at most 34 digits";
         if (field.text.size() > max_text) reject_field(field, expectation);
         std::string text(field.text);
         if (field.is_string()) {
-            const json::node scale = json::member(children_of(json::member(schema, "parameters")), "scale");
+            const json::node scale{.name = "scale", .text = schema.parameter("scale")};
             text = sdk::join(changes::decimal_text(decoded(field), 0), 'E', -number_of_field<std::int16_t>(scale));
         }
         bson_value_t result{BSON_TYPE_DECIMAL128, 0, {}};
@@ -130,7 +143,7 @@ private:
 
 }  // namespace
 
-document document_of_connect_data(json::document_pool& json, std::string_view text, bool is_key) {
+document document_of_connect_data(json::document_pool& json, connect_schemas& schemas, std::string_view text, bool is_key) {
     json.clear();
     const json::nodes envelope = children_of(json.read(text, "format: connect: the key or value"));
     const json::node schema = json::member(envelope, "schema");
@@ -138,7 +151,10 @@ document document_of_connect_data(json::document_pool& json, std::string_view te
     if (!schema.exists() || !payload.exists()) throw sdk::rejected("format: connect needs a JSON object with `schema` and `payload`");
     if (payload.is_string()) return document_of_legacy_json(changes::json_of_document(payload.text));
     if (!payload.is_object()) throw sdk::rejected("the record's key or value is neither an object nor a string that contains one");
-    return connect_converter(is_key).container(payload, children_of(schema), 0);
+    const auto read_schema = [](std::string_view definition) {
+        return types::read_connect_schema(json::read_tree(definition, "the record's schema"), {.is_lenient = true});
+    };
+    return connect_converter(is_key).container(payload, *schemas.get(schema.raw, read_schema), 0);
 }
 
 }  // namespace mqb::mongodb

@@ -1,7 +1,6 @@
 #include "connect_mapper.hpp"
 
 #include "changes/loose_json.hpp"
-#include "connect_document.hpp"
 #include "row_document.hpp"
 
 #include <mqb/sdk/broker/headers.hpp>
@@ -94,13 +93,13 @@ document connect_mapper::id_of(sdk::message_view message, const document& conten
     }
     const auto entry = message.metadata().get(broker::keys::key);
     if (!entry || entry->value().empty()) throw sdk::rejected("id_from: the message has no key");
-    const document key = document_of_connect_data(json_, entry->value(), /*is_key=*/true);
+    const document key = document_of_connect_data(json_, schemas_, entry->value(), /*is_key=*/true);
     return {{"_id", config_.id_from == "key" ? key["_id"] : value(key)}};
 }
 
 change_write connect_mapper::record_write(sdk::message_view message) {
     if (broker::is_tombstone(message)) return {filter_by_key(id_of(message, document()))};
-    const document content = document_of_connect_data(json_, message.text());
+    const document content = document_of_connect_data(json_, schemas_, message.text());
     const document id = id_of(message, content);
     document replacement = document::copy_of(id);
     value(content).each([&](std::string_view name, value field) {

@@ -3,6 +3,7 @@
 
 #include "change_write.hpp"
 #include "config.hpp"
+#include "connect_document.hpp"
 #include "json/document.hpp"
 
 namespace mqb::mongodb {
@@ -23,6 +24,7 @@ private:
     const sdk::host_ref host_;
     const config& config_;
     json::document_pool json_;
+    connect_schemas schemas_;
     bool has_warned_of_events_ = false;
 };
 

@@ -1,5 +1,6 @@
 #include "debezium_format.hpp"
 
+#include "changes/event_schemas.hpp"
 #include "extended_json.hpp"
 #include "java_json.hpp"
 
@@ -7,61 +8,36 @@ namespace mqb::mongodb {
 
 namespace {
 
-std::string connect_field(std::string_view name, std::string_view type, bool is_optional, std::string_view more = {}) {
-    return sdk::join(R"({"type":")", type, R"(","optional":)", is_optional, more, R"(,"field":")", name, "\"}");
+using types::connect_schema;
+using types::presence;
+
+connect_schema document_schema() { return connect_schema("string", presence::optional, "io.debezium.data.Json", 1); }
+
+connect_schema update_schema() {
+    connect_schema truncation("struct", presence::required, "io.debezium.connector.mongodb.changestream.truncatedarray", 1);
+    truncation.required("field", "string").required("size", "int32");
+    connect_schema update("struct", presence::optional, "io.debezium.connector.mongodb.changestream.updatedescription", 1);
+    update.add("removedFields", types::connect_array(connect_schema("string"), presence::optional));
+    update.add("updatedFields", document_schema());
+    update.add("truncatedArrays", types::connect_array(std::move(truncation), presence::optional));
+    return update;
 }
 
-std::string connect_struct(std::initializer_list<std::string> fields, bool is_optional, std::string_view name, std::string_view more = {}) {
-    std::string list;
-    for (const std::string& field : fields) list.append(list.empty() ? "" : ",").append(field);
-    return sdk::join(R"({"type":"struct","fields":[)", list, R"(],"optional":)", is_optional, R"(,"name":")", name, '"', more, '}');
+std::string event_prefix(const std::string& topic) {
+    connect_schema source = changes::common_source_schema("mongo");
+    source.required("collection", "string").required("ord", "int32");
+    source.optional("lsid", "string").optional("txnNumber", "int64").optional("wallTime", "int64");
+    connect_schema event("struct", presence::required, topic + ".Envelope");
+    event.add("before", document_schema()).add("after", document_schema()).add("updateDescription", update_schema());
+    event.add("source", std::move(source)).optional("op", "string").optional("ts_ms", "int64");
+    event.add("transaction", changes::transaction_schema());
+    return types::connect_record_prefix(event);
 }
 
-std::string connect_array(std::string_view name, std::string_view items) {
-    return sdk::join(R"({"type":"array","items":)", items, R"(,"optional":true,"field":")", name, "\"}");
-}
-
-std::string connect_json(std::string_view name) {
-    return connect_field(name, "string", true, R"(,"name":"io.debezium.data.Json","version":1)");
-}
-
-std::string event_source_schema() {
-    constexpr std::string_view snapshot_enum =
-        R"(,"name":"io.debezium.data.Enum","version":1,"parameters":{"allowed":)"
-        R"("true,first,first_in_data_collection,last_in_data_collection,last,false,incremental"},"default":"false")";
-    return connect_struct(
-        {
-            connect_field("version", "string", false),
-            connect_field("connector", "string", false),
-            connect_field("name", "string", false),
-            connect_field("ts_ms", "int64", false),
-            connect_field("snapshot", "string", true, snapshot_enum),
-            connect_field("db", "string", false),
-            connect_field("sequence", "string", true),
-            connect_field("ts_us", "int64", true),
-            connect_field("ts_ns", "int64", true),
-            connect_field("collection", "string", false),
-            connect_field("ord", "int32", false),
-            connect_field("lsid", "string", true),
-            connect_field("txnNumber", "int64", true),
-            connect_field("wallTime", "int64", true),
-        },
-        false, "io.debezium.connector.mongo.Source", R"(,"version":1,"field":"source")");
-}
-
-std::string event_schema(const std::string& topic) {
-    const std::string truncation = connect_struct({connect_field("field", "string", false), connect_field("size", "int32", false)}, false,
-                                                  "io.debezium.connector.mongodb.changestream.truncatedarray", R"(,"version":1)");
-    const std::string update =
-        connect_struct({connect_array("removedFields", R"({"type":"string","optional":false})"), connect_json("updatedFields"),
-                        connect_array("truncatedArrays", truncation)},
-                       true, "io.debezium.connector.mongodb.changestream.updatedescription", R"(,"version":1,"field":"updateDescription")");
-    const std::string transaction = connect_struct({connect_field("id", "string", false), connect_field("total_order", "int64", false),
-                                                    connect_field("data_collection_order", "int64", false)},
-                                                   true, "event.block", R"(,"version":1,"field":"transaction")");
-    return connect_struct({connect_json("before"), connect_json("after"), update, event_source_schema(),
-                           connect_field("op", "string", true), connect_field("ts_ms", "int64", true), transaction},
-                          false, topic + ".Envelope");
+std::string event_key_prefix(const std::string& topic) {
+    connect_schema key("struct", presence::required, topic + ".Key");
+    key.required("id", "string");
+    return types::connect_record_prefix(key);
 }
 
 // Each UTF-16 unit that Kafka does not allow becomes an underscore.
@@ -99,17 +75,17 @@ std::string_view operation_code(std::string_view type) noexcept {
 
 debezium_format::debezium_format(sdk::host_ref host, const config& settings)
     : host_(host), config_(settings), prefix_(settings.topic_prefix.value_or(settings.database)),
-      topic_(kafka_topic_name(sdk::join(prefix_, '.', settings.name()))),
-      key_schema_(connect_struct({connect_field("id", "string", false)}, false, topic_ + ".Key")), value_schema_(event_schema(topic_)) {
+      topic_(kafka_topic_name(sdk::join(prefix_, '.', settings.name()))), key_prefix_(event_key_prefix(topic_)),
+      value_prefix_(event_prefix(topic_)) {
     sdk::message_id run{};
     sdk::make_uuid(run.data());
     run_id_ = broker::hex_of(run.data());
     for (const std::size_t offset : {8U, 13U, 18U, 23U}) run_id_.insert(offset, 1, '-');
 }
 
-std::string debezium_format::record_of(const std::string& schema, const document& payload) const {
+std::string debezium_format::record_of(const std::string& prefix, const document& payload) const {
     const std::string json = json_of(payload, json_style::relaxed);
-    return config_.connect_schema ? sdk::join(R"({"schema":)", schema, R"(,"payload":)", json, '}') : json;
+    return config_.connect_schema ? sdk::join(prefix, json, '}') : json;
 }
 
 document debezium_format::source_of(value event, std::int64_t now_ms) const {
@@ -149,8 +125,8 @@ std::string_view debezium_format::write(broker::arrival& head, value body, value
         {"ts_ms", now_ms},
         {"transaction", nullptr},
     };
-    payload_ = record_of(value_schema_, envelope);
-    head.text(broker::keys::key, record_of(key_schema_, {{"id", java_json(body["_id"], java_style::key)}}));
+    payload_ = record_of(value_prefix_, envelope);
+    head.text(broker::keys::key, record_of(key_prefix_, {{"id", java_json(body["_id"], java_style::key)}}));
     head.text("cdc.schema", config_.database);
     head.text("cdc.table", config_.collection);
     head.text("cdc.topic", topic_);

@@ -19,11 +19,11 @@ public:
 
 private:
     document source_of(value event, std::int64_t now_ms) const;
-    std::string record_of(const std::string& schema, const document& payload) const;
+    std::string record_of(const std::string& prefix, const document& payload) const;
 
     const sdk::host_ref host_;
     const config& config_;
-    std::string prefix_, topic_, run_id_, key_schema_, value_schema_, payload_;
+    std::string prefix_, topic_, run_id_, key_prefix_, value_prefix_, payload_;
 };
 
 }  // namespace mqb::mongodb

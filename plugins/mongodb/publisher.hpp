@@ -3,6 +3,7 @@
 #pragma once
 
 #include "change_mapper.hpp"
+#include "changes/placeholder.hpp"
 #include "connect_mapper.hpp"
 #include "joint_query.hpp"
 #include "stored_form.hpp"
@@ -58,6 +59,7 @@ private:
 
     config config_;
     const bool keeps_order_;
+    changes::placeholder_watch placeholders_;  // for the writes that `mapper_` does not see
     bool has_warned_of_changes_ = false, has_warned_of_wrapping_ = false;
     broker::destination collections_{host(), "collection", config_.collection};
     broker::destination_cache<bool> prepared_{config_.max_destinations};

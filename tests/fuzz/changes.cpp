@@ -1,4 +1,5 @@
-// Reads three lines as a column type, a key and a payload. Decoding an event gives JSON objects, or rejects the message.
+// Reads three lines as a column type, a key and a payload. A type in braces is metadata.
+// Decoding an event gives JSON objects, or rejects the message.
 #include "changes/reader.hpp"
 #include "json/document.hpp"
 
@@ -19,6 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string_view type = take_line();
     sdk::metadata_block metadata;
     metadata.raw_bytes("key", take_line());
+    if (type.starts_with('{')) metadata.raw_bytes(type.starts_with(R"({"after")") ? "mqb.types" : "cdc.encodings", type);
     mqb_message message{};
     message.metadata = metadata.view().raw();
     if (!rest.empty()) message.payload = sdk::borrowed(rest);

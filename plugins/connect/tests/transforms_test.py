@@ -155,6 +155,15 @@ class Recorded(Case):
         options |= {"connect_schema": True, "auto_register": True, "topic": "${metadata:mqb.src.connect_topic}", "parts": "both"}
         self.assertEqual(self.imported(config)["output"]["steps"], [{"schema_registry": options}])
 
+    def test_a_cast_leaves_no_outdated_types(self):
+        typed = {"schema": {"type": "struct", "fields": [{"field": "n", "type": "int32", "optional": True}]}, "payload": {"n": 1}}
+        metadata = {"mqb.types": '{"n":"date as days"}', "cdc.encodings": '{"n":"date"}'}
+        for form, payload, wanted in (("connect_json", typed, {"mqb.types": '{"n":"string"}'}), ("json", {"n": 1}, {})):
+            self.write("in", json.dumps({"message_id": 1, "payload": payload, "metadata": metadata}) + "\n")
+            steps = [{"connect": {"value": form, "value_to": "json", "transforms": [step("Cast$Value", spec="n:string")]}}]
+            [message] = self.received(file("in", format="json") | {"steps": steps}, "json")
+            self.assertEqual({name: text for name, text in message["metadata"].items() if name in metadata}, wanted)
+
     def test_a_failure_names_its_transform_and_a_narrow_cast_warns(self):
         steps = [{"connect": {"value": "connect_json", "value_to": "json", "transforms": [step("Cast$Value", spec="int8")]}}]
         kept, _ = self.transform(steps, [scenarios.record(None, 300, **{"cdc.exact": "{}"}), scenarios.record(None, "x")])

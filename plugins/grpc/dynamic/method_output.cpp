@@ -1,6 +1,7 @@
 // The output: a call for each message, or for each batch if the method takes a stream.
 #include "dynamic/endpoints.hpp"
 #include "dynamic/method_probe.hpp"
+#include "types/message_types.hpp"
 
 #include <deque>
 #include <list>
@@ -106,7 +107,8 @@ private:
         for (std::uint32_t index = range.begin; index < range.end; ++index) {
             if (send_->outcome(index).result == MQB_REFUSED) continue;
             try {
-                const std::string_view request = method_.encode((*send_)[index].text());
+                const sdk::message_view message = (*send_)[index];
+                const std::string_view request = method_.encode(message.text(), types::notation_in(message.metadata()));
                 if (!current) current = &start_call();
                 current->stream->send(request);
                 current->indexes.push_back(index);

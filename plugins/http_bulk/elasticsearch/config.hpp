@@ -4,6 +4,7 @@
 #include "responses.hpp"
 
 #include "changes/change.hpp"
+#include "changes/options.hpp"
 #include "http_auth/settings.hpp"
 
 namespace mqb::elasticsearch {
@@ -21,12 +22,17 @@ struct config : http_sink::settings {
     http_auth::settings auth;
     action mode = action::index;
     changes::format format = changes::format::row;
+    bool flattened = false, decode_values = false;
     bool mirror = false, generate_ids = false, infer_id = true;
 
     static constexpr auto document_options() {
         using sdk::option;
         return sdk::options(
-            option("url", &config::url).required().not_empty().uri_driver().doc("The server's URL, such as `http://localhost:9200`."),
+            option("url", &config::url)
+                .required()
+                .not_empty()
+                .uri_driver()
+                .doc("The server's URL, such as `http://localhost:9200`. Commas separate the nodes of a cluster."),
             option("index", &config::index)
                 .required()
                 .destination()
@@ -58,7 +64,8 @@ struct config : http_sink::settings {
             option("version_field", &config::version_field)
                 .warns(
                     R"([{"limit":true,"text":"a write that is later than the server's index.gc_deletes can restore a deleted document"}])")
-                .doc("The payload field or a template that gives an external version. The server ignores a write with an older version."),
+                .doc("The payload field or a template that gives an external version: an integer or a time. The server ignores a write "
+                     "with an older version."),
             option("version_type", &config::version_type)
                 .value("external")
                 .value("external_gte")
@@ -80,6 +87,7 @@ struct config : http_sink::settings {
                 .value("row", changes::format::row)
                 .value("debezium", changes::format::debezium)
                 .doc("Whether a payload is the document or a Debezium event."),
+            changes::flattened_option(&config::flattened), changes::decode_values_option(&config::decode_values),
             option("operation", &config::operation)
                 .doc("A template for a message's operation: one of `delete_values`, `truncate`, or anything else for a write. Captured "
                      "changes do not need it."),

@@ -6,6 +6,8 @@
 #include "aws/signature.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/base/time_scanner.hpp>
+#include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/uuid_text.hpp>
 
 #include <algorithm>
@@ -44,7 +46,9 @@ std::string event_with_row(json::document_pool& json, std::string_view event, st
 
 write_mapper::write_mapper(sdk::host_ref host, const config& settings, fraction_handler on_fraction)
     : host_(host), config_(settings), id_path_(settings.id_field.empty() ? "id" : settings.id_field.c_str()),
-      indexes_(host, "index", settings.index), reader_(settings.format, [this](const std::string& text) { warn_once(text); }),
+      indexes_(host, "index", settings.index), reader_(
+                                                   settings.format, [this](const std::string& text) { warn_once(text); },
+                                                   changes::event_settings::for_documents(settings.flattened, settings.decode_values)),
       scanner_(id_path_, std::string(std::string_view(settings.version_field)), [this, on_fraction](std::string_view path) {
           if (write_.kind == effect::store) on_fraction(write_.index, path);
       }) {}
@@ -281,12 +285,16 @@ void write_mapper::assign_version(sdk::message_view message, const scanned_docum
         render("version_field", config_.version_field, message, text);
     else
         text = document.version.value_or("");
-    std::int64_t version = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), version);
-    if (error != std::errc() || end != text.data() + text.size() || version < 0)
-        throw sdk::rejected("version_field: each message, also a delete, needs an integer from 0 to 2^63-1, not ",
-                            sdk::broker::quoted(text));
-    text = std::to_string(version);
+    std::optional<std::int64_t> version = sdk::broker::number_in<std::int64_t>(text);
+    if (!version) {
+        const base::scanned_time time = base::scan_time(text);
+        if (time && time.has_clock) version = time.utc_ticks(9);
+    }
+    if (version.value_or(-1) < 0)
+        throw sdk::rejected(
+            "version_field: each message, also a delete, needs an integer from 0 to 2^63-1 or a time from 1970 to 2261, not ",
+            sdk::broker::quoted(text));
+    text = std::to_string(version.value());
 }
 
 // The server refuses `_id` inside a document.

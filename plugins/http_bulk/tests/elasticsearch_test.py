@@ -141,6 +141,12 @@ class OnBothServers:
         self.deliver([({"id": 1}, {"v": "5"})], version_field="${metadata:v}", version_type="external_gte")
         self.assert_stored(rows(1))
 
+    def test_Y13_a_time_is_a_version(self):
+        times = ["2026-01-31T10:00:00Z", "2026-01-31 10:00:00.000000001", "2026-01-31T10:30:00+01:00", "2026-02-01", "9999-01-01T00:00:00Z"]
+        self.deliver([{"id": 1, "v": "text"}])  # maps the field as text
+        self.deliver([{"id": 1, "v": time} for time in times], ["version_field"] * 2, version_field="v")
+        self.assert_stored([{"id": 1, "v": times[1]}])
+
     def test_update_merges_and_index_removes_fields(self):
         self.deliver([{"id": 1, "a": 1}, {"id": 1, "b": 2}], mode="update")
         self.assert_stored([{"id": 1, "a": 1, "b": 2}])
@@ -236,6 +242,17 @@ class OpenSearch(OnBothServers, Output):
         ]
         self.deliver(messages, format="debezium")
         self.assert_stored([{"id": 2, "large": "L"}])
+
+    def test_H04_the_values_of_a_captured_event_are_decoded(self):
+        encodings = {"cdc.encodings": '{"id":"plain","day":"date","price":"decimal(2)"}'}
+        self.deliver([event("c", {"id": 1}, {"id": 1, "day": 19724, "price": "BNI="}, **encodings)], format="debezium", decode_values=True)
+        self.assert_stored([{"id": 1, "day": "2024-01-02", "price": 12.34}])
+
+    def test_H08_the_placeholder_in_a_flattened_record(self):
+        rows = [{"id": 1, "txt": "long"}, {"id": 1, "txt": "__debezium_unavailable_value", "n": 2}]
+        self.assertIn("flattened: true", self.deliver(rows, id_field="id").text)
+        self.deliver(rows, id_field="id", format="debezium", flattened=True)
+        self.assert_stored([{"id": 1, "txt": "long", "n": 2}])
 
     def test_a_restart_inside_a_key_change_keeps_an_unchanged_value(self):
         self.deliver([{"id": 1, "large": "L"}])

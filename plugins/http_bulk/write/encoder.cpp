@@ -13,7 +13,9 @@ namespace mqb::http_bulk {
 
 write_encoder::write_encoder(sdk::host_ref host, const write_settings& requests, const change_settings& rules)
     : host_(host), requests_(requests), rules_(rules), id_field_(requests_.remove ? requests_.remove->id_field : "id"),
-      reader_(rules_.format, [host](const std::string& text) { host.warn(text); }) {}
+      reader_(
+          rules_.format, [host](const std::string& text) { host.warn(text); },
+          changes::event_settings::for_documents(rules_.flattened, rules_.decode_values)) {}
 
 const write_item& write_encoder::encode(sdk::message_view message) {
     item_.text.clear();

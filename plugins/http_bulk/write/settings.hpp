@@ -2,6 +2,7 @@
 #pragma once
 
 #include "changes/change.hpp"
+#include "changes/options.hpp"
 #include "write/result_settings.hpp"
 
 namespace mqb::http_bulk {
@@ -64,6 +65,7 @@ struct change_settings {
     optional_text on_delete;
     std::string on_truncate;
     changes::format format = changes::format::row;
+    bool flattened = false, decode_values = false;
 
     static constexpr auto options() {
         using sdk::option;
@@ -75,6 +77,7 @@ struct change_settings {
                 .value("debezium", changes::format::debezium)
                 .publisher_only()
                 .doc("Whether the payload is the document or a Debezium event."),
+            changes::flattened_option(&self::flattened), changes::decode_values_option(&self::decode_values),
             option("operation", &self::operation)
                 .publisher_only()
                 .doc("A template for the message's operation. Captured changes are recognized without it."),

@@ -66,6 +66,23 @@ class Changes(Case):
             log = self.apply(lines, mirror=True, collection="${metadata:postgres.table}").text
             self.assertEqual("omits the source's schema" in log, schema == "shop", log)
 
+    def test_H04_the_values_of_a_captured_event_are_decoded(self):
+        row = {"id": 1, "at": 1704164645000, "price": "BNI=", "doc": "[1]"}
+        encodings = {"id": "plain", "at": "timestamp(3)", "price": "decimal(2)", "doc": "json"}
+        lines = [message({"op": "c", "after": row}, key={"id": 1}, **{"cdc.encodings": encodings})]
+        self.assertIn("set decode_values: true", self.apply(lines, format="debezium").text)
+        self.assertEqual(self.collection.find_one({}, {"_id": 0}), row)
+        self.assertNotIn("of a Debezium event", self.apply(lines, format="debezium", decode_values=True).text)
+        self.assertEqual(self.documents(), [{"_id": 1, "at": "2024-01-02 03:04:05", "price": 12.34, "doc": [1]}])
+
+    def test_H08_the_placeholder_in_a_flattened_record(self):
+        rows = [{"id": 1, "txt": "long"}, {"id": 1, "txt": UNAVAILABLE, "n": 2}]
+        lines = [message(row, key={"id": 1}) for row in rows]
+        self.assertIn("flattened: true", self.apply(lines, mirror=True).text)
+        self.apply(lines, format="debezium", flattened=True)
+        self.assertEqual(self.documents(), [{"_id": 1, "txt": "long", "n": 2}])
+        self.assertIn("flattened: true", self.apply([message({"schema": None, "payload": rows[1]})], format="connect").text)
+
     def test_G04_a_tombstone_deletes_only_with_on_delete(self):
         self.collection.insert_many({"_id": key} for key in (1, 2, "3", "a", {"a": 1, "b": 2}, "kept"))
         tombstones = [message(None, key=key) for key in ({"id": 1}, "2", "3", "a", {"b": 2, "a": 1}, {"id": {"$ne": 0}})]

@@ -21,6 +21,8 @@ inline constexpr std::string_view snapshot = "cdc.snapshot";  // "true" for a ro
 inline constexpr std::string_view columns = "cdc.columns";
 // Row format: a JSON array of the columns that hold JSON's null rather than NULL.
 inline constexpr std::string_view json_nulls = "cdc.json_nulls";
+// Debezium format: a JSON object with the encoding of each column, such as {"id":"plain","at":"timestamp(3)","prices":"decimal(2)[]"}.
+inline constexpr std::string_view encodings = "cdc.encodings";
 // Debezium format: a JSON object with the text of each value of `after` that its encoding cannot hold.
 inline constexpr std::string_view exact = "cdc.exact";
 inline constexpr std::string_view exact_before = "cdc.exact_before";  // likewise for `before`
@@ -44,6 +46,8 @@ struct column_definition {
     std::string collation = {};
     bool is_nullable = true;
     bool is_generated = false;
+
+    const std::string& resolved_type() const noexcept { return base_type.empty() ? declared_type : base_type; }
     bool operator==(const column_definition&) const = default;
 };
 

@@ -1,7 +1,10 @@
 #include "connect_record.hpp"
 
+#include "events/debezium/connect_schema.hpp"
 #include "events/json_text.hpp"
 #include "sql/sql_type.hpp"
+#include "types/connect_types.hpp"
+#include "types/notation.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
 
@@ -27,8 +30,7 @@ jdbc_type jdbc_decimal(const sql_type& declared, jdbc_numeric_mapping mapping) {
         if (scale == 0) return jdbc_integer(digits * 10 / 3 + 2);
         if (mapping == jdbc_numeric_mapping::best_fit) return {jdbc_encoding::real, "double"};
     }
-    return {jdbc_encoding::decimal, "bytes", "Decimal", scale,
-            sdk::join(R"("scale":")", scale, R"(","connect.decimal.precision":")", digits, '"')};
+    return events::debezium::precise_decimal(static_cast<int>(digits), scale);
 }
 
 // Empty for a column that the connector leaves out.
@@ -38,28 +40,19 @@ std::optional<jdbc_type> jdbc_type_of(const sql_type& declared, jdbc_numeric_map
     if (is_untyped && declared.name.find("int") != std::string::npos) return jdbc_integer(64);
     if (declared.name == "boolean") return jdbc_type{jdbc_encoding::boolean, "boolean"};
     if (declared.name == "money") return jdbc_type{.kind = jdbc_encoding::real, .connect_type = "double", .is_money = true};
-    if (declared.name == "year" || declared.group == family::date) return jdbc_type{jdbc_encoding::date, "int32", "Date"};
+    if (declared.name == "year" || declared.group == family::date) return jdbc_type{jdbc_encoding::date, "int32", types::connect_date};
     switch (declared.group) {
         case family::integer: return jdbc_integer(declared.size * (declared.is_unsigned ? 2 : 1));
         case family::decimal: return is_untyped ? jdbc_type{jdbc_encoding::real, "double"} : jdbc_decimal(declared, numeric_mapping);
         case family::real: return jdbc_type{jdbc_encoding::real, declared.size == 32 ? "float" : "double"};
         case family::binary: return jdbc_type{jdbc_encoding::base64, "bytes"};
-        case family::time: return jdbc_type{jdbc_encoding::time, "int32", "Time", 3};
-        case family::timestamp: return jdbc_type{jdbc_encoding::timestamp, "int64", "Timestamp", 3};
+        case family::time: return jdbc_type{jdbc_encoding::time, "int32", types::connect_time, 3};
+        case family::timestamp: return jdbc_type{jdbc_encoding::timestamp, "int64", types::connect_timestamp, 3};
         case family::bits:
             if (!declared.language->traits.has_bit_strings) return jdbc_integer(8);
             return declared.size == 1 ? jdbc_type{jdbc_encoding::boolean, "boolean"} : jdbc_type{};
         default: return jdbc_type{};
     }
-}
-
-void append_jdbc_schema(std::string& schema_text, const column& source, const jdbc_type& target) {
-    events::separate(schema_text);
-    events::append(schema_text, R"({"type":")", target.connect_type, R"(","optional":)", source.is_nullable);
-    if (!target.logical_name.empty())
-        events::append(schema_text, R"(,"name":"org.apache.kafka.connect.data.)", target.logical_name, R"(","version":1)");
-    if (!target.parameters.empty()) events::append(schema_text, R"(,"parameters":{)", target.parameters, '}');
-    events::append(schema_text, R"(,"field":)", events::json_string(source.name), '}');
 }
 
 bool fits_jdbc_integer(std::string_view digits, std::string_view connect_type) {
@@ -80,19 +73,21 @@ bool loses_microseconds(const jdbc_type& target, std::string_view text) {
 
 void connect_record_encoder::adopt(const dialect& language, const table_description& table) {
     fields_.clear();
-    prefix_ = R"({"schema":{"type":"struct","fields":[)";
+    types::connect_schema record("struct", types::presence::required, table.location.name);
     for (const column& source : table.columns) {
         if (source.is_invisible) continue;
         const std::optional<jdbc_type> target = jdbc_type_of(type_of_column(language, source), settings_.numeric_mapping);
         fields_.push_back({source.name, target});
         if (target)
-            append_jdbc_schema(prefix_, source, target.value());
+            record.add(source.name, events::debezium::scalar_schema(target.value(), source.is_nullable));
         else if (reported_columns_.insert(source.name).second)
             host_.warning("connect_record: the column ", broker::quoted(source.name), " is left out, as the JDBC connector leaves out ",
                           source.declared_type, "; to keep it, read a view that casts it to text");
     }
-    events::append(prefix_, R"(],"optional":false,"name":)", events::json_string(table.location.name), R"(},"payload":)");
-    if (settings_.connect_record != connect_envelope::with_schema) prefix_.clear();
+    const bool has_schema = settings_.connect_record == connect_envelope::with_schema;
+    prefix_ = has_schema ? types::connect_record_prefix(record) : "";
+    const types::field row = types::field_of(record);
+    notation_ = types::notation_of(has_schema ? types::connect_record_of(row) : row);
 }
 
 void connect_record_encoder::append_cell(const std::string& name, const jdbc_type& target, value cell) {
@@ -117,9 +112,10 @@ void connect_record_encoder::append_cell(const std::string& name, const jdbc_typ
                           "to keep them, read a view that casts it to text. Further ones are counted as times_truncated");
     }
     if (is_written && (!is_integer || fits_jdbc_integer(std::string_view(text_).substr(start), target.connect_type))) return;
-    throw sdk::bad_config("connect_record: a value of the column ", broker::quoted(name), " does not fit its Connect type ",
-                          target.logical_name.empty() ? target.connect_type : target.logical_name,
-                          "; correct the row, or read a view that casts the column, such as to numeric(20,4) or text");
+    throw sdk::bad_config(
+        "connect_record: a value of the column ", broker::quoted(name), " does not fit its Connect type ",
+        target.logical_name.empty() ? target.connect_type : target.logical_name.substr(target.logical_name.rfind('.') + 1),
+        "; correct the row, or read a view that casts the column, such as to numeric(20,4) or text");
 }
 
 std::string_view connect_record_encoder::encode(columns names, values row) {

@@ -19,6 +19,8 @@ public:
     // Valid until the next call. Throws disconnected if the row has other columns than the table, and bad_config for a value that
     // its Connect type cannot hold.
     std::string_view encode(columns names, values row);
+    // The value of mqb.types for the adopted table.
+    const std::string& notation() const noexcept { return notation_; }
 
 private:
     struct field {
@@ -32,7 +34,7 @@ private:
     const config& settings_;
     std::vector<field> fields_;  // the visible columns
     std::set<std::string> reported_columns_;
-    std::string prefix_, text_, scratch_;
+    std::string prefix_, notation_, text_, scratch_;
     events::debezium::value_writer writer_{true};
 };
 

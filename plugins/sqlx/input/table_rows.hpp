@@ -2,6 +2,7 @@
 #pragma once
 
 #include "connect_record.hpp"
+#include "row_types.hpp"
 #include "sql/connection.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
@@ -33,6 +34,11 @@ public:
     std::string_view encode(columns names, values row);
     // What a message id hashes: the payload with only the visible columns, as the client library prints them.
     std::string_view identity() const noexcept { return identity_; }
+    // The types of the last row. Empty without `source_types`.
+    std::string_view notation() const noexcept {
+        if (connect_encoder_ && settings_.source_types) return connect_encoder_->notation();
+        return types_.notation();
+    }
 
 private:
     void use_server_formats();
@@ -49,6 +55,7 @@ private:
     std::string_view omitted_, identity_;
     row_encoder payload_encoder_, identity_encoder_;
     std::optional<connect_record_encoder> connect_encoder_;
+    row_types types_{settings_};
     broker::pace described_;
     bool has_warned_of_bits_ = false, has_warned_of_format_ = false, has_warned_of_json_null_ = false;
 };

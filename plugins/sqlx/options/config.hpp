@@ -2,6 +2,7 @@
 #pragma once
 
 #include "changes/change.hpp"
+#include "changes/options.hpp"
 #include "choices.hpp"
 #include "drivers/server_settings.hpp"
 #include "filter_warning.hpp"
@@ -42,6 +43,8 @@ struct config : server_settings {
     std::optional<sdk::json_value> checkpoint_store, key;
     std::optional<std::string> version_column, date_order;
     std::optional<rounding_policy> on_rounding;
+    std::optional<changes::guess_policy> on_unknown_encoding;
+    bool flattened = false;
     sdk::json_value on_unknown_field, on_delete, on_truncate;  // policy() interprets them
     std::optional<std::vector<std::string>> schemas;
     std::string slot_name;
@@ -49,7 +52,7 @@ struct config : server_settings {
     changes::format format;
     invalid_value_policy on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
-    bool trust_topic_order, quote_table, keep_order, stop_at_refusal, lowercase_columns;
+    bool trust_topic_order, quote_table, keep_order, stop_at_refusal, lowercase_columns, source_types;
     std::optional<std::string> exactly_once_scope;
     std::optional<std::string> accept_loss_until;
     std::optional<std::string> read_again_until;
@@ -133,6 +136,10 @@ struct config : server_settings {
                 .warns(R"([{"with":{"connect_record":"*"},"text":"has no effect with connect_record"}])")
                 .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
             portable_values_option(),
+            option("source_types", &config::source_types)
+                .by_default(false)
+                .consumer_only()
+                .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
             option("bits", &config::bits)
                 .by_default("base64")
                 .value("base64", bit_format::base64)
@@ -230,6 +237,13 @@ struct config : server_settings {
                 .warns(publication_filter_warning)
                 .publisher_only()
                 .doc("What a payload is: a row, or a change event of Debezium. Requires `columns: auto`."),
+            changes::flattened_option(&config::flattened),
+            option("on_unknown_encoding", &config::on_unknown_encoding)
+                .value("guess", changes::guess_policy::warn)
+                .value("reject", changes::guess_policy::reject)
+                .publisher_only()
+                .doc("What happens to a value of a Debezium event whose time unit or scale is not stated. `guess` takes it from the "
+                     "column, with a warning. That is the default, but a mirror then stops at a result that is probably wrong."),
             option("version_column", &config::version_column)
                 .not_empty()
                 .publisher_only()

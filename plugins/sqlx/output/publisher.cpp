@@ -21,7 +21,7 @@ std::string kafka_place_of(sdk::message_view message) {
 }
 
 void warn_of_money(sdk::host_ref host, connection& database, const std::string& table_name) {
-    if (!database.has_money_comma || table_name.empty()) return;
+    if (!database.money.has_comma || table_name.empty()) return;
     const std::optional<table_description> table = database.describe(table_name);
     if (!table) return;
     for (const column& target : table->columns)
@@ -31,10 +31,17 @@ void warn_of_money(sdk::host_ref host, connection& database, const std::string& 
                          "decimal comma; set portable_values: true, or use the type numeric");
 }
 
+changes::event_settings event_settings_of(const config& options) {
+    const changes::guess_policy usual = options.mirror ? changes::guess_policy::reject_suspects : changes::guess_policy::warn;
+    return {.accepts_flattened = options.flattened, .guesses = options.on_unknown_encoding.value_or(usual)};
+}
+
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
-    : ordered_publisher(made, with), config_(with), reader_(with.format, [this](const std::string& text) { host().warn(text); }),
+    : ordered_publisher(made, with), config_(with),
+      reader_(
+          with.format, [this](const std::string& text) { host().warn(text); }, event_settings_of(with)),
       retries_refused_(made.input_promises(MQB_REDELIVERS_REFUSED)) {
     if (config_.mirror) positions_ = std::make_unique<mirror_positions>(made, config_.trust_topic_order);
     if (sdk::must_commit_stamps(made))
@@ -194,6 +201,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
 bool publisher::map(broker::ticket number, sdk::message_view message) {
     static constexpr changes::change plain_record;
     if (query_) {
+        if (placeholders_.is_first_in(message.text())) host().warn(changes::placeholder_watch::warning);
         writer_->pending().add(number, query_shape_, bind(message));
         return true;
     }
@@ -209,7 +217,8 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
             host().warn("a tombstone without a delete event was skipped; set on_delete: delete to delete its row");
         return false;
     }
-    const outgoing item{number, turns_, message, change, reader_};
+    outgoing item{number, turns_, message, change, reader_};
+    if (config_.columns && config_.format == changes::format::row) item.row_type = types_.read(message.metadata());
     if (mapper_for(item).map(item)) return true;
     if (!stamps_) return false;
     // The stamp is committed, because a redelivery could find a row to change.
@@ -278,7 +287,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
         if (first.empty()) first = encoder_.encode(names, row);
     });
     sdk::metadata_block metadata;
-    metadata.append_without(message.metadata(), [](std::string_view key) { return key == "sqlx.found"; });
+    metadata.append_without(message.metadata(), [](std::string_view key) { return key == "sqlx.found" || key == types::metadata_key; });
     responded(number, metadata.text("sqlx.found", first.empty() ? "false" : "true").view(), first);
 }
 

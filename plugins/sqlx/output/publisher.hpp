@@ -1,6 +1,7 @@
 // Writes the messages that are waiting as one transaction, or responds to each with the result of a query.
 #pragma once
 
+#include "changes/placeholder.hpp"
 #include "exactly_once/stamped_transaction.hpp"
 #include "row_probe.hpp"
 #include "sql/query_template.hpp"
@@ -61,6 +62,8 @@ private:
     std::unique_ptr<mirror_logs> mirror_logs_;
     std::unique_ptr<mirror_positions> positions_;
     changes::reader reader_;
+    changes::placeholder_watch placeholders_;  // for insert_query
+    schema::message_types types_;
     bool retries_refused_;
     table_names names_{host(), config_};
     broker::destination_cache<std::unique_ptr<table_mapper>> mappers_{config_.max_destinations};

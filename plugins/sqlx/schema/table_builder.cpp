@@ -25,6 +25,14 @@ std::size_t size_of_key_with(std::span<const std::string> key, std::string_view 
     return std::ranges::count(key, name) != 0 ? key.size() : 0;
 }
 
+// An existing column takes precedence over a message's type, so it neither becomes text nor loses its exactness.
+std::optional<sql_type> widened_within_kind(const sql_type& current, const sql_type& wanted) {
+    std::optional<sql_type> wider = widened(current, wanted);
+    if (!wider || wider->group == current.group) return wider;
+    if (wider->group == family::text || wider->group == family::real) return {};
+    return wider;
+}
+
 }  // namespace
 
 table_builder::table_builder(sdk::host_ref host, const config& settings, connection& database, std::string table_name,
@@ -93,12 +101,20 @@ bool table_builder::awaits_primary_key(const table_description& table, const sam
 void table_builder::read_declarations(const sample& row) {
     const auto entry = row.message.metadata().get("cdc.columns");
     const std::string_view definition = entry ? entry->value() : "";
-    if (definition == definition_ && std::ranges::equal(row.change.columns, connect_columns_)) return;
+    const bool is_same_table = definition == definition_ && std::ranges::equal(row.change.columns, connect_columns_);
+    static const types::field undeclared;
+    const bool uses_event_type = row.change.row_types != nullptr && definition.empty() && row.change.columns.empty();
+    const types::field& event_type = uses_event_type ? *row.change.row_types : undeclared;
+    if (is_same_table && row.row_type == row_type_ && event_type == event_type_) return;
     source_ = definition.empty() ? source_table::from_connect_schema(row.change.columns) : source_table::parse(definition);
+    if (row.row_type) source_.apply_types(*row.row_type, database_.language);
+    source_.apply_types(event_type, database_.language);
+    event_type_ = event_type;
+    row_type_ = row.row_type;
     definition_ = definition;
     connect_columns_.assign(row.change.columns.begin(), row.change.columns.end());
     compared_version_.reset();
-    are_cascades_checked_ = definition.empty();
+    if (!is_same_table) are_cascades_checked_ = definition.empty();
 }
 
 // The key of a plain record need not be unique, so it counts only if the route asks for it.
@@ -178,9 +194,13 @@ void table_builder::compare_types(const table_description& table) {
         const column* const target = table.find(name);
         if (target == nullptr || (target->name != name && source_.find(target->name) != nullptr)) continue;
         column_state& state = states_[static_cast<std::size_t>(target - table.columns.data())];
-        check_encoding(name, state.current, source.base);
         state.source = &source;
         const std::size_t key_size = size_of_key_with(table.primary_key, target->name);
+        if (source.is_logical) {
+            state.wider = widened_within_kind(state.current, database_.language.indexable_type(source.base, key_size));
+            continue;
+        }
+        check_encoding(name, state.current, source.base);
         state.wider = widened(state.current, database_.language.indexable_type(translated_type(source.base, database_.language), key_size));
         if (config_.mirror && !definition_.empty() && database_.language.traits.enforces_types) compare_kind(*target, state);
         compare_collation(table, *target, state);
@@ -226,10 +246,13 @@ std::optional<sql_type> table_builder::widening_for(const column_state& state, v
     if (state.wider) {
         // The double 0.1 seems to fit a float, but would come out as 0.10000000149 once the column is widened.
         const bool is_needed = state.wider->group == family::real || state.current.is_array || !holds(state.current, given);
-        return is_needed ? state.wider : std::nullopt;
+        if (!is_needed) return {};
+        const bool is_futile =
+            state.source->is_logical && state.wider->group != family::real && !state.current.is_array && !holds(*state.wider, given);
+        return is_futile ? std::nullopt : state.wider;
     }
     // A Connect schema declares BIGINT UNSIGNED as a signed integer.
-    if (state.source != nullptr && (!definition_.empty() || state.source->base.name != "bigint")) return {};
+    if (state.source != nullptr && !state.source->is_logical && (!definition_.empty() || state.source->base.name != "bigint")) return {};
     if (given.kind != type::number || !state.current.is_exact_number() || holds(state.current, given)) return {};
     std::optional<sql_type> wider = widened(state.current, inferred_type(given, database_.language));
     return wider && wider->is_number() ? wider : std::nullopt;
@@ -246,10 +269,21 @@ void table_builder::plan_addition(const table_description& table, const json_fie
     steps.additions.push_back(&field);
 }
 
+sql_type table_builder::new_column_type(const json_field& field, const source_column* source) {
+    if (source == nullptr) return inferred_type(field.parsed, database_.language);
+    if (!source->is_logical) return database_.language.resolved_type(database_, *source);
+    const std::string declared = field.declared != nullptr ? field.declared->type.name() : "";
+    if (declared.ends_with("(ns)") && database_.language.traits.enforces_types)
+        host_.warn(sdk::join("the column ", broker::quoted(field.name), " of ", name_, " becomes text, because the server has no ",
+                             declared, "; if microseconds suffice, declare that with the step `types`"));
+    return source->base;
+}
+
 new_column table_builder::define_column(const json_field& field, std::span<const std::string> key, const sample& row) {
     const source_column* const source = source_.find(field.name);
     const bool is_from_sql = row.change.server == changes::origin::postgres || row.change.server == changes::origin::mysql;
-    if (source_.columns.empty() && is_from_sql) {
+    const bool has_declarations = !definition_.empty() || !connect_columns_.empty();
+    if (!has_declarations && is_from_sql && (config_.mirror || source == nullptr)) {
         const std::string problem = sdk::join("the changes for the table ", name_, " do not declare their types");
         constexpr std::string_view advice = "; set column_types: true on the capture, or include the Connect schema";
         if (config_.mirror) throw sdk::rejected(problem, ", so the column ", broker::quoted(field.name), " cannot be created", advice);
@@ -258,8 +292,7 @@ new_column table_builder::define_column(const json_field& field, std::span<const
     std::size_t key_size = size_of_key_with(key, field.name);
     for (const foreign_key& reference : source_.foreign_keys)
         key_size = std::max(key_size, size_of_key_with(reference.columns, field.name));
-    sql_type wanted =
-        source != nullptr ? database_.language.resolved_type(database_, *source) : inferred_type(field.parsed, database_.language);
+    sql_type wanted = new_column_type(field, source);
     return {config_.lowercase_columns ? lower_case(field.name) : std::string(field.name),
             database_.language.indexable_type(std::move(wanted), key_size)};
 }

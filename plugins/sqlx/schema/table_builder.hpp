@@ -13,8 +13,9 @@ namespace mqb::sqlx::schema {
 struct sample {
     sdk::message_view message;
     const changes::change& change;
-    std::span<const json_field> fields;  // of the row
-    std::string_view key;                // a JSON object, or empty
+    std::span<const json_field> fields;                   // of the row
+    std::string_view key;                                 // a JSON object, or empty
+    const std::shared_ptr<const types::field>& row_type;  // null without types
 };
 
 // The fields of a message decide which columns exist, and its declared types or its values decide their types. A column is widened only
@@ -56,6 +57,7 @@ private:
     plan plan_for(const table_description& table, std::span<const json_field> fields);
     std::optional<sql_type> widening_for(const column_state& state, value given) const;
     void plan_addition(const table_description& table, const json_field& field, plan& steps) const;
+    sql_type new_column_type(const json_field& field, const source_column* source);
     new_column define_column(const json_field& field, std::span<const std::string> key, const sample& row);
     void apply(const table_description& table, const plan& steps, const sample& row);
     table_description alter(const sample& row);
@@ -73,6 +75,8 @@ private:
     // What the last message declared, as received and parsed.
     std::string definition_;
     std::vector<changes::column> connect_columns_;
+    std::shared_ptr<const types::field> row_type_;
+    types::field event_type_;  // of the row in a Debezium event
     source_table source_;
     bool are_cascades_checked_ = true;
 

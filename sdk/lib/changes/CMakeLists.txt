@@ -1,9 +1,9 @@
 # changes: reads messages as changes of tables, for outputs to link privately.
-add_library(mqb_changes STATIC connect_schema.cpp field_type.cpp loose_json.cpp reader.cpp row_decoder.cpp value_text.cpp)
+add_library(mqb_changes STATIC field_type.cpp loose_json.cpp metadata_types.cpp reader.cpp row_decoder.cpp row_schema.cpp value_text.cpp)
 add_library(mqb::changes ALIAS mqb_changes)
 target_include_directories(mqb_changes PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_compile_features(mqb_changes PUBLIC cxx_std_20)
-target_link_libraries(mqb_changes PUBLIC mqb::sdk mqb::json)
+target_link_libraries(mqb_changes PUBLIC mqb::sdk mqb::json mqb::types)
 set_target_properties(mqb_changes PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 if(COMMAND mqb_add_test)

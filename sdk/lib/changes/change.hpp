@@ -1,6 +1,8 @@
 // What a message asks of a table, whichever capture or format it came from.
 #pragma once
 
+#include "types/type.hpp"
+
 #include <cstdint>
 #include <functional>
 #include <span>
@@ -25,6 +27,26 @@ enum class operation : std::uint8_t {
 
 enum class origin : std::uint8_t { unknown, postgres, mysql, mongodb };
 
+// What happens to a value whose unit or scale only the target's column suggests.
+enum class guess_policy : std::uint8_t { warn, reject_suspects, reject };
+
+// Which of the encodings that a capture names in cdc.encodings are undone, if the event has no other types.
+enum class decoding : std::uint8_t {
+    none,
+    for_columns,  // but JSON stays a string unless its column is JSON, and a time stays a number if its column is a number
+    all
+};
+
+struct event_settings {
+    bool accepts_flattened = false;  // a row with neither an envelope nor a schema
+    decoding captured_values = decoding::for_columns;
+    guess_policy guesses = guess_policy::warn;
+
+    static event_settings for_documents(bool flattened, bool decode_values) noexcept {
+        return {flattened, decode_values ? decoding::all : decoding::none};
+    }
+};
+
 // A field of a Connect schema.
 struct column {
     std::string name;
@@ -42,6 +64,7 @@ struct change {
     std::string_view ddl;                      // the statement of a schema change event
     std::string_view definition;               // the text of the Connect schema; equal texts have equal columns
     std::span<const column> columns;           // only with a Connect schema
+    const types::field* row_types = nullptr;   // in Debezium's format, the part of mqb.types that describes the row
     operation action = operation::record;
     origin server = origin::unknown;
     bool is_snapshot = false;
@@ -65,7 +88,7 @@ struct row_values {
 // The table that a change is applied to.
 struct target {
     // A column's type as the server prints it, with modifiers and with domains resolved: `numeric(10,2)`, `datetime(3)`, `integer[]`.
-    // Empty for a column that the table lacks. It decides how the values of a Debezium event without a Connect schema are decoded.
+    // Empty for a column that the table lacks. It decides how the values of a Debezium event are decoded if nothing else does.
     std::function<std::string_view(std::string_view column)> type_of = {};
     // The only column of the key. It receives the key of a tombstone that is a single value instead of an object.
     std::string_view key_column = {};

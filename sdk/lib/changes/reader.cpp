@@ -1,14 +1,14 @@
 #include "reader.hpp"
 
-#include "connect_schema.hpp"
 #include "json/text.hpp"
 #include "loose_json.hpp"
+#include "metadata_types.hpp"
+#include "placeholder.hpp"
 #include "row_decoder.hpp"
+#include "row_schema.hpp"
 
 #include <mqb/sdk/broker/headers.hpp>
 #include <mqb/sdk/status.hpp>
-
-#include <set>
 
 namespace mqb::changes {
 
@@ -64,30 +64,18 @@ connect_record unwrap(const json::node& root) {
     return {schema, payload, children_of(payload)};
 }
 
-field_type source_row_type(json::document_pool& json, std::string_view definition) {
-    const json::nodes table = children_of(json.read(definition, "the metadata cdc.columns"));
-    const origin server = member(table, "dialect").text == "postgres" ? origin::postgres : origin::mysql;
-    field_type row;
-    for (const json::node& node : member(table, "columns")) {
-        const json::nodes properties = children_of(node);
-        const sql_type type(member(properties, member(properties, "base_type").exists() ? "base_type" : "type").text);
-        row.children.push_back(assumed_type(type, server, server));
-        row.children.back().name = member(properties, "name").text;
-    }
-    return row;
-}
-
 }  // namespace
 
 class reader::state {
 public:
-    state(format expected, std::function<void(const std::string&)> warn) : warn_(std::move(warn)), format_(expected) {}
+    state(format expected, std::function<void(const std::string&)> warn, event_settings settings)
+        : warn_(std::move(warn)), settings_(settings), format_(expected) {}
 
     const change& read(sdk::message_view message) {
         json_.clear();
         schemas_.trim();
         change_ = {};
-        row_type_ = nullptr;
+        known_ = {};
         payload_ = message.text();
         read_metadata(message.metadata());
         if (sdk::broker::is_tombstone(message))
@@ -102,8 +90,7 @@ public:
         values_ = {};
         row_ = {};
         if (change_.action == operation::truncate || change_.action == operation::none) return values_;
-        if (format_ == format::debezium && row_type_ == nullptr) adopt_source_types();
-        row_decoder decoder(change_.server, table, [this](std::string_view name, std::string_view text) { warn_once(name, text); });
+        row_decoder decoder(change_.server, table, settings_, assumptions_);
         if (change_.action == operation::tombstone)
             decode_tombstone(decoder, table.key_column);
         else if (format_ == format::debezium)
@@ -117,7 +104,7 @@ public:
 
     std::string_view tombstone_key(std::string_view column) {
         const target table;
-        row_decoder decoder(change_.server, table, [this](std::string_view name, std::string_view text) { warn_once(name, text); });
+        row_decoder decoder(change_.server, table, settings_, assumptions_);
         tombstone_key_ = decode_key(decoder, message_key_, column);
         return tombstone_key_;
     }
@@ -169,6 +156,13 @@ private:
         change_.is_key_change_delete = !entry("__debezium.", "newkey").empty();
         change_.is_old_key_deleted = !entry("__debezium.", "oldkey").empty();
         if (change_.server == origin::unknown) change_.server = origin_of(entry("__debezium.", "context.connectorName"));
+        const bool is_tombstone = change_.action == operation::tombstone;
+        known_.is_flattened = change_.action == operation::record || (is_tombstone && settings_.accepts_flattened);
+        known_.declared =
+            metadata_types_.declared_row(entry("", types::metadata_key), change_.action, !is_tombstone && event_.schema.exists());
+        known_.captured = metadata_types_.captured_row(entry("cdc.", "encodings"));
+        if (known_.schema == nullptr) known_.source_table = metadata_types_.source_row(entry("cdc.", "columns"));
+        if (known_.declared != nullptr) change_.row_types = known_.declared->declaration;
     }
 
     void read_event() {
@@ -184,8 +178,10 @@ private:
         }
         const bool has_schema = event_.schema.is_object();
         const bool has_row = has_schema ? !adopt_schema(false).is_notice : !is_notice(event_.fields);
-        if (has_row && !has_schema)
-            throw sdk::rejected("format: debezium: the payload is neither an event with `op` nor a record with `schema` and `payload`");
+        if (has_row && !has_schema && !settings_.accepts_flattened)
+            throw sdk::rejected(
+                "format: debezium: the payload is neither an event with `op` nor a record with `schema` and `payload`; for the rows of "
+                "ExtractNewRecordState, set flattened: true");
         change_.action = has_row ? operation::record : operation::none;
         if (has_row) return;
         change_.ddl = member(event_.fields, "ddl").string();
@@ -198,7 +194,7 @@ private:
         change_.is_snapshot = code == "r";
         read_source();
         if (change_.server == origin::mongodb && code == "u" && member(event_.fields, "after").is_null()) {
-            warn_once(
+            assumptions_.report(
                 "after",
                 "is null, so the update is skipped: its document has been deleted, or capture.mode is not change_streams_update_full");
             change_.action = operation::none;
@@ -218,23 +214,12 @@ private:
         }
     }
 
-    const connect_schema& adopt_schema(bool has_envelope) {
-        const connect_schema& schema = schemas_.get(event_.schema, has_envelope, change_.server);
-        row_type_ = &schema.row;
+    const row_schema& adopt_schema(bool has_envelope) {
+        const row_schema& schema = schemas_.get(event_.schema, has_envelope, change_.server);
+        known_.schema = &schema.row;
         change_.definition = event_.schema.raw;
         change_.columns = schema.columns;
         return schema;
-    }
-
-    // A capture with `column_types` sends the source's types, which are more reliable than the target's.
-    void adopt_source_types() {
-        const std::string_view definition = entry("cdc.", "columns");
-        if (definition.empty()) return;
-        if (definition != source_definition_) {
-            source_type_ = source_row_type(json_, definition);
-            source_definition_ = definition;
-        }
-        row_type_ = &source_type_;
     }
 
     std::vector<std::string> names_in(std::string_view list) {
@@ -252,6 +237,8 @@ private:
     }
 
     void take_captured_row(row_decoder& decoder) {
+        const bool may_be_flattened = warn_ && change_.action == operation::record;
+        if (may_be_flattened && placeholders_.is_first_in(payload_)) warn_(std::string(placeholder_watch::warning));
         key_ = captured_key();
         if (key_.starts_with(R"({"schema":{"type":"struct")")) key_ = decode_key(decoder, key_);
         if (key_.starts_with('{') && key_.ends_with('}')) values_.key = key_;
@@ -268,10 +255,11 @@ private:
         if (text.empty()) return {};
         const connect_record key = unwrap(read_key(json_, text));
         const bool has_schema = key.schema.is_object();
-        const field_type* const type = has_schema ? &schemas_.get(key.schema, false, change_.server).row : row_type_;
+        row_description known = known_;
+        if (has_schema) known.schema = &schemas_.get(key.schema, false, change_.server).row;
         if (key.payload.is_object()) {
             if (format_ == format::row && !has_schema) return std::string(key.payload.raw);
-            if (change_.server != origin::mongodb) return decoder.decode_row(key.fields, type, false).json;
+            if (change_.server != origin::mongodb) return decoder.decode_row(key.fields, known, false).json;
             const json::node id = json_.try_read(member(key.fields, "id").text);
             return id.exists() ? sdk::join(R"({"_id":)", id.raw, '}') : "";
         }
@@ -280,7 +268,7 @@ private:
         std::string json = "{";
         json::begin_member(json, column);
         if (has_schema)
-            json += decoder.decode_value(key.payload, *type);
+            json += decoder.decode_value(key.payload, *known.schema);
         else if (key.payload.raw == text && (key.payload.is_number() || key.payload.is_string()))
             json += text;
         else
@@ -308,9 +296,13 @@ private:
             if (json_.try_read(document).is_object()) return {std::move(document), {}, {}};
         }
         if (!image.is_object()) throw sdk::rejected("`", name, "` of the Debezium event is not an object");
-        const std::string_view exact = entry("cdc.", name == "after" ? "exact" : "exact_before");
-        const json::nodes exact_values = exact.empty() ? json::nodes() : children_of(json_.read(exact, "the metadata cdc.exact"));
-        return decoder.decode_row(children_of(image), row_type_, !change_.is_snapshot, exact_values);
+        return decoder.decode_row(children_of(image), known_, !change_.is_snapshot,
+                                  exact_values(name == "after" ? "exact" : "exact_before"));
+    }
+
+    json::nodes exact_values(std::string_view name) {
+        const std::string_view exact = entry("cdc.", name);
+        return exact.empty() ? json::nodes() : children_of(json_.read(exact, "the metadata cdc.exact"));
     }
 
     void decode_event(row_decoder& decoder) {
@@ -319,7 +311,7 @@ private:
         new_key_ = decode_key(decoder, json_of_header(entry("__debezium.", "newkey")));
         before_ = change_.action == operation::record ? "" : decode_image(decoder, "before").json;
         if (change_.action == operation::record) {
-            row_ = decoder.decode_row(event_.fields, row_type_, true);
+            row_ = decoder.decode_row(event_.fields, known_, true, known_.schema == nullptr ? exact_values("exact") : json::nodes());
         } else if (change_.action == operation::remove) {
             // Debezium fills the columns that PostgreSQL did not send with zeros and defaults.
             const bool prefers_key = before_.empty() || (change_.server == origin::postgres && !key_.empty());
@@ -337,17 +329,12 @@ private:
         values_ = {row_.json, before_, key_, old_key_, new_key_, {}, {}};
     }
 
-    void warn_once(std::string_view name, std::string_view assumption) {
-        if (!warn_ || !reported_.insert(assumption).second) return;
-        warn_(sdk::join("the field \"", excerpt(name), "\" of a Debezium event ", assumption, "; further such fields are not reported"));
-    }
-
     std::function<void(const std::string&)> warn_;
-    std::set<std::string_view> reported_;
+    assumption_log assumptions_{warn_};
+    placeholder_watch placeholders_;
     json::document_pool json_;
-    schema_cache schemas_;
-    std::string source_definition_;
-    field_type source_type_;
+    row_schema_cache schemas_;
+    metadata_types metadata_types_;
 
     // Set by `read`.
     std::vector<sdk::metadata_entry> metadata_;
@@ -355,7 +342,7 @@ private:
     std::string_view prefix_;  // of the capture's metadata
     std::string message_key_;
     connect_record event_;
-    const field_type* row_type_ = nullptr;
+    row_description known_;
     change change_;
 
     // Set by `values`.
@@ -364,11 +351,12 @@ private:
     row_values values_;
 
     std::string tombstone_key_;
+    event_settings settings_;
     format format_;
 };
 
-reader::reader(format expected, std::function<void(const std::string&)> warn)
-    : state_(std::make_unique<state>(expected, std::move(warn))) {}
+reader::reader(format expected, std::function<void(const std::string&)> warn, event_settings settings)
+    : state_(std::make_unique<state>(expected, std::move(warn), settings)) {}
 reader::~reader() = default;
 
 const change& reader::read(sdk::message_view message) { return state_->read(message); }

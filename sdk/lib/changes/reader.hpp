@@ -13,7 +13,7 @@ namespace mqb::changes {
 class reader {
 public:
     // `warn` is told once about each kind of value that was decoded on an assumption.
-    explicit reader(format expected, std::function<void(const std::string&)> warn = {});
+    explicit reader(format expected, std::function<void(const std::string&)> warn = {}, event_settings settings = {});
     ~reader();
 
     // In the row format, this looks only at the metadata.

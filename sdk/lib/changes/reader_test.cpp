@@ -142,6 +142,42 @@ TEST_CASE_FIXTURE(change_fixture, "the metadata of a capture supplies types and 
     CHECK(warnings.empty());
 }
 
+TEST_CASE_FIXTURE(change_fixture, "H04 a capture's encodings override the column, unless that holds the encoded form") {
+    for (const auto& example : std::vector<std::array<std::string_view, 4>>{
+             {"timestamp(3)", "1704164645000", "timestamp", R"("2024-01-02 03:04:05")"},
+             {"timestamp(3)", "1704164645000", "bigint", "1704164645000"},
+             {"decimal(-2)[]", R"(["DA=="])", "numeric[]", "[1200]"},
+             {"plain", R"("1234")", "numeric(9,2)", "1234"},
+             {"hex", R"("00ff")", "bytea", R"("AP8=")"},
+             {"hex", R"("00ff")", "text", R"("00ff")"},
+             {"json", R"("[1]")", "jsonb", "[1]"},
+             {"json", R"("null")", "text", R"("null")"},
+         }) {
+        read(update_of(example[1]), {{"cdc.encodings", sdk::join(R"({"v":")", example[0], "\"}").c_str()}});
+        CHECK(decoded(example[2]) == example[3]);
+    }
+    CHECK(warnings.empty());
+    for (const char* name : {"cdc.encodings", "mqb.types"})
+        for (const char* text : {"{", "[]", R"j({"v":"time(99)"})j"}) CHECK_THROWS_AS(read(update_of("1"), {{name, text}}), sdk::failure);
+}
+
+TEST_CASE_FIXTURE(change_fixture, "H04 a declaration decodes a row and the key of its tombstone") {
+    for (const auto& example : examples{
+             {"local_timestamp(ms) as ms", "1000", R"("1970-01-01 00:00:01")"},
+             {"timestamp as s", "1", R"("1970-01-01T00:00:01Z")"},
+             {"decimal(9,1) as unscaled", R"("BNI=")", "123.4"},
+             {"binary as hex", R"("00ff")", R"("AP8=")"},
+         }) {
+        const std::string declaration = sdk::join(R"({"after":{"v":")", example[0], "\"}}");
+        const std::string key = sdk::join(R"({"v":)", example[1], '}');
+        for (const std::string& text : {update_of(example[1]), std::string()}) {
+            read(text, {{"mqb.types", declaration.c_str()}, {"key", key.c_str()}});
+            CHECK(decoded() == example[2]);
+        }
+    }
+    CHECK(warnings.empty());
+}
+
 TEST_CASE_FIXTURE(change_fixture, "a value that cannot be decoded is rejected with its field") {
     for (const auto& example : examples{
              {"numeric", R"("BNI=")", "the scale of the decimal is unknown"},

@@ -1,6 +1,8 @@
 #include "row_decoder.hpp"
 
 #include "json/text.hpp"
+#include "placeholder.hpp"
+#include "types/plain_values.hpp"
 #include "value_text.hpp"
 
 #include <mqb/base/decimal.hpp>
@@ -15,11 +17,9 @@ namespace mqb::changes {
 
 namespace {
 
-constexpr std::string_view placeholder = "__debezium_unavailable_value";
-
 // The placeholder as text, and its bytes under each binary.handling.mode.
 bool is_placeholder_string(const json::node& value) noexcept {
-    return value.text == placeholder || value.text == "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==" ||
+    return value.text == placeholder || value.text == base64_placeholder ||
            value.text == "5f5f646562657a69756d5f756e617661696c61626c655f76616c7565";
 }
 
@@ -86,9 +86,25 @@ std::string hstore_string(const json::nodes& pairs) {
 
 std::string point_text(const json::nodes& point) { return sdk::join('(', member(point, "x").text, ',', member(point, "y").text, ')'); }
 
-bool is_hex_in_binary_column(const json::node& value, const sql_type& column_type) noexcept {
-    const bool is_binary = column_type.name == "bytea" || column_type.name.ends_with("blob") || column_type.name.ends_with("binary");
-    return is_binary && !value.string().empty() && value.text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+bool is_binary_column(const sql_type& type) noexcept {
+    return type.name == "bytea" || type.name.ends_with("blob") || type.name.ends_with("binary");
+}
+
+bool is_number_column(const sql_type& type) noexcept {
+    constexpr std::string_view names[] = {"smallint", "mediumint", "int", "integer", "bigint", "numeric", "decimal"};
+    return std::ranges::count(names, type.name) != 0;
+}
+
+bool looks_hexadecimal(std::string_view text) noexcept {
+    return !text.empty() && text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+std::string plain_value_of(const json::node& value, const types::field& declaration) try {
+    std::string plain;
+    types::append_plain(plain, value.raw, declaration);
+    return plain;
+} catch (const types::type_error&) {
+    throw sdk::rejected(excerpt(value.raw), " is not of its type ", excerpt(types::notation_of(declaration)));
 }
 
 std::string mysql_vector(const json::nodes& elements) {
@@ -97,12 +113,13 @@ std::string mysql_vector(const json::nodes& elements) {
     return base64_string(bytes);
 }
 
-// Fields usually come in the order of the schema.
-const field_type* child_type(const field_type& parent, std::string_view name, std::size_t position) {
-    if (position < parent.children.size() && parent.children[position].name == name) return &parent.children[position];
-    const auto found = std::ranges::find(parent.children, name, &field_type::name);
-    return found == parent.children.end() ? nullptr : &*found;
+row_description field_description(row_description known, std::string_view name, std::size_t position) noexcept {
+    for (const field_type** part : {&known.schema, &known.declared, &known.captured, &known.source_table})
+        if (*part != nullptr) *part = (*part)->find(name, position);
+    return known;
 }
+
+bool is_encoded(const field_type* type) noexcept { return type != nullptr && type->element_kind() != encoding::plain; }
 
 // A few bytes can describe a decimal or a bit string of thousands of digits.
 void limit_expansion(const std::string& decoded, std::size_t encoded_size) {
@@ -118,8 +135,16 @@ std::string_view excerpt(std::string_view text) noexcept {
     return text.substr(0, size);
 }
 
-decoded_row row_decoder::decode_row(const json::nodes& fields, const field_type* schema, bool has_placeholders, const json::nodes& exact) {
-    constexpr std::size_t max_columns = 4096;
+void assumption_log::report(std::string_view column, std::string_view assumption, std::string_view advice) {
+    if (!is_new(assumption)) return;
+    reported_.insert(assumption);
+    warn_(sdk::join("the field \"", excerpt(column), "\" of a Debezium event ", assumption, advice.empty() ? "" : "; ", advice,
+                    "; further such fields are not reported"));
+}
+
+decoded_row row_decoder::decode_row(const json::nodes& fields, const row_description& known, bool has_placeholders,
+                                    const json::nodes& exact) {
+    is_flattened_ = known.is_flattened;
     if (std::max(fields.size(), exact.size()) > max_columns) throw sdk::rejected("the row has more than ", max_columns, " fields");
     decoded_row row{"{", {}, {}};
     std::size_t encoded_size = 0;
@@ -137,7 +162,7 @@ decoded_row row_decoder::decode_row(const json::nodes& fields, const field_type*
             row.unavailable.emplace_back(field.name);
             continue;
         }
-        const std::string value = decode_field(field, schema != nullptr ? child_type(*schema, field.name, i) : nullptr);
+        const std::string value = decode_field(field, field_description(known, field.name, i));
         if (value == "null" && !field.is_null()) row.json_nulls.emplace_back(field.name);
         json::begin_member(row.json, field.name);
         row.json += value;
@@ -146,15 +171,40 @@ decoded_row row_decoder::decode_row(const json::nodes& fields, const field_type*
     return row;
 }
 
-std::string row_decoder::decode_field(const json::node& field, const field_type* type) try {
+// Hexadecimal digits and JSON are also valid as strings.
+bool row_decoder::undoes_captured(encoding kind, bool has_source_column) const {
+    if (kind == encoding::plain) return false;
+    if (kind == encoding::hex) return is_binary_column(column_type_);
+    if (kind == encoding::bytes || has_source_column || settings_.captured_values == decoding::all) return true;
+    if (kind == encoding::json || settings_.captured_values == decoding::none) return false;
+    return kind == encoding::decimal || !is_number_column(column_type_);
+}
+
+const field_type* row_decoder::stated_type(const row_description& known) const {
+    if (is_encoded(known.schema)) return known.schema;
+    if (is_encoded(known.declared)) return known.declared;
+    const encoding kind = known.captured != nullptr ? known.captured->element_kind() : encoding::plain;
+    if (known.schema != nullptr && kind != encoding::hex) return known.schema;  // a schema calls the digits a string
+    return undoes_captured(kind, known.source_table != nullptr) ? known.captured : known.schema;
+}
+
+std::string row_decoder::decode_field(const json::node& field, const row_description& known) try {
     if (field.is_null()) return "null";
     column_name_ = field.name;
     column_type_ = sql_type(table_.type_of ? table_.type_of(field.name) : "");
-    uses_target_type_ = type == nullptr;
-    if (type != nullptr) return decode_value(field, *type);
-    if (column_type_.name.empty())
-        on_assumption_(column_name_,
-                       "has no Connect schema and no column, so a decimal would stay base64 text, and a date or time a number");
+    basis_ = basis::statement;
+    is_described_ =
+        known.captured != nullptr || (known.declared != nullptr && known.declared->declaration->type.kind != types::type_kind::unknown);
+    if (const field_type* const type = stated_type(known)) return decode_value(field, *type);
+
+    basis_ = known.source_table != nullptr ? basis::source_column : basis::target_column;
+    if (is_described_) basis_ = basis::plain_value;
+    if (known.source_table != nullptr) return decode_value(field, *known.source_table);
+    if (is_encoded(known.captured) && settings_.captured_values == decoding::none)
+        log_.report(column_name_, "is stored in Debezium's encoding", "set decode_values: true to store its value");
+    if (basis_ == basis::target_column && column_type_.name.empty())
+        log_.report(column_name_, "has no Connect schema and no column, so a decimal would stay base64 text, and a date or time a number",
+                    "declare such fields in a `types` step");
     return decode_value(field, assumed_type(column_type_, source_, table_.server));
 } catch (const sdk::failure& error) { throw sdk::rejected("the field \"", excerpt(field.name), "\": ", error.what()); }
 
@@ -169,7 +219,9 @@ std::string row_decoder::decode_value(const json::node& value, const field_type&
         case encoding::timestamp: return decode_temporal(value, type);
         case encoding::json: return decode_json(value);
         case encoding::bits: return value.is_string() ? decode_bits(value, type) : decode_plain(value, type);
-        case encoding::geometry: return decode_geometry(value);
+        case encoding::geometry: return basis_ == basis::plain_value && value.is_string() ? std::string(value.raw) : decode_geometry(value);
+        case encoding::hex: return plain_value_of(value, {.type = {types::type_kind::binary, 0, 0, types::encoding::hex}});
+        case encoding::declared: return plain_value_of(value, *type.declaration);
         case encoding::array:
         case encoding::map:
         case encoding::structure: return decode_children(value, type);
@@ -182,14 +234,16 @@ std::string row_decoder::decode_plain(const json::node& value, const field_type&
     if (is_unsigned_column || type.kind == encoding::unsigned_long) {
         // By default Debezium wraps the upper half of the range around; its precise mode writes a decimal.
         if (value.raw.starts_with('-')) return std::to_string(static_cast<std::uint64_t>(number_of<std::int64_t>(value)));
-        if (value.is_string() && type.is_assumed) return decimal_text(bytes_in(value), 0);
+        if (value.is_string() && type.is_assumed && basis_ != basis::plain_value) return decimal_text(bytes_in(value), 0);
     }
     if (value.kind == sdk::json_kind::boolean && column_type_.name == "bit" && table_.server != origin::mysql)
         return json::string_of(value.raw == "true" ? "1" : "0");
     // MariaDB's connector describes JSON as an ordinary string.
     if (source_ == origin::mysql && column_type_.name.starts_with("json")) return decode_json(value);
-    if (type.kind != encoding::bytes && is_hex_in_binary_column(value, column_type_))
-        on_assumption_(column_name_, "is read as base64 although it looks hexadecimal; binary.handling.mode=hex is not supported");
+    constexpr std::size_t unlikely_digits = 16;  // in base64
+    const bool is_known_as_base64 = type.kind == encoding::bytes || is_described_;
+    if (!is_known_as_base64 && is_binary_column(column_type_) && looks_hexadecimal(value.string()))
+        report_guess("is read as base64 although it looks hexadecimal", "binary as hex", value.text.size() >= unlikely_digits);
     if (value.is_object() && type.is_assumed) {
         // These structures identify themselves, because a JSON column arrives as a string.
         const json::nodes members = children_of(value);
@@ -208,7 +262,7 @@ std::string row_decoder::decode_children(const json::node& value, const field_ty
     std::string json(1, value.raw.front());
     for (std::size_t i = 0; i < children.size(); ++i) {
         const json::node& child = children[i];
-        const field_type* const inner = type.kind == encoding::structure ? child_type(type, child.name, i) : &type.children.front();
+        const field_type* const inner = type.kind == encoding::structure ? type.find(child.name, i) : &type.children.front();
         if (inner == nullptr) throw sdk::rejected("the Connect schema lacks its member \"", excerpt(child.name), '"');
         if (value.is_object())
             json::begin_member(json, child.name);
@@ -243,14 +297,14 @@ std::string row_decoder::decode_decimal(const json::node& value, const field_typ
         if (text == "NAN" || text == "NaN") return json::string_of("NaN");
         if (text == "POSITIVE_INFINITY" || text == "Infinity") return json::string_of("Infinity");
         if (text == "NEGATIVE_INFINITY" || text == "-Infinity") return json::string_of("-Infinity");
+        if (basis_ == basis::plain_value) return std::string(base::is_json_number(text) ? text : value.raw);
         const bool may_be_base64 = text.size() % 4 == 0 && text.find_first_of(".-") == std::string_view::npos;
         if (base::is_json_number(text) && !may_be_base64) return std::string(text);
     }
-    if (!type.scale)
-        throw sdk::rejected(
-            "the scale of the decimal is unknown; give its column the source's precision and scale, or send Connect schemas");
-    if (uses_target_type_)
-        on_assumption_(column_name_, "has no Connect schema, and is read as a decimal with its column's scale, which must be the source's");
+    if (!type.scale) throw sdk::rejected("the scale of the decimal is unknown; ", declaration_advice("decimal(10,2) as unscaled"));
+    if (basis_ == basis::target_column)
+        report_guess("has no Connect schema, and is read as a decimal with its column's scale, which must be the source's",
+                     sdk::join("decimal(", column_type_.precision.value_or(19), ',', type.scale.value(), ") as unscaled"));
     constexpr std::size_t bytes_of_1000_digits = 416;
     const std::string unscaled = bytes_in(value);
     const bool has_lost_sign = type.is_assumed && type.scale < 0 && unscaled.size() > bytes_of_1000_digits;
@@ -269,21 +323,43 @@ std::string row_decoder::decode_temporal(const json::node& value, const field_ty
     const auto ticks = number_of<std::int64_t>(value);
     const int digits = type.scale.value();
     const std::string text = type.kind == encoding::time ? time_text(ticks, digits) : timestamp_text(ticks, digits);
-    if (type.is_assumed && !text.ends_with("infinity")) check_assumed_unit(ticks, type);
+    if (basis_ != basis::statement && !text.ends_with("infinity")) check_assumed_unit(ticks, type);
     return json::string_of(text);
 }
 
 void row_decoder::check_assumed_unit(std::int64_t ticks, const field_type& type) const {
-    constexpr std::int64_t year_2000_ms = 946'684'800'000, year_2100_ms = 4'102'444'800'000, year_10000_ms = 253'402'300'800'000;
-    if (uses_target_type_)
-        on_assumption_(column_name_,
-                       "has no Connect schema, and gets its time unit from its column's precision, which must be the source's");
-    if (type.kind != encoding::timestamp) return;
-    if (uses_target_type_ && type.scale == 3 && ticks >= year_10000_ms)
-        throw sdk::rejected(ticks,
-                            " milliseconds are after the year 9999; give its column the source's precision, or send Connect schemas");
-    if (type.scale == 6 && ticks >= year_2000_ms && ticks < year_2100_ms)
-        on_assumption_(column_name_, "is stored as a time in early 1970; if it counts milliseconds, its column needs the precision 3");
+    constexpr std::int64_t year_1973_ms = 94'694'400'000, year_2100_ms = 4'102'444'800'000, year_10000_ms = 253'402'300'800'000;
+    constexpr std::string_view in_ms = "local_timestamp(ms) as ms", in_us = "local_timestamp(us) as us";
+    constexpr std::string_view assumption =
+        "has no Connect schema, and gets its time unit from its column's precision, which must be the source's";
+    const bool is_in_ms = type.scale == 3;
+    const bool uses_target = basis_ != basis::source_column;
+    if (type.kind == encoding::time) {
+        if (uses_target) report_guess(assumption, is_in_ms ? "time(ms) as ms" : "time(us) as us");
+        return;
+    }
+    if (uses_target && ticks / (is_in_ms ? 1 : 1000) >= year_10000_ms) {
+        if (is_in_ms) throw sdk::rejected(ticks, " milliseconds are after the year 9999; ", declaration_advice(in_us));
+        report_guess("is read as a time after the year 9999, but probably counts nanoseconds", "local_timestamp(ns) as ns", true);
+    }
+    if (!is_in_ms && std::abs(ticks) >= year_1973_ms && std::abs(ticks) < year_2100_ms)
+        report_guess("is read as a time in late 1969 or early 1970, but probably counts milliseconds", in_ms, true);
+    if (uses_target) report_guess(assumption, is_in_ms ? in_ms : in_us);
+}
+
+void row_decoder::report_guess(std::string_view assumption, std::string_view likely_type, bool is_suspect) const {
+    const bool is_rejected =
+        settings_.guesses == guess_policy::reject || (is_suspect && settings_.guesses == guess_policy::reject_suspects);
+    if (is_rejected) throw sdk::rejected("it ", assumption, "; ", declaration_advice(likely_type), ", or set on_unknown_encoding: guess");
+    if (log_.is_new(assumption)) log_.report(column_name_, assumption, declaration_advice(likely_type));
+}
+
+std::string row_decoder::declaration_advice(std::string_view likely_type) const {
+    std::string declaration = json::string_of(likely_type);
+    if (column_type_.is_array) declaration = sdk::join('[', declaration, ']');
+    declaration = sdk::join('{', json::string_of(excerpt(column_name_)), ": ", declaration, '}');
+    if (!is_flattened_) declaration = sdk::join("{after: ", declaration, '}');
+    return sdk::join("declare the source's type in a step such as `types: ", declaration, '`');
 }
 
 std::string row_decoder::decode_json(const json::node& value) {

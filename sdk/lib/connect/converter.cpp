@@ -11,12 +11,6 @@ namespace mqb::connect {
 
 namespace {
 
-const json_value& property(const json_value& object, std::string_view name) {
-    static const json_value absent;
-    const json_value* const found = object.find(name);
-    return found ? *found : absent;
-}
-
 bool has_kind_of(const json_value& value, const data_schema& schema) {
     const std::string_view type = schema.type;
     const bool is_real = type == "float" || type == "double";
@@ -75,60 +69,6 @@ private:
     bool fills_defaults_;
     std::size_t bytes_ = 0;
 };
-
-schema_ptr read_schema(const json_value& json, conformer& defaults) {
-    constexpr std::string_view types[] = {"boolean", "int8",  "int16",  "int32", "int64", "float",
-                                          "double",  "bytes", "string", "array", "map",   "struct"};
-    auto schema = make_schema(property(json, "type").text, property(json, "optional").boolean);
-    if (std::ranges::count(types, schema->type) == 0) throw sdk::rejected("a schema has a missing or unknown `type`");
-    schema->name = property(json, "name").text;
-    schema->version = property(json, "version");
-    schema->doc = property(json, "doc");
-    schema->parameters = property(json, "parameters");
-    if (schema->type == "array") {
-        schema->items = read_schema(property(json, "items"), defaults);
-    } else if (schema->type == "map") {
-        schema->keys = read_schema(property(json, "keys"), defaults);
-        schema->items = read_schema(property(json, "values"), defaults);
-    } else if (schema->type == "struct") {
-        if (!property(json, "fields").is(json_kind::array)) throw sdk::rejected("the schema of a struct has no `fields`");
-        for (const json_value& field : property(json, "fields").items) {
-            if (!property(field, "field").is(json_kind::text)) throw sdk::rejected("the schema of a field has no name in `field`");
-            schema->fields.push_back({property(field, "field").text, read_schema(field, defaults)});
-        }
-    }
-    schema->default_value = property(json, "default");
-    if (!schema->default_value.is(json_kind::null)) defaults.conform(schema->default_value, *schema, "default");
-    return schema;
-}
-
-void append_property(std::string& json, std::string_view name, const json_value& value) {
-    if (value.is(json_kind::null)) return;
-    json::begin_member(json, name);
-    append_json(json, value);
-}
-
-void append_schema(std::string& json, const data_schema& schema, const std::string* field_name = nullptr) {
-    json::append_jackson_string(json.append(R"({"type":)"), schema.type);
-    if (schema.keys) append_schema(json.append(R"(,"keys":)"), *schema.keys);
-    if (schema.items) append_schema(json.append(schema.keys ? R"(,"values":)" : R"(,"items":)"), *schema.items);
-    if (schema.type == "struct") {
-        json += R"(,"fields":[)";
-        for (const schema_field& field : schema.fields) {
-            json::begin_element(json);
-            append_schema(json, *field.schema, &field.name);
-        }
-        json += ']';
-    }
-    json += schema.is_optional ? R"(,"optional":true)" : R"(,"optional":false)";
-    if (!schema.name.empty()) json::append_jackson_string(json.append(R"(,"name":)"), schema.name);
-    append_property(json, "version", schema.version);
-    append_property(json, "doc", schema.doc);
-    append_property(json, "parameters", schema.parameters);
-    append_property(json, "default", schema.default_value);
-    if (field_name) json::append_jackson_string(json.append(R"(,"field":)"), *field_name);
-    json += '}';
-}
 
 void decode_decimals(json_value& value, const schema_ptr& schema) {
     if (schema->name == decimal_name && value.is(json_kind::text)) value = json_of(json_kind::number, display_text({schema, value}));
@@ -190,7 +130,8 @@ schema_ptr datum_reader::cached_schema(std::string_view text) {
         cached_bytes_ = 0;
     }
     conformer defaults(false);
-    schema_ptr schema = read_schema(json_.read(text), defaults);
+    const auto conform_default = [&](data_schema& part) { defaults.conform(part.default_value, part, "default"); };
+    schema_ptr schema = std::make_shared<data_schema>(types::read_connect_schema(json_.read(text), {.on_default = conform_default}));
     cached_bytes_ += text.size() + defaults.bytes();
     schemas_.emplace(text, schema);
     return schema;
@@ -206,11 +147,8 @@ std::optional<std::string> write_datum(const datum& data, form target) {
         return decoded_bytes(data.value);
     }
     std::string json;
-    if (target == form::connect_json) {
-        json += data.schema ? R"({"schema":)" : R"({"schema":null)";
-        if (data.schema) append_schema(json, *data.schema);
-        json += R"(,"payload":)";
-    }
+    if (target == form::connect_json)
+        json = data.schema ? types::connect_record_prefix(*data.schema, json::append_jackson_string) : R"({"schema":null,"payload":)";
     append_json(json, data.value);
     if (target == form::connect_json) json += '}';
     return json;

@@ -58,31 +58,7 @@ std::string map_text(datum& data) {
 
 }  // namespace
 
-void append_json(std::string& json, const json_value& value) {
-    switch (value.kind) {
-        case json_kind::null: json += "null"; break;
-        case json_kind::boolean: json += value.boolean ? "true" : "false"; break;
-        case json_kind::number: json += value.text; break;
-        case json_kind::text: json::append_jackson_string(json, value.text); break;
-        case json_kind::array:
-            json += '[';
-            for (const json_value& item : value.items) {
-                json::begin_element(json);
-                append_json(json, item);
-            }
-            json += ']';
-            break;
-        case json_kind::object:
-            json += '{';
-            for (const sdk::json_member& member : value.members) {
-                json::begin_element(json);
-                json::append_jackson_string(json, member.name);
-                json += ':';
-                append_json(json, member.value);
-            }
-            json += '}';
-    }
-}
+void append_json(std::string& json, const json_value& value) { types::append_connect_value(json, value, json::append_jackson_string); }
 
 json_value json_real(double number, bool is_float) {
     if (is_float) number = static_cast<float>(number);

@@ -23,12 +23,8 @@ json_value json_boolean(bool flag) {
 }
 
 std::shared_ptr<data_schema> make_schema(std::string_view type, bool is_optional, std::string_view name) {
-    auto schema = std::make_shared<data_schema>();
-    schema->type = type;
-    schema->is_optional = is_optional;
-    schema->name = name;
-    if (!name.empty()) schema->version = json_integer(1);
-    return schema;
+    const types::presence use = is_optional ? types::presence::optional : types::presence::required;
+    return std::make_shared<data_schema>(type, use, name, name.empty() ? 0 : 1);
 }
 
 datum optional_string(std::string text) {

@@ -1,7 +1,8 @@
 // A Kafka Connect record. Its values are held as JsonConverter writes them, so bytes are base64 and dates are numbers.
 #pragma once
 
-#include <mqb/sdk/json.hpp>
+#include "types/connect_schema.hpp"
+
 #include <mqb/sdk/status.hpp>
 
 #include <memory>
@@ -11,29 +12,15 @@ namespace mqb::connect {
 using sdk::json_kind;
 using sdk::json_value;
 
-inline constexpr std::string_view decimal_name = "org.apache.kafka.connect.data.Decimal";
-inline constexpr std::string_view date_name = "org.apache.kafka.connect.data.Date";
-inline constexpr std::string_view time_name = "org.apache.kafka.connect.data.Time";
-inline constexpr std::string_view timestamp_name = "org.apache.kafka.connect.data.Timestamp";
+inline constexpr std::string_view decimal_name = types::connect_decimal;
+inline constexpr std::string_view date_name = types::connect_date;
+inline constexpr std::string_view time_name = types::connect_time;
+inline constexpr std::string_view timestamp_name = types::connect_timestamp;
 inline constexpr std::int64_t day_ms = 86'400'000;
 
-struct data_schema;
-using schema_ptr = std::shared_ptr<const data_schema>;
-
-struct schema_field {
-    std::string name;
-    schema_ptr schema;
-};
-
-struct data_schema {
-    std::string type;  // as JsonConverter names it
-    bool is_optional = false;
-    std::string name;
-    json_value version, doc, parameters, default_value;
-    std::vector<schema_field> fields;
-    schema_ptr keys;   // of a map
-    schema_ptr items;  // of an array or a map
-};
+using data_schema = types::connect_schema;
+using schema_ptr = types::connect_schema_ptr;
+using schema_field = types::connect_field;
 
 // Invariant: the value of a struct is null, or has exactly the schema's fields in their order.
 struct datum {

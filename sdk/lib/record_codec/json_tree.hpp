@@ -34,10 +34,5 @@ inline void add_member(sdk::json_value& object, std::string_view name, sdk::json
 inline void add_text(sdk::json_value& object, std::string_view name, std::string_view text) {
     add_member(object, name, json_node(sdk::json_kind::text, text));
 }
-// Does nothing if the source has no such member, or a null one.
-inline void copy_member(const sdk::json_value& source, std::string_view name, sdk::json_value& target, std::string_view new_name) {
-    const sdk::json_value* const value = source.find(name);
-    if (value && !value->is(sdk::json_kind::null)) add_member(target, new_name, *value);
-}
 
 }  // namespace mqb::schema_registry

@@ -1,5 +1,6 @@
 #include "column_field.hpp"
 
+#include "changes/placeholder.hpp"
 #include "events/json_text.hpp"
 #include "value_writer.hpp"
 
@@ -7,7 +8,7 @@ namespace mqb::sqlx::events::debezium {
 
 namespace {
 
-constexpr std::string_view unavailable = "__debezium_unavailable_value";
+constexpr std::string_view unavailable = changes::placeholder;
 
 bool is_uuid(const field_type& field) noexcept { return field.logical_name.ends_with(".Uuid"); }
 

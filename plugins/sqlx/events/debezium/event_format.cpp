@@ -1,6 +1,7 @@
 #include "event_format.hpp"
 
 #include "connect_schema.hpp"
+#include "event_types.hpp"
 #include "events/json_text.hpp"
 #include "events/table_metadata.hpp"
 
@@ -84,11 +85,14 @@ event_format::event_format(std::shared_ptr<message_writer> writer, table_definit
     table_metadata_.text("__debezium.context.connectorLogicalName", writer_->topic_prefix())
         .text("__debezium.context.taskId", "0")
         .text("__debezium.context.connectorName", connector_name(server))
-        .text("__debezium.context.runId", writer_->run_id());
+        .text("__debezium.context.runId", writer_->run_id())
+        .text(keys::encodings, encodings_of(fields_));
+    if (settings_.source_types)
+        table_metadata_.text(types::metadata_key, event_notation(table(), fields_, server, settings_.connect_schema));
     if (!settings_.connect_schema) return;
     const std::string_view topic = table_metadata_.view().get(keys::topic).value().value();
-    key_prefix_ = key_prefix(topic, fields_, table().key);
-    event_prefix_ = event_prefix(topic, fields_, server);
+    key_prefix_ = types::connect_record_prefix(key_schema(topic, fields_, table().key));
+    event_prefix_ = types::connect_record_prefix(event_schema(topic, fields_, server));
     suffix_ = '}';
 }
 

@@ -1,6 +1,7 @@
 #include "field_type.hpp"
 
 #include "events/json_text.hpp"
+#include "types/connect_schema.hpp"
 
 #include <algorithm>
 
@@ -30,12 +31,6 @@ struct declaration {
     int scale = 0;
 };
 
-field_type precise_decimal(std::optional<int> precision, int scale) {
-    std::string parameters = sdk::join(R"("scale":")", scale, '"');
-    if (precision) append(parameters, R"(,"connect.decimal.precision":")", precision.value(), '"');
-    return {encoding::decimal, "bytes", "org.apache.kafka.connect.data.Decimal", scale, parameters};
-}
-
 field_type decimal_type(const format_settings& settings, std::optional<int> precision, int scale) {
     if (settings.decimal_handling == decimal_mode::real) return {encoding::real, "double"};
     if (settings.decimal_handling == decimal_mode::string) return {encoding::decimal_string, "string", {}, scale};
@@ -52,22 +47,21 @@ field_type bit_type(encoding kind, const declaration& declared) {
     const bool is_varying = declared.has("varying");
     const int length = declared.size.value_or(is_varying ? INT32_MAX : 1);
     if (length == 1) return {encoding::boolean, "boolean"};
-    return {kind, "bytes", "io.debezium.data.Bits", is_varying ? 0 : length, sdk::join(R"("length":")", length, '"')};
+    return {kind, "bytes", "io.debezium.data.Bits", is_varying ? 0 : length, {{"length", std::to_string(length)}}};
 }
 
 field_type date_type(const format_settings& settings) {
-    return {encoding::date, "int32",
-            settings.time_precision == time_mode::connect ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date"};
+    return {encoding::date, "int32", settings.time_precision == time_mode::connect ? types::connect_date : "io.debezium.time.Date"};
 }
 
 field_type time_type(const format_settings& settings, int precision) {
-    if (settings.time_precision == time_mode::connect) return {encoding::time, "int32", "org.apache.kafka.connect.data.Time", 3};
+    if (settings.time_precision == time_mode::connect) return {encoding::time, "int32", types::connect_time, 3};
     if (settings.time_precision == time_mode::adaptive && precision <= 3) return {encoding::time, "int32", "io.debezium.time.Time", 3};
     return {encoding::time, "int64", "io.debezium.time.MicroTime", 6};
 }
 
 field_type timestamp_type(const format_settings& settings, int precision) {
-    if (settings.time_precision == time_mode::connect) return {encoding::timestamp, "int64", "org.apache.kafka.connect.data.Timestamp", 3};
+    if (settings.time_precision == time_mode::connect) return {encoding::timestamp, "int64", types::connect_timestamp, 3};
     if (precision <= 3) return {encoding::timestamp, "int64", "io.debezium.time.Timestamp", 3};
     return {encoding::timestamp, "int64", "io.debezium.time.MicroTimestamp", 6};
 }
@@ -84,7 +78,7 @@ field_type label_type(std::string_view logical_name, const column_definition& co
         if (&label != column.labels.data()) allowed += ',';
         for (const char character : label) append(allowed, character == ',' ? "\\" : "", character);
     }
-    return {encoding::string, "string", logical_name, 0, "\"allowed\":" + json_string(allowed)};
+    return {encoding::string, "string", logical_name, 0, {{"allowed", allowed}}};
 }
 
 field_type postgres_element(const declaration& declared, const column_definition& column, const format_settings& settings) {
@@ -152,6 +146,13 @@ field_type mysql_field(const declaration& declared, const column_definition& col
 }
 
 }  // namespace
+
+field_type precise_decimal(std::optional<int> precision, int scale) {
+    field_type field{encoding::decimal, "bytes", types::connect_decimal, scale};
+    field.parameters.emplace_back("scale", std::to_string(scale));
+    if (precision) field.parameters.emplace_back(types::connect_precision, std::to_string(precision.value()));
+    return field;
+}
 
 field_type field_type_of(const column_definition& column, server_kind server, const format_settings& settings) {
     const declaration declared(column.base_type.empty() ? column.declared_type : column.base_type);

@@ -46,12 +46,13 @@ struct field_type {
     encoding kind = encoding::string;
     std::string_view connect_type = "string";
     std::string_view logical_name = {};
-    int scale = 0;                // the digits after the point of a decimal or of seconds; the fixed length of a bit string
-    std::string parameters = {};  // JSON members
+    int scale = 0;  // the digits after the point of a decimal or of seconds; the fixed length of a bit string
+    std::vector<std::pair<std::string_view, std::string>> parameters = {};
     bool is_array = false;
     bool is_money = false;
 };
 
+field_type precise_decimal(std::optional<int> precision, int scale);
 field_type field_type_of(const column_definition& column, server_kind server, const format_settings& settings);
 
 }  // namespace mqb::sqlx::events::debezium

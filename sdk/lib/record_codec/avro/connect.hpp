@@ -2,10 +2,13 @@
 #pragma once
 
 #include "schema.hpp"
+#include "types/connect_schema.hpp"
 
 namespace mqb::schema_registry::avro {
 
-inline constexpr std::string_view connect_decimal = "org.apache.kafka.connect.data.Decimal";
+using types::connect_decimal;
+using types::connect_schema;
+
 inline constexpr std::string_view connect_union = "io.confluent.connect.avro.Union";
 inline constexpr std::string_view unnamed_struct = "io.confluent.connect.avro.ConnectDefault";
 inline constexpr int default_precision = 64;
@@ -18,9 +21,9 @@ inline constexpr connect_type connect_primitives[] = {{"int32", "int"},       {"
                                                       {"int64", "long"},      {"float", "float"},   {"double", "double"},
                                                       {"boolean", "boolean"}, {"string", "string"}, {"bytes", "bytes"}};
 inline constexpr connect_type connect_logical_types[] = {{connect_decimal, "decimal"},
-                                                         {"org.apache.kafka.connect.data.Date", "date"},
-                                                         {"org.apache.kafka.connect.data.Time", "time-millis"},
-                                                         {"org.apache.kafka.connect.data.Timestamp", "timestamp-millis"}};
+                                                         {types::connect_date, "date"},
+                                                         {types::connect_time, "time-millis"},
+                                                         {types::connect_timestamp, "timestamp-millis"}};
 
 struct derived_schema {
     std::string text;

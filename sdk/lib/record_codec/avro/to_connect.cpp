@@ -59,102 +59,90 @@ json_value connect_default(const type& source, const json_value& value) try {
     return read_json_tree(json);
 } catch (const invalid&) { return {}; }
 
-json_value annotations_of(const type& source, const json_value* fallback) {
-    json_value result;
+json_value connect_property(const type& source, std::string_view name) {
+    const json_value* const value = source.properties.find(name);
+    return value ? *value : json_value();
+}
+
+void annotate(connect_schema& schema, const type& source, const json_value* fallback) {
     const std::string_view logical = logical_name(source);
-    std::string name = logical.empty() ? text_at(source.properties, "connect.name") : std::string(logical);
-    if (name.empty() && !source.declared_name.starts_with(unnamed_struct)) name = source.declared_name;
-    if (source.is_struct) name = connect_union;
-    if (!name.empty()) add_text(result, "name", name);
-    if (logical.empty())
-        copy_member(source.properties, "connect.version", result, "version");
-    else
-        add_member(result, "version", json_node(json_kind::number, "1"));
-    copy_member(source.properties, "connect.doc", result, "doc");
-    if (json_value parameters = parameters_of(source); !parameters.members.empty()) add_member(result, "parameters", std::move(parameters));
+    schema.name = logical.empty() ? text_at(source.properties, "connect.name") : std::string(logical);
+    if (schema.name.empty() && !source.declared_name.starts_with(unnamed_struct)) schema.name = source.declared_name;
+    if (source.is_struct) schema.name = connect_union;
+    schema.version = logical.empty() ? connect_property(source, "connect.version") : json_node(json_kind::number, "1");
+    schema.doc = connect_property(source, "connect.doc");
+    if (json_value parameters = parameters_of(source); !parameters.members.empty()) schema.parameters = std::move(parameters);
     if (!fallback) fallback = source.properties.find("connect.default");
-    if (!fallback || fallback->is(json_kind::null)) return result;
-    if (json_value value = connect_default(source, *fallback); !value.is(json_kind::null)) add_member(result, "default", std::move(value));
-    return result;
+    if (fallback && !fallback->is(json_kind::null)) schema.default_value = connect_default(source, *fallback);
 }
 
 class describer {
 public:
-    explicit describer(std::string& text) noexcept : text_(text) {}
-
     // How a type is used in its parent.
     struct usage {
-        std::string_view field = {};
         const json_value* fallback = nullptr;
         bool is_optional = false;
     };
 
-    void describe(const type& source, usage use, int depth) {
+    connect_schema describe(const type& source, usage use, int depth) {
         constexpr int max_levels = 60;
-        if (depth > max_levels || text_.size() > 4 << 20)
+        if (depth > max_levels || text_size_ > 4 << 20)
             throw invalid("it is recursive or too large for a Connect schema; remove connect_schema");
         if (source.kind == kind::choice && std::ranges::count(source.inner, kind::null, &type::kind) != 0) use.is_optional = true;
         if (source.kind == kind::choice && !source.is_struct)
             return describe(*source.inner[source.inner[0]->kind == kind::null ? 1 : 0], use, depth + 1);
-        describe_content(source, depth + 1);
-        text_ += use.is_optional ? R"(,"optional":true)" : R"(,"optional":false)";
-        json_value annotations = annotations_of(source, use.fallback);
-        if (!use.field.empty()) add_text(annotations, "field", use.field);
-        for (const sdk::json_member& member : annotations.members) {
-            text_ += ",\"" + member.name + "\":";
-            text_ += support::json_of(member.value);
-        }
-        text_ += '}';
+        connect_schema schema = describe_content(source, depth + 1);
+        schema.is_optional = use.is_optional;
+        annotate(schema, source, use.fallback);
+        add_text_size(schema);
+        return schema;
     }
 
 private:
-    void describe_content(const type& source, int depth) {
+    void add_text_size(const connect_schema& schema) {
+        constexpr std::size_t syntax_size = 24;
+        text_size_ += syntax_size + schema.name.size();
+        for (const json_value* part : {&schema.version, &schema.doc, &schema.parameters, &schema.default_value})
+            text_size_ += support::json_of(*part).size();
+        for (const types::connect_field& member : schema.fields) text_size_ += member.name.size();
+    }
+
+    connect_schema describe_content(const type& source, int depth) {
         if (source.is_pair) throw invalid("a map entry is outside an array");
         if (source.kind == kind::record || source.is_struct) return describe_fields(source, depth);
         if (source.kind == kind::array && source.inner[0]->is_pair) return describe_pairs(*source.inner[0], depth);
-        if (source.kind == kind::array)
-            text_ += R"({"type":"array","items":)";
-        else if (source.kind == kind::map)
-            text_ += R"({"type":"map","keys":{"type":"string","optional":false},"values":)";
-        else
-            text_ += R"({"type":")" + scalar_name(source) + '"';
-        if (!source.inner.empty()) describe(*source.inner[0], {}, depth);
+        if (source.kind == kind::array) return types::connect_array(describe(*source.inner[0], {}, depth));
+        if (source.kind == kind::map) return types::connect_map(connect_schema("string"), describe(*source.inner[0], {}, depth));
+        return connect_schema(scalar_name(source));
     }
 
-    void describe_pairs(const type& entry, int depth) {
-        text_ += R"({"type":"map","keys":)";
-        const std::size_t start = text_.size();
-        describe(*entry.fields[0].what, {}, depth);
-        if (std::string_view(text_).substr(start).starts_with(R"({"type":"string")"))
-            throw invalid("a map with optional string keys is not supported");
-        text_ += R"(,"values":)";
-        describe(*entry.fields[1].what, {}, depth);
+    connect_schema describe_pairs(const type& entry, int depth) {
+        connect_schema keys = describe(*entry.fields[0].what, {}, depth);
+        if (keys.type == "string") throw invalid("a map with optional string keys is not supported");
+        return types::connect_map(std::move(keys), describe(*entry.fields[1].what, {}, depth));
     }
 
-    void describe_fields(const type& source, int depth) {
-        text_ += R"({"type":"struct","fields":[)";
-        for (const field& member : source.fields) {
-            if (text_.back() != '[') text_ += ',';
-            describe(*member.what, {member.name, member.fallback ? &*member.fallback : nullptr}, depth);
-        }
+    connect_schema describe_fields(const type& source, int depth) {
+        connect_schema schema("struct");
+        for (const field& member : source.fields)
+            schema.add(member.name, describe(*member.what, {member.fallback ? &*member.fallback : nullptr}, depth));
         for (const type* branch : source.inner) {
             if (branch->kind == kind::null) continue;
             if (std::ranges::count(source.inner, branch->short_name(), &type::short_name) > 1)
                 throw invalid("two branches of a union are named " + std::string(branch->short_name()));
-            if (text_.back() != '[') text_ += ',';
-            describe(*branch, {branch->short_name(), nullptr, true}, depth);
+            schema.add(branch->short_name(), describe(*branch, {nullptr, true}, depth));
         }
-        text_ += ']';
+        return schema;
     }
 
-    std::string& text_;
+    std::size_t text_size_ = 0;  // an estimate for what has been described
 };
 
 }  // namespace
 
 std::string to_connect_schema(const type& root) {
     std::string text;
-    describer(text).describe(root, {}, 0);
+    types::append_connect_schema(text, describer().describe(root, {}, 0));
     return text;
 }
 
