@@ -19,6 +19,7 @@ add_library(arrow_parquet INTERFACE)
 target_include_directories(arrow_parquet SYSTEM INTERFACE ${arrow_includes})
 target_link_libraries(arrow_parquet INTERFACE ${arrow_libraries})
 mqb_add_room(sdk/lib/formats)
+mqb_add_room(sdk/lib/types)
 
 add_subdirectory(reading)
 add_subdirectory(writing)

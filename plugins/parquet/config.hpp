@@ -11,6 +11,7 @@ struct config {
     std::optional<sdk::json_value> schema;
     std::optional<unknown_field_policy> unknown_fields;
     std::optional<std::string> initial_state;
+    bool infer_fractions = false;
     std::uint64_t row_group_bytes = 0;
     std::uint64_t max_row_group_bytes = 0;
 
@@ -18,7 +19,8 @@ struct config {
         return sdk::options(
             sdk::option("schema", &config::schema)
                 .publisher_only()
-                .doc("Maps each column name to its type, such as `int64`, `decimal(18,2)` or `timestamp`. Without it, types are inferred."),
+                .doc("Maps each column name to its type, such as `int64`, `decimal(18,2)` or `timestamp`. Without it, "
+                     "the messages' types apply, or types are inferred."),
             sdk::option("unknown_fields", &config::unknown_fields)
                 .publisher_only()
                 .value("reject", unknown_field_policy::reject)
@@ -26,6 +28,10 @@ struct config {
                 .value("ignore", unknown_field_policy::ignore)
                 .doc("Sets what happens to a field that `schema` does not name. `reject`, the default, rejects the row. "
                      "`infer` adds a column. `ignore` leaves the field out."),
+            sdk::option("infer_fractions", &config::infer_fractions)
+                .publisher_only()
+                .by_default(false)
+                .doc("Infers `double` for whole numbers too, so that a later fraction fits the column."),
             sdk::option("initial_state", &config::initial_state)
                 .publisher_only()
                 .doc("The saved column types that inference starts from. `copy` sets it to those of a local Parquet source."),

@@ -18,11 +18,21 @@ struct format : table {
         : table(options, settings), max_row_group_bytes(options.max_row_group_bytes) {}
 
     std::uint64_t max_row_group_bytes;
+    std::atomic<bool> has_warned_of_types = false;
 };
 
 struct format_reader : reading::file_reader {
-    format_reader(const format& owner, sdk::byte_source source, std::uint64_t position)
-        : file_reader(source, position, owner.max_row_group_bytes) {}
+    format_reader(format& shared, sdk::byte_source source, std::uint64_t position)
+        : file_reader(source, position, shared.max_row_group_bytes), owner(shared) {}
+
+    void read(sdk::format_batch& batch) {
+        file_reader::read(batch);
+        if (approximated_columns().empty() || owner.has_warned_of_types.exchange(true)) return;
+        owner.warn(sdk::join("the values of the Parquet columns ", column_list(approximated_columns()),
+                             " are passed on as binary data or strings, because messages have no such types"));
+    }
+
+    format& owner;
 };
 
 using offer = sdk::offer_format<"parquet", config, format, format_reader, writer>;

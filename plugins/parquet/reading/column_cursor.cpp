@@ -66,9 +66,10 @@ protected:
         }
     }
 
-    static void write(const parquet::Int96& value, json_row& row) {
+    void write(const parquet::Int96& value, json_row& row) const {
         const std::int64_t days = static_cast<std::int32_t>(value.value[2]) - parquet::kJulianToUnixEpochDays;
         const std::uint64_t nanos = std::uint64_t{value.value[1]} << 32 | value.value[0];
+        if (static_cast<std::int64_t>(nanos) % 1000 != 0) row.nanosecond_columns.insert(path());
         append_timestamp(row.json, days, static_cast<std::int64_t>(nanos), {});
     }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -14,7 +15,8 @@ namespace mqb::parquet_format::reading {
 
 struct json_row {
     std::string json;
-    std::string rejection;  // names the first value that is invalid for its type
+    std::string rejection;                     // names the first value that is invalid for its type
+    std::set<std::string> nanosecond_columns;  // the paths of INT96 columns that have had more than microseconds, in any row so far
 };
 
 // An entry of a column is a value, a null or an empty list. Its definition level counts the optional and repeated ancestors that are
@@ -49,6 +51,7 @@ protected:
     static constexpr std::int64_t batch_entries = 256;
 
     column_cursor(std::string path, int max_definition) : path_(std::move(path)), max_definition_(max_definition) {}
+    const std::string& path() const noexcept { return path_; }
     void reject(json_row& row, std::string_view problem) const;
 
 private:

@@ -1,7 +1,9 @@
 #include "file_reader.hpp"
 
+#include "file_types.hpp"
 #include "row_assembler.hpp"
 #include "source_file.hpp"
+#include "types/notation.hpp"
 
 #include <mqb/sdk/utf8.hpp>
 
@@ -96,6 +98,7 @@ public:
     }
 
     std::shared_ptr<parquet::FileMetaData> footer() const { return reader_->metadata(); }
+    const std::vector<std::string>& approximated_columns() const noexcept { return approximated_; }
 
 private:
     [[noreturn]] void report_damage(std::string_view place, const std::exception& error) const {
@@ -191,10 +194,22 @@ private:
         // The group is checked before its last row is delivered, because a reader that resumes after that row does not open it.
         if (row_in_group_ == groups_[group_].rows) close_group();
         ++position_;
+        if (batch.wants_types()) state_types(batch);
         if (row_.rejection.empty())
             batch.add(row_.json, position_);
         else
             batch.reject(row_.json, position_, row_.rejection);
+    }
+
+    void state_types(sdk::format_batch& batch) {
+        const bool has_changed = notation_.empty() || row_.nanosecond_columns.size() != nanosecond_count_;
+        if (has_changed) {
+            file_types described = nearest_types_of(*footer()->schema(), row_.nanosecond_columns);
+            notation_ = types::notation_of(described.root);
+            approximated_ = std::move(described.approximated);
+            nanosecond_count_ = row_.nanosecond_columns.size();
+        }
+        if (has_changed || batch.empty()) batch.set_types(notation_);
     }
 
     void close_group() {
@@ -217,6 +232,9 @@ private:
     std::int64_t row_in_group_ = 0;
     std::uint64_t position_ = 0;
     json_row row_;
+    std::string notation_;
+    std::size_t nanosecond_count_ = 0;  // of the INT96 columns that have nanoseconds in `notation_`
+    std::vector<std::string> approximated_;
 };
 
 file_reader::file_reader(sdk::byte_source source, std::uint64_t position, std::uint64_t max_row_group_bytes)
@@ -229,5 +247,7 @@ file_reader::~file_reader() = default;
 void file_reader::read(sdk::format_batch& batch) { state_->read(batch); }
 
 std::shared_ptr<parquet::FileMetaData> file_reader::footer() const { return state_->footer(); }
+
+const std::vector<std::string>& file_reader::approximated_columns() const noexcept { return state_->approximated_columns(); }
 
 }  // namespace mqb::parquet_format::reading

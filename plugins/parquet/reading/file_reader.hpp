@@ -19,6 +19,8 @@ public:
 
     void read(sdk::format_batch& batch);
     std::shared_ptr<parquet::FileMetaData> footer() const;
+    // The paths of the columns whose types a batch has got only approximately.
+    const std::vector<std::string>& approximated_columns() const noexcept;
 
 private:
     class state;

@@ -14,6 +14,7 @@ struct read_outcome {
     std::vector<std::uint64_t> positions;
     sdk::status status = sdk::status::done;
     std::string error;
+    std::string notation;
 };
 
 struct memory_file {
@@ -27,7 +28,7 @@ struct memory_file {
         requests = 0;
         read_outcome outcome;
         const mqb_byte_source source{sizeof(mqb_byte_source), 0, this, bytes.size(), read_at};
-        const mqb_format_batch target{sizeof(mqb_format_batch), 1, 0, &outcome, put, nullptr};
+        const mqb_format_batch target{sizeof(mqb_format_batch), 1, 0, &outcome, put, set_types};
         try {
             file_reader reader(sdk::byte_source(source), position, max_row_group_bytes);
             while (outcome.rows.size() < max_rows) {
@@ -47,6 +48,11 @@ struct memory_file {
         ++file.requests;
         if (file.requests == file.failing_request) return MQB_DISCONNECTED;
         file.bytes.copy(static_cast<char*>(out), size, offset);
+        return MQB_OK;
+    }
+
+    static mqb_status set_types(void* self, mqb_text notation) {
+        static_cast<read_outcome*>(self)->notation = sdk::view(notation);
         return MQB_OK;
     }
 

@@ -1,5 +1,7 @@
 #include "row_assembler.hpp"
 
+#include "file_types.hpp"
+
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/status.hpp>
 #include <mqb/sdk/utf8.hpp>
@@ -17,16 +19,7 @@ constexpr std::string_view inconsistent_levels = "its nesting contradicts that o
 
 }  // namespace
 
-row_assembler::row_assembler(const parquet::SchemaDescriptor& schema) {
-    // The manifest resolves the older encodings of lists and maps. Arrow has limited the depth to 100.
-    parquet::ArrowReaderProperties properties;
-    // Extension types parse JSON, and the host's simdjson overrides the incompatible one inside libparquet.
-    properties.set_arrow_extensions_enabled(false);
-    parquet::arrow::SchemaManifest manifest;
-    const arrow::Status status = parquet::arrow::SchemaManifest::Make(&schema, nullptr, properties, &manifest);
-    if (!status.ok()) throw sdk::rejected("the Parquet schema is not supported: ", status.message());
-    add_children(root_, manifest.schema_fields);
-}
+row_assembler::row_assembler(const parquet::SchemaDescriptor& schema) { add_children(root_, resolved_fields(schema)); }
 
 void row_assembler::add_children(node& parent, const std::vector<parquet::arrow::SchemaField>& fields) {
     std::unordered_set<std::string_view> names;

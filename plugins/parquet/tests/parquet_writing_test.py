@@ -197,7 +197,7 @@ class Writing(Case):
     def test_check_names_the_column_with_an_invalid_type(self):
         for kind, error in [
             ("text", "schema.a.b: unknown type"),
-            ("decimal(39,0)", "precision P from 1 to 38"),
+            ("decimal(77,0)", "precision P from 1 to 76"),
             ([], "must be a type name"),
         ]:
             result = self.run_route([], self.output({"schema": {"a": {"b": kind}}}), command=["check"])

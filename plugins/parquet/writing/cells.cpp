@@ -51,8 +51,7 @@ json::node convert_cell(const json::node& cell, type_kind kind, std::string& buf
         case type_kind::signed_integer:
         case type_kind::unsigned_integer: return number_of(cell.text, csv_type::integer, buffer);
         case type_kind::decimal: return number_of(cell.text, csv_type::number, buffer);
-        case type_kind::float32:
-        case type_kind::float64: return floating_point_of(cell.text, buffer);
+        case type_kind::floating: return floating_point_of(cell.text, buffer);
         default: return cell;
     }
 }

@@ -14,15 +14,15 @@ std::size_t data_size(const column_buffer& column) {
         case storage::float32: return column.slots.size() * 4;
         case storage::int64:
         case storage::float64: return column.slots.size() * 8;
-        case storage::bytes16: return column.slots.size() * 16;
+        case storage::fixed: return column.slots.size() * fixed_size(column.definition->type);
         default: return column.definition->type.is_repeated() ? 0 : column.last_end();
     }
 }
 
 // A value of an inferred number column × 10^scale.
 int128 rescaled(const column_buffer& column, std::size_t index, int scale) {
-    const column_type& type = column.definition->type;
-    if (type.kind == type_kind::float64) {
+    const value_type& type = column.definition->type;
+    if (type.kind == type_kind::floating) {
         std::array<char, 32> text;
         const char* const end = std::to_chars(text.begin(), text.end(), column.get<double>(index), std::chars_format::scientific).ptr;
         return exact_number::parse({text.data(), end}).value().scaled(max_precision, scale);
@@ -39,13 +39,13 @@ int128 rescaled(const column_buffer& column, std::size_t index, int scale) {
 }
 
 // Inference widens along int64, uint64 or double, decimal. The only other change of a column with values is from an empty struct to json.
-void convert_values(column_buffer& column, const column_type& type) {
+void convert_values(column_buffer& column, const value_type& type) {
     if (type.kind == type_kind::unsigned_integer) return;
     column_buffer converted;
     for (std::size_t index = 0; index < column.slots.size(); ++index) {
         if (type.kind == type_kind::json)
             converted.put_bytes("{}");
-        else if (type.kind == type_kind::float64)
+        else if (type.kind == type_kind::floating)
             converted.put(static_cast<double>(column.get<std::int64_t>(index)));
         else
             converted.put_int128(rescaled(column, index, type.scale));
@@ -56,23 +56,36 @@ void convert_values(column_buffer& column, const column_type& type) {
 
 }  // namespace
 
-storage storage_of(const column_type& type) {
+storage storage_of(const value_type& type) {
     switch (type.kind) {
         case type_kind::boolean: return storage::boolean;
         case type_kind::signed_integer:
         case type_kind::unsigned_integer: return type.width == 64 ? storage::int64 : storage::int32;
-        case type_kind::float32: return storage::float32;
-        case type_kind::float64: return storage::float64;
+        case type_kind::floating:
+            if (type.width == 16) return storage::fixed;
+            return type.width == 32 ? storage::float32 : storage::float64;
         case type_kind::decimal:
             if (type.width <= 9) return storage::int32;
-            return type.width <= 18 ? storage::int64 : storage::bytes16;
-        case type_kind::uuid: return storage::bytes16;
-        case type_kind::unknown:
+            return type.width <= 18 ? storage::int64 : storage::fixed;
+        case type_kind::binary: return type.width == 0 ? storage::bytes : storage::fixed;
+        case type_kind::interval:
+        case type_kind::uuid: return storage::fixed;
+        case type_kind::null:
         case type_kind::date: return storage::int32;
-        case type_kind::time:
+        case type_kind::time: return type.scale == 3 ? storage::int32 : storage::int64;
         case type_kind::timestamp:
         case type_kind::local_timestamp: return storage::int64;
         default: return storage::bytes;
+    }
+}
+
+std::size_t fixed_size(const value_type& type) {
+    switch (type.kind) {
+        case type_kind::floating: return 2;
+        case type_kind::interval: return 12;
+        case type_kind::decimal: return type.width <= max_precision ? 16 : 32;
+        case type_kind::binary: return static_cast<std::size_t>(type.width);
+        default: return 16;
     }
 }
 

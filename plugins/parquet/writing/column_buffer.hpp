@@ -8,10 +8,12 @@
 
 namespace mqb::parquet_format {
 
-// Parquet's physical types. `bytes16` is big-endian.
-enum class storage { boolean, int32, int64, float32, float64, bytes16, bytes };
+// Parquet's physical types.
+enum class storage { boolean, int32, int64, float32, float64, fixed, bytes };
 
-storage storage_of(const column_type& type);
+storage storage_of(const value_type& type);
+// The bytes of a value with storage::fixed.
+std::size_t fixed_size(const value_type& type);
 
 // Only values that are not null are stored, so a sparse or newly added column costs nothing in the other rows.
 // A slot is a place for a value: there is one for each value of a parent struct, or for each element of a parent list or map.

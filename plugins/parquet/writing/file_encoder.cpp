@@ -105,7 +105,7 @@ Value value_at(const column_buffer& column, std::size_t index) {
         const std::uint32_t begin = index == 0 ? 0 : column.ends[index - 1];
         return std::string_view(column.data.data() + begin, column.ends[index] - begin);
     } else if constexpr (std::is_same_v<Value, parquet::FixedLenByteArray>) {
-        return Value(reinterpret_cast<const std::uint8_t*>(column.data.data()) + index * 16);
+        return Value(reinterpret_cast<const std::uint8_t*>(column.data.data()) + index * fixed_size(column.definition->type));
     } else {
         return column.get<Value>(index);
     }
@@ -126,7 +126,7 @@ void write_leaf(parquet::ColumnWriter& chunk, const column_buffer& column, const
         case storage::int64: return write_values<parquet::Int64Writer>(chunk, column, levels);
         case storage::float32: return write_values<parquet::FloatWriter>(chunk, column, levels);
         case storage::float64: return write_values<parquet::DoubleWriter>(chunk, column, levels);
-        case storage::bytes16: return write_values<parquet::FixedLenByteArrayWriter>(chunk, column, levels);
+        case storage::fixed: return write_values<parquet::FixedLenByteArrayWriter>(chunk, column, levels);
         case storage::bytes: return write_values<parquet::ByteArrayWriter>(chunk, column, levels);
     }
 }

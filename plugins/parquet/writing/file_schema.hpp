@@ -1,4 +1,4 @@
-// Translates between fields and the schema in a Parquet footer.
+// Translates fields into the schema in a Parquet footer.
 #pragma once
 
 #include "writing/schema.hpp"
@@ -11,7 +11,5 @@ namespace mqb::parquet_format {
 inline constexpr const char* placeholder_column = "_empty";
 
 std::shared_ptr<parquet::schema::GroupNode> to_file_schema(const field& schema);
-// Columns of types that cannot be written are left to inference, and their paths are added to `unsupported`.
-field from_file_schema(const parquet::schema::GroupNode& root, std::vector<std::string>& unsupported);
 
 }  // namespace mqb::parquet_format

@@ -13,6 +13,9 @@ std::string type_advice(const field& column) {
     const std::string type = column.type.name();
     if (column.origin == type_origin::declared)
         return sdk::join(", but its declared type is ", type, "; correct the value or format_options.schema");
+    if (column.is_stated)
+        return sdk::join(", but its column has the type ", type,
+                         "; correct the value, or declare a type that fits in a `types` step or in format_options.schema");
     const char* const caution = column.origin == type_origin::written ? ", and keep files of different types in separate directories" : "";
     return sdk::join(", but its inferred type is ", type, "; declare a type that fits, or json, in format_options.schema", caution);
 }

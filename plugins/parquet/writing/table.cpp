@@ -1,11 +1,10 @@
 #include "writing/table.hpp"
 
 #include "reading/file_reader.hpp"
+#include "reading/file_types.hpp"
 #include "writing/file_encoder.hpp"
 #include "writing/file_schema.hpp"
 #include "writing/inference.hpp"
-
-#include <mqb/sdk/broker/destination.hpp>
 
 #include <parquet/metadata.h>
 
@@ -13,18 +12,9 @@ namespace mqb::parquet_format {
 
 namespace {
 
-std::string column_list(const std::vector<std::string>& paths) {
-    constexpr std::size_t max_shown = 10;
-    std::string list = sdk::broker::quoted(paths.front());
-    for (std::size_t index = 1; index < std::min(paths.size(), max_shown); ++index)
-        list.append(", ").append(sdk::broker::quoted(paths[index]));
-    if (paths.size() > max_shown) list += sdk::join(" and ", paths.size() - max_shown, " more");
-    return list;
-}
-
-bool has_provisional_field(const field& parent) {
+bool has_inferring_field(const field& parent) {
     for (const field& child : parent.children)
-        if (child.origin == type_origin::provisional || has_provisional_field(child)) return true;
+        if (child.is_inferring() || has_inferring_field(child)) return true;
     return false;
 }
 
@@ -34,7 +24,7 @@ void find_changed_types(const field& parent, const field& earlier, const std::st
         if (column.origin != type_origin::declared || found == earlier.children.end()) continue;
         if (found->type == column.type)
             find_changed_types(column, *found, sdk::join(prefix, column.name, "."), paths);
-        else if (found->type.kind != type_kind::unknown)
+        else if (found->type.kind != type_kind::null)
             paths.push_back(prefix + column.name);
     }
 }
@@ -50,7 +40,8 @@ field parse_state(std::string_view state) try {
 
 table::table(const config& options, sdk::format_settings settings)
     : settings_(std::move(settings)), row_group_bytes_(options.row_group_bytes),
-      unknown_fields_(options.unknown_fields.value_or(options.schema ? unknown_field_policy::reject : unknown_field_policy::infer)) {
+      unknown_fields_(options.unknown_fields.value_or(options.schema ? unknown_field_policy::reject : unknown_field_policy::infer)),
+      infers_fractions_(options.infer_fractions) {
     check_compression(compression());
     if (!options.schema && unknown_fields_ != unknown_field_policy::infer)
         throw sdk::bad_config("unknown_fields can reject or ignore fields only if `schema` declares the known ones");
@@ -72,11 +63,39 @@ shared_schema table::schema() const {
 
 shared_schema table::widen_for(const json::node& row) {
     const std::scoped_lock lock(mutex_);
-    const auto candidate = std::make_shared<field>(*schema_);
-    widen(*candidate, row);
+    replace_schema(std::make_shared<field>(*schema_), row);
+    return schema_;
+}
+
+void table::replace_schema(const std::shared_ptr<field>& candidate, const json::node& row) {
+    if (unknown_fields_ == unknown_field_policy::infer) widen(*candidate, row, infers_fractions_);
     shredder trial(candidate, unknown_fields_);
     trial.add(row);
     schema_ = candidate;
+}
+
+std::shared_ptr<stated_types> table::types_of(std::string_view notation) {
+    const std::scoped_lock lock(mutex_);
+    return stated_.get(notation, [this](std::string_view text) { return stated_types(text, *schema_); });
+}
+
+shared_schema table::include(stated_types& stated, const json::node& row, bool repeats_rows) {
+    const std::scoped_lock lock(mutex_);
+    if (stated.is_merged) return schema_;
+    const auto candidate = std::make_shared<field>(*schema_);
+    const merge_rules rules{.adds_columns = unknown_fields_ == unknown_field_policy::infer, .repeats_rows = repeats_rows};
+    const merged_columns columns = stated.merge_into(*candidate, row, rules);
+    replace_schema(candidate, row);
+    stated.is_merged = true;
+    const char* const caution = repeats_rows ? ""
+                                             : "; a reader that uses the first file's types can round the new values, so merge the schemas "
+                                               "when reading (DuckDB: union_by_name)";
+    if (!columns.widened.empty())
+        warn(sdk::join("the types of messages widen the Parquet columns ", column_list(columns.widened), caution));
+    if (!columns.kept.empty())
+        warn(sdk::join("the Parquet columns ", column_list(columns.kept),
+                       " keep their earlier types, although messages state others; to change them, declare them in format_options.schema "
+                       "or write to a new directory"));
     return schema_;
 }
 
@@ -98,7 +117,7 @@ shared_schema table::freeze_types() {
 bool table::has_settled_types() const {
     const std::scoped_lock lock(mutex_);
     if (unknown_fields_ != unknown_field_policy::infer) return true;
-    return has_earlier_file_ && !has_provisional_field(*schema_);
+    return (has_earlier_file_ || schema_->is_stated) && !has_inferring_field(*schema_);
 }
 
 std::string table::save_state() const { return sdk::join("{\"schema\":", schema_notation(*schema()), "}"); }
@@ -113,8 +132,8 @@ void table::learn(sdk::byte_source file) try {
     const std::shared_ptr<parquet::FileMetaData> footer = reading::file_reader(file, 0, UINT64_MAX).footer();
     const parquet::schema::GroupNode& root = *footer->schema()->group_node();
     if (footer->num_rows() == 0 && root.FieldIndex(placeholder_column) >= 0) return;
-    std::vector<std::string> unsupported;
-    const field earlier = from_file_schema(root, unsupported);
+    const auto [described, unsupported] = reading::exact_types_of(*footer->schema());
+    const field earlier = column_of(described, type_origin::written);
     warn_of_changed_types(earlier);
     continue_from(earlier);
     if (unsupported.empty() || unknown_fields_ != unknown_field_policy::infer) return;
@@ -142,6 +161,7 @@ void table::continue_from(const field& earlier) {
     const auto merged = std::make_shared<field>(*schema_);
     inherit(*merged, earlier);
     schema_ = merged;
+    stated_.clear();
     has_earlier_file_ = true;
 }
 

@@ -6,8 +6,8 @@
 
 namespace mqb::parquet_format {
 
-std::int32_t parse_date(std::string_view text);
-std::int64_t parse_time(std::string_view text, int scale);
-std::int64_t parse_timestamp(const json::node& value, const column_type& type);
+std::int32_t parse_date(std::string_view text, const field& column);
+std::int64_t parse_time(std::string_view text, const field& column);
+std::int64_t parse_timestamp(const json::node& value, const field& column);
 
 }  // namespace mqb::parquet_format

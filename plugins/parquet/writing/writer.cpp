@@ -1,7 +1,5 @@
 #include "writing/writer.hpp"
 
-#include "writing/misfit.hpp"
-
 #include <mqb/sdk/broker/destination.hpp>
 
 namespace mqb::parquet_format {
@@ -18,21 +16,18 @@ writer::writer(table& destination, sdk::byte_sink sink, std::uint32_t flags)
     : table_(destination), sink_(sink), is_rewritable_((flags & MQB_FORMAT_REWRITABLE) != 0),
       rows_(table_.schema(), table_.unknown_fields()), slice_threshold_(min_slice_bytes) {}
 
-sdk::append_result writer::append(std::string_view payload) {
+sdk::append_result writer::append(std::string_view payload, std::string_view notation) {
     constexpr std::size_t max_payload_bytes = 256 << 20;  // keeps offsets and page sizes within 32 bits
     constexpr std::uint32_t max_group_rows = 1 << 20;
     if (payload.size() > max_payload_bytes) return sdk::append_result::refused("the payload exceeds 256 MiB, the limit of a Parquet row");
     json::node row;
     try {
-        row = document_.read(payload);
-    } catch (const sdk::failure& error) { return sdk::append_result::refused(error.what()); }
+        row = read_row(payload, notation);
+    } catch (const std::runtime_error& error) { return sdk::append_result::refused(error.what()); }
     if (!row.is_object()) return sdk::append_result::refused("the payload is not a JSON object, which a Parquet row must be");
     try {
         if (!add(row)) return sdk::append_result::needs_new_file();
-    } catch (const misfit& error) {
-        if (error.path.empty()) return sdk::append_result::refused("the payload ", error.what());
-        return sdk::append_result::refused("the field ", sdk::broker::quoted(error.path.substr(1)), " ", error.what());
-    }
+    } catch (const misfit& error) { return sdk::append_result::refused(refusal_of(error)); }
     if (buffered() >= table_.row_group_bytes() || sliced_rows_ + rows_.rows() >= max_group_rows)
         end_row_group();
     else if (rows_.bytes() >= slice_threshold_)
@@ -40,24 +35,52 @@ sdk::append_result writer::append(std::string_view payload) {
     return sdk::append_result::accepted();
 }
 
+json::node writer::read_row(std::string_view payload, std::string_view notation) {
+    if (notation.empty()) {
+        stated_.reset();
+        return document_.read(payload);
+    }
+    if (!stated_ || stated_->notation() != notation) {
+        stated_ = table_.types_of(notation);
+        has_new_types_ = true;
+    }
+    return document_.read(stated_->plain_payload(payload, plain_payload_));
+}
+
+std::string writer::refusal_of(const misfit& error) const {
+    if (error.path.empty()) return sdk::join("the payload ", error.what());
+    const std::string type = stated_ ? stated_->type_at(error.path) : "";
+    return sdk::join("the field ", sdk::broker::quoted(error.path.substr(1)), type.empty() ? "" : " of type ", type, " ", error.what());
+}
+
 bool writer::add(const json::node& row) {
+    if (stated_ && has_new_types_) {
+        if (!adopt(table_.include(*stated_, row, is_rewritable_))) return false;
+        has_new_types_ = false;
+    }
     try {
         rows_.add(row);
         return true;
     } catch (const misfit&) {
         if (table_.unknown_fields() != unknown_field_policy::infer) throw;
     }
-    shared_schema wider = table_.widen_for(row);
-    if (file_ && !has_same_layout(*wider, *rows_.schema())) return false;
-    rows_.adopt(std::move(wider));
+    if (!adopt(table_.widen_for(row))) return false;
     rows_.add(row);
+    return true;
+}
+
+bool writer::adopt(shared_schema schema) {
+    if (schema == rows_.schema()) return true;
+    if (file_ && !has_same_layout(*schema, *rows_.schema())) return false;
+    if (rows_.rows() > 0 && schema->generation != rows_.schema()->generation) return false;
+    rows_.adopt(std::move(schema));
     return true;
 }
 
 void writer::prepare_encoder() {
     encoding_.wait();
     if (file_) return;
-    rows_.adopt(is_rewritable_ ? table_.schema() : table_.freeze_types());
+    adopt(is_rewritable_ ? table_.schema() : table_.freeze_types());  // rows of an earlier generation keep their schema
     file_.emplace(rows_.columns(), table_.compression(), sink_);
 }
 

@@ -22,12 +22,15 @@ struct memory_file {
         return MQB_OK;
     }
 
-    std::string append(std::string_view payload) {
-        const sdk::append_result result = rows->append(payload);
+    std::string append(std::string_view payload, std::string_view notation = {}) {
+        const sdk::append_result result = rows->append(payload, notation);
         if (result.outcome == MQB_FORMAT_REFUSED) return result.reason;
         return result.outcome == MQB_FORMAT_ACCEPTED ? "accepted" : "new file";
     }
     std::string append_value(std::string_view json) { return append(sdk::join("{\"v\":", json, "}")); }
+    std::string append_typed(std::string_view json, std::string_view type) {
+        return append(sdk::join("{\"v\":", json, "}"), sdk::join("{\"v\":\"", type, "\"}"));
+    }
 
     std::string bytes;
     mqb_status status = MQB_OK;
@@ -168,6 +171,72 @@ TEST_CASE("the first value of a null column starts a new file, and its type is s
     CHECK(series.save_state() == R"({"schema":{"s":{"n":"null"},"l":["null"]}})");
     CHECK(memory_file(series).append(row) == "accepted");
     CHECK(series.save_state() == R"({"schema":{"s":{"n":"double"},"l":[{"a":"string"}]}})");
+}
+
+TEST_CASE("alternating types start one new file, whose column holds both") {
+    const std::array<std::string_view, 4> cases[] = {
+        {"int32", "int64", "1", "int64"},
+        {"int8", "uint16", "1", "int32"},
+        {"uint64", "int8", "1", "decimal(20,0)"},
+        {"decimal(9,2)", "decimal(5,4)", "1", "decimal(11,4)"},
+        {"int64", "float", "1", "double"},
+        {"float", "double", "0.1", "double"},
+        {"int64", "decimal", "1", "string"},
+        {"boolean", "json", "true", "json"},
+        {"binary(2)", "binary", R"("YWI=")", "binary"},
+        {"time(ms)", "time(ns)", R"("10:00:00")", "time(ns)"},
+    };
+    for (const auto& [earlier, later, value, wider] : cases) {
+        table series = table_with("{}");
+        memory_file first(series);
+        CHECK(first.append_typed(value, earlier) == "accepted");
+        CHECK(first.append_typed(value, later) == "new file");
+        first.rows->finish();
+        memory_file second(series);
+        for (const std::string_view type : {later, earlier, later}) CHECK(second.append_typed(value, type) == "accepted");
+        CHECK(series.schema()->children.at(0).type.name() == std::string(wider));
+    }
+}
+
+TEST_CASE("a rewritable file takes no type that one of its rows would not fit") {
+    table numbers = table_with("{}");
+    memory_file first(numbers, MQB_FORMAT_REWRITABLE);
+    CHECK(first.append_typed("9007199254740993", "int64") == "accepted");
+    CHECK(first.append_typed("0.5", "double")
+              .starts_with("the field \"v\" of type double has a fraction, but its column has the type int64"));
+    table times = table_with("{}");
+    memory_file second(times, MQB_FORMAT_REWRITABLE);
+    CHECK(second.append_typed(R"("9999-12-31T00:00:00Z")", "timestamp") == "accepted");
+    CHECK(second.append_typed(R"("2026-01-31 00:00:00+00")", "timestamp(ns)") == "accepted");
+}
+
+TEST_CASE("a stated type refuses what it would change or guess, and then leaves no column") {
+    const std::array<std::string_view, 3> cases[] = {
+        {"int8", R"("")", "is a"},
+        {"float16", "2049", "would lose digits"},
+        {"float16", "1e6", "is out of range"},
+        {"decimal(40,0)", "1e40", "is out of range"},
+        {"binary(3)", R"("YWI=")", "has 2 bytes"},
+        {"interval", R"({"months":1,"days":-1,"milliseconds":0})", "is not an object of"},
+        {"date", R"("+99999999-01-01")", "is out of range"},
+        {"timestamp(ms)", "1769853600000", "is a number without a unit"},
+    };
+    table destination = table_with("{}");
+    memory_file file(destination);
+    for (const auto& [type, value, problem] : cases) {
+        const std::string expected = sdk::join("the field \"v\" of type ", type, " ", problem);
+        CHECK(file.append_typed(value, type).substr(0, expected.size()) == expected);
+    }
+    CHECK(file.append_typed("1", "text").starts_with("mqb.types.v: unknown type"));
+    CHECK(destination.schema()->children.empty());
+}
+
+TEST_CASE("a declaration precedes stated types, which precede inference") {
+    table destination = table_with(R"({"schema":{"a":"int64"},"unknown_fields":"infer"})");
+    memory_file file(destination);
+    CHECK(file.append(R"({"a":1,"b":2,"c":3})", R"({"a":"date as days","c":"date as days","d":"int8 not null"})") == "accepted");
+    file.rows->finish();
+    CHECK(destination.save_state() == R"({"schema":{"a":"int64","b":"int64","c":"date","d":"int8"}})");
 }
 
 TEST_CASE("a column with NaN does not widen to a decimal") {

@@ -1,8 +1,17 @@
-// Reads the first line as the options of the Parquet format, and writes the other lines as rows.
+// Reads the first line as the options of the Parquet format, and writes the other lines as rows, each with any types after a tab.
 #include "writing/writer.hpp"
 
 #include <cstdlib>
 #include <sstream>
+
+namespace {
+
+std::int32_t append_line(mqb::parquet_format::writer& file, std::string_view line) {
+    const std::size_t tab = line.find('\t');
+    return file.append(line.substr(0, tab), tab == std::string_view::npos ? "" : line.substr(tab + 1)).outcome;
+}
+
+}  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace mqb::parquet_format;
@@ -19,13 +28,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     std::optional<writer> file(std::in_place, *destination, mqb::sdk::byte_sink(sink), flags);
     std::vector<std::string> accepted;
     while (std::getline(lines, line))
-        if (file->append(line).outcome != MQB_FORMAT_REFUSED) accepted.push_back(line);
+        if (append_line(*file, line) != MQB_FORMAT_REFUSED) accepted.push_back(line);
     file->finish();
 
-    // The final schema takes every row that was not refused.
+    // The final schema takes every row that was not refused, unless a series has widened a type.
+    const bool takes_all = flags == MQB_FORMAT_REWRITABLE || destination->schema()->generation == 0;
     file.emplace(*destination, mqb::sdk::byte_sink(sink), flags);
     for (const std::string& row : accepted)
-        if (file->append(row).outcome != MQB_FORMAT_ACCEPTED) std::abort();
+        if (append_line(*file, row) != MQB_FORMAT_ACCEPTED && takes_all) std::abort();
     file->finish();
 
     table restored(config{}, {});
