@@ -100,6 +100,7 @@ capture_config endpoint_config::as_capture() const {
     out.cursor_id = cursor_id;
     out.checkpoint_store = checkpoint_store;
     out.timestamps = timestamps;
+    out.source_types = source_types;
     return out;
 }
 

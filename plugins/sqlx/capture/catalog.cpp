@@ -97,6 +97,15 @@ void add_column_types(connection& database, const relation& table, std::vector<e
     }
 }
 
+void require_no_money(const events::table_definition& table) {
+    for (const events::column_definition& column : table.columns) {
+        if (column.resolved_type() != "money" && column.resolved_type() != "money[]") continue;
+        throw sdk::bad_config(
+            "format: debezium gives money two decimals, unlike the server's lc_monetary, which would misplace the point in ", table.name,
+            '.', column.name, "; use the type numeric or format: row, or set lc_monetary = 'C' for the role to accept that");
+    }
+}
+
 // The OIDs of a child and its parent for each foreign key between the tables.
 std::multimap<std::uint32_t, std::uint32_t> references_among(connection& database, std::span<relation* const> tables) {
     std::vector<published_table> members;
@@ -172,7 +181,8 @@ events::table_definition define_table(connection& database, const relation& tabl
     // The stream marks the columns of the key, but does not give their order.
     definition.key = catalog_key(database, table);
     if (!table.has_full_identity && !std::ranges::is_permutation(definition.key, table.key)) definition.key = table.key;
-    if (settings.needs_column_types()) add_column_types(database, table, definition.columns);
+    if (settings.needs_column_types() || settings.source_types) add_column_types(database, table, definition.columns);
+    if (settings.is_debezium() && !database.money.has_cents()) require_no_money(definition);
     return definition;
 }
 

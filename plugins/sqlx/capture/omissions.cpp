@@ -10,7 +10,7 @@ constexpr std::string_view omission_views =
     "to_jsonb(r) ->> 'prqual' AS filter, EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND (indisprimary OR indisreplident)) "
     "AS has_key FROM captured JOIN pg_class c USING (oid) CROSS JOIN p "
     "LEFT JOIN pg_publication_rel r ON prpubid = p.oid AND prrelid = c.oid), "
-    "columns AS (SELECT attrelid, attnum, atttypid, attgenerated, name || '.' || quote_ident(attname) AS name, coalesce(list @> "
+    "columns AS (SELECT attrelid, attnum, attgenerated, name || '.' || quote_ident(attname) AS name, coalesce(list @> "
     "to_jsonb(attnum), "
     "attgenerated = '' OR attgenerated::text = to_jsonb(p) ->> 'pubgencols', false) AS is_sent "
     "FROM p, tables t JOIN pg_attribute ON attrelid = t.oid WHERE attnum > 0 AND NOT attisdropped) ";
@@ -63,10 +63,6 @@ constexpr omission known_omissions[] = {
      "; give it a primary key or REPLICA IDENTITY FULL"},
     {"SELECT name FROM tables JOIN pg_index ON indrelid = oid WHERE indisprimary AND NOT indimmediate", "the primary key of ",
      " is deferrable, so two rows can have the same key within a transaction, and an upsert would lose one"},
-    {"SELECT name FROM columns JOIN pg_type t ON t.oid = atttypid WHERE current_setting('mqb.money_scale', true) <> '' AND is_sent "
-     "AND 'money'::regtype::oid IN (t.oid, typelem, typbasetype)",
-     "typed values assume a currency with two decimals, unlike the server's lc_monetary, so the decimal point is misplaced in ",
-     "; use the type numeric, unless the output is a PostgreSQL mirror with the same currency", true},
 };
 
 std::string describe_omission(const omission& kind, std::span<const std::string> subjects) {

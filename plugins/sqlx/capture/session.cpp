@@ -14,13 +14,6 @@ std::string url_of_primary(const std::string& url) {
     return sdk::join(url, separator, "target_session_attrs=primary");
 }
 
-// For omission_report, which runs after the locale C has hidden the server's currency.
-void record_money_scale(postgres& session) {
-    std::string scale;
-    session.simple_query("SELECT scale(1::money::numeric)", [&](columns, values row) { scale = row[0].data; });
-    if (scale != "2") session.set_parameter("mqb.money_scale", scale);
-}
-
 }  // namespace
 
 // Without row_security, a policy that would hide rows is an error. A setting that the server lacks is skipped.
@@ -32,12 +25,12 @@ std::unique_ptr<postgres> open_capture_session(const capture_config& settings, c
         "statement_timeout=0 lock_timeout=0 idle_in_transaction_session_timeout=0 idle_session_timeout=0 transaction_timeout=0 "
         "row_security=off jit=off client_min_messages=notice quote_all_identifiers=off standard_conforming_strings=on array_nulls=on";
     // Readers of typed values parse these two. Plain rows keep the notation that the database has chosen.
-    if (settings.needs_column_types()) wanted += " IntervalStyle=postgres lc_monetary=C";
+    if (settings.needs_column_types()) wanted += " IntervalStyle=postgres";
+    if (settings.needs_column_types() && session->money.has_cents()) wanted += " lc_monetary=C";
     std::map<std::string, std::string> differing;
     session->simple_query(sdk::join("SELECT pair[1], pair[2] FROM regexp_matches('", wanted,
                                     "', '([^ ]+)=([^ ]+)', 'g') pair WHERE current_setting(pair[1], true) <> pair[2]"),
                           [&](columns, values row) { differing.emplace(row[0].data, row[1].data); });
-    if (differing.contains("lc_monetary")) record_money_scale(*session);
     for (const auto& [name, setting] : differing) session->set_parameter(name, setting);
     return session;
 }

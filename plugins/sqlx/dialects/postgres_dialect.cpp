@@ -171,8 +171,8 @@ public:
     }
 
     void prepare_mirror_session(connection& database, bool /*creates_tables*/) const override {
-        database.set_parameter("lc_monetary", "C");     // as a capture with column_types prints money
-        database.set_parameter("row_security", "off");  // a policy then causes an error instead of hiding rows
+        if (database.money.has_cents()) database.set_parameter("lc_monetary", "C");  // as a capture with column_types prints money
+        database.set_parameter("row_security", "off");                               // a policy then causes an error instead of hiding rows
     }
 
     // `local` never waits for a standby, so it cannot block a route that works with `off`.

@@ -6,6 +6,18 @@ namespace {
 
 type kind_of_oid_text(const std::string& oid) { return postgres_type(broker::number_in<std::uint32_t>(oid).value_or(0)); }
 
+// After a header of four bytes, the precision has the upper 16 bits and the signed scale the lowest 11.
+std::string numeric_declaration(int modifier) {
+    const int packed = modifier - 4;
+    if (packed < 0) return "numeric";
+    const int scale = ((packed & 0x7ff) ^ 0x400) - 0x400;
+    return sdk::join("numeric(", packed >> 16, ',', scale, ')');
+}
+
+std::string time_declaration(std::string_view name, int modifier) {
+    return modifier < 0 ? std::string(name) : sdk::join(name, '(', modifier, ')');
+}
+
 void describe_postgres_columns(connection& database, table_description& table) {
     statement query = database.sql(
         "SELECT attname, base.oid, typcategory = 'A', format_type(atttypid, atttypmod), attgenerated <> '', attnotnull, attidentity, "
@@ -58,9 +70,32 @@ std::optional<table_description> describe_postgres_table(connection& database, s
     table_description table{found[0][0], {}, {}, {}, {found[0][1], found[0][2]}};
     // The version is read first, so that a concurrent change makes the description outdated.
     table.version = database.rows(database.sql(database.language.version_query(table))).at(0).at(0);
+    table.money = database.money;
     describe_postgres_columns(database, table);
     describe_postgres_keys(database, table);
     return table;
+}
+
+std::string postgres_result_type(std::uint32_t oid, int modifier) {
+    switch (oid) {
+        case 16: return "boolean";
+        case 17: return "bytea";
+        case 20: return "bigint";
+        case 21: return "smallint";
+        case 23: return "integer";
+        case 26: return "oid";
+        case 114: return "json";
+        case 700: return "real";
+        case 701: return "double precision";
+        case 1082: return "date";
+        case 1083: return time_declaration("time", modifier);
+        case 1114: return time_declaration("timestamp", modifier);
+        case 1184: return time_declaration("timestamptz", modifier);
+        case 1700: return numeric_declaration(modifier);
+        case 2950: return "uuid";
+        case 3802: return "jsonb";
+        default: return "text";
+    }
 }
 
 std::string postgres_base_type_query(std::string_view oid, std::string_view modifier) {

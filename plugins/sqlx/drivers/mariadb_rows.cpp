@@ -6,11 +6,14 @@ namespace mqb::sqlx {
 
 namespace {
 
+bool has_attribute(const MYSQL_FIELD& field, mariadb_field_attr_t which, std::string_view expected) {
+    MARIADB_CONST_STRING text{};
+    return mariadb_field_attr(&text, &field, which) == 0 && std::string_view(text.str, text.length) == expected;
+}
+
 type type_of_field(const MYSQL_FIELD& field) {
     constexpr unsigned binary_charset = 63;
-    MARIADB_CONST_STRING format{};
-    if (mariadb_field_attr(&format, &field, MARIADB_FIELD_ATTR_FORMAT_NAME) == 0 && std::string_view(format.str, format.length) == "json")
-        return type::json;
+    if (has_attribute(field, MARIADB_FIELD_ATTR_FORMAT_NAME, "json")) return type::json;
     switch (field.type) {
         case MYSQL_TYPE_TINY: return field.length == 1 ? type::boolean : type::integer;
         case MYSQL_TYPE_SHORT:
@@ -30,6 +33,36 @@ type type_of_field(const MYSQL_FIELD& field) {
     }
 }
 
+std::string declaration_of_field(const MYSQL_FIELD& field, type kind) {
+    if (kind == type::json) return "json";
+    if (kind == type::boolean) return "boolean";
+    const bool is_unsigned = (field.flags & UNSIGNED_FLAG) != 0;
+    const std::string_view sign = is_unsigned ? " unsigned" : "";
+    switch (field.type) {
+        case MYSQL_TYPE_TINY: return sdk::join("tinyint", sign);
+        case MYSQL_TYPE_SHORT: return sdk::join("smallint", sign);
+        case MYSQL_TYPE_INT24:
+        case MYSQL_TYPE_LONG: return sdk::join("int", sign);
+        case MYSQL_TYPE_LONGLONG: return sdk::join("bigint", sign);
+        case MYSQL_TYPE_YEAR: return "year";
+        case MYSQL_TYPE_NEWDECIMAL: {
+            const unsigned punctuation = (is_unsigned ? 0U : 1U) + (field.decimals == 0 ? 0U : 1U);
+            return sdk::join("decimal(", field.length - punctuation, ',', field.decimals, ')');
+        }
+        case MYSQL_TYPE_FLOAT: return "float";
+        case MYSQL_TYPE_DOUBLE: return "double";
+        case MYSQL_TYPE_DATE: return "date";
+        case MYSQL_TYPE_TIME: return sdk::join("time(", field.decimals, ')');
+        case MYSQL_TYPE_DATETIME: return sdk::join("datetime(", field.decimals, ')');
+        case MYSQL_TYPE_TIMESTAMP: return sdk::join("timestamp(", field.decimals, ')');
+        case MYSQL_TYPE_BIT: return sdk::join("bit(", field.length, ')');
+        case MYSQL_TYPE_NULL: return {};
+        default: break;
+    }
+    if (kind == type::binary) return "longblob";
+    return has_attribute(field, MARIADB_FIELD_ATTR_DATA_TYPE_NAME, "uuid") ? "uuid" : "longtext";
+}
+
 }  // namespace
 
 std::vector<column> result_columns(MYSQL_STMT* handle) {
@@ -37,7 +70,8 @@ std::vector<column> result_columns(MYSQL_STMT* handle) {
     std::vector<column> all;
     for (unsigned i = 0; described && i < mysql_num_fields(described.get()); ++i) {
         const MYSQL_FIELD& field = *mysql_fetch_field_direct(described.get(), i);
-        all.push_back({{field.name, field.name_length}, type_of_field(field)});
+        const type kind = type_of_field(field);
+        all.push_back({{field.name, field.name_length}, kind, declaration_of_field(field, kind)});
     }
     return all;
 }

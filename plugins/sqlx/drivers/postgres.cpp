@@ -69,7 +69,9 @@ public:
 private:
     void visit(const PGresult* rows, int number) {
         if (names_.empty()) {
-            for (int i = 0; i < PQnfields(rows); ++i) names_.push_back({PQfname(rows, i), postgres_type(PQftype(rows, i))});
+            for (int i = 0; i < PQnfields(rows); ++i)
+                names_.push_back(
+                    {PQfname(rows, i), postgres_type(PQftype(rows, i)), postgres_result_type(PQftype(rows, i), PQfmod(rows, i))});
             row_.resize(names_.size());
             scratch_.resize(names_.size());
         }
@@ -179,13 +181,13 @@ void postgres::configure_session(role as, bool is_portable) {
     execute("SET default_transaction_isolation = 'read committed'; SET " + joined(settings, "; SET "));
 }
 
-// `money` is stored in the smallest unit of the locale's currency, so the locale C would change amounts without two decimals.
 void postgres::configure_money(bool is_portable, std::vector<std::string>& settings) {
-    simple_query("SELECT 1.5::money::numeric::text, 1.5::money::text, 1000::money::text", [&](columns, values row) {
-        if (is_portable && row[0].data == "1.50")
+    simple_query("SELECT scale(1::money::numeric), 1.5::money::text, 1000::money::text", [&](columns, values row) {
+        money.scale = broker::number_in<int>(row[0].data).value_or(money.scale);
+        if (is_portable && money.has_cents())
             settings.emplace_back("lc_monetary = 'C'");
         else
-            has_money_comma = row[1].data.find("1,5") != std::string_view::npos || row[2].data.find("1.000") != std::string_view::npos;
+            money.has_comma = row[1].data.find("1,5") != std::string_view::npos || row[2].data.find("1.000") != std::string_view::npos;
     });
 }
 

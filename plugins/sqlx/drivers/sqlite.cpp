@@ -37,6 +37,11 @@ type type_of_declaration(const char* declared) {
     return has("timestamp") || has("datetime") ? type::timestamp : type::number;
 }
 
+column sqlite_result_column(sqlite3_stmt* handle, int index) {
+    const char* const declared = sqlite3_column_decltype(handle, index);
+    return {sqlite3_column_name(handle, index), type_of_declaration(declared), declared != nullptr ? declared : ""};
+}
+
 bool is_json(std::string_view text) {
     try {
         return sdk::parse_json(text, {.bytes = text.size(), .values = text.size() + 1}), true;
@@ -92,7 +97,7 @@ public:
         for (int code = 0; (code = sqlite3_step(handle)) != SQLITE_DONE;) {
             check(code, true);
             for (int i = static_cast<int>(names.size()); i < sqlite3_column_count(handle); ++i)
-                names.push_back({sqlite3_column_name(handle, i), type_of_declaration(sqlite3_column_decltype(handle, i))});
+                names.push_back(sqlite_result_column(handle, i));
             row.resize(names.size());
             scratch.resize(names.size());
             for (std::size_t i = 0; i < row.size(); ++i) row[i] = cell(handle, static_cast<int>(i), names[i].kind, scratch[i]);

@@ -32,6 +32,7 @@ struct format_settings {
     std::optional<delete_form> deletes;
     std::optional<truncate_form> truncates;
     bool split_key_change = false, old_row = false, transaction_id = false, column_types = false, connect_schema = false;
+    bool source_types = false;
 
     static constexpr std::string_view needs_debezium = R"([{"without":["format"],"text":"has no effect without format: debezium"},)"
                                                        R"({"with":{"format":"row"},"text":"has no effect without format: debezium"}])";
@@ -63,6 +64,9 @@ struct format_settings {
             option("column_types", &self::column_types)
                 .by_default(false)
                 .doc("Adds the table's definition as the metadata `cdc.columns`, from which an output can create the table."),
+            option("source_types", &self::source_types)
+                .by_default(false)
+                .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
             option("id_hash", &self::id_hash)
                 .by_default("fnv1a")
                 .value("fnv1a", hash_algorithm::fnv1a)
@@ -145,7 +149,7 @@ struct format_settings {
     bool has_delete_events() const noexcept { return deletes != delete_form::tombstone; }
     bool has_tombstones() const noexcept { return deletes ? deletes != delete_form::event : is_debezium(); }
     bool has_truncate_events() const noexcept { return truncates ? truncates == truncate_form::event : !is_debezium(); }
-    // Whether a column_definition needs more than its name.
+    // Whether readers parse values by the server's own types.
     bool needs_column_types() const noexcept { return column_types || is_debezium(); }
     // Differs between settings that turn a transaction into different numbers of messages. Checkpoints store it.
     std::string message_count_signature() const;

@@ -1,8 +1,25 @@
 #include "row_format.hpp"
 
+#include "dialects/dialects.hpp"
+#include "dialects/logical_types.hpp"
 #include "table_metadata.hpp"
+#include "types/notation.hpp"
 
 namespace mqb::sqlx::events {
+
+namespace {
+
+// No field is required, because a delete or an update can omit columns.
+std::string row_notation(const table_definition& table, server_kind server, timestamp_format timestamps) {
+    const dialect& language = server == server_kind::postgres ? postgres_dialect() : mariadb_dialect();
+    std::vector<types::field> members;
+    members.reserve(table.columns.size());
+    for (const column_definition& column : table.columns)
+        members.push_back({column.name, payload_type_of(language, column.resolved_type(), timestamps == timestamp_format::rfc3339)});
+    return types::notation_of(types::object_of(std::move(members)));
+}
+
+}  // namespace
 
 void add_plain_log_message(message_writer& writer, std::string_view prefix, std::string_view content, const log_position& position) {
     sdk::metadata_block& metadata = writer.begin_log_message(position);
@@ -22,6 +39,8 @@ row_format::row_format(std::shared_ptr<message_writer> writer, table_definition 
     if (!table().root_name.empty())
         table_metadata_.text(names_.prefix + "root_schema", table().root_schema).text(names_.prefix + "root_table", table().root_name);
     table_metadata_.append(table_metadata(settings_, writer_->stream(), table()).view());
+    if (settings_.source_types)
+        table_metadata_.text(types::metadata_key, row_notation(table(), writer_->stream().server, settings_.timestamps));
 }
 
 void row_format::add(const change& event) {

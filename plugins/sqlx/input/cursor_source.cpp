@@ -273,6 +273,7 @@ void cursor_source::add_row(columns names, values row) {
     if (config_.connect_record) metadata_.null(broker::keys::key);
     if (config_.source_metadata)
         metadata_.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(ordering.front()));
+    if (!rows_.notation().empty()) metadata_.text(types::metadata_key, rows_.notation());
     backlog_.push(payload, metadata_.view(), content_id(identity_), std::move(position));
 }
 

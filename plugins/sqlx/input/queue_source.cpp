@@ -123,6 +123,7 @@ bool queue_source::add_row(columns names, values row, sdk::batch& to, const sdk:
     // With the payload in it, an id that a recreated table uses again is not taken for a duplicate.
     message.id(content_id(sdk::join(table_, '\n', row[id].data, '\n', has_payload ? body.data : rows_.identity())).data());
     if (config_.source_metadata) message.text("mqb.src.sqlx_table", config_.table).text("mqb.src.sqlx_cursor", printable(row[id]));
+    if (!has_payload && config_.source_types) message.text(types::metadata_key, rows_.notation());
     claimed_.emplace_back(row[id]);
     return to.payload_bytes() < max_page_bytes;
 }

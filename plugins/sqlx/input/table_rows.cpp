@@ -107,6 +107,7 @@ std::string_view table_rows::encode(columns names, values row) {
         return identity_;
     }
     warn_of_json_null(names, row);
+    if (settings_.source_types) types_.follow(database_->language, names, row, omitted_);
     const std::string_view payload = encode_with(payload_encoder_, names, row);
     const values printed = database_->library_row();
     identity_ = payload;

@@ -11,6 +11,11 @@ namespace mqb::sqlx {
 
 namespace {
 
+// Message ids depend on the offsets of the records, and so on this size.
+struct spool_header {
+    std::uint32_t payload_size = 0, notation_size = 0;
+};
+
 void require_spool(bool has_succeeded) {
     if (has_succeeded) return;
     throw sdk::bad_config("cannot keep the rows of a table without a primary key in a temporary file: ",
@@ -48,9 +53,6 @@ void table_scan::open(connection& database, const table_description& table) {
     table_ = table.sql_name;
     rows_.open(database, table);
     page_.set_distant(is_distant(database));
-    metadata_.clear();
-    if (settings_.connect_record) metadata_.null(broker::keys::key);
-    if (settings_.source_metadata) metadata_.text("mqb.src.sqlx_table", settings_.table);
     rewind();
 }
 
@@ -105,7 +107,11 @@ void table_scan::read_page() {
     if (unsettled_.empty() || since_loss_.is_due(patience)) std::rethrow_exception(lost_connection_);
 }
 
-void table_scan::push(std::string_view payload, std::string position) {
+void table_scan::push(std::string_view payload, std::string_view notation, std::string position) {
+    metadata_.clear();
+    if (settings_.connect_record) metadata_.null(broker::keys::key);
+    if (settings_.source_metadata) metadata_.text("mqb.src.sqlx_table", settings_.table);
+    if (!notation.empty()) metadata_.text(types::metadata_key, notation);
     unsettled_.emplace_hint(unsettled_.end(), backlog_.end(), std::exchange(position_, std::move(position)));
     backlog_.push(payload, metadata_.view(), content_id(sdk::join(table_, position_, payload)));
 }
@@ -117,22 +123,28 @@ void table_scan::read_key_range() {
     if (!position_.empty()) rows_.append_after(query << " WHERE ", key_, decode_position(position_));
     query << " ORDER BY " << order << " LIMIT " << std::to_string(page_.rows());
     const bool is_whole_page = database_->stream(std::move(query), [&](columns names, values row) {
-        push(rows_.encode(names, row.first(row.size() - key_.size())), encode_position(row.last(key_.size())));
+        const std::string_view payload = rows_.encode(names, row.first(row.size() - key_.size()));
+        push(payload, rows_.notation(), encode_position(row.last(key_.size())));
         return backlog_.bytes() < max_page_bytes;
     });
     is_read_ = is_whole_page && backlog_.size() < page_.rows();
     page_.adapt(backlog_.size(), backlog_.bytes());
 }
 
-// Each record is a size and a payload.
+// Each record is a payload and then its types, which are empty if they are those of the first row.
 void table_scan::fill_spool() {
     rows_.refresh();
     broker::owned<std::FILE, std::fclose> file(create_spool_file());
+    spool_notation_.clear();
     database_->stream(database_->sql(sdk::join("SELECT ", rows_.all_columns(), " FROM ", table_, " t")), [&](columns names, values row) {
         const std::string_view payload = rows_.encode(names, row);
-        const std::size_t size = payload.size();
-        require_spool(std::fwrite(&size, sizeof size, 1, file.get()) == 1);
-        require_spool(std::fwrite(payload.data(), size, 1, file.get()) == 1);
+        if (spool_notation_.empty()) spool_notation_ = rows_.notation();
+        const std::string_view notation = rows_.notation() == spool_notation_ ? "" : rows_.notation();
+        if (payload.size() > UINT32_MAX) throw sdk::bad_config("a row of ", table_, " exceeds 4 GiB");
+        const spool_header header{static_cast<std::uint32_t>(payload.size()), static_cast<std::uint32_t>(notation.size())};
+        require_spool(std::fwrite(&header, sizeof header, 1, file.get()) == 1);
+        require_spool(std::fwrite(payload.data(), payload.size(), 1, file.get()) == 1);
+        if (!notation.empty()) require_spool(std::fwrite(notation.data(), notation.size(), 1, file.get()) == 1);
         return true;
     });
     require_spool(std::fflush(file.get()) == 0);
@@ -144,18 +156,20 @@ void table_scan::read_spool() {
     if (!spool_) fill_spool();
     off_t offset = broker::number_in<off_t>(position_).value_or(0);
     require_spool(::fseeko(spool_.get(), offset, SEEK_SET) == 0);
-    std::string payload;
+    std::string record;
     while (backlog_.size() < max_rows && backlog_.bytes() < max_page_bytes) {
-        std::size_t size = 0;
-        if (std::fread(&size, sizeof size, 1, spool_.get()) != 1) {
+        spool_header header;
+        if (std::fread(&header, sizeof header, 1, spool_.get()) != 1) {
             require_spool(std::ferror(spool_.get()) == 0);
             is_read_ = true;
             return;
         }
-        payload.resize(size);
-        require_spool(std::fread(payload.data(), size, 1, spool_.get()) == 1);
-        offset += static_cast<off_t>(sizeof size + size);
-        push(payload, std::to_string(offset));
+        record.resize(std::size_t{header.payload_size} + header.notation_size);
+        require_spool(std::fread(record.data(), record.size(), 1, spool_.get()) == 1);
+        offset += static_cast<off_t>(sizeof header + record.size());
+        const std::string_view payload = std::string_view(record).substr(0, header.payload_size);
+        const std::string_view notation = std::string_view(record).substr(header.payload_size);
+        push(payload, notation.empty() ? spool_notation_ : notation, std::to_string(offset));
     }
 }
 

@@ -34,7 +34,7 @@ private:
     void read_key_range();
     void fill_spool();
     void read_spool();
-    void push(std::string_view payload, std::string position);
+    void push(std::string_view payload, std::string_view notation, std::string position);
 
     const config& settings_;
     connection* database_ = nullptr;
@@ -46,6 +46,7 @@ private:
     std::map<std::uint64_t, std::string> unsettled_;  // by receipt
     backlog backlog_;
     page_size page_;
+    std::string spool_notation_;  // the types of the spool's first row
     sdk::metadata_block metadata_;
     std::optional<broker::clock::time_point> next_pass_;
     std::exception_ptr lost_connection_;

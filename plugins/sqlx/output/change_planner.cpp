@@ -25,6 +25,7 @@ const changes::row_values& change_planner::decode(const outgoing& item) const {
     target.type_of = [this](std::string_view name) -> std::string_view {
         const column* const found = table_->find(name);
         if (found == nullptr) return {};
+        if (found->kind == type::json) return "json";  // MariaDB declares it as longtext
         return found->base_type.empty() ? found->declared_type : found->base_type;
     };
     if (table_->key.size() == 1) target.key_column = table_->columns[table_->key.front()].name;
@@ -33,7 +34,8 @@ const changes::row_values& change_planner::decode(const outgoing& item) const {
 }
 
 field_span change_planner::fields_of(const outgoing& item, const changes::row_values& decoded) {
-    return selection_.apply(item, fields_.read_object(decoded.row), decoded.key);
+    const field_span selected = selection_.apply(item, fields_.read_object(decoded.row), decoded.key);
+    return typed_.apply(selected, item.row_type.get(), table_.get());
 }
 
 // A field without a column may belong to one that was just added. The transaction would notice that too, but has to reconnect.
@@ -46,6 +48,18 @@ const changes::row_values& change_planner::assign_row(const outgoing& item) {
     }
     rows_.assign_row(fields, decoded->json_nulls, row_);
     return *decoded;
+}
+
+void change_planner::assign_old_row(const outgoing& item, std::string_view json) {
+    const field_span fields = old_typed_.apply(old_fields_.read_object(json), item.row_type.get(), table_.get());
+    rows_.assign_identity(fields, old_row_);
+}
+
+// The old key is metadata, which a step that renames fields does not change.
+void change_planner::warn_of_renamed_key(field_span old_key) {
+    if (std::ranges::all_of(old_key, [&](const json_field& field) { return table_->find(field.name) != nullptr; })) return;
+    warn_once(sdk::join("a key has changed in the source, but ", table_->sql_name,
+                        " lacks a column of that key, so the old row can remain; set split_key_change: true on the capture"));
 }
 
 std::span<const row_action> change_planner::plan(const outgoing& item) {
@@ -117,8 +131,10 @@ void change_planner::plan_new_row(const outgoing& item) {
     }
     // After a separate delete, which may travel in another partition, the old key can already belong to a new row.
     const bool may_move = item.change.action == changes::operation::update && !item.change.is_old_key_deleted;
-    if (may_move && policy_.deletes != delete_policy::ignore)
+    if (may_move && policy_.deletes != delete_policy::ignore) {
+        if (!decoded.old_key.empty()) warn_of_renamed_key(old_fields_.read_object(decoded.old_key));
         plan_move(item, decoded.old_key.empty() ? old_row_of(item, decoded) : decoded.old_key);
+    }
     if (decoded.unchanged.empty()) return plan_upsert();
 
     // Our own capture omits such a value only if a later change removes or replaces the row.
@@ -143,7 +159,7 @@ void change_planner::plan_new_row(const outgoing& item) {
 // Gives the row with `old_key` the key of the current row. An update keeps its other columns and the rows that refer to it.
 void change_planner::plan_move(const outgoing& item, std::string_view old_key) {
     if (old_key.empty()) return;
-    rows_.assign_identity(old_fields_.read_object(old_key), old_row_);
+    assign_old_row(item, old_key);
     bool differs = false, changes_identity = false;
     for (const std::size_t index : table_->key) {
         if (!old_row_.has_value(index)) return;
@@ -178,7 +194,8 @@ void change_planner::plan_removal(const outgoing& item) {
     const changes::row_values& decoded = decode(item);
     const bool expects_other_half = item.is_direct() && table_->prefers_own_key;
     if (!decoded.new_key.empty() && (expects_other_half || lookup_.has_children(item))) {
-        rows_.assign_identity(fields_.read_object(decoded.new_key), row_);
+        const field_span new_key = typed_.apply(fields_.read_object(decoded.new_key), item.row_type.get(), table_.get());
+        rows_.assign_identity(new_key, row_);
         if (std::ranges::all_of(table_->key, [&](std::size_t index) { return row_.has_value(index); })) return plan_move(item, decoded.row);
     }
     rows_.assign_identity(fields_of(item, decoded), row_);
@@ -196,7 +213,7 @@ void change_planner::plan_without_key(const outgoing& item) {
     }
     const std::string_view old_row = is_removal ? decoded.row : old_row_of(item, decoded);
     if (old_row.empty()) throw sdk::rejected("the table ", table_->sql_name, " has no primary key, and the update lacks the old row");
-    rows_.assign_identity(old_fields_.read_object(old_row), old_row_);
+    assign_old_row(item, old_row);
     rows_.require_key(old_row_);
     if (lookup_.has_stored_row(row_action::find_equal))
         return actions_.push_back(is_removal ? row_action::remove_equal : row_action::update_equal);

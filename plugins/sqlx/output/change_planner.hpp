@@ -3,6 +3,7 @@
 
 #include "field_selection.hpp"
 #include "row_builder.hpp"
+#include "schema/typed_fields.hpp"
 #include "truncate_guard.hpp"
 
 #include <set>
@@ -52,6 +53,8 @@ public:
 
 private:
     const changes::row_values& assign_row(const outgoing& item);
+    void assign_old_row(const outgoing& item, std::string_view json);
+    void warn_of_renamed_key(field_span old_key);
     void plan_message(const outgoing& item);
     void plan_payload(sdk::message_view message);
     void plan_record(const outgoing& item);
@@ -82,6 +85,7 @@ private:
     std::vector<row_action> actions_;
     table_row row_, old_row_;
     json_fields fields_, old_fields_;
+    schema::typed_fields typed_{language_}, old_typed_{language_};
 };
 
 }  // namespace mqb::sqlx

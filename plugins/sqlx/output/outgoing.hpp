@@ -2,6 +2,7 @@
 #pragma once
 
 #include "changes/reader.hpp"
+#include "types/type.hpp"
 
 namespace mqb::sqlx {
 
@@ -21,7 +22,8 @@ struct outgoing {
     std::uint64_t turn;  // the messages of a turn had all arrived when it began
     sdk::message_view message;
     const changes::change& change;
-    changes::reader& reader;  // which has read the message
+    changes::reader& reader;                            // which has read the message
+    std::shared_ptr<const types::field> row_type = {};  // null without types
 };
 
 }  // namespace mqb::sqlx

@@ -72,13 +72,13 @@ bool table_mapper::create_table(const outgoing& item) {
     const bool keeps_case = config_.table.has_tokens() && !item.change.table.empty();
     if (keeps_case) name_ = table_id::parse(name_).text();
     const changes::row_values& decoded = item.reader.values();
-    adopt(builder().create({item.message, item.change, planner_.fields_of(item, decoded), decoded.key}));
+    adopt(builder().create({item.message, item.change, planner_.fields_of(item, decoded), decoded.key, item.row_type}));
     if (output_.positions != nullptr) output_.positions->forget(table_->location, output_.writer.drain());
     return true;
 }
 
 bool table_mapper::extend(const outgoing& item, field_span fields, std::string_view key) {
-    if (!config_.auto_create_table || !builder().extend(*table_, {item.message, item.change, fields, key})) return false;
+    if (!config_.auto_create_table || !builder().extend(*table_, {item.message, item.change, fields, key, item.row_type})) return false;
     adopt(output_.writer.drain().require_table(name_));
     return true;
 }
@@ -120,7 +120,7 @@ bool table_mapper::pass(const outgoing& item) {
 bool table_mapper::map(const outgoing& item) {
     if (!table_ && !create_table(item)) return pass(item);
     if (item.change.action == changes::operation::none) {
-        builder().follow_foreign_keys(*table_, {item.message, item.change, {}, {}});
+        builder().follow_foreign_keys(*table_, {item.message, item.change, {}, {}, item.row_type});
         has_cascading_key_.reset();
         return pass(item);
     }

@@ -35,6 +35,39 @@ bool is_bytea_hex(std::string_view text) {
     return text.starts_with("\\x") && text.size() % 2 == 0 && std::ranges::all_of(text.substr(2), is_hex_digit);
 }
 
+value uuid_bytes(std::string_view text, std::string_view column_title, std::string& scratch) {
+    constexpr std::size_t literal_size = 34;
+    std::string literal = sdk::join("\\x", text);
+    std::erase(literal, '-');
+    if (literal.size() != literal_size || !is_bytea_hex(literal))
+        throw sdk::rejected(column_title, " needs a UUID, not ", broker::quoted(text));
+    return postgres_value(type::binary, literal, scratch);
+}
+
+bool has_signed_year(std::string_view text) { return (text.starts_with('+') || text.starts_with('-')) && base::scan_time(text); }
+
+// ISO 8601 has a year 0, so its year -1 is 2 BC.
+std::string with_era(std::string_view signed_date) {
+    std::string_view rest = signed_date.substr(1);
+    if (signed_date.starts_with('+')) return std::string(rest);
+    std::string year = std::to_string(broker::number_in<std::int64_t>(base::take_digits(rest)).value() + 1);
+    if (year.size() < 4) year.insert(0, 4 - year.size(), '0');
+    return sdk::join(year, rest, " BC");
+}
+
+// Each part has a sign, because the style sql_standard would apply the first one to all.
+std::string interval_literal(std::string_view json, std::string_view column_title) {
+    json::document reader(json_levels(1));
+    std::string literal;
+    for (const json::node& part : reader.read(json)) {
+        const bool is_unit = part.name == "months" || part.name == "days" || part.name == "milliseconds";
+        if (!is_unit || !is_json_number(part.text))
+            throw sdk::rejected(column_title, " needs months, days and milliseconds, not ", broker::quoted(json));
+        literal += sdk::join(part.text.starts_with('-') ? "" : "+", part.text, ' ', part.name, ' ');
+    }
+    return literal;
+}
+
 void append_array_element(std::string& literal, value element) {
     if (element.is_null()) {
         literal += "NULL";
@@ -54,6 +87,7 @@ void append_array_element(std::string& literal, value element) {
 
 void field_converter::adopt(const table_description& table) {
     targets_.clear();
+    money_ = table.money;
     caseless_key_.reset();
     for (const column& described : table.columns) {
         if (described.collation.ends_with("_ci") && std::ranges::count(table.primary_key, described.name) != 0)
@@ -78,6 +112,18 @@ value field_converter::convert(const json_field& field, std::size_t column_index
     const target& to = targets_[column_index];
     const value given = field.parsed;
     if (given.is_null() && (to.kind != type::json || std::ranges::count(json_nulls, field.name) == 0)) return given;
+    declared_ = field.declared;
+    try {
+        return to_column(field, to, scratch);
+    } catch (const sdk::failure& failed) {
+        if (declared_ == nullptr) throw;
+        throw sdk::failure(failed.answer, sdk::join(failed.what(), " (the field ", broker::quoted(field.name), " has the type ",
+                                                    declared_->type.name(), ')'));
+    }
+}
+
+value field_converter::to_column(const json_field& field, const target& to, std::string& scratch) {
+    const value given = field.parsed;
     if (to.kind == type::json) return to_json(field.raw, to);
     if (to.has_numeric_affinity && given.kind == type::text) {
         if (given.data.empty() && is_source_text(to)) return given;
@@ -94,8 +140,49 @@ value field_converter::convert(const json_field& field, std::size_t column_index
     return {type::text, scratch};
 }
 
+// Nothing: the column alone decides how the value is read.
+std::optional<value> field_converter::by_declared_type(value given, const target& to, std::string& scratch) {
+    using types::type_kind;
+    const bool is_element = to.kind == type::array && declared_->type.kind == type_kind::list;
+    const type_kind kind = is_element ? declared_->children.front().type.kind : declared_->type.kind;
+    const bool is_binary_column = to.declared.group == family::binary;
+    if (kind == type_kind::binary && to.kind == type::number && !language_.traits.enforces_types) return to_binary(given, to, scratch);
+    const bool has_calendar = to.declared.group == family::date || to.declared.group == family::timestamp;
+    if (has_calendar && language_.traits.enforces_types && has_signed_year(given.data)) {
+        const std::string date = with_era(given.data);
+        const value stored = to_time({type::text, date}, to, scratch);
+        scratch = std::string(stored.data);
+        return value{stored.kind, scratch};
+    }
+    if (kind == type_kind::uuid && is_binary_column) return uuid_bytes(given.data, to.title, scratch);
+    if (kind == type_kind::interval && given.kind == type::json && to.declared.name == "interval") {
+        scratch = interval_literal(given.data, to.title);
+        if (language_.rounds_text(to.declared, scratch)) report_rounding(scratch, to);
+        return value{type::text, scratch};
+    }
+    if (kind == type_kind::binary && to.declared.group == family::text)
+        warn_once(to, "stores binary data as base64; to store the bytes, give it a binary type");
+    if (kind == type_kind::string && is_binary_column)
+        warn_once(to, "reads a string as base64; if it is that, declare it as binary with the step `types`, or else alter the column");
+    // The server's own error would not name the field's type.
+    const bool may_be_too_long = std::ssize(given.data) > to.declared.size && to.declared.name.ends_with("char");
+    if (may_be_too_long && !given.data.ends_with(' ') && !holds(to.declared, given))
+        throw sdk::rejected("the value is too long for ", to.title);
+    return {};
+}
+
+// For a number that goes into `money` of a currency without cents.
+void field_converter::check_amount(std::string_view text, const target& to) {
+    if (money_.has_comma && text.find('.') != std::string_view::npos)
+        throw sdk::rejected(to.title, " would take the point in ", broker::quoted(text),
+                            " for a thousands separator; use the type numeric");
+    if (!parse_decimal(text).value().is_exact_at(money_.scale)) report_rounding(text, to);
+}
+
 value field_converter::to_scalar(value given, const target& to, std::string& scratch) {
     if (given.is_null()) return given;
+    if (declared_ != nullptr)
+        if (const std::optional<value> typed = by_declared_type(given, to, scratch)) return *typed;
     if (config_.auto_create_table && source_ == changes::origin::unknown && language_.traits.enforces_types &&
         is_respelled(given, to.declared))
         warn_once(to, "converts a string such as \"007\" or \"no\" to its own type; to keep the spelling, alter it to text");
@@ -110,7 +197,10 @@ value field_converter::to_scalar(value given, const target& to, std::string& scr
         default: break;
     }
     if (to.kind == type::binary) return to_binary(given, to, scratch);
-    if (language_.rounds_text(to.declared, given.data)) report_rounding(given.data, to);
+    if (!money_.has_cents() && to.declared.name == "money" && parse_decimal(given.data))
+        check_amount(given.data, to);
+    else if (language_.rounds_text(to.declared, given.data))
+        report_rounding(given.data, to);
     return to.kind == type::text || to.kind == type::array ? to_text(given, to, scratch) : given;
 }
 
@@ -273,7 +363,7 @@ void field_converter::check_affinity(std::string_view text, const target& to) {
 
 bool field_converter::rejects_rounding(const target& to) const {
     if (config_.on_rounding) return config_.on_rounding == rounding_policy::reject;
-    return to.declared.group == family::integer || config_.mirror || config_.auto_create_table;
+    return to.declared.group == family::integer || config_.mirror || config_.auto_create_table || declared_ != nullptr;
 }
 
 void field_converter::report_rounding(std::string_view text, const target& to) {

@@ -30,6 +30,9 @@ private:
         bool has_numeric_affinity;  // on SQLite
     };
 
+    value to_column(const json_field& field, const target& to, std::string& scratch);
+    std::optional<value> by_declared_type(value given, const target& to, std::string& scratch);
+    void check_amount(std::string_view text, const target& to);
     value to_scalar(value given, const target& to, std::string& scratch);
     value to_boolean(value given, const target& to) const;
     value to_number(value given, const target& to, std::string& scratch);
@@ -53,6 +56,8 @@ private:
     const dialect& language_;
     changes::origin source_ = changes::origin::unknown;
     std::vector<target> targets_;
+    money_format money_;
+    const types::field* declared_ = nullptr;   // the message's type for the current field
     std::optional<std::size_t> caseless_key_;  // a key column that ignores case, until it is reported
     std::set<std::string> warnings_;
 };

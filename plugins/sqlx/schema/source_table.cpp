@@ -1,6 +1,7 @@
 #include "source_table.hpp"
 
 #include "dialects/dialects.hpp"
+#include "dialects/logical_types.hpp"
 #include "sql/json_fields.hpp"
 
 namespace mqb::sqlx::schema {
@@ -96,6 +97,19 @@ source_table source_table::from_connect_schema(std::span<const changes::column> 
         table.columns.emplace(field.name, source_column{declared, declared, {}, !field.default_json.empty()});
     }
     return table;
+}
+
+void source_table::apply_types(const types::field& root, const dialect& target) {
+    if (root.type.kind != types::type_kind::object) return;
+    for (const types::field& member : root.children) {
+        types::value_type plain = member.type;
+        plain.form = types::encoding::plain;
+        const source_column* const original = find(member.name);
+        if (original != nullptr && logical_type_of(original->base) == plain) continue;
+        columns.erase(member.name);
+        if (const std::optional<sql_type> wanted = column_type_for(member, target))
+            columns.emplace(member.name, source_column{.declared = *wanted, .base = *wanted, .is_logical = true});
+    }
 }
 
 const source_column* source_table::find(std::string_view name) const {

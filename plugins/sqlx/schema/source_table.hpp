@@ -4,6 +4,7 @@
 #include "changes/change.hpp"
 #include "sql/connection.hpp"
 #include "sql/sql_type.hpp"
+#include "types/type.hpp"
 
 #include <map>
 
@@ -18,6 +19,9 @@ struct source_table {
     // From the metadata `cdc.columns`.
     static source_table parse(std::string_view json);
     static source_table from_connect_schema(std::span<const changes::column> fields);
+
+    // A column keeps its declaration unless the message's types differ from it, which means that a step has changed the field.
+    void apply_types(const types::field& root, const dialect& target);
 
     const source_column* find(std::string_view name) const;
 };

@@ -72,7 +72,7 @@ public:
     const dialect& language;
     std::vector<std::string> created_tables;  // by create_table
     std::uint32_t unmatched_writes = 0;       // counts the submitted writes that found no row; the caller resets it
-    bool has_money_comma = false;             // the session takes a point in `money` for a thousands separator
+    money_format money;
 };
 
 // Whether a round trip is slow enough for pipelines and larger pages to pay off.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "json/document.hpp"
+#include "types/type.hpp"
 #include "value.hpp"
 
 namespace mqb::sqlx {
@@ -9,7 +10,8 @@ namespace mqb::sqlx {
 struct json_field {
     std::string_view name;
     value parsed;
-    std::string_view raw;  // as written
+    std::string_view raw;                    // as written
+    const types::field* declared = nullptr;  // by the message
 };
 
 // An object or an array has the type `json`.

@@ -48,6 +48,7 @@ struct source_column {
     sql_type base;               // what a domain stands for; otherwise the same
     std::string collation = {};  // not validated
     bool has_default = false;    // only in a Connect schema
+    bool is_logical = false;     // from the message's types, and already in the target's dialect
 };
 
 // Nothing: the text does not have the form of a type.

@@ -23,6 +23,16 @@ struct foreign_key {
     std::vector<std::string> columns = {}, parent_columns = {};
 };
 
+// How a PostgreSQL session reads `money`, which is stored in the smallest unit of its locale's currency.
+struct money_format {
+    int scale = 2;
+    bool has_comma = false;  // a point is taken for a thousands separator
+
+    // Otherwise the locale C would change the amounts.
+    bool has_cents() const noexcept { return scale == 2; }
+    bool operator==(const money_format&) const = default;
+};
+
 struct table_description {
     std::string sql_name;  // quoted where necessary
     std::vector<column> columns;
@@ -30,6 +40,7 @@ struct table_description {
     std::vector<std::string> primary_key;
     table_id location = {};    // as the catalog spells it; SQLite has no schema
     std::string version = {};  // changes with the names and types of the columns
+    money_format money = {};
 
     // Prefers the exact name to one that differs in case.
     const column* find(std::string_view name) const noexcept;

@@ -32,7 +32,7 @@ struct owned_value {
 struct column {
     std::string name;
     type kind = type::text;
-    std::string declared_type = {};
+    std::string declared_type = {};  // in the result of a server, only as exact as logical_type_of needs it
     bool is_generated = false;
     // Only connection::describe sets the following members.
     bool is_nullable = true;

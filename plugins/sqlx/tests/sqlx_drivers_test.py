@@ -182,14 +182,20 @@ class Money(Case):
         drain_edition_2(self, file(self.write("in", '{"m":12}\n')), self.table("is_IS"))
         self.assertEqual(self.server.sql(f"SELECT m::numeric::text FROM {self.name}"), [("12",)])
 
-    def test_a_typed_capture_warns_of_a_currency_without_two_decimals(self):
-        options = {"url": self.server.url(), "publication": self.name, "consume": "snapshot"}
-        self.table("C")
+    def test_a_capture_and_a_mirror_keep_an_amount_without_two_decimals(self):
+        mirror = self.table("is_IS", columns="auto", mirror=True)
         self.server.sql(f"CREATE PUBLICATION {self.name} FOR TABLE {self.name}")
-        for locale, is_typed, warns in (("is_IS", True, True), ("is_IS", False, False), ("de_DE", True, False)):
-            self.table(locale)
-            log = self.drain({"postgres_cdc": options | {"column_types": is_typed}}, file("out")).text
-            self.assertEqual(f"the decimal point is misplaced in {self.name}.m" in log, warns, log)
+        self.send(['{"m":1234}'], mirror)
+        options = {"url": self.server.url(), "publication": self.name, "consume": "snapshot", "column_types": True}
+        self.assertEqual(self.received({"postgres_cdc": options}), ['{"m":"1.234 kr"}'])
+        self.drain({"postgres_cdc": options}, self.server.table("amounts", columns="auto", mirror=True, auto_create_table=True))
+        self.assertEqual(self.server.sql("SELECT m::numeric::text FROM amounts"), [("1234",)])
+        log = self.drain({"postgres_cdc": options | {"format": "debezium"}}, file("events"), 1).text
+        self.assertIn(f"would misplace the point in {self.name}.m", log)
+
+    def test_a_fraction_is_refused_in_a_currency_without_decimals(self):
+        running = self.send(['{"m":12.34}', '{"m":"$12.34"}'], self.table("is_IS", columns="auto"))
+        self.assertEqual(len(self.dead_letters(running)), 2)
 
     def test_edition_1_warns_of_a_decimal_comma(self):
         self.assertIn("can store 12.34 as 1234", self.send(['{"m":12.34}'], self.table("de_DE", columns="auto")).text)

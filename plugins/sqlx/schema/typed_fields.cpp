@@ -1,0 +1,64 @@
+#include "typed_fields.hpp"
+
+#include "types/message_types.hpp"
+#include "types/plain_values.hpp"
+
+namespace mqb::sqlx::schema {
+
+namespace {
+
+// Fields usually come in the order of their types.
+const types::field* member_type(const types::field& root, std::string_view name, std::size_t position) {
+    if (root.type.kind == types::type_kind::map) return &root.children.back();
+    if (root.type.kind != types::type_kind::object) return nullptr;
+    if (position < root.children.size() && root.children[position].name == name) return &root.children[position];
+    return root.find(name);
+}
+
+}  // namespace
+
+std::shared_ptr<const types::field> message_types::read(sdk::metadata_view metadata) try {
+    const std::string_view notation = types::notation_in(metadata);
+    if (notation.empty()) return {};
+    return roots_.get(notation, [](std::string_view text) { return types::parse_notation(text, "the metadata mqb.types"); });
+} catch (const types::type_error& error) { throw sdk::rejected(error.what()); }
+
+std::span<const json_field> typed_fields::apply(std::span<const json_field> fields, const types::field* root,
+                                                const table_description* table) {
+    if (root == nullptr) return fields;
+    fields_.assign(fields.begin(), fields.end());
+    texts_.clear();
+    for (std::size_t position = 0; position < fields_.size(); ++position) {
+        json_field& field = fields_[position];
+        const types::field* const declared = member_type(*root, field.name, position);
+        if (declared == nullptr || declared->type.kind == types::type_kind::unknown) continue;
+        field.declared = declared;
+        // Sessions use UTC, so such a time is right with or without its offset.
+        if (field.parsed.is_null() || declared->type.form == types::encoding::utc || !types::has_encodings(*declared)) continue;
+        if (keeps_encoding(field, table))
+            field.declared = nullptr;
+        else
+            decode(field);
+    }
+    return fields_;
+}
+
+// Whether the column was made for the encoded value: a number for a count since 1970, or text for hexadecimal digits.
+bool typed_fields::keeps_encoding(const json_field& field, const table_description* table) const {
+    const column* const target = table != nullptr ? table->find(field.name) : nullptr;
+    if (target == nullptr) return false;
+    const types::value_type& declared = field.declared->type;
+    if (declared.kind == types::type_kind::binary) return target->kind == type::text;
+    const bool is_numeric = target->kind == type::integer || (target->kind == type::number && language_.traits.enforces_types);
+    return is_numeric && declared.kind != types::type_kind::decimal && is_json_number(field.parsed.data);
+}
+
+void typed_fields::decode(json_field& field) try {
+    std::string& plain = texts_.emplace_back();
+    types::append_plain(plain, field.raw, *field.declared);
+    const value parsed = sql_value_of(document_.read(plain));
+    field.raw = plain;
+    field.parsed = {parsed.kind, texts_.emplace_back(parsed.data)};
+} catch (const types::type_error& error) { throw sdk::rejected(error.what()); }
+
+}  // namespace mqb::sqlx::schema

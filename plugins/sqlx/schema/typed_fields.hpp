@@ -1,0 +1,40 @@
+// Gives the fields of a row the types of its message, and decodes their values.
+#pragma once
+
+#include "sql/dialect.hpp"
+#include "sql/json_fields.hpp"
+#include "types/schema_cache.hpp"
+
+#include <mqb/sdk/metadata.hpp>
+
+namespace mqb::sqlx::schema {
+
+// Shared by the tables of an output. Threads: one. Errors: rejected.
+class message_types {
+public:
+    // Null if the message has none. The same pointer means the same types.
+    std::shared_ptr<const types::field> read(sdk::metadata_view metadata);
+
+private:
+    types::schema_cache<types::field> roots_;
+};
+
+// Threads: one. Errors: rejected.
+class typed_fields {
+public:
+    explicit typed_fields(const dialect& language) : language_(language) {}
+
+    // Both pointers can be null. The result is valid until the next call, and while `fields` and `root` are.
+    std::span<const json_field> apply(std::span<const json_field> fields, const types::field* root, const table_description* table);
+
+private:
+    bool keeps_encoding(const json_field& field, const table_description* table) const;
+    void decode(json_field& field);
+
+    const dialect& language_;
+    std::vector<json_field> fields_;
+    std::deque<std::string> texts_;  // of the decoded fields
+    json::document document_{json_levels(1)};
+};
+
+}  // namespace mqb::sqlx::schema
