@@ -1,17 +1,16 @@
 // The framing of an Avro object container file: a header, then compressed blocks of encoded records.
 #pragma once
 
+#include "block_codec.hpp"
+
 #include <mqb/sdk/format.hpp>
 
 namespace mqb::avro_format {
 
-struct block_codec {
-    std::string_view name;  // in the header
-    std::string (*compress)(std::string_view);
-};
-
-// Takes the endpoint's `compression`. Throws bad_config.
-block_codec codec_for(std::string_view compression);
+inline constexpr std::string_view file_magic = "Obj\x01";
+inline constexpr std::size_t sync_marker_bytes = 16;
+// Limits a block whose records take no bytes.
+inline constexpr std::int64_t max_empty_records = 1 << 24;
 
 // The same schema and records give the same bytes, because the name of an object may contain its checksum.
 class container {

@@ -5,7 +5,6 @@
 
 namespace mqb::avro_format {
 
-namespace avro = schema_registry::avro;
 using schema_registry::invalid;
 
 struct record_schema {
@@ -21,11 +20,24 @@ struct record_schema {
 namespace {
 
 schema_registry::connect_envelope envelope_of(std::string_view payload) {
-    return schema_registry::split_envelope(
-        payload, "an Avro file needs JSON with only `schema` and `payload`; set connect_schema on the input or its schema_registry");
+    return schema_registry::split_envelope(payload,
+                                           "an Avro file of Connect records needs JSON with only `schema` and `payload`; set "
+                                           "connect_schema on the input or its schema_registry");
+}
+
+bool is_envelope(const json::node& row) {
+    if (row.size() != 2 || !row["payload"].exists()) return false;
+    const json::node schema = row["schema"];
+    return schema["type"].exists() || (schema.exists() && schema.is_null());
 }
 
 }  // namespace
+
+format::format(format_config options, const sdk::format_settings& settings)
+    : options_(std::move(options)), codec_(codec_for(settings.side == MQB_SIDE_CONSUMER ? "none" : settings.compression)),
+      derived_(options_, settings), needs_envelopes_(options_.connect_schema == true) {
+    if (options_.schema_file) declared_.emplace(*options_.schema_file, options_.ambiguous_union);
+}
 
 shared_schema format::schema_for(const std::string& connect_text) {
     const std::scoped_lock lock(mutex_);
@@ -33,30 +45,70 @@ shared_schema format::schema_for(const std::string& connect_text) {
     return latest_;
 }
 
-sdk::append_result writer::append(std::string_view payload) try {
+writer::writer(format& owner, sdk::byte_sink sink, std::uint32_t flags)
+    : format_(owner), sink_(sink), is_only_file_((flags & MQB_FORMAT_REWRITABLE) != 0) {
+    if (owner.declared()) declared_.emplace(owner.declared()->parsed.root());
+}
+
+sdk::append_result writer::append(std::string_view payload, std::string_view notation) {
+    try {
+        if (declared_) return append_declared(payload, notation);
+        if (format_.needs_envelopes()) return append_envelope(payload);
+        const json::node row = parse(payload);
+        if (format_.options().connect_schema != false && is_envelope(row)) return append_envelope(payload);
+        return append_derived(row, notation);
+    } catch (const invalid& error) { return sdk::append_result::refused(error.what()); } catch (const types::type_error& error) {
+        return sdk::append_result::refused(error.what());
+    }
+}
+
+sdk::append_result writer::append_declared(std::string_view payload, std::string_view notation) {
+    std::string record;
+    declared_->encode(payload, record, format_.declared()->hints_for(notation));
+    return add(format_.declared()->text, record);
+}
+
+sdk::append_result writer::append_envelope(std::string_view payload) {
+    if (derived_ && is_only_file_)
+        throw invalid("the payload has `schema` and `payload`, but the file began with plain JSON; set format_options.connect_schema");
     const auto envelope = envelope_of(payload);
-    const bool is_known = schema_ && schema_->connect_text == envelope.schema;
-    const shared_schema schema = is_known ? schema_ : format_.schema_for(envelope.schema);
+    const bool is_known = connect_ && connect_->connect_text == envelope.schema;
+    const shared_schema schema = is_known ? connect_ : format_.schema_for(envelope.schema);
+    format_.require_envelopes();
     std::string record;
     avro::encode(schema->types.root(), envelope.payload, record);
-    return add(schema, record);
-} catch (const invalid& error) { return sdk::append_result::refused(error.what()); }
+    if (!file_) connect_ = schema;
+    if (schema == connect_ || (connect_ && schema->avro_text == connect_->avro_text)) return add(schema->avro_text, record);
+    if (!is_only_file_) return sdk::append_result::needs_new_file();
+    return sdk::append_result::refused("the schema has changed, and an Avro file has only one; write rolling files or objects");
+}
 
-sdk::append_result writer::add(const shared_schema& schema, std::string_view record) {
-    if (!file_) {
-        file_.emplace(sink_, format_.codec(), schema->avro_text, record);
-        schema_ = schema;
-    }
-    if (schema != schema_ && schema->avro_text != schema_->avro_text) {
-        if (!is_only_file_) return sdk::append_result::needs_new_file();
-        return sdk::append_result::refused("the schema has changed, and an Avro file has only one; write rolling files or objects");
-    }
+sdk::append_result writer::append_derived(json::node row, std::string_view notation) {
+    const std::shared_ptr<message_kind> kind = format_.derived().kind_of(notation);
+    std::string rewritten;
+    const std::string_view plain = kind->stated.plain_payload(row.raw, rewritten);
+    if (!rewritten.empty()) row = parse(plain);
+    std::string record;
+    shared_file_schema schema = format_.derived().encode(*kind, row, derived_, is_only_file_, record);
+    document_.clear();
+    if (derived_ && derived_ != schema && derived_->text != schema->text) return sdk::append_result::needs_new_file();
+    derived_ = std::move(schema);
+    return add(derived_->text, record);
+}
+
+json::node writer::parse(std::string_view payload) try { return document_.read(payload); } catch (const sdk::failure& error) {
+    throw invalid(error.what());
+}
+
+sdk::append_result writer::add(std::string_view schema, std::string_view record) {
+    if (!file_) file_.emplace(sink_, format_.codec(), schema, record);
     file_->add(record);
     return sdk::append_result::accepted();
 }
 
 void writer::finish() {
-    if (!file_) file_.emplace(sink_, format_.codec(), R"({"type":"record","name":"Empty","fields":[]})", "");
+    constexpr std::string_view empty_schema = R"({"type":"record","name":"Empty","fields":[]})";
+    if (!file_) file_.emplace(sink_, format_.codec(), declared_ ? format_.declared()->text : empty_schema, "");
     file_->end_block();
 }
 

@@ -13,15 +13,16 @@ mqb_plugin_needs(schema_registry nlohmann_json_FOUND "nlohmann/json (Debian: nlo
 mqb_add_room(sdk/lib/http_client)
 mqb_add_room(sdk/lib/json_schema)
 mqb_add_room(sdk/lib/protobuf_json)
+mqb_add_room(sdk/lib/protobuf_source)
 mqb_add_room(sdk/lib/record_codec)
 
-add_library(schema_codecs STATIC json_codec.cpp proto/editions.cpp proto/known_files.cpp protobuf_codec.cpp protobuf_restore.cpp record_metadata.cpp)
+add_library(schema_codecs STATIC json_codec.cpp json_types.cpp protobuf_codec.cpp protobuf_restore.cpp record_metadata.cpp)
 target_include_directories(schema_codecs PUBLIC .)
-target_link_libraries(schema_codecs PUBLIC avro_parts PRIVATE json_schema_parts mqb::protobuf_json)
+target_link_libraries(schema_codecs PUBLIC avro_parts PRIVATE json_schema_parts mqb::protobuf_source)
 set_target_properties(schema_codecs PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(schema_registry SURFACE surface.json LIBS schema_codecs mqb::http_client mqb::payload
-    SOURCES config.cpp middleware.cpp plugin.cpp registry_client.cpp schema_cache.cpp)
+    SOURCES config.cpp deriving_encoder.cpp middleware.cpp plugin.cpp registry_client.cpp schema_cache.cpp)
 if(COMMAND mqb_add_test)
     mqb_add_test(schema_registry_unit LABEL unit LIBS schema_codecs mqb::protobuf_json SOURCES codec_test.cpp)
 endif()

@@ -1,5 +1,6 @@
 // Decoding a record and encoding it with the same schema keeps every value, in each format.
 #include "avro/connect.hpp"
+#include "protobuf_codec.hpp"
 #include "protobuf_json/library.hpp"
 #include "record_metadata.hpp"
 #include "type_hints.hpp"

@@ -1,9 +1,7 @@
 #include "config.hpp"
 
-#include <mqb/sdk/utf8.hpp>
-
-#include <filesystem>
-#include <fstream>
+#include "avro/derived/schema_printer.hpp"
+#include "schema_file.hpp"
 
 namespace mqb::schema_registry {
 
@@ -36,33 +34,32 @@ void check_subject(const config& with) {
             "parts: subject, version, schema_file and record_name describe one part; use one entry with parts: key and one for the value");
 }
 
+void check_derivation(const config& with) {
+    if (with.version) throw sdk::bad_config("version: cannot be combined with auto_register");
+    if (with.parts != record_parts::value)
+        throw sdk::bad_config(
+            "auto_register: a key's schema is not derived from types; use a second entry with parts: key and schema_file");
+    if (with.schema_type != "avro") throw sdk::bad_config("auto_register: only Avro schemas are derived; other types need schema_file");
+    (void)avro::naming(with.record_name, with.sanitize_names);
+}
+
 }  // namespace
 
 void config::check(std::uint32_t side) const {
     check_connection(*this);
+    protobuf_json::check_style(*this, source_types);
     if (connect_schema && avro_bytes_length == true) throw sdk::bad_config("avro_bytes_length: cannot be true with connect_schema");
     if (side != MQB_SIDE_PUBLISHER) return;
     check_subject(*this);
     if (schema_file && version) throw sdk::bad_config("version: cannot be combined with schema_file");
-    if (!schema_file && ((auto_register && !connect_schema) || !references.empty()))
-        throw sdk::bad_config("auto_register and references need schema_file; auto_register also works with connect_schema");
+    if (!schema_file && !references.empty()) throw sdk::bad_config("references need schema_file");
+    if (derives_from_types()) check_derivation(*this);
+    if (sanitize_names && !derives_from_types())
+        throw sdk::bad_config("sanitize_names: needs auto_register without schema_file or connect_schema");
     (void)read_schema_file();
 }
 
-std::string config::read_schema_file() const {
-    constexpr std::uintmax_t max_bytes = 16 << 20;
-    if (!schema_file) return {};
-    std::error_code failed;
-    const std::uintmax_t size = std::filesystem::file_size(*schema_file, failed);
-    if (failed) throw sdk::bad_config("schema_file: ", *schema_file, ": ", failed.message());
-    if (size > max_bytes) throw sdk::bad_config("schema_file: ", *schema_file, ": is larger than 16 MiB");
-    std::string text(size, '\0');
-    if (!std::ifstream(*schema_file, std::ios::binary).read(text.data(), std::ssize(text)))
-        throw sdk::bad_config("schema_file: ", *schema_file, ": cannot be read");
-    if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
-    if (text.empty() || !sdk::is_utf8(text)) throw sdk::bad_config("schema_file: ", *schema_file, ": is empty or not UTF-8");
-    return text;
-}
+std::string config::read_schema_file() const { return schema_file ? read_schema_text(*schema_file) : std::string(); }
 
 std::string config::subject_for(std::string_view topic_name, record_parts part, std::string_view record) const {
     if (subject) return *subject;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "payload/part_consumer.hpp"
+#include "protobuf_json/style_options.hpp"
 
 #include <mqb/sdk/broker/settings.hpp>
 
@@ -22,7 +23,7 @@ struct reference {
     }
 };
 
-struct config {
+struct config : protobuf_json::json_style {
     std::string url, schema_type, ambiguous_union;
     std::optional<std::string> username, password, bearer_token, subject, record_name, schema_file;
     sdk::broker::tls_settings tls;
@@ -31,7 +32,7 @@ struct config {
     std::optional<int> version;
     std::vector<reference> references;
     record_parts parts;
-    bool auto_register, connect_schema;
+    bool auto_register, connect_schema, sanitize_names, source_types;
     std::optional<bool> avro_bytes_length;
     int request_timeout_ms, refresh_seconds;
     std::uint32_t cache_size;
@@ -40,7 +41,7 @@ struct config {
 
     static constexpr auto options() {
         using sdk::option;
-        return sdk::options(
+        const auto own_options = sdk::options(
             option("url", &config::url).required().not_empty().doc("The base URL of the registry's Confluent API."),
             option("parts", &config::parts)
                 .by_default("value")
@@ -52,6 +53,10 @@ struct config {
                 .by_default(false)
                 .doc("Converts between Avro and Kafka Connect's JSON with `schema` and `payload`. An output derives its Avro schema from "
                      "each message."),
+            option("source_types", &config::source_types)
+                .by_default(false)
+                .consumer_only()
+                .doc("Gives each decoded message the types of its schema, in the metadata `mqb.types`."),
             option("avro_bytes_length", &config::avro_bytes_length)
                 .doc("Whether a record of the Avro schema `bytes` begins with its length. Set it to `false` for Confluent's serializers."),
             option("topic", &config::topic).destination().publisher_only().doc("The topic for the subject strategy. It may be a template."),
@@ -65,7 +70,8 @@ struct config {
             option("record_name", &config::record_name)
                 .not_empty()
                 .publisher_only()
-                .doc("The full name of the record, for the subject strategy. It also selects a Protobuf message other than the first."),
+                .doc("The full name of the record, for the subject strategy and a derived schema. It also selects a Protobuf message other "
+                     "than the first."),
             option("subject", &config::subject).not_empty().publisher_only().doc("The subject, instead of a strategy."),
             option("version", &config::version).at_least(1).publisher_only().doc("The version of the subject. The default is the latest."),
             option("refresh_seconds", &config::refresh_seconds)
@@ -90,7 +96,13 @@ struct config {
             option("auto_register", &config::auto_register)
                 .by_default(false)
                 .publisher_only()
-                .doc("Registers `schema_file` or the derived schema if the subject does not have it."),
+                .doc("Registers the schema if the subject does not have it. Without `schema_file` or `connect_schema`, that is an Avro "
+                     "schema derived from each message's types."),
+            option("sanitize_names", &config::sanitize_names)
+                .by_default(false)
+                .publisher_only()
+                .doc("Writes `_` for each character that Avro does not allow in the name of a derived field, instead of rejecting the "
+                     "message."),
             option("ambiguous_union", &config::ambiguous_union)
                 .by_default("fail")
                 .value("fail")
@@ -111,8 +123,10 @@ struct config {
                 .value("drop", payload::on_error::drop)
                 .doc("What happens to a message that cannot be converted. `fail` applies the route's error policy. `drop` discards and "
                      "counts it."));
+        return own_options + protobuf_json::style_options(json_style::complete, [](auto entry) { return entry.consumer_only(); });
     }
 
+    [[nodiscard]] bool derives_from_types() const noexcept { return auto_register && !schema_file && !connect_schema; }
     // Both throw bad_config.
     void check(std::uint32_t side) const;
     [[nodiscard]] std::string read_schema_file() const;

@@ -1,6 +1,7 @@
 // JSON Schema: the body is the JSON itself.
 #include "codec.hpp"
 #include "json_tree.hpp"
+#include "json_types.hpp"
 
 #include "json_schema/document.hpp"
 #include "json_schema/validator.hpp"
@@ -58,6 +59,11 @@ public:
         return {title_, {}, {}};
     } catch (const std::runtime_error& error) { throw invalid(std::string("the record ") + error.what()); }
 
+    std::string_view result_types() override {
+        if (!notation_) notation_ = json_schema_types(schemas_.back().text);
+        return *notation_;
+    }
+
     // Not in the constructor: an input must read records whose schema uses a keyword that the validator does not support.
     void prepare_encoding() override try {
         validator_ = std::make_unique<json_schema::validator>(bundled(schemas_), false);
@@ -74,6 +80,7 @@ public:
 private:
     const schema_set schemas_;
     const std::string title_;
+    std::optional<std::string> notation_;
     std::unique_ptr<json_schema::validator> validator_;
 };
 

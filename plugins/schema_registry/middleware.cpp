@@ -19,6 +19,10 @@ std::uint32_t schema_id_of(std::string_view record) {
     return id;
 }
 
+void set_schema_id(std::string& record, std::uint32_t id) {
+    for (std::size_t i = 1; i < header_size; ++i) record[i] = static_cast<char>(id >> (8 * (header_size - 1 - i)));
+}
+
 void log_warning(sdk::host_ref host, const registered_schema& schema) {
     const std::string_view warning = schema.converter->take_warning();
     if (!warning.empty()) host.warning("schema_registry: schema id ", schema.id, ": ", warning);
@@ -34,13 +38,15 @@ auto keep_in(std::vector<payload::byte_block>& blocks, std::string_view bytes) {
 }  // namespace
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : payload::consumer(made, {"schema_registry", with.policy, std::uint64_t{16} << 20}), parts_(with.parts), schemas_(made.host(), with) {}
+    : payload::consumer(made, {"schema_registry", with.policy, std::uint64_t{16} << 20}), parts_(with.parts),
+      gives_types_(with.source_types), schemas_(made.host(), with) {}
 
-record_details consumer::decode(std::string_view record, std::string& json) {
-    const registered_schema& schema = schemas_.get(schema_id_of(record));
-    json.reserve(2 * record.size());
+record_details consumer::decode(const registered_schema& schema, std::string_view record) {
+    constexpr std::size_t max_kept_bytes = 1 << 20;
+    json_.clear();
+    if (json_.capacity() > max_kept_bytes) json_.shrink_to_fit();
     try {
-        record_details details = schema.converter->decode(record.substr(header_size), json);
+        record_details details = schema.converter->decode(record.substr(header_size), json_);
         log_warning(host(), schema);
         return details;
     } catch (const invalid& error) { throw invalid(sdk::join("schema id ", schema.id, ": ", std::string_view(error.what()))); }
@@ -49,9 +55,8 @@ record_details consumer::decode(std::string_view record, std::string& json) {
 void consumer::decode_key(sdk::metadata_view metadata) try {
     const std::optional<std::string> key = read_key(metadata);
     if (!key) return;
-    std::string json;
-    const record_details details = decode(*key, json);
-    metadata_ = with_decoded_key(metadata, json, details);
+    const record_details details = decode(schemas_.get(schema_id_of(*key)), *key);
+    metadata_ = with_decoded_key(metadata, json_, details);
 } catch (const invalid& error) { throw invalid(std::string("key: ") + error.what()); }
 
 std::optional<payload::byte_block> consumer::rewrite(const mqb_message& of, std::string& why) try {
@@ -60,11 +65,11 @@ std::optional<payload::byte_block> consumer::rewrite(const mqb_message& of, std:
     payload::byte_block block;
     metadata_.clear();
     if (parts_ != record_parts::key && !sdk::broker::is_tombstone(sdk::message_view(&of))) {
-        std::string json;
-        const record_details details = decode(record, json);
-        write_details(metadata, schema_id_of(record), details, metadata_);
+        const registered_schema& schema = schemas_.get(schema_id_of(record));
+        const record_details details = decode(schema, record);
+        write_details(metadata, schema.id, details, metadata_, gives_types_ ? schema.converter->result_types() : "");
         metadata = metadata_.view();
-        block.append(json);
+        block.append(json_);
     } else if (!record.empty()) {
         block.append(record);
     }
@@ -78,6 +83,7 @@ std::optional<payload::byte_block> consumer::rewrite(const mqb_message& of, std:
 publisher::publisher(const sdk::context& made, config with)
     : selective_publisher(made, "schema_registry", with.policy), config_(std::move(with)) {
     set_topic(config_.topic);
+    if (config_.derives_from_types()) deriving_.emplace(config_, schemas_);
 }
 
 void publisher::set_topic(std::string_view topic) {
@@ -103,15 +109,23 @@ const registered_schema& publisher::schema_for(const schema_cache::key& subject)
 } catch (const unusable_schema& error) { throw sdk::retry_later("schema_registry: ", std::string_view(error.what())); }
 
 std::string publisher::record_of(const registered_schema& schema, std::string_view json, const encoding_hints& hints) {
-    std::string record(1, '\0');
+    std::string record(header_size, '\0');
     record.reserve(header_size + json.size());
-    for (int shift = 24; shift >= 0; shift -= 8) record += static_cast<char>(schema.id >> shift);
+    set_schema_id(record, schema.id);
     schema.converter->encode(json, record, hints);
     log_warning(host(), schema);
     return record;
 }
 
+std::string publisher::derived_record(std::string_view json, std::string_view notation) try {
+    std::string record(header_size, '\0');
+    const std::uint32_t id = deriving_->encode(topic_, std::get<std::string>(value_subject_), json, notation, record);
+    set_schema_id(record, id);
+    return record;
+} catch (const unusable_schema& error) { throw sdk::retry_later("schema_registry: ", std::string_view(error.what())); }
+
 std::optional<std::string> publisher::encode(record_parts part, std::string_view json, encoding_hints hints) {
+    if (deriving_) return derived_record(json, hints.notation);
     if (config_.connect_schema) {
         connect_envelope envelope = split_envelope(
             json, "connect_schema needs a JSON object with only `schema` and `payload`; set connect_schema on the input too");

@@ -1,17 +1,18 @@
 // Protobuf: the body is the path of the message type in its file, followed by the message.
+#include "protobuf_codec.hpp"
+
 #include "json_tree.hpp"
-#include "proto/editions.hpp"
-#include "proto/known_files.hpp"
+#include "protobuf_json/decoded_types.hpp"
 #include "protobuf_json/encoder.hpp"
+#include "protobuf_json/payload_adapter.hpp"
 #include "protobuf_json/printer.hpp"
 #include "protobuf_restore.hpp"
+#include "protobuf_source/editions.hpp"
+#include "protobuf_source/known_files.hpp"
+#include "protobuf_source/source.hpp"
 #include "type_hints.hpp"
 #include "wire.hpp"
 
-#include <google/protobuf/compiler/parser.h>
-#include <google/protobuf/descriptor.pb.h>
-#include <google/protobuf/io/tokenizer.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/util/json_util.h>
 
 #include <mqb/base/json_scanner.hpp>
@@ -44,18 +45,6 @@ bool read_descriptor(std::string_view text, pb::FileDescriptorProto& file) {
     return true;
 }
 
-void read_source(const std::string& source, pb::FileDescriptorProto& file) {
-    const std::optional<std::string> rewritten = edition_as_proto3(source);
-    const std::string& text = rewritten ? *rewritten : source;
-    first_error error;
-    pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
-    pb::io::Tokenizer tokens(&input, &error);
-    pb::compiler::Parser parser;
-    parser.RecordErrorsTo(&error);
-    if (!parser.Parse(&tokens, &file)) throw invalid(error.text());
-    if (rewritten) file.set_syntax("editions");
-}
-
 // Precedes the message in record_details::original.
 struct original_header {
     std::size_t type_hash = 0;  // of the schemas and the name of the type
@@ -75,7 +64,8 @@ std::optional<sdk::json_value> read_small_tree(std::string_view text) try {
 
 class protobuf_codec final : public codec {
 public:
-    protobuf_codec(const schema_set& schemas, const std::string& message) : is_type_fixed_(!message.empty()) {
+    protobuf_codec(const schema_set& schemas, const std::string& message, protobuf_json::json_style style)
+        : is_type_fixed_(!message.empty()), style_(style) {
         for (const schema_text& schema : schemas) {
             file_ = &build(schema);
             schema_hash_ = schema_hash_ * 31 + hash_of(schema.text);
@@ -93,6 +83,7 @@ public:
         const protobuf_json::log_silencer quiet;
         const protobuf_json::printed_message printed = print(*parse(type, in.rest()));
         to += printed.json;
+        decoded_ = &type;
         hint_writer hints;
         if (&type != file_->message_type(0)) hints.add_type(json_path(), type.full_name());
         record_details details{type.full_name(), hints.text(), {}};
@@ -105,17 +96,22 @@ public:
         return details;
     }
 
+    std::string_view result_types() override {
+        if (!notations_.contains(decoded_)) notations_.emplace(decoded_, protobuf_json::decoded_types(*decoded_, style_));
+        return notations_.at(decoded_);
+    }
+
     void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
         const protobuf_json::log_silencer quiet;
         if (const pb::Descriptor* const hinted = hinted_type(hints); hinted && hinted != written_) {
             try {
-                to += indexes_of(*hinted) + message_of(*hinted, json, hints.original);
+                to += indexes_of(*hinted) + message_of(*hinted, adapted(*hinted, json, hints), hints.original);
                 return;
             } catch (const invalid&) {
                 // The route may have converted the payload to the default type.
             }
         }
-        to += written_indexes_ + message_of(*written_, json, hints.original);
+        to += written_indexes_ + message_of(*written_, adapted(*written_, json, hints), hints.original);
     }
 
 private:
@@ -127,6 +123,12 @@ private:
         const pb::Descriptor* const type = pool_.FindMessageTypeByName(name);
         return type && type->file() == file_ ? type : nullptr;
     }
+
+    std::string_view adapted(const pb::Descriptor& type, std::string_view json, const encoding_hints& hints) try {
+        if (hints.notation.empty()) return json;
+        protobuf_json::payload_adapter& adapter = adapters_.try_emplace(&type, type).first->second;
+        return adapter.adapt(json, hints.notation);
+    } catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
     std::string message_of(const pb::Descriptor& type, std::string_view json, std::string_view original) {
         original_header header;
@@ -144,7 +146,7 @@ private:
     }
 
     protobuf_json::printed_message print(const pb::Message& message) try {
-        return printer_.print(message, protobuf_json::json_style::complete);
+        return printer_.print(message, style_);
     } catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
     std::string binary_of(const pb::Descriptor& type, std::string_view payload) {
@@ -205,14 +207,14 @@ private:
         first_error error;
         pb::FileDescriptorProto parsed;
         if (!read_descriptor(schema.text, parsed)) {
-            read_source(schema.text, parsed);
+            parsed = protobuf_json::parse_source(schema.text);
             for (const pb::DescriptorProto& message : parsed.message_type())
                 collect_added_types(message, parsed.package().empty() ? "" : parsed.package() + '.', added_types_);
         }
         const bool has_edition = parsed.syntax() == "editions";
-        if (has_edition) lower_edition(parsed);
+        if (has_edition) protobuf_json::lower_edition(parsed);
         for (const std::string& name : parsed.dependency())
-            if (const auto source = known_proto_file(name)) build({name, *source});
+            if (const auto source = protobuf_json::known_proto_file(name)) build({name, *source});
         parsed.set_name(schema.name.empty() ? "mqbridge-main.proto" : schema.name);
         const pb::FileDescriptor* const file = pool_.BuildFileCollectingErrors(parsed, &error);
         if (!file) throw invalid(error.text() + (has_edition ? " An edition is supported as far as proto3 can express it." : ""));
@@ -234,7 +236,11 @@ private:
     protobuf_json::printer printer_{pool_};
     const pb::FileDescriptor* file_ = nullptr;
     const pb::Descriptor* written_ = nullptr;
+    const pb::Descriptor* decoded_ = nullptr;
     const bool is_type_fixed_;
+    const protobuf_json::json_style style_;
+    std::map<const pb::Descriptor*, std::string> notations_;
+    std::map<const pb::Descriptor*, protobuf_json::payload_adapter> adapters_;
     std::size_t schema_hash_ = 0;
     std::string written_indexes_;
     std::set<std::string> added_types_;
@@ -242,8 +248,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<codec> make_protobuf_codec(const schema_set& schemas, const std::string& message) {
-    return std::make_unique<protobuf_codec>(schemas, message);
-}
+std::unique_ptr<codec> make_protobuf_codec(const schema_set& schemas, const std::string& message, protobuf_json::json_style style) try {
+    return std::make_unique<protobuf_codec>(schemas, message, style);
+} catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
 }  // namespace mqb::schema_registry

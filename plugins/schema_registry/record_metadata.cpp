@@ -1,5 +1,7 @@
 #include "record_metadata.hpp"
 
+#include "types/type.hpp"
+
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/metadata_text.hpp>
 
@@ -18,7 +20,9 @@ constexpr std::string_view key_types_key = "schema_registry.key_types";
 constexpr std::string_view key_original_key = "mqb.src.key_original";
 constexpr std::size_t max_published_bytes = 2048;
 
-bool is_detail_key(std::string_view key) { return key == published_types_key || key.starts_with(local_prefix); }
+bool describes_json(std::string_view key) { return key == published_types_key || key == types::metadata_key; }
+
+bool is_detail_key(std::string_view key) { return describes_json(key) || key.starts_with(local_prefix); }
 
 bool describes_key(std::string_view name) {
     return name == "key" || name.ends_with(".key_form") || name == key_types_key || name == key_original_key;
@@ -31,10 +35,12 @@ void check_limits(sdk::metadata_view block) {
 
 }  // namespace
 
-void write_details(sdk::metadata_view metadata, std::uint32_t schema_id, const record_details& details, sdk::metadata_block& result) {
+void write_details(sdk::metadata_view metadata, std::uint32_t schema_id, const record_details& details, sdk::metadata_block& result,
+                   std::string_view notation) {
     result.clear();
     result.append_without(metadata, is_detail_key);
     result.number("mqb.src.schema_id", schema_id);
+    if (!notation.empty()) result.text(types::metadata_key, notation);
     if (!details.name.empty()) result.text("mqb.src.schema_name", details.name);
     if (!details.types.empty())
         result.text(details.types.size() > max_published_bytes ? local_types_key : published_types_key, details.types);
@@ -46,15 +52,16 @@ encoding_hints read_hints(sdk::metadata_view metadata) {
     encoding_hints hints;
     for (const sdk::metadata_entry entry : metadata) {
         if (entry.key() == published_types_key || entry.key() == local_types_key) hints.types = entry.value();
+        if (entry.key() == types::metadata_key) hints.notation = entry.value();
         if (entry.key() == original_key) hints.original = entry.value();
     }
     return hints;
 }
 
 std::optional<sdk::metadata_block> without_hints(sdk::metadata_view metadata) {
-    if (!metadata.get(published_types_key)) return {};
+    if (!metadata.get(published_types_key) && !metadata.get(types::metadata_key)) return {};
     sdk::metadata_block result;
-    result.append_without(metadata, [](std::string_view key) { return key == published_types_key; });
+    result.append_without(metadata, describes_json);
     return result;
 }
 

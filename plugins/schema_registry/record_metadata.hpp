@@ -8,7 +8,8 @@
 namespace mqb::schema_registry {
 
 // Sets `result` to `metadata` with these details in place of earlier ones. Throws invalid if that exceeds the limits of a message.
-void write_details(sdk::metadata_view metadata, std::uint32_t schema_id, const record_details& details, sdk::metadata_block& result);
+void write_details(sdk::metadata_view metadata, std::uint32_t schema_id, const record_details& details, sdk::metadata_block& result,
+                   std::string_view notation = {});
 // It borrows from `metadata`.
 encoding_hints read_hints(sdk::metadata_view metadata);
 // An encoded record shows its types itself. None: `metadata` has nothing that an output would publish.

@@ -2,6 +2,7 @@
 
 #include "avro/connect.hpp"
 #include "json_tree.hpp"
+#include "protobuf_codec.hpp"
 
 #include <mqb/base/url.hpp>
 #include <mqb/sdk/base64.hpp>
@@ -123,7 +124,7 @@ std::shared_ptr<codec> registry_client::compile(const sdk::json_value& descripti
         return config_.connect_schema ? make_connect_codec(schemas) : make_avro_codec(schemas, bytes_length_of(config_));
     if (config_.connect_schema) throw invalid("its type is " + type + ", and connect_schema needs Avro");
     if (type == "JSON") return make_json_codec(schemas);
-    if (type == "PROTOBUF") return make_protobuf_codec(schemas, config_.record_name.value_or(""));
+    if (type == "PROTOBUF") return make_protobuf_codec(schemas, config_.record_name.value_or(""), config_.style());
     throw invalid("its type " + type + " is not supported");
 } catch (const invalid& error) { throw unusable_schema(error.what()); }
 
@@ -160,8 +161,10 @@ registered_schema registry_client::by_subject(const std::string& subject) {
 }
 
 registered_schema registry_client::by_derivation(const derivation& source) {
-    const avro::derived_schema schema = avro::from_connect_schema(source.connect_schema);
-    std::shared_ptr<codec> converter = make_connect_codec({{"", schema.text}});
+    const avro::derived_schema schema = config_.connect_schema ? avro::from_connect_schema(source.schema)
+                                                               : avro::derived_schema{source.schema, config_.record_name.value_or("")};
+    const schema_set texts{{"", schema.text}};
+    std::shared_ptr<codec> converter = config_.connect_schema ? make_connect_codec(texts) : make_avro_codec(texts, bytes_length::present);
     if (schema.record_name.empty() && config_.subject_strategy != strategy::topic_name) throw invalid("subject_strategy needs a struct");
     const std::string subject = config_.subject_for(source.topic, source.part, schema.record_name);
     try {

@@ -21,11 +21,11 @@ struct registered_schema {
     std::shared_ptr<codec> converter;
 };
 
-// A schema of Kafka Connect, and where its Avro form belongs.
+// A schema that a message needs, and where it belongs.
 struct derivation {
     std::string topic;
     record_parts part;
-    std::string connect_schema;
+    std::string schema;  // of Kafka Connect with `connect_schema`, and otherwise of Avro
 
     auto operator<=>(const derivation&) const = default;
 };

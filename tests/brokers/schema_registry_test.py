@@ -452,12 +452,43 @@ class SchemaRegistry(RegistryCase):
             self.assertEqual(self.decode([a, a, b, b, a], url=gateway.url, **options), ['{"n":1}'] * 5)
             self.assertEqual(len(gateway.paths), requests)
 
+    def derived(self, source):
+        """For each record that the output derives a schema for: the id, the types without null, and the value."""
+        self.write("encoded", "")
+        self.last = self.drain(source, file("encoded", format="normal") | self.middleware(topic=self.name, auto_register=True))
+        for data in self.encoded():
+            schema_id = int.from_bytes(data[1:5])
+            with DIRECT.open(f"{self.server.url()}/schemas/ids/{schema_id}") as response:
+                schema = json.loads(json.load(response)["schema"])
+            types = {field["name"]: field["type"][1] for field in schema["fields"]}
+            yield schema_id, types, fastavro.schemaless_reader(io.BytesIO(data[5:]), schema)
+
+    def test_y01_decoded_types_reach_a_registered_schema(self):
+        types = {"discount": "double", "price": logical("bytes", "decimal", precision=18, scale=2), "day": logical("int", "date")}
+        row = {"discount": 0.0, "price": decimal.Decimal("1.50"), "day": EPOCH.date()}
+        schema = record("Sale", **types | {"day": {"type": "int", "connect.name": "io.debezium.time.Date"}})
+        first = framed(self.server.register(self.name + "-avro", schema), avro(schema, row | {"day": 0}))
+        json_schema = {"type": "object", "properties": {"ratio": {"type": ["number", "null"]}}}
+        second = framed(self.server.register(self.name + "-json", json_schema, "JSON"), b'{"ratio":1}')
+        results = list(self.derived(self.records_file([first, second, first]) | self.middleware(source_types=True)))
+        self.assertEqual([result[1:] for result in results[:2]], [(types, row), ({"ratio": "double"}, {"ratio": 1})])
+        self.assertEqual(results[0], results[2])
+        self.assertNotIn("mqb.types", "".join(self.lines("encoded")))
+
+    def test_inferred_versions_stay_compatible_after_a_restart(self):
+        results = list(self.derived(file(self.write("in", '{"n":1}\n{"n":0.5,"note":"x"}\n{"n":9007199254740993}\n'))))
+        self.assertEqual([result[1] for result in results], [{"n": "long"}, {"n": "double", "note": "string"}])
+        self.assert_errors('"n" has a number .*double')
+        restarted = list(self.derived(file(self.write("in", '{"n":2,"note":null}\n'))))
+        self.assertEqual(restarted, [(*results[1][:2], {"n": 2, "note": None})])
+
     def test_check_names_wrong_options(self):
         for options, text in (
             ({}, "needs topic or subject"),
             ({"url": "registry:8081", "topic": "t"}, "must begin with http"),
             ({"subject_strategy": "record_name"}, "needs record_name"),
-            ({"topic": "t", "auto_register": True}, "need schema_file"),
+            ({"topic": "t", "auto_register": True, "schema_type": "json"}, "need schema_file"),
+            ({"topic": "t", "auto_register": True, "parts": "both"}, "is not derived from types"),
             ({"topic": "t", "schema_file": "missing"}, "No such file"),
             ({"subject": "s", "parts": "both"}, "describe one part"),
             ({"topic": "t", "connect_schema": True, "version": 1}, "derives the schema"),

@@ -39,7 +39,7 @@ class Files(Case):
 
     def test_another_codec_is_refused(self):
         done = self.check(file("in"), file("out.avro", format="avro", compression="lz4"))
-        self.assertIn("must be none, snappy, or gzip", done.stdout + done.stderr)
+        self.assertIn("must be none, snappy, zstd, or gzip", done.stdout + done.stderr)
 
     def test_rejected_records_leave_the_file_valid(self):
         result = self.convert([number("x", "int64"), number(1), '{"n":2}', number("3", "string"), number(4)])

@@ -32,15 +32,20 @@ using schema_set = std::vector<schema_text>;
 
 // What the JSON form of a record does not express. Each part may be empty.
 struct record_details {
-    std::string_view name;  // of the record's type; the codec owns it
-    std::string types;      // see type_hints.hpp
-    std::string original;   // Protobuf: the record, in a form that only this process reads
+    std::string_view name;    // of the record's type; the codec owns it
+    std::string types;        // see type_hints.hpp
+    std::string original;     // Protobuf: the record, in a form that only this process reads
+    std::size_t branch = 0;   // Avro: of a union at the root
+    bool has_counts = false;  // Avro: a date or a time has no text form, and is its underlying integer
 };
 
 // They may come from another schema or format, or from a payload that has been edited since.
 struct encoding_hints {
     std::string_view types, original;
     bool takes_first_record = false;  // of several branches of a union that fit
+    std::string_view notation = {};   // of the message's types
+    bool is_exact = false;            // takes every plain form of types/type.hpp, and rounds no number
+    bool has_metadata = true;         // from which `types` can come
 };
 
 // The functions append to `to`, and throw invalid. Threads: one at a time.
@@ -50,6 +55,8 @@ public:
     virtual record_details decode(std::string_view body, std::string& to) = 0;
     // The notation (types/notation.hpp) of what the last `decode` gave, or empty. The codec owns it, and builds it on the first call.
     virtual std::string_view result_types() { return {}; }
+    // The notation of an Avro schema itself, and otherwise empty.
+    virtual std::string schema_types() const { return {}; }
     // Once, before the first encode.
     virtual void prepare_encoding() {}
     virtual void encode(std::string_view json, std::string& to, const encoding_hints& hints) = 0;
@@ -65,7 +72,5 @@ std::unique_ptr<codec> make_avro_codec(const schema_set& schemas, bytes_length l
 // Avro in the JSON forms of Kafka Connect. It decodes to `schema` and `payload`, and encodes the payload alone.
 std::unique_ptr<codec> make_connect_codec(const schema_set& schemas);
 std::unique_ptr<codec> make_json_codec(const schema_set& schemas);
-// `message`: the full name of the type that encode writes; empty: that of the hints, or the first in the file.
-std::unique_ptr<codec> make_protobuf_codec(const schema_set& schemas, const std::string& message);
 
 }  // namespace mqb::schema_registry

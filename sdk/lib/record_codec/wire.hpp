@@ -19,9 +19,7 @@ public:
     explicit wire_reader(std::string_view bytes) noexcept : rest_(bytes) {}
 
     std::string_view bytes(std::int64_t count) {
-        if (count < 0 || static_cast<std::uint64_t>(count) > rest_.size())
-            throw invalid("the record is truncated or has an invalid length: " + std::to_string(count) + " bytes are needed, and " +
-                          std::to_string(rest_.size()) + " remain");
+        if (count < 0 || static_cast<std::uint64_t>(count) > rest_.size()) throw_truncated(count);
         const std::string_view taken = rest_.substr(0, static_cast<std::size_t>(count));
         rest_.remove_prefix(taken.size());
         return taken;
@@ -45,6 +43,12 @@ public:
     [[nodiscard]] std::string_view rest() const noexcept { return rest_; }
 
 private:
+    // Out of line, so that `bytes` is inlined.
+    [[noreturn, gnu::noinline]] void throw_truncated(std::int64_t count) const {
+        throw invalid("the record is truncated or has an invalid length: " + std::to_string(count) + " bytes are needed, and " +
+                      std::to_string(rest_.size()) + " remain");
+    }
+
     std::string_view rest_;
 };
 

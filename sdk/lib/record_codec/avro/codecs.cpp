@@ -1,6 +1,9 @@
 // The codecs for Avro records, to plain JSON and to the JSON of Kafka Connect.
 #include "connect.hpp"
+#include "to_types.hpp"
 #include "wire.hpp"
+
+#include "types/notation.hpp"
 
 #include <utility>
 
@@ -22,17 +25,20 @@ public:
 
     record_details decode(std::string_view body, std::string& to) override {
         if (length_ == bytes_length::unknown && !begins_with_its_length(body)) length_ = bytes_length::absent;
-        if (length_ != bytes_length::absent) return avro::decode(root(), body, to);
+        if (length_ != bytes_length::absent) return decode_counted(body, to);
         std::string counted;
         append_varint(counted, std::ssize(body));
         counted += body;
-        return avro::decode(root(), counted, to);
+        return decode_counted(counted, to);
     }
 
+    std::string_view result_types() override { return types_.notation(root(), last_record_); }
+    std::string schema_types() const override { return types::notation_of(types_of(root())); }
+
     void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
-        if (length_ != bytes_length::absent) return avro::encode(root(), json, to, hints);
+        if (length_ != bytes_length::absent) return encoder_.encode(json, to, hints);
         std::string counted;
-        avro::encode(root(), json, counted, hints);
+        encoder_.encode(json, counted, hints);
         wire_reader reader(counted);
         to += reader.bytes(reader.varint());
     }
@@ -47,7 +53,17 @@ protected:
     [[nodiscard]] const avro::type& root() const noexcept { return schema_.root(); }
 
 private:
+    record_details decode_counted(std::string_view body, std::string& to) {
+        record_details details = avro::decode(root(), body, to);
+        last_record_.branch = details.branch;
+        last_record_.has_counts = details.has_counts;
+        return details;
+    }
+
     avro::schema schema_;
+    avro::typed_encoder encoder_{schema_.root()};
+    avro::decoded_types types_;
+    record_details last_record_;
     bytes_length length_;
     bool has_warned_ = false;
 };
@@ -64,6 +80,9 @@ public:
         to += '}';
         return details;
     }
+
+    // The envelope states its types itself.
+    std::string_view result_types() override { return {}; }
 
 private:
     const std::string prefix_;

@@ -7,6 +7,7 @@
 #include <mqb/sdk/utf8.hpp>
 #include <mqb/sdk/uuid.hpp>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <charconv>
@@ -20,15 +21,17 @@ namespace {
 
 static_assert(std::endian::native == std::endian::little, "floating-point values are copied as they are");
 
+constexpr auto is_plain_ascii = [](char byte) { return byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\'; };
+
 class decoder {
 public:
     decoder(std::string_view body, std::string& to) noexcept : in_(body), to_(to) {}
 
-    record_details read_all(const type& root) {
+    leading_record read_first(const type& root) {
+        const std::size_t available = in_.rest().size();
         root_name_ = root.branch_name();
         read(root, 0);
-        if (!in_.rest().empty()) throw invalid(std::to_string(in_.rest().size()) + " bytes follow the end of the record");
-        return {root_name_, hints_.text(), {}};
+        return {{root_name_, hints_.text(), {}, root_branch_, has_counts_}, available - in_.rest().size(), is_utf8_};
     }
 
 private:
@@ -59,7 +62,10 @@ private:
         if (choice.is_struct && branch.kind != kind::null) return read_union_struct(choice, index, depth + 1);
         const std::size_t start = to_.size();
         read(branch, depth);
-        if (depth == 0) root_name_ = branch.branch_name();
+        if (depth == 0) {
+            root_name_ = branch.branch_name();
+            root_branch_ = index;
+        }
         unsigned form = json_forms::number;
         if (to_[start] == '"') form = json_forms::string;
         if (to_[start] == '{') form = json_forms::object;
@@ -108,7 +114,9 @@ private:
     void read_integer(const type& what) {
         const std::int64_t value = in_.varint();
         if (what.kind == kind::int32 && !std::in_range<std::int32_t>(value)) throw invalid("an int has more than 32 bits");
-        what.logical == meaning::none ? put_number(value) : append_temporal(to_, what, value);
+        if (what.logical == meaning::none) return put_number(value);
+        append_temporal(to_, what, value);
+        if (to_.back() != '"') has_counts_ = true;
     }
 
     template <class Float>
@@ -121,7 +129,7 @@ private:
 
     void put_number(auto value) {
         std::array<char, 32> digits{};
-        to_.append(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr);
+        to_ += std::string_view(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr);
     }
 
     void put_bytes(const type& what, std::string_view bytes) {
@@ -136,8 +144,18 @@ private:
 
     std::string_view read_string() {
         const std::string_view text = in_.bytes(in_.varint());
-        if (!sdk::is_utf8(text)) throw invalid("a string is not UTF-8");
-        sdk::append_json_text(to_, text);
+        if (std::ranges::all_of(text, is_plain_ascii)) {
+            to_ += '"';
+            to_ += text;
+            to_ += '"';
+        } else if (sdk::is_utf8(text)) {
+            sdk::append_json_text(to_, text);
+        } else {
+            is_utf8_ = false;
+            std::string repaired;
+            sdk::append_as_utf8(text, repaired);
+            sdk::append_json_text(to_, repaired);
+        }
         return text;
     }
 
@@ -145,9 +163,7 @@ private:
         if (what.is_pair) return read_pair(what, depth);
         to_ += '{';
         for (const field& one : what.fields) {
-            if (&one != what.fields.data()) to_ += ',';
-            sdk::append_json_text(to_, one.name);
-            to_ += ':';
+            to_ += one.json_prefix;
             const json_path::step step(position_, one.name);
             read(*one.what, depth);
         }
@@ -177,11 +193,21 @@ private:
     json_path position_;
     hint_writer hints_;
     std::string_view root_name_;
+    std::size_t root_branch_ = 0;
+    bool has_counts_ = false;
+    bool is_utf8_ = true;
     bool is_in_array_ = false;
 };
 
 }  // namespace
 
-record_details decode(const type& root, std::string_view body, std::string& to) { return decoder(body, to).read_all(root); }
+record_details decode(const type& root, std::string_view body, std::string& to) {
+    leading_record record = decode_first(root, body, to);
+    if (!record.is_utf8) throw invalid("a string is not UTF-8");
+    if (record.size != body.size()) throw invalid(std::to_string(body.size() - record.size) + " bytes follow the end of the record");
+    return std::move(record.details);
+}
+
+leading_record decode_first(const type& root, std::string_view records, std::string& to) { return decoder(records, to).read_first(root); }
 
 }  // namespace mqb::schema_registry::avro

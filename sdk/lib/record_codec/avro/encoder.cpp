@@ -71,7 +71,7 @@ std::string scalar_problem(const type& what, const json_value& value) {
             if (whole_number(value.text)) return "it does not fit a signed 32-bit integer";
             return std::abs(value.as_double().value_or(1e19)) < 9e18 ? "it has a fraction" : "it does not fit a signed 64-bit integer";
         case kind::float32:
-        case kind::float64: return is_text ? "" : "it is out of range";
+        case kind::float64: return is_text ? "" : "it is out of range or would be rounded";
         case kind::enumeration: return is_text ? "it is none of the symbols" : "";
         case kind::bytes: return "it must be base64";
         case kind::fixed:
@@ -88,7 +88,8 @@ class encoder {
 public:
     encoder(std::string& to, std::size_t json_bytes, const encoding_hints& hints)
         : to_(to), steps_left_(1'000'000 + 16 * static_cast<std::int64_t>(json_bytes + hints.types.size())), hints_(hints.types),
-          uses_hints_(!hints_.empty()), takes_first_record_(hints.takes_first_record) {}
+          uses_hints_(!hints_.empty()), takes_first_record_(hints.takes_first_record), is_exact_(hints.is_exact),
+          has_metadata_(hints.has_metadata) {}
 
     void write_all(const type& root, const json_value& value) {
         const std::size_t start = to_.size();
@@ -179,6 +180,8 @@ private:
         const bool is_temporal = what.logical != meaning::none && value.is(json_kind::text);
         std::optional<std::int64_t> number = is_temporal ? temporal_value(what, value.text, is_lenient_) : value.as_integer<std::int64_t>();
         if (!number && is_lenient_ && value.is(json_kind::number)) number = whole_number(value.text);
+        if (!number && is_lenient_ && is_exact_)
+            number = is_temporal ? temporal_value_in_any_year(what, value.text) : whole_number(value.text);
         if (!number || (what.kind == kind::int32 && !std::in_range<std::int32_t>(*number))) return false;
         append_varint(to_, *number);
         return true;
@@ -187,7 +190,9 @@ private:
     template <class Float>
     bool write_float(const json_value& value) {
         const std::string& text = value.text;
-        if (!value.is(json_kind::number) && text != "NaN" && text != "Infinity" && text != "-Infinity") return false;
+        const bool takes_string = is_lenient_ && is_exact_ && !is_default_;
+        if (!value.is(json_kind::number) && !is_non_finite(text) && !takes_string) return false;
+        if (is_exact_ && !is_default_ && !exact_float<Float>(text)) return false;
         Float number = 0;
         if (std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc()) return false;
         to_.append(std::bit_cast<std::array<char, sizeof number>>(number).data(), sizeof number);
@@ -246,7 +251,8 @@ private:
             if (rival.kind != kind::record || (is_exact && rival.fields.size() != record.fields.size())) continue;
             if (!write_branch(choice, i, value, depth, true)) continue;
             ambiguity_ = "the value at \"" + pointer().substr(0, 200) + "\" fits both " + record.name + " and " + rival.name +
-                         "; name its type in the metadata schema_registry.types, or set ambiguous_union: first";
+                         (has_metadata_ ? "; name its type in the metadata schema_registry.types, or" : ";") +
+                         " set ambiguous_union: first";
         }
     }
 
@@ -369,7 +375,7 @@ private:
     std::int64_t steps_left_;
     type_hints hints_;
     bool uses_hints_;
-    const bool takes_first_record_;
+    const bool takes_first_record_, is_exact_, has_metadata_;
     json_path position_;
     std::string ambiguity_;  // the first one; it counts only if the branches around it are chosen
     bool is_default_ = false, is_lenient_ = false;

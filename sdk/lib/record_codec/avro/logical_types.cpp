@@ -5,6 +5,10 @@
 #include <mqb/base/time_scanner.hpp>
 #include <mqb/base/twos_complement.hpp>
 
+#include <array>
+#include <cmath>
+#include <limits>
+
 namespace mqb::schema_registry::avro {
 
 namespace {
@@ -41,12 +45,21 @@ base::scanned_time scan_temporal(const type& of, std::string_view text) noexcept
 }
 
 // It ignores the precision. No count of ticks stands for a leap second.
-std::optional<std::int64_t> value_of_time(const type& of, const base::scanned_time& time) noexcept {
+std::optional<std::int64_t> value_of_time(const type& of, const base::scanned_time& time, bool takes_any_year = false) noexcept {
     if (!time || time.is_leap_second || time.offset.has_value() != (of.logical == meaning::timestamp)) return {};
-    if (time.days < base::days_of({0, 1, 1}) || time.days > last_day) return {};
+    if (!takes_any_year && (time.days < base::days_of({0, 1, 1}) || time.days > last_day)) return {};
     if (of.logical == meaning::date) return time.has_clock ? std::nullopt : std::optional(time.days);
     if (of.logical == meaning::time && time.second_of_day == base::seconds_per_day) return {};
     return time.utc_ticks(of.scale);
+}
+
+constexpr int max_float_digits = 40;
+
+// Without a precision, it compares the shortest form.
+bool is_printed_as(const base::decimal_digits& digits, auto value, auto... precision) {
+    std::array<char, max_float_digits + 10> printed{};
+    const auto result = std::to_chars(printed.data(), printed.data() + printed.size(), value, std::chars_format::scientific, precision...);
+    return base::scan_number(std::string_view(printed.data(), result.ptr))->digits() == digits;
 }
 
 }  // namespace
@@ -92,6 +105,11 @@ std::optional<std::int64_t> temporal_value(const type& of, std::string_view text
     return value_of_time(of, time);
 }
 
+std::optional<std::int64_t> temporal_value_in_any_year(const type& of, std::string_view text) {
+    const base::scanned_time time = scan_temporal(of, text);
+    return time.is_exact_at(of.scale) ? value_of_time(of, time, true) : std::nullopt;
+}
+
 std::string temporal_problem(const type& of, const std::string& text) {
     base::scanned_time time = scan_temporal(of, text);
     const std::string note = time || time.position == 0 ? "" : " (" + time.fault() + ')';
@@ -107,11 +125,30 @@ std::string temporal_problem(const type& of, const std::string& text) {
 }
 
 std::optional<std::int64_t> whole_number(std::string_view number) {
+    if (const auto integer = base::parse_integer<std::int64_t>(number)) return integer;
     const auto digits = digits_within(number, 19, 0);
     if (!digits) return {};
     std::string text = digits->is_negative ? "-0" : "0";
     digits->append_unscaled(text, 0);
     return base::parse_integer<std::int64_t>(text);
 }
+
+template <class Float>
+std::optional<Float> exact_float(std::string_view text) {
+    const auto number = base::scan_number(text);
+    if (number) base::take_character(text, '+');
+    Float value = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (error != std::errc() || end != text.data() + text.size()) return {};
+    if (!number) return value;  // NaN or an infinity
+    const base::decimal_digits digits = number->digits();
+    if (digits.size() <= std::numeric_limits<Float>::digits10 && std::isnormal(value)) return value;
+    if (is_printed_as(digits, value)) return value;
+    if (digits.size() <= max_float_digits && is_printed_as(digits, value, static_cast<int>(digits.size()) - 1)) return value;
+    return {};
+}
+
+template std::optional<float> exact_float(std::string_view text);
+template std::optional<double> exact_float(std::string_view text);
 
 }  // namespace mqb::schema_registry::avro

@@ -57,6 +57,10 @@ void read_logical_type(const sdk::json_value& from, type& to) {
         if (to.precision > 0 && to.precision <= max_precision && to.scale >= 0 && to.scale <= to.precision) to.logical = meaning::decimal;
     }
     if (to.logical != meaning::none) to.name = name;
+    to.connect_name = text_at(from, "connect.name");
+    // These two keep the name `string`, which hints use.
+    if (to.kind == kind::string && name == "uuid") to.logical = meaning::uuid;
+    if (to.kind == kind::string && text_at(from, "sqlType") == "JSON") to.logical = meaning::json;
 }
 
 void read_connect_properties(const sdk::json_value& from, type& to) {
@@ -176,6 +180,10 @@ const type* schema::read_named(const sdk::json_value& from, avro::kind what, std
             const sdk::json_value* const fallback = one.find("default");
             made.fields.push_back({required(one, "name", json_kind::text).text, read(required(one, "type"), space),
                                    fallback ? std::optional(*fallback) : std::nullopt});
+            field& added = made.fields.back();
+            if (made.fields.size() > 1) added.json_prefix += ',';
+            sdk::append_json_text(added.json_prefix, added.name);
+            added.json_prefix += ':';
         }
     }
     if (style_ == json_style::connect) read_connect_properties(from, made);

@@ -11,7 +11,7 @@
 namespace mqb::schema_registry::avro {
 
 enum class kind { null, boolean, int32, int64, float32, float64, bytes, string, record, enumeration, array, map, choice, fixed };
-enum class meaning { none, decimal, uuid, date, time, timestamp, local_timestamp };
+enum class meaning { none, decimal, uuid, json, date, time, timestamp, local_timestamp };
 
 // As Kafka Connect's JSON converter writes values: logical types keep their underlying form, and see `is_pair` and `is_struct`.
 enum class json_style { plain, connect };
@@ -28,12 +28,14 @@ struct field {
     std::string name;
     const type* what = nullptr;
     std::optional<sdk::json_value> fallback;  // `default`
+    std::string json_prefix = {};             // the key and its colon, after a comma unless it is the first
 };
 
 struct type {
     avro::kind kind = kind::null;
     std::string name;           // for messages
     std::string declared_name;  // of a record, an enum or a fixed
+    std::string connect_name;   // with which Debezium marks its own logical types
     meaning logical = meaning::none;
     int precision = 0;      // of a decimal
     int scale = 0;          // digits after the point, of a decimal or of seconds
@@ -78,8 +80,15 @@ private:
 // Empty for a kind that is not primitive.
 std::string_view primitive_name(kind primitive) noexcept;
 
+struct leading_record {
+    record_details details;
+    std::size_t size = 0;
+    bool is_utf8 = true;  // otherwise its JSON has U+FFFD for the invalid bytes
+};
+
 // These append to `to`, and throw invalid.
 record_details decode(const type& root, std::string_view body, std::string& to);
+leading_record decode_first(const type& root, std::string_view records, std::string& to);
 void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints = {});
 void encode_default(const type& root, const sdk::json_value& value, std::string& to);
 

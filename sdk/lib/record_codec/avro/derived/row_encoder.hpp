@@ -1,0 +1,13 @@
+// Encodes JSON, whose values have their plain forms, with a derived schema. Nothing is rounded.
+#pragma once
+
+#include "column.hpp"
+
+namespace mqb::schema_registry::avro {
+
+// Appends the record. Returns false and appends nothing if the row does not fit, which `widen` may change. Throws invalid.
+bool try_encode_row(const column& root, const json::node& row, std::string& to);
+// Throws invalid instead, which names the field and both types.
+void encode_row(const column& root, const json::node& row, std::string& to);
+
+}  // namespace mqb::schema_registry::avro

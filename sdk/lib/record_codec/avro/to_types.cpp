@@ -1,0 +1,136 @@
+#include "to_types.hpp"
+
+#include "types/connect_types.hpp"
+#include "types/plain_values.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace mqb::schema_registry::avro {
+
+namespace {
+
+using types::type_kind;
+
+class type_mapper {
+public:
+    explicit type_mapper(bool has_counts) noexcept : has_counts_(has_counts) {}
+
+    types::field map(const type& what, int depth) {
+        --fields_left_;
+        if (depth > types::max_depth) return {.type = {type_kind::json}};
+        switch (what.kind) {
+            case kind::null: return {.type = {type_kind::null}};
+            case kind::choice: return map_union(what, depth);
+            case kind::record: return map_record(what, depth);
+            case kind::array: return types::list_of(map(*what.inner[0], depth + 1));
+            case kind::map: return types::map_of(map(*what.inner[0], depth + 1));
+            default: return {.type = map_scalar(what), .is_required = true};
+        }
+    }
+
+private:
+    types::field map_union(const type& choice, int depth) {
+        const auto has_value = [](const type* branch) { return branch->kind != kind::null; };
+        if (std::ranges::count_if(choice.inner, has_value) != 1) return {.type = {type_kind::json}};
+        ++fields_left_;
+        types::field branch = map(**std::ranges::find_if(choice.inner, has_value), depth);
+        branch.is_required = false;
+        return branch;
+    }
+
+    types::field map_record(const type& record, int depth) {
+        if (const auto marked = types::connect_logical_type(record.name)) return {.type = *marked, .is_required = true};
+        const bool is_recursive = std::ranges::count(open_records_, &record) != 0;
+        if (is_recursive || std::ssize(record.fields) > fields_left_) return {.type = {type_kind::json}};
+        open_records_.push_back(&record);
+        std::vector<types::field> members;
+        std::set<std::string_view> names;
+        for (const field& member : record.fields) {
+            names.insert(member.name);
+            members.push_back(map(*member.what, depth + 1));
+            members.back().name = member.name;
+        }
+        open_records_.pop_back();
+        if (names.size() != members.size()) return {.type = {type_kind::json}};
+        return types::object_of(std::move(members));
+    }
+
+    types::value_type map_temporal(type_kind temporal, int scale) const {
+        using enum types::encoding;
+        constexpr types::encoding units[] = {days, milliseconds, microseconds, nanoseconds};
+        return {temporal, 0, scale, has_counts_ ? units[scale / 3] : plain};
+    }
+
+    types::value_type map_scalar(const type& what) const {
+        constexpr std::int64_t max_fixed_size = 1 << 24;
+        switch (what.logical) {
+            case meaning::decimal: return {type_kind::decimal, what.precision, what.scale};
+            case meaning::uuid: return {type_kind::uuid};
+            case meaning::json: return {.kind = type_kind::json, .form = types::encoding::text};
+            case meaning::date: return map_temporal(type_kind::date, what.scale);
+            case meaning::time: return map_temporal(type_kind::time, what.scale);
+            case meaning::timestamp: return map_temporal(type_kind::timestamp, what.scale);
+            case meaning::local_timestamp: return map_temporal(type_kind::local_timestamp, what.scale);
+            case meaning::none: break;
+        }
+        if (const auto marked = types::connect_logical_type(what.connect_name)) return *marked;
+        switch (what.kind) {
+            case kind::boolean: return {type_kind::boolean};
+            case kind::int32: return {type_kind::signed_integer, 32};
+            case kind::int64: return {type_kind::signed_integer, 64};
+            case kind::float32: return {type_kind::floating, 32};
+            case kind::float64: return {type_kind::floating, 64};
+            case kind::bytes:
+            case kind::fixed: return {type_kind::binary, what.size <= max_fixed_size ? static_cast<int>(what.size) : 0};
+            default: return {type_kind::string};
+        }
+    }
+
+    bool has_counts_;
+    std::ptrdiff_t fields_left_ = 4097;  // with the root; named types can expand exponentially
+    std::vector<const type*> open_records_;
+};
+
+// A field takes an encoded value as it is if it is declared with that encoding, as a string or as a bare integer.
+void keep_needed_encodings(types::field& source, const types::field& target) {
+    const bool is_bare = target.type.kind == type_kind::string || target.type.is_integer();
+    if (source.type.form == target.type.form || (is_bare && source.type.form != types::encoding::unscaled))
+        source.type.form = types::encoding::plain;
+    for (types::field& child : source.children) {
+        const types::field* const counterpart = target.type.is_repeated() ? &target.children.back() : target.find(child.name);
+        if (counterpart != nullptr) keep_needed_encodings(child, *counterpart);
+    }
+}
+
+}  // namespace
+
+types::field types_of(const type& root, bool has_counts) { return type_mapper(has_counts).map(root, 0); }
+
+std::string_view decoded_types::notation(const type& root, const record_details& record) {
+    if (bytes_ > types::max_cached_schema_bytes) *this = {};
+    const type* const branch = root.kind == kind::choice ? root.inner[record.branch] : &root;
+    std::string& text = notations_[{branch, record.has_counts}];
+    if (text.empty()) {
+        text = types::notation_of(types_of(*branch, record.has_counts));
+        bytes_ += text.size();
+    }
+    return text;
+}
+
+void typed_encoder::encode(std::string_view json, std::string& to, encoding_hints hints) try {
+    if (hints.notation.empty()) return avro::encode(root_, json, to, hints);
+    hints.is_exact = true;
+    const auto find_encodings = [this](std::string_view notation) {
+        types::field source = types::parse_notation(notation, types::metadata_key);
+        keep_needed_encodings(source, types_of(root_));
+        return types::has_encodings(source) ? std::optional(std::move(source)) : std::nullopt;
+    };
+    const std::optional<types::field>& encodings = *encodings_.get(hints.notation, find_encodings);
+    if (!encodings) return avro::encode(root_, json, to, hints);
+    std::string plain;
+    types::append_plain(plain, json, *encodings);
+    avro::encode(root_, plain, to, hints);
+} catch (const types::type_error& error) { throw invalid(error.what()); }
+
+}  // namespace mqb::schema_registry::avro

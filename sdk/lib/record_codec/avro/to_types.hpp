@@ -1,0 +1,39 @@
+// Relates an Avro schema in json_style::plain to the types of messages.
+#pragma once
+
+#include "schema.hpp"
+
+#include "types/schema_cache.hpp"
+#include "types/type.hpp"
+
+namespace mqb::schema_registry::avro {
+
+// A union of several types, a recursive branch and a record beyond 4,096 fields in all are `json`.
+// `has_counts`: a date or a time may be its underlying integer.
+types::field types_of(const type& root, bool has_counts = false);
+
+// The notations of the records that one schema decodes. Threads: one at a time.
+class decoded_types {
+public:
+    // Valid until the next call.
+    std::string_view notation(const type& root, const record_details& record);
+
+private:
+    std::map<std::pair<const type*, bool>, std::string> notations_;
+    std::size_t bytes_ = 0;
+};
+
+// Encodes payloads that may have types with a declared schema, which it borrows. Threads: one at a time.
+class typed_encoder {
+public:
+    explicit typed_encoder(const type& root) noexcept : root_(root) {}
+
+    // Throws invalid.
+    void encode(std::string_view json, std::string& to, encoding_hints hints);
+
+private:
+    const type& root_;
+    types::schema_cache<std::optional<types::field>> encodings_;  // none: the payload needs no rewriting
+};
+
+}  // namespace mqb::schema_registry::avro
