@@ -2,6 +2,7 @@
 #pragma once
 
 #include "options/config.hpp"
+#include "sql/dialect.hpp"
 #include "types/type.hpp"
 
 namespace mqb::sqlx {

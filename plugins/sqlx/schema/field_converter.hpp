@@ -3,6 +3,7 @@
 
 #include "changes/change.hpp"
 #include "options/config.hpp"
+#include "sql/dialect.hpp"
 #include "sql/json_fields.hpp"
 
 #include <set>
