@@ -51,7 +51,8 @@ def offered_names(root: Path, program: str) -> Iterator[tuple[str, str]]:
         if not (root / "plugins" / plugin["name"] / "manifest").exists():
             continue
         for offer in plugin["offers"]:
-            yield offer["name"] + ("://" if offer["kind"] == "store" else ""), plugin["name"]
+            prefix = offer["kind"] + ":" if offer["kind"] in ("format", "middleware") else ""
+            yield prefix + offer["name"] + ("://" if offer["kind"] == "store" else ""), plugin["name"]
         for service in manifest_field(root, plugin["name"], "Services").split():
             yield service, plugin["name"]
     for name in built_in:
@@ -64,7 +65,8 @@ def find_components(root: Path, program: str) -> list[Component]:
     for argument, plugin in offered_names(root, program):
         description = query(program, "describe", argument, "--json")
         sides = [SIDES[side] for side in description["sides"]]
-        component = Component(argument.removesuffix("://"), description["kind"], plugin, sides, with_common_names(description))
+        name = description["name"].removesuffix("://")
+        component = Component(name, description["kind"], plugin, sides, with_common_names(description))
         identity = json.dumps([plugin or argument, component.kind, sides, component.schema])
         if identity in components:
             components[identity].aliases.append(component.name)

@@ -45,6 +45,11 @@ EXEMPT = {
 }
 
 
+def selector_of(component):
+    """Its argument for `describe`; a format can have the name of a middleware."""
+    return ("middleware:" if component["kind"] == "middleware" else "") + component["name"]
+
+
 def rows_of(text):
     """The lines of an option table, by option."""
     table = text.partition(" description\n")[2].partition("\n\n")[0]
@@ -55,6 +60,9 @@ class Surface(bridge.Case):
     def setUp(self):
         super().setUp()
         self.plugin = os.environ["MQB_DESCRIBED"]
+        # The examples name these files.
+        self.write("order.avsc", '"string"')
+        self.write("shop.proto", 'syntax = "proto3"; package shop; message Order {}')
 
     def succeed(self, *arguments):
         done = self.bridge(*arguments)
@@ -64,7 +72,7 @@ class Surface(bridge.Case):
     def types(self):
         if self.plugin != "host":
             offers = json.loads((bridge.PLUGINS / f"libmqb_{self.plugin}.json").read_text())["offers"]
-            return [offer["name"] for offer in offers if offer["kind"] in ("endpoint", "middleware")]
+            return [selector_of(offer) for offer in offers if offer["kind"] in ("endpoint", "middleware")]
         offered = {offer["name"] for plugin in json.loads(self.succeed("plugins", "--json")) for offer in plugin["offers"]}
         listed = "".join(self.succeed("plugins").split("\n\n")[:2])
         built_in = set(re.findall(r"(?m)^  (\w+)", listed)) - offered - {"stdin", "stdout"}
@@ -83,7 +91,7 @@ class Surface(bridge.Case):
             return
         common, known = set(surface.get("common", [])), set()
         for side in map(SIDES.get, component["sides"]):
-            page = self.succeed("describe", name, f"--{side}", "--all")
+            page = self.succeed("describe", selector_of(component), f"--{side}", "--all")
             rows = rows_of(page)
             known |= set(rows)
             with self.subTest(f"the common options of {name} as an {side}"):
@@ -97,7 +105,7 @@ class Surface(bridge.Case):
             self.check_new_routes(name, component["sides"])
 
     def check_names(self, component, side, rows):
-        own = rows_of(self.succeed("describe", component["name"], f"--{side}", "--edition", "1"))
+        own = rows_of(self.succeed("describe", selector_of(component), f"--{side}", "--edition", "1"))
         effective = [name for name, line in own.items() if "no effect" not in line or "mq-bridge" not in line]
         present = {prefix + name for name in effective for prefix in ("", f"{side}:", f"{self.plugin}:", f"{side}:{self.plugin}:")}
         missing = [name for name, options in CONCEPTS.items() if present & set(options.split()) and name not in rows]

@@ -221,15 +221,38 @@ std::optional<std::string> service_schema(const std::string& name, loading::plug
     return std::nullopt;
 }
 
+// Removes `format:` or `middleware:` from the name, and returns that kind or nothing.
+std::string_view take_kind_prefix(std::string& name) {
+    for (const std::string_view kind : {"format", "middleware"}) {
+        if (!name.starts_with(std::string{kind} + ':') || name.ends_with("://")) continue;
+        name.erase(0, kind.size() + 1);
+        return kind;
+    }
+    return {};
+}
+
+// A plugin that adds a middleware to its released format declares this, so that the bare name keeps its meaning.
+bool defers_to_format(std::string_view middleware_schema) {
+    boost::system::error_code error;
+    const boost::json::value schema = boost::json::parse(middleware_schema, error);
+    const boost::json::value* const flag = schema.find_pointer("/x-mqb-surface/format_first", error);
+    return flag != nullptr && flag->is_bool() && flag->get_bool();
+}
+
 }  // namespace
 
-int describe(const describe_options& options) {
+int describe(const describe_options& given) {
+    describe_options options = given;
+    const std::string_view kind = take_kind_prefix(options.name);
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     config::known_types types;
     add_built_in(types);
     const base::url_parts url = base::split_url(options.name);  // NAME:// tells a store from the endpoint of its name
     const std::string scheme = url.has_scheme ? std::string{url.scheme} : options.name;
     look_up({{options.name}, {options.name}, {options.name}, {scheme}}, catalogue, types);
+    const auto middleware = types.middlewares.find(options.name);
+    const bool has_both_kinds = middleware && catalogue.find_format(options.name);
+    const bool shows_format = has_both_kinds && (kind.empty() ? defers_to_format(middleware->schema()) : kind == "format");
     subject found;
     const bool is_stream = standard_stream_side(options.name) != 0 && options.edition >= 2 &&
                            types.missing_endpoints.contains(options.name) && !types.middlewares.find(options.name);
@@ -241,7 +264,7 @@ int describe(const describe_options& options) {
             found.place = component_place::standard_stream;
             found.sides = standard_stream_side(options.name);
         }
-    } else if (const auto middleware = types.middlewares.find(options.name)) {
+    } else if (middleware && !shows_format) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(middleware.get());
         found = {"middleware", plugin ? plugin->from().file().string() : "", std::string{middleware->schema()}, middleware->sides(),
                  nullptr};
@@ -266,6 +289,10 @@ int describe(const describe_options& options) {
         std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second << '\n';
         return is_broken ? exit_failed : exit_bad_input;
     }
+    if (!kind.empty() && kind != found.kind) {
+        std::cerr << options.name << " is not a " << kind << '\n';
+        return exit_bad_input;
+    }
     if (options.sides != 3 && (options.sides & found.sides) == 0) {
         std::cerr << options.name << (options.sides == core::consumer_side ? " has no input side\n" : " has no output side\n");
         return exit_bad_input;
@@ -279,6 +306,9 @@ int describe(const describe_options& options) {
         std::cout << as_json(options.name, found, **schema);
     } else {
         print(options, found, **schema);
+        const char* const other = shows_format ? "middleware" : "format";
+        if (has_both_kinds)
+            std::cout << "\n`mqbridge describe " << other << ':' << options.name << "` shows the " << other << " of this name.\n";
     }
     return exit_done;
 }
