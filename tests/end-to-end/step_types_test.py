@@ -7,7 +7,8 @@ import bridge
 DAY, PRICE = "date as days", "decimal(38,10)"
 LINE = {"sku": "string", "qty": "int16"}
 HOME = {"zip": "int32", "since": DAY}
-TYPES = {"id": "uint64", "price": PRICE, "ratio": "double", "day": DAY, "name": "string", "home": HOME, "lines": [LINE], "tags": {"*": "float"}}
+TYPES = {"id": "uint64", "price": PRICE, "ratio": "double", "day": DAY, "name": "string"}
+TYPES |= {"home": HOME, "lines": [LINE], "tags": {"*": "float"}}
 ROW = (
     '{"id":18446744073709551615,"price":1234567890123456789012345678.0123456780,"ratio":-0.0,"day":19000,"name":"7",'
     '"home":{"zip":1,"since":2},"lines":[{"sku":"a","qty":2}],"tags":{"a":0.0}}'

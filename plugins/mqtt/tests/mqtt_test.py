@@ -202,6 +202,17 @@ class Mqtt(contract.Contract, routes.Case):
         self.assertEqual([sorted(one.payload for one in client.got) for client in clients], [[b"down", b"up"]] * 2)
         self.assertNotIn("cycle", running.text)
 
+    def test_Y01_a_dead_letter_has_its_types_and_plain_headers_omit_them(self):
+        client = self.client(self.name)
+        failing = {"null": {}, "steps": [{"dlq": {"endpoint": self.server.output(self.name)}}, {"transform": "error('no')"}]}
+        wide = {f"{number:0100}": "int8" for number in range(700)}
+        for types, output in ({"a": "int8"}, self.server.output(self.name, plain_headers=True)), ({"a": "int8"}, failing), (wide, failing):
+            running = self.send(["{}"], output | {"steps": [{"types": types}, *output.get("steps", [])]})
+        self.assertRegex(running.text, "mqb.types.*65535 bytes")
+        self.until(lambda: len(client.got) == 3)
+        headers = [dict(getattr(one.properties, "UserProperty", [])) for one in client.got]
+        self.assertEqual([one.get("mqb.types") for one in headers], [None, '{"a":"int8"}', None])
+
     def test_F08_without_the_envelope_a_device_gets_the_payload(self):
         client = self.client(self.name)
         self.append([json.dumps({"message_id": 1, "payload": "ON", "metadata": {"key": "k", "timestamp": "t"}})])
