@@ -9,6 +9,7 @@ formats::format_options body_format::layer_options() const {
     options.csv = csv;
     options.encoding = encoding;
     options.compression = compression_name;
+    options.source_types = source_types;
     return options;
 }
 

@@ -10,6 +10,7 @@ struct body_format {
     sdk::json_value format_options;
     formats::csv_config csv;
     std::string compression_name;  // empty if unset
+    bool source_types = false;
 
     // There are no envelope formats, because they would let a caller set any metadata.
     static constexpr std::string_view schema =
@@ -32,6 +33,7 @@ struct body_format {
             sdk::option("format_options", &body_format::format_options)
                 .schema(schema)
                 .doc("The options of a format that a plugin provides, such as the `schema` of `parquet`."),
+            formats::format_options::source_types_option(&body_format::source_types),
             shared_option("csv", &body_format::csv).warns(needs_format).doc("Options for `format: csv` and `format: tsv`, as on `file`."),
             shared_option("encoding", &body_format::encoding)
                 .consumer_only()

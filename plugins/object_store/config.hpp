@@ -66,7 +66,8 @@ struct config : aws::settings, formats::format_options {
             option("format", &config::format)
                 .by_default("normal")
                 .doc("The record format, as for `file`, or the name of a format plugin such as `parquet`."),
-            plugin_option(), option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."),
+            plugin_option(), source_types_option(),
+            option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."),
             option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
             option("length_includes_rdw", &config::length_includes_rdw)
                 .by_default(true)
@@ -254,7 +255,11 @@ struct config : aws::settings, formats::format_options {
                             sdk::option("azure", &config::azure_login)
                                 .doc("The account and the credential for Azure Blob Storage. The defaults are the `AZURE_…` environment "
                                      "variables.")) +
-               record_options() + input_options() + output_options() + service_options() + source_options();
+               record_options() + input_options() + output_options() + service_options() + source_options() +
+               framing_options([](std::string_view name, auto member, bool is_for_reading) {
+                   const auto declared = sdk::option(name, member);
+                   return is_for_reading ? declared.consumer_only() : declared;
+               });
     }
 
     // Throws bad_config.

@@ -42,6 +42,11 @@ bool has_format_option(const copy_end& end, std::string_view name) {
     return options && options->value->find(name);
 }
 
+bool passes_types(const copy_end& source) {
+    const config::entry* option = source.endpoint->entries.front().value->find("source_types");
+    return option ? option->value->text == "true" : source.argument.edition >= 2;
+}
+
 }  // namespace
 
 std::string inherited_state(const copy_end& source, const copy_end& target, loading::plugin_catalogue& catalogue,
@@ -53,11 +58,14 @@ std::string inherited_state(const copy_end& source, const copy_end& target, load
     const auto options = config::read_schema(loading::view((*format)->table.schema));
     if (!options || !(*options)->find("initial_state")) return {};
     const bool keeps_rows = !has_middlewares(source) && !has_middlewares(target);
-    std::string state = keeps_rows ? common_state(**format, file_option(*source.endpoint, "path"), warnings) : "";
+    std::set<std::string> losses;
+    std::string state = keeps_rows ? common_state(**format, file_option(*source.endpoint, "path"), losses) : "";
+    if (passes_types(source)) return state;
+    warnings.merge(losses);
     if (state.empty())
         warnings.insert(
             "column types are inferred again and can differ from the source's, because they are kept only from local files "
-            "with one schema and without middlewares; declare them in format_options");
+            "with one schema and without middlewares; add ?source_types=true to the source");
     return state;
 }
 

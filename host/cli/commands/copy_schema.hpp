@@ -1,4 +1,4 @@
-// Carries the schema of the source's files to a target of the same plugin format.
+// Carries the schema of the source's files to a target of the same plugin format, which then has it even if no message arrives.
 #pragma once
 
 #include "host/cli/commands/copy_files.hpp"

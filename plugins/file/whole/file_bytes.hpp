@@ -37,7 +37,8 @@ public:
 
     file_encoder(format& file_format, std::string path, write_function output, write_mode mode = write_mode::one_of_many);
 
-    append_result append(std::string_view payload) { return writer_->append_payload(payload); }
+    append_result append(const sdk::message_view& message) { return writer_->append(message); }
+    append_result append(std::string_view payload, std::string_view notation) { return writer_->append_typed(payload, notation); }
     void finish();
 
 private:

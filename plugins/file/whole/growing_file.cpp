@@ -38,11 +38,11 @@ std::string growing_file::encode(const sdk::send_call& call) const {
     std::optional<file_encoder> encoder(std::in_place, *context_.file_format, path_, collect);
     for (const sdk::message_view message : call) {
         if (context_.refuse_oversized(call, message.index())) continue;
-        append_result result = encoder->append(message.text());
+        append_result result = encoder->append(message);
         if (result.outcome == append_outcome::needs_new_file) {
             encoder->finish();
             encoder.emplace(*context_.file_format, path_, collect);
-            result = encoder->append(message.text());
+            result = encoder->append(message);
         }
         if (result.outcome != append_outcome::accepted) refuse_record(call, message.index(), path_, result.reason);
     }

@@ -206,7 +206,7 @@ bool input::read_records(sdk::batch& batch, const batch_limits& limits, std::vec
 // The epoch tells apart the files that have had this path.
 void input::add_source_metadata(sdk::batch& batch, const file_progress& start) const {
     for (std::uint32_t index = 0; index < batch.size(); ++index) {
-        const bool is_rejected = batch[index].metadata.size > 0;  // a plugin's records have no other metadata
+        const bool is_rejected = sdk::message_view(&batch[index]).metadata().get(MQB_META_BROKEN_KEY).has_value();
         if (!settings_.source_metadata && !is_rejected) continue;
         sdk::added_message message(batch, index);
         message.text("mqb.src.file_path", file_->path);

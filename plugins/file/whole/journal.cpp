@@ -19,6 +19,7 @@ namespace {
 constexpr std::size_t word_bytes = 8;
 constexpr std::size_t header_bytes = 3 * word_bytes;
 constexpr std::uint64_t block_magic = 0x316c6e726a62716d;
+constexpr std::uint64_t types_flag = std::uint64_t{1} << 63;
 
 std::uint64_t load_word(const char* bytes) noexcept {
     std::uint64_t word = 0;
@@ -40,9 +41,14 @@ std::uint64_t block_checksum(std::string_view bytes) noexcept {
 }
 
 bool visit_block(std::string_view records, const record_visitor& visit) {
+    std::string_view notation;
     while (records.size() >= word_bytes) {
-        const std::string_view record = records.substr(word_bytes, load_word(records.data()));
-        if (!visit(record)) return false;
+        const std::uint64_t word = load_word(records.data());
+        const std::string_view record = records.substr(word_bytes, word & ~types_flag);
+        if ((word & types_flag) != 0)
+            notation = record;
+        else if (!visit(record, notation))
+            return false;
         records.remove_prefix(word_bytes + record.size());
     }
     return true;
@@ -89,18 +95,27 @@ int journal::open() {
 }
 
 std::uint64_t journal::repair() {
-    const std::uint64_t end = read_journal(file_.descriptor(), size_, path(), [](std::string_view) { return true; });
+    const std::uint64_t end = read_journal(file_.descriptor(), size_, path(), [](std::string_view, std::string_view) { return true; });
     if (::ftruncate(file_.descriptor(), static_cast<off_t>(end)) != 0) check_write(errno, path());
     const std::uint64_t removed_bytes = size_ - end;
     size_ = end;
     return removed_bytes;
 }
 
-void journal::add(std::string_view record) {
+void journal::add(std::string_view record, std::string_view notation) {
+    if (block_.empty()) notation_.clear();
+    if (notation != notation_) {
+        add_entry(notation, types_flag);
+        notation_ = notation;
+    }
+    add_entry(record, 0);
+}
+
+void journal::add_entry(std::string_view bytes, std::uint64_t flag) {
     const std::size_t offset = std::max(block_.size(), header_bytes);
     block_.resize(offset + word_bytes);
-    store_word(&block_[offset], record.size());
-    block_ += record;
+    store_word(&block_[offset], bytes.size() | flag);
+    block_ += bytes;
 }
 
 void journal::commit(bool syncs) {

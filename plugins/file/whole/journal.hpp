@@ -1,8 +1,9 @@
 // A locked log of records that survives a crash.
 //
 //   journal := block*
-//   block   := size:u64 (size XOR "mqbjrnl1"):u64 checksum:u64 record*      little-endian; size and checksum cover the records
+//   block   := size:u64 (size XOR "mqbjrnl1"):u64 checksum:u64 (record | types)*      little-endian; size and checksum cover the rest
 //   record  := size:u64 bytes
+//   types   := (size + 2^63):u64 bytes      the notation for the following records of this block
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,7 @@
 namespace mqb::file::whole {
 
 // Returns false to stop.
-using record_visitor = std::function<bool(std::string_view)>;
+using record_visitor = std::function<bool(std::string_view record, std::string_view notation)>;
 
 // Visits the records of the complete blocks and returns where the last visited block ends. Only the last block may be incomplete,
 // as a crash leaves it; other damage throws bad_config.
@@ -36,7 +37,7 @@ public:
     bool is_empty() const noexcept { return size_ == 0; }
     const std::string& path() const noexcept { return file_.path(); }
 
-    void add(std::string_view record);
+    void add(std::string_view record, std::string_view notation = {});
     // Stores the added records, all or none.
     void commit(bool syncs);
     void roll_back() noexcept { block_.clear(); }
@@ -46,9 +47,12 @@ public:
     void remove() noexcept { file_.release(); }
 
 private:
+    void add_entry(std::string_view bytes, std::uint64_t flag);
+
     held_file file_;
     std::uint64_t size_ = 0;  // of the committed blocks
     std::string block_;       // empty, or room for a header followed by the added records
+    std::string notation_;    // in force at the end of a `block_` that is not empty
 };
 
 }  // namespace mqb::file::whole

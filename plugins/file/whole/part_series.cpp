@@ -70,7 +70,7 @@ std::size_t part_series::write_file(const std::string&, std::span<const record> 
 std::size_t part_series::write_part(std::span<const record> records) {
     check_write(parts_.begin(position_of(records.front())), parts_.path());
     file_encoder encoder(*context_.file_format, parts_.path(), [this](std::string_view bytes) { return parts_.write(bytes); });
-    const append_result first = encoder.append(records.front().message().text());
+    const append_result first = encoder.append(records.front().message());
     if (first.outcome != append_outcome::accepted) {
         refuse_record(records.front().call, records.front().index, parts_.path(), first.reason);
         parts_.drop();
@@ -80,7 +80,7 @@ std::size_t part_series::write_part(std::span<const record> records) {
     for (const record& entry : records.subspan(1)) {
         const source_position position = position_of(entry);
         if (!parts_.continues(position) || parts_.has(position)) break;
-        if (encoder.append(entry.message().text()).outcome != append_outcome::accepted) break;
+        if (encoder.append(entry.message()).outcome != append_outcome::accepted) break;
         parts_.extend();
         ++count;
     }

@@ -39,7 +39,7 @@ std::optional<progress_map> progress_table::load() const {
     if (!file && errno == ENOENT) return std::nullopt;
     if (!file) throw sdk::retry_later("cannot read '", path_, "': ", std::generic_category().message(errno));
     progress_map files;
-    read_journal(file.get(), look_at_open(file.get()).value_or(file_look{}).size, path_, [&](std::string_view record) {
+    read_journal(file.get(), look_at_open(file.get()).value_or(file_look{}).size, path_, [&](std::string_view record, std::string_view) {
         if (record == version_record) return true;
         std::istringstream fields{std::string(record)};
         file_key key;

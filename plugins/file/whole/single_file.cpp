@@ -7,6 +7,7 @@
 #include "checkpoint/read_mark.hpp"
 #include "output/rolled_files.hpp"
 #include "small_file.hpp"
+#include "types/message_types.hpp"
 
 #include <mqb/base/files.hpp>
 
@@ -110,8 +111,9 @@ void single_file::add(const sdk::send_call& call) {
 
 void single_file::add_message(const sdk::send_call& call, const sdk::message_view& message) {
     if (context_.refuse_oversized(call, message.index())) return;
-    const append_result result = append(message.text());
-    if (result.outcome == append_outcome::accepted) return journal_->add(message.text());
+    const std::string_view notation = types::notation_in(message.metadata());
+    const append_result result = append(message.text(), notation);
+    if (result.outcome == append_outcome::accepted) return journal_->add(message.text(), notation);
     const std::string place = context_.is_one_shot ? sdk::join("record ", message_count_ + message.index() + 1, ": ") : "";
     refuse_record(call, message.index(), path_, sdk::join(place, result.reason));
 }
@@ -120,13 +122,13 @@ void single_file::start_encoder(file_encoder::write_function output) {
     encoder_.emplace(has_old_records_ ? *old_format_ : *context_.file_format, path_, std::move(output), write_mode::rewritable);
 }
 
-append_result single_file::append(std::string_view payload) {
-    append_result result = encoder_->append(payload);
+append_result single_file::append(std::string_view payload, std::string_view notation) {
+    append_result result = encoder_->append(payload, notation);
     if (result.outcome == append_outcome::needs_new_file) {
         const auto ignore_bytes = [](std::string_view) { return 0; };
         is_trial_ = true;
         start_encoder(ignore_bytes);
-        result = encoder_->append(payload);
+        result = encoder_->append(payload, notation);
     }
     if (result.outcome == append_outcome::accepted) ++record_count_;
     return result;
@@ -148,9 +150,9 @@ void single_file::replay() {
     is_trial_ = false;
     record_count_ = 0;
     append_result result;
-    const bool is_complete = journal_->replay([&](std::string_view payload) {
+    const bool is_complete = journal_->replay([&](std::string_view payload, std::string_view notation) {
         if (context_.is_cancelled) throw sdk::failure(sdk::status::cancelled, "the file was still being encoded");
-        result = append(payload);
+        result = append(payload, notation);
         return result.outcome == append_outcome::accepted;
     });
     replayed_count_ += record_count_;

@@ -31,7 +31,7 @@ private:
     std::string set_aside();
     bool may_be_cut_short() const;
     void add_message(const sdk::send_call& call, const sdk::message_view& message);
-    append_result append(std::string_view payload);
+    append_result append(std::string_view payload, std::string_view notation);
     void rebuild();
     void replay();
     void start_encoder(file_encoder::write_function output);

@@ -58,7 +58,7 @@ std::size_t timed_series::write_file(const std::string& path, std::span<const re
     std::size_t count = 0;
     bool has_records = false;
     for (const record& entry : records) {
-        const append_result result = encoder.append(entry.message().text());
+        const append_result result = encoder.append(entry.message());
         if (result.outcome == append_outcome::needs_new_file && count > 0) break;
         if (result.outcome == append_outcome::accepted)
             has_records = true;

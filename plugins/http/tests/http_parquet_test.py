@@ -42,6 +42,13 @@ class Parquet(web.Case):
         self.drain(self.poll(as_parquet(ROWS)), file("out"))
         self.assertTrue(self.messages() == ROWS)
 
+    def test_Y01_types_pass_from_a_poll_to_a_request(self):
+        rows, stub = [{"bytes": b"\xff"}], self.stub()
+        source = self.poll(as_parquet(rows))
+        source["http"]["source_types"] = True
+        self.drain(source, {"http": {"url": stub.url, "format": "parquet"}})
+        self.assertEqual(pq.read_table(io.BytesIO(stub.requests[0].body)).to_pylist(), rows)
+
     def test_damage_fails_a_drain_and_nothing_behind_it_is_delivered(self):
         running = self.drain(self.poll(damaged_in_second_group()), file("out"), 1)
         self.assertIn("not valid parquet after 5000 records", running.text)

@@ -24,15 +24,55 @@ struct format_options {
     std::optional<std::string> encoding;
     std::optional<std::uint64_t> record_bytes;
     bool length_includes_rdw = true;
+    prefix_kind length_prefix = prefix_kind::rdw;
+    std::uint64_t header_bytes = 0, footer_bytes = 0;
+    std::string on_wrong_size;
     std::uint64_t max_record_bytes = default_max_record_bytes;
     std::string compression;  // empty: none, or the default of a format that compresses itself
     std::optional<encryption_config> encryption;
+    bool source_types = false;
 
     // `schema` has the keyword x-mqb-formats, which lists the names that the endpoint takes without a plugin.
     static constexpr auto plugin_option(std::string_view schema = file_formats_schema) {
         return sdk::option("format_options", &format_options::plugin_options)
             .schema(schema)
             .doc("The options of a format that a plugin provides, such as the `schema` of `parquet`.");
+    }
+
+    template <class Owner = format_options>
+    static constexpr auto source_types_option(bool Owner::*member = &Owner::source_types) {
+        return sdk::option("source_types", member)
+            .consumer_only()
+            .by_default(false)
+            .doc("Passes the types of a format such as `parquet` or `avro` to the output, in the metadata `mqb.types`.");
+    }
+
+    // `declare(name, member, is_for_reading)` returns an option.
+    static constexpr auto framing_options(auto declare) {
+        constexpr int max_margin = 16 << 20;
+        return sdk::options(
+            declare("length_prefix", &format_options::length_prefix, false)
+                .by_default("rdw")
+                .value("rdw", prefix_kind::rdw)
+                .value("rdw_le", prefix_kind::rdw_le)
+                .value("uint16", prefix_kind::uint16)
+                .value("uint16_le", prefix_kind::uint16_le)
+                .value("uint32", prefix_kind::uint32)
+                .value("uint32_le", prefix_kind::uint32_le)
+                .doc("The prefix of a record with `format: rdw`. `_le` is little-endian."),
+            declare("header_bytes", &format_options::header_bytes, true)
+                .size()
+                .at_most(max_margin)
+                .doc("The bytes before the first record of `format: fixed` or `rdw`, which are skipped."),
+            declare("footer_bytes", &format_options::footer_bytes, true)
+                .size()
+                .at_most(max_margin)
+                .doc("The bytes after the last record of `format: fixed` or `rdw`, which are skipped."),
+            declare("on_wrong_size", &format_options::on_wrong_size, true)
+                .by_default("warn")
+                .value("warn")
+                .value("fail")
+                .doc("What happens before the first record of `format: fixed` if the total size is not that of whole records."));
     }
 
     // Throws bad_config for what a schema cannot express. The other functions require options that have passed.
@@ -49,6 +89,7 @@ struct format_options {
     text_decoder decoder(text_encoding detected) const;
     // Of a binary format.
     std::optional<record_frame> frame() const;
+    bool refuses_wrong_size() const noexcept { return on_wrong_size == "fail"; }
     csv_dialect dialect() const;
     bool has_csv_settings() const;
     bool detects_line_ends() const noexcept { return !delimiter && format != record_format::raw; }

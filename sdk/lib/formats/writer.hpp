@@ -49,6 +49,8 @@ public:
         message.payload = {reinterpret_cast<const std::uint8_t*>(payload.data()), payload.size(), nullptr};
         return append(sdk::message_view(&message));
     }
+    // The second argument is the notation of the payload's types, or empty.
+    virtual append_result append_typed(std::string_view payload, std::string_view) { return append_payload(payload); }
     // About how many bytes of accepted records have not reached the sink.
     virtual std::uint64_t buffered() const = 0;
     // Afterwards the sink has a complete file, even without a record.

@@ -18,7 +18,8 @@ namespace {
 std::vector<std::string> records_in(int descriptor, std::uint64_t size) {
     std::vector<std::string> records;
     try {
-        const auto collect = [&records](std::string_view record) {
+        const auto collect = [&records](std::string_view record, std::string_view notation) {
+            if (!notation.empty()) records.emplace_back(notation);
             records.emplace_back(record);
             return true;
         };
@@ -36,12 +37,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     journal log(directory + "/journal");
     check(log.open() == 0);
     const mqb::sdk::unique_fd file(::open(log.path().c_str(), O_RDWR | O_CLOEXEC));
-    log.add(text);
+    log.add(text, "types");
     log.add("");
     log.commit(false);
     const std::uint64_t length = std::filesystem::file_size(log.path());
     std::filesystem::remove_all(directory);
-    check(records_in(file.get(), length) == std::vector<std::string>{text, ""});
+    check(records_in(file.get(), length) == std::vector<std::string>{"types", text, ""});
 
     const std::uint64_t offset = data[0] % length;
     check(records_in(file.get(), offset).empty());

@@ -1,6 +1,7 @@
 #include "plugin_reader.hpp"
 
 #include "formats/intake/time_slice.hpp"
+#include "types/type.hpp"
 
 namespace mqb::formats {
 
@@ -33,11 +34,11 @@ bool plugin_reader::open() {
     return true;
 }
 
-bool plugin_reader::deliver_overflow(const destination& target) {
+bool plugin_reader::deliver_overflow(destination& target) {
     for (; !overflow_.empty(); overflow_.pop_front()) {
         const waiting_record& record = overflow_.front();
         if (!target.limits.admits(target.batch, record.payload.size())) return false;
-        deliver(target, record.payload, record.rejection, record.position);
+        deliver(target, record.payload, record.rejection, record.position, record.notation);
     }
     return true;
 }
@@ -45,7 +46,9 @@ bool plugin_reader::deliver_overflow(const destination& target) {
 void plugin_reader::read_from_plugin(destination& target) {
     const std::uint32_t max_records = target.limits.max_messages - target.batch.size();
     const std::uint64_t max_bytes = target.limits.max_bytes == 0 ? 0 : target.limits.max_bytes - target.batch.payload_bytes();
-    const mqb_format_batch request{sizeof(mqb_format_batch), max_records, max_bytes, &target, put_for_plugin, nullptr};
+    mqb_format_batch request{sizeof(mqb_format_batch), max_records, max_bytes, &target, put_for_plugin, nullptr};
+    if (owner_.options().source_types) request.set_types = set_types_for_plugin;
+    types_.reset();
     const std::uint64_t records_before = records_;
     status_ = owner_.table().read(handle_.get(), &request, call_.start());
     if (status_ != MQB_OK || records_ != records_before) return;
@@ -54,11 +57,24 @@ void plugin_reader::read_from_plugin(destination& target) {
 }
 
 mqb_status plugin_reader::put_for_plugin(void* self, const mqb_format_record* record) noexcept {
-    const auto& target = *static_cast<destination*>(self);
+    auto& target = *static_cast<destination*>(self);
     return target.self.call_.guard([&] { target.self.accept(target, *record); });
 }
 
-void plugin_reader::accept(const destination& target, const mqb_format_record& record) {
+mqb_status plugin_reader::set_types_for_plugin(void* self, mqb_text notation) noexcept {
+    plugin_reader& target = static_cast<destination*>(self)->self;
+    return target.call_.guard([&] { target.set_types(sdk::view(notation)); });
+}
+
+void plugin_reader::set_types(std::string_view notation) {
+    constexpr std::size_t max_notation_bytes = 4 << 20;
+    if (types_ && *types_ == notation) return;
+    if (notation.size() > max_notation_bytes) throw undecodable("its types take more than 4 MiB; set `source_types: false`");
+    if (!sdk::is_utf8(notation)) throw undecodable("its types are not UTF-8; set `source_types: false`");
+    types_ = notation.empty() ? nullptr : std::make_shared<const std::string>(notation);
+}
+
+void plugin_reader::accept(destination& target, const mqb_format_record& record) {
     // A checkpoint at a position that two records share would skip the second.
     if (record.position <= position_)
         throw sdk::bad_config("the format plugin `", owner_.info().name, "` returned positions that do not increase for ", settings_.name);
@@ -67,9 +83,9 @@ void plugin_reader::accept(const destination& target, const mqb_format_record& r
     const std::string rejection = rejection_of(record);
     const std::string_view payload = sdk::view(record.payload).substr(0, owner_.options().max_record_bytes);
     if (overflow_.empty() && target.limits.admits(target.batch, payload.size()))
-        deliver(target, payload, rejection, position_);
+        deliver(target, payload, rejection, position_, types_);
     else
-        overflow_.push_back({std::string(payload), rejection, position_});
+        overflow_.push_back({std::string(payload), rejection, position_, types_});
 }
 
 std::string plugin_reader::rejection_of(const mqb_format_record& record) const {
@@ -82,14 +98,27 @@ std::string plugin_reader::rejection_of(const mqb_format_record& record) const {
     return rejection;
 }
 
-void plugin_reader::deliver(const destination& target, std::string_view payload, std::string_view rejection, std::uint64_t position) const {
+void plugin_reader::deliver(destination& target, std::string_view payload, std::string_view rejection, std::uint64_t position,
+                            const shared_notation& notation) const {
     if (rejection.empty()) {
-        target.batch.add(payload).lane(settings_.lane);
+        const sdk::added_message message = target.batch.add(payload).lane(settings_.lane);
+        if (notation) attach_types(target, message, notation);
     } else {
         target.batch.add_broken(payload, rejection).lane(settings_.lane);
         owner_.host().count(refused_records_counter, 1);
     }
     if (target.positions) target.positions->push_back(position);
+}
+
+// Messages share one block of metadata. An entry that is added to one of them later does not show in the others.
+void plugin_reader::attach_types(destination& target, sdk::added_message message, const shared_notation& notation) {
+    if (notation == target.last_types) {
+        message.raw().metadata = target.batch[target.typed_index].metadata;
+        return;
+    }
+    message.text(types::metadata_key, *notation);
+    target.last_types = notation;
+    target.typed_index = message.index();
 }
 
 }  // namespace mqb::formats

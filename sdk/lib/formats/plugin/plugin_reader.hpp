@@ -17,25 +17,34 @@ public:
     bool read(sdk::batch& batch, const batch_limits& limits, std::vector<std::uint64_t>* positions) override;
 
 private:
+    using shared_notation = std::shared_ptr<const std::string>;  // null: no types
+
     struct destination {
         plugin_reader& self;
         sdk::batch& batch;
         const batch_limits& limits;
         std::vector<std::uint64_t>* positions;
+        shared_notation last_types = {};
+        std::uint32_t typed_index = 0;  // of a message whose only metadata is `last_types`
     };
     struct waiting_record {
         std::string payload;
         std::string rejection;
         std::uint64_t position;
+        shared_notation notation;
     };
 
     bool open();
-    bool deliver_overflow(const destination& target);
+    bool deliver_overflow(destination& target);
     void read_from_plugin(destination& target);
     static mqb_status put_for_plugin(void* self, const mqb_format_record* record) noexcept;
-    void accept(const destination& target, const mqb_format_record& record);
+    static mqb_status set_types_for_plugin(void* self, mqb_text notation) noexcept;
+    void set_types(std::string_view notation);
+    void accept(destination& target, const mqb_format_record& record);
     std::string rejection_of(const mqb_format_record& record) const;
-    void deliver(const destination& target, std::string_view payload, std::string_view rejection, std::uint64_t position) const;
+    void deliver(destination& target, std::string_view payload, std::string_view rejection, std::uint64_t position,
+                 const shared_notation& notation) const;
+    static void attach_types(destination& target, sdk::added_message message, const shared_notation& notation);
 
     const plugin_format& owner_;
     byte_source& stored_;
@@ -43,6 +52,7 @@ private:
     plugin_call call_;
     std::optional<plugin_source> source_;
     std::deque<waiting_record> overflow_;
+    shared_notation types_;  // of the records that the plugin puts next
     std::uint64_t position_;
     std::uint64_t records_ = 0;  // since the reader was opened
     bool is_open_ = false;

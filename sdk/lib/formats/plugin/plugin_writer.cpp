@@ -1,5 +1,7 @@
 #include "plugin_writer.hpp"
 
+#include "types/message_types.hpp"
+
 namespace mqb::formats {
 
 plugin_writer::plugin_writer(const plugin_format& owner, byte_sink& sink, write_mode mode)
@@ -17,8 +19,15 @@ mqb_status plugin_writer::write_for_plugin(void* self, const void* data, std::si
 }
 
 append_result plugin_writer::append(const sdk::message_view& message) {
+    return append_typed(message.text(), takes_types() ? types::notation_in(message.metadata()) : std::string_view());
+}
+
+append_result plugin_writer::append_typed(std::string_view payload, std::string_view notation) {
     std::int32_t outcome = MQB_FORMAT_REFUSED;
-    call_.check(table_.append(handle_.get(), sdk::text_of(message.text()), call_.start(), &outcome));
+    if (!notation.empty() && takes_types())
+        call_.check(table_.append_typed(handle_.get(), sdk::text_of(payload), sdk::text_of(notation), call_.start(), &outcome));
+    else
+        call_.check(table_.append(handle_.get(), sdk::text_of(payload), call_.start(), &outcome));
     if (outcome == MQB_FORMAT_ACCEPTED) {
         is_empty_ = false;
         return {};

@@ -11,10 +11,12 @@ public:
     plugin_writer(const plugin_writer&) = delete;
 
     append_result append(const sdk::message_view& message) override;
+    append_result append_typed(std::string_view payload, std::string_view notation) override;
     std::uint64_t buffered() const override;
     void finish() override;
 
 private:
+    bool takes_types() const noexcept { return MQB_HAS(mqb_format, &table_, append_typed) && table_.append_typed != nullptr; }
     static mqb_status write_for_plugin(void* self, const void* data, std::size_t size) noexcept;
 
     const mqb_format& table_;
