@@ -57,6 +57,7 @@ transport_options config::transport() const {
 
 void config::check(std::uint32_t /*side*/) const {
     headers();
+    if (is_dynamic()) protobuf_json::check_style(*this, source_types);
     if (subscribers) check_subscribers(subscribers.value());
     const bool names_method = service_name || method_name;
     if (server_mode) {

@@ -3,11 +3,12 @@
 
 #include "net/listen_address.hpp"
 #include "net/settings.hpp"
+#include "protobuf_json/style_options.hpp"
 #include "transport/call.hpp"
 
 namespace mqb::grpc {
 
-struct config {
+struct config : protobuf_json::json_style {
     std::string url, topic, api_key_name, compression;
     std::optional<std::string> consumer_id, bearer_token, api_key, descriptor_set_path, service_name, method_name;
     std::optional<std::vector<std::uint8_t>> descriptor_set_bytes;
@@ -22,7 +23,7 @@ struct config {
     std::optional<std::uint32_t> timeout_ms, connect_timeout_ms, request_timeout_ms, idle_stream_timeout_ms, overall_timeout_ms;
     std::uint32_t initial_stream_window_size = 0, initial_connection_window_size = 0, concurrency_limit_per_connection = 0;
     std::uint32_t http2_keepalive_interval_ms = 0, http2_keepalive_timeout_ms = 0;
-    bool server_mode = false, reflection = false, server_streaming = false, shared = false;
+    bool server_mode = false, reflection = false, server_streaming = false, shared = false, source_types = false;
 
     static constexpr std::size_t max_subscribers = 64;
     static constexpr std::string_view client_only = R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"}])";
@@ -108,6 +109,18 @@ struct config {
                 .doc("Accepted for compatibility with mq-bridge and has no effect. The descriptor says whether a method streams."));
     }
 
+    static constexpr auto response_options() {
+        const auto method_only = [](auto entry) {
+            return entry.warns(R"([{"without":["method_name"],"text":"has no effect without method_name"}])");
+        };
+        const auto types_option =
+            method_only(sdk::option("source_types", &config::source_types))
+                .by_default(false)
+                .consumer_only()
+                .doc("Passes the types of the responses to the output, in the metadata `mqb.types`. It needs `default_values`.");
+        return protobuf_json::style_options(json_style::standard, method_only) + sdk::options(types_option);
+    }
+
     static constexpr auto limit_options() {
         using sdk::option;
         constexpr double max_size = INT32_MAX;
@@ -172,7 +185,7 @@ struct config {
                 .doc("Accepted for compatibility with mq-bridge and has no effect. Each client has its own connection."));
     }
 
-    static constexpr auto options() { return address_options() + method_options() + limit_options(); }
+    static constexpr auto options() { return address_options() + method_options() + response_options() + limit_options(); }
 
     // True if the endpoint calls a described method instead of the Bridge service.
     bool is_dynamic() const noexcept { return !server_mode && (descriptor_set_path || descriptor_set_bytes || reflection); }

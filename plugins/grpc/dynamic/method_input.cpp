@@ -1,6 +1,7 @@
 // The input: one call, whose responses become messages.
 #include "dynamic/endpoints.hpp"
 #include "dynamic/method_probe.hpp"
+#include "types/type.hpp"
 
 #include <mqb/sdk/batch_pool.hpp>
 
@@ -77,6 +78,7 @@ private:
 
     void start_call() {
         const std::string_view request = encode_request();
+        if (settings_.source_types) notation_ = method_->response_types();
         call_handlers handlers;
         handlers.on_message = [this](std::string_view bytes) { on_message(bytes); };
         handlers.on_close = [this](const call_status& status) { on_close(method_.checked(status, responses_)); };
@@ -179,6 +181,7 @@ private:
             message.text("grpc.method", settings_.method_name.value());
             message.text("grpc.response_index", std::to_string(next.index));
             message.text("grpc.ack_guarantee", "none");
+            if (!notation_.empty() && next.error.empty()) message.text(types::metadata_key, notation_);
             queued_bytes_ -= next.bytes();
             queue_.pop_front();
         }
@@ -197,6 +200,7 @@ private:
     call_ptr call_;
     std::deque<response> queue_;
     std::string unary_response_;
+    std::string notation_;  // of the queued responses, which all belong to one call
     std::optional<sdk::failure> failure_;
     net::clock::time_point started_, last_activity_;
     std::size_t queued_bytes_ = 0;

@@ -1,37 +1,21 @@
 #include "dynamic/remote_method.hpp"
 
-#include <filesystem>
-#include <fstream>
+#include "protobuf_json/descriptors.hpp"
 
 namespace mqb::grpc::dynamic {
-
-namespace {
-
-std::string read_descriptor_file(const std::string& path) {
-    std::error_code error;
-    const std::uintmax_t size = std::filesystem::file_size(path, error);
-    if (error) throw sdk::bad_config("descriptor_set_path: cannot read '", path, "': ", error.message());
-    if (size > (64U << 20)) throw sdk::bad_config("descriptor_set_path: '", path, "' is larger than 64 MiB");
-    std::string bytes(size, '\0');
-    if (!std::ifstream(path, std::ios::binary).read(bytes.data(), static_cast<std::streamsize>(size)))
-        throw sdk::bad_config("descriptor_set_path: cannot read '", path, "'; check its permissions");
-    return bytes;
-}
-
-}  // namespace
 
 remote_method::remote_method(sdk::host_ref host, channel& link, const config& settings) : host_(host), channel_(link), settings_(settings) {
     if (const auto& bytes = settings.descriptor_set_bytes) {
         if (settings.descriptor_set_path) host.warning("descriptor_set_path has no effect with descriptor_set_bytes");
         load({bytes->begin(), bytes->end()});
     } else if (settings.descriptor_set_path) {
-        load(read_descriptor_file(settings.descriptor_set_path.value()));
+        load(protobuf_json::read_schema_file("descriptor_set_path", settings.descriptor_set_path.value()));
     }
     if (method_ && settings.reflection) host.warning("reflection has no effect with a descriptor set");
 }
 
 void remote_method::load(const std::string& descriptor_set) {
-    method_ = std::make_unique<method>(descriptor_set, settings_.service_name.value(), settings_.method_name.value());
+    method_ = std::make_unique<method>(descriptor_set, settings_.service_name.value(), settings_.method_name.value(), settings_.style());
 }
 
 void remote_method::resolve(std::function<void()> work, std::function<void(const sdk::failure&)> on_failure) {

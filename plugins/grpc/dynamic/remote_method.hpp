@@ -21,7 +21,7 @@ public:
 
     // These need a known method, and throw rejected. A result is valid until the next conversion in the same direction.
     const method* operator->() const noexcept { return method_.get(); }
-    std::string_view encode(const auto& request) { return within_limit(method_->encode(request)); }
+    std::string_view encode(const auto&... request) { return within_limit(method_->encode(request...)); }
     const std::string& decode(std::string_view response);
 
     // Turns an OK into an error if a method without a response stream did not send exactly one response.

@@ -256,6 +256,15 @@ class Input(shop.Case):
         metadata = {"grpc.service": "shop.Orders", "grpc.method": "Watch", "grpc.response_index": "299", "grpc.ack_guarantee": "none"}
         self.assertEqual(self.messages()[-1]["metadata"], metadata)
 
+    def test_Y12_edition_2_keeps_zeros_names_and_numbers(self):
+        self.serve(lambda *_: iter([Order(n=1), Order(order_id=-(2**63), u64=2**64 - 1)]))
+        fields = "{n: n, id: order_id, u64: u64, type: parseJson(meta['mqb.types']).u64}"
+        steps = [{"filter": "n == 0"}, {"transform": {"expression": fields}}]
+        definition = {"input": self.endpoint("Watch", source_types=True), "steps": steps, "output": file("out", format="jsonl")}
+        done = self.bridge("run", self.write("r.json", json.dumps({"edition": 2, "routes": {"r": definition}})), "--drain")
+        self.assertEqual(self.messages(), [{"n": 0, "id": -(2**63), "u64": 2**64 - 1, "type": "uint64"}], done.stderr)
+        self.assertIn("default_values: true", self.check(definition["input"], None).stderr)
+
     def test_trap_4_the_input_does_not_claim_acknowledgements(self):
         running = self.drain(self.endpoint("Watch"), file("out"), code=2, required_delivery="at_least_once")
         self.assertRegex(running.text, "at.most.once")

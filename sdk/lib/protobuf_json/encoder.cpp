@@ -116,12 +116,14 @@ std::optional<std::string> pointer_to(const json_value& root, const json_value* 
 }
 
 // A lenient writer follows the forms that libprotobuf accepts, and continues after each error but changed_value. Its output is unusable.
-enum class strictness { standard, lenient };
+// A compact writer is a standard one that omits implicit defaults.
+enum class strictness { standard, compact, lenient };
 
 class message_writer {
 public:
     message_writer(const pb::DescriptorPool& pool, std::string& output, strictness mode, const json_outline* outline = nullptr)
-        : pool_(pool), output_(output), outline_(outline), is_lenient_(mode == strictness::lenient) {
+        : pool_(pool), output_(output), outline_(outline), is_lenient_(mode == strictness::lenient),
+          is_compact_(mode == strictness::compact) {
         set_fields_.reserve(32);
     }
 
@@ -214,7 +216,8 @@ private:
     void write_field(const FieldDescriptor& field, const json_value& value) {
         if (is_lenient_) return write_lenient_field(field, value);
         if (field.is_map()) return write_map(field, value);
-        if (!field.is_repeated()) return write_single(field, value);
+        if (!field.is_repeated())
+            return is_compact_ && !field.has_presence() ? write_unless_default(field, value) : write_single(field, value);
         if (expect(value, json_kind::array).items.empty()) return;
         if (!field.is_packed()) {
             for (const json_value& item : value.items) {
@@ -229,6 +232,13 @@ private:
             write_bits(read_wire_number(field, item));
         }
         end_delimited(start);
+    }
+
+    void write_unless_default(const FieldDescriptor& field, const json_value& value) {
+        const std::size_t start = output_.size();
+        write_single(field, value);
+        const wire_field written = wire_reader(std::string_view(output_).substr(start)).read_field();
+        if (written.bits == 0 && written.bytes.empty()) output_.resize(start);
     }
 
     void enter_element(const FieldDescriptor& field, const json_value& element) {
@@ -347,6 +357,7 @@ private:
     const json_value* current_ = nullptr;
     int depth_ = 0;
     const bool is_lenient_;
+    const bool is_compact_;
 };
 
 void check_values(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, const json_outline* outline) {
@@ -361,8 +372,9 @@ void check_values(const pb::DescriptorPool& pool, const Descriptor& type, const 
 
 }  // namespace
 
-void encode(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, std::string& output) {
-    message_writer writer(pool, output, strictness::standard);
+void encode(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, std::string& output,
+            implicit_defaults defaults) {
+    message_writer writer(pool, output, defaults == implicit_defaults::omit ? strictness::compact : strictness::standard);
     try {
         writer.write_message(type, value);
     } catch (const error& cause) { throw error(writer.describe(value, cause)); }

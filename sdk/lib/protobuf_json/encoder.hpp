@@ -9,10 +9,13 @@
 
 namespace mqb::protobuf_json {
 
+// Whether a field without presence is written if the JSON gives it its default value. A reader gets the same values from both.
+enum class implicit_defaults { write, omit };
+
 // Appends the serialized message. `pool` has the types of Any values, and the generated pool as its underlay.
 // Throws error, which names the field by its JSON pointer.
 void encode(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type, const sdk::json_value& value,
-            std::string& output);
+            std::string& output, implicit_defaults defaults = implicit_defaults::write);
 
 // For a value that libprotobuf's parser has accepted, also in forms outside the standard mapping. Throws changed_value.
 void refuse_changed_values(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type,

@@ -109,7 +109,7 @@ bool follows_other_members(const field_run& run) {
 class json_writer {
 public:
     json_writer(const pb::DescriptorPool& pool, json_style style, std::string& json)
-        : pool_(pool), style_(style), json_(json), writes_defaults_(style == json_style::complete) {}
+        : pool_(pool), style_(style), json_(json), writes_defaults_(style.default_values) {}
 
     void write_message(const Descriptor& type, std::string_view bytes) {
         switch (type.well_known_type()) {
@@ -128,6 +128,8 @@ public:
     }
 
 private:
+    std::string_view key_of(const FieldDescriptor& field) const { return style_.proto_names ? field.name() : field.json_name(); }
+
     void begin_item() {
         check_size();
         if (json_.back() != '{' && json_.back() != '[') json_ += ',';
@@ -140,7 +142,7 @@ private:
     }
 
     void write_single(const FieldDescriptor& field, const wire_field& value) {
-        if (!field.message_type()) return append_scalar(json_, field, value);
+        if (!field.message_type()) return append_scalar(json_, field, value, style_);
         ++depth_;
         if (depth_ > 64) throw error("the record is nested deeper than 64 levels");
         write_message(*field.message_type(), value.bytes);
@@ -158,7 +160,7 @@ private:
         if (is_value_without_kind(entry.map_value()->message_type(), value.bytes)) return;
         begin_item();
         const std::size_t key_start = json_.size();
-        append_scalar(json_, *entry.map_key(), last_value(entry, bytes, 1));
+        append_scalar(json_, *entry.map_key(), last_value(entry, bytes, 1), style_);
         if (json_[key_start] != '"') json_.insert(key_start, 1, '"').push_back('"');
         json_ += ':';
         write_single(*entry.map_value(), value);
@@ -175,7 +177,7 @@ private:
 
     // `runs` are of this field, and only a repeated field may have none.
     void write_member(const FieldDescriptor& field, std::span<const field_run> runs) {
-        const std::string_view name = style_ == json_style::complete ? field.name() : field.json_name();
+        const std::string_view name = key_of(field);
         if (field.is_repeated()) {
             begin_member(name);
             return write_repeated(field, runs);
@@ -188,11 +190,11 @@ private:
 
     void write_unset_member(const FieldDescriptor& field) {
         if (field.containing_oneof() || field.type() == FieldDescriptor::TYPE_MESSAGE) return;
-        begin_member(field.name());
+        begin_member(key_of(field));
         if (field.type() == FieldDescriptor::TYPE_GROUP)
             json_ += "null";
         else
-            append_default(json_, field);
+            append_default(json_, field, style_);
     }
 
     // The fields are in the order of their declarations, and the late ones in the order of the message.

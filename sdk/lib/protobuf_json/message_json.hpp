@@ -1,14 +1,10 @@
 // Writes a serialized message as JSON. libprotobuf's own writer changed its order and its defaults between releases.
 #pragma once
 
+#include "protobuf_json/json_style.hpp"
 #include "protobuf_json/library.hpp"
 
 namespace mqb::protobuf_json {
-
-enum class json_style {
-    standard,  // the fields that the message has, in its order, under their JSON names
-    complete   // fields under their declared names, with the defaults of scalars, lists and maps outside a oneof
-};
 
 inline constexpr std::size_t max_printed_bytes = 64 << 20;
 

@@ -61,8 +61,8 @@ void append_escape(std::string& json, char32_t code) {
 }
 
 template <class Integer>
-void append_integer(std::string& json, Integer number) {
-    constexpr std::string_view quote = sizeof(Integer) == 8 ? "\"" : "";
+void append_integer(std::string& json, Integer number, json_style style = {}) {
+    const std::string_view quote = sizeof(Integer) == 8 && !style.int64_numbers ? "\"" : "";
     json.append(quote).append(std::to_string(number)).append(quote);
 }
 
@@ -128,19 +128,19 @@ void append_string(std::string& json, std::string_view text) {
     json += '"';
 }
 
-void append_scalar(std::string& json, const pb::FieldDescriptor& field, const wire_field& value) {
+void append_scalar(std::string& json, const pb::FieldDescriptor& field, const wire_field& value, json_style style) {
     const auto low_bits = static_cast<std::uint32_t>(value.bits);
     switch (field.type()) {
         case field_type::TYPE_INT32:
         case field_type::TYPE_SFIXED32: return append_integer(json, static_cast<std::int32_t>(low_bits));
         case field_type::TYPE_INT64:
-        case field_type::TYPE_SFIXED64: return append_integer(json, static_cast<std::int64_t>(value.bits));
+        case field_type::TYPE_SFIXED64: return append_integer(json, static_cast<std::int64_t>(value.bits), style);
         case field_type::TYPE_SINT32: return append_integer(json, static_cast<std::int32_t>(without_zigzag(low_bits)));
-        case field_type::TYPE_SINT64: return append_integer(json, static_cast<std::int64_t>(without_zigzag(value.bits)));
+        case field_type::TYPE_SINT64: return append_integer(json, static_cast<std::int64_t>(without_zigzag(value.bits)), style);
         case field_type::TYPE_UINT32:
         case field_type::TYPE_FIXED32: return append_integer(json, low_bits);
         case field_type::TYPE_UINT64:
-        case field_type::TYPE_FIXED64: return append_integer(json, value.bits);
+        case field_type::TYPE_FIXED64: return append_integer(json, value.bits, style);
         case field_type::TYPE_FLOAT: return append_real(json, std::bit_cast<float>(low_bits));
         case field_type::TYPE_DOUBLE: return append_real(json, std::bit_cast<double>(value.bits));
         case field_type::TYPE_ENUM: return append_enum(json, *field.enum_type(), static_cast<std::int32_t>(low_bits));
@@ -150,13 +150,13 @@ void append_scalar(std::string& json, const pb::FieldDescriptor& field, const wi
     }
 }
 
-void append_default(std::string& json, const pb::FieldDescriptor& field) {
+void append_default(std::string& json, const pb::FieldDescriptor& field, json_style style) {
     if (field.type() == field_type::TYPE_BYTES) return append_bytes(json, field.default_value_string());
     switch (field.cpp_type()) {
         case field_type::CPPTYPE_INT32: return append_integer(json, field.default_value_int32());
-        case field_type::CPPTYPE_INT64: return append_integer(json, field.default_value_int64());
+        case field_type::CPPTYPE_INT64: return append_integer(json, field.default_value_int64(), style);
         case field_type::CPPTYPE_UINT32: return append_integer(json, field.default_value_uint32());
-        case field_type::CPPTYPE_UINT64: return append_integer(json, field.default_value_uint64());
+        case field_type::CPPTYPE_UINT64: return append_integer(json, field.default_value_uint64(), style);
         case field_type::CPPTYPE_FLOAT: return append_real(json, field.default_value_float());
         case field_type::CPPTYPE_DOUBLE: return append_real(json, field.default_value_double());
         case field_type::CPPTYPE_ENUM: return append_string(json, field.default_value_enum()->name());

@@ -1,0 +1,12 @@
+// The protobuf middleware. Its options are in config.hpp.
+#include "config.hpp"
+
+#include "payload/replayable.hpp"
+
+#include <mqb/sdk.hpp>
+#include <mqb/sdk/surface.hpp>
+#include <mqb/sdk/version.hpp>
+
+MQB_PLUGIN("protobuf", MQB_SDK_VERSION, "Apache-2.0",
+           mqb::sdk::offer_middleware<"protobuf", mqb::protobuf::config, mqb::conversion::consumer, mqb::conversion::publisher>,
+           mqb::sdk::offer_table<"mqb.support.protobuf", mqb::payload::keeps_stamps>, mqb::sdk::offer_surface);
