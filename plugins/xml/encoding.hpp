@@ -3,7 +3,22 @@
 
 #include "code_page/code_page.hpp"
 
+#include <mqb/sdk/status.hpp>
+#include <mqb/sdk/utf8.hpp>
+
 namespace mqb::xml {
+
+namespace ccsid {
+inline constexpr int utf16_with_mark = 1200;
+inline constexpr int utf16_big_endian = 1201;
+inline constexpr int utf16_little_endian = 1202;
+inline constexpr int utf8 = 1208;
+}  // namespace ccsid
+
+inline constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
+
+// False for UTF-16 and EBCDIC.
+bool has_ascii_markup(int page);
 
 // Threads: one at a time.
 class transcoder {
@@ -17,8 +32,13 @@ public:
     void from_utf8(std::string& document);
     bool writes_utf8() const noexcept;
 
-private:
+    // The steps of to_utf8, for a document that is read in parts. `detect` takes its start, and returns its code page.
     int detect(std::string_view document);
+    void refuse_mislabelled(std::string_view text) const;
+    std::string_view part_to_utf8(std::string_view part, int page);
+
+private:
+    sdk::failure declaration_error(std::string_view problem) const;
 
     std::optional<int> configured_ccsid_;
     std::string declared_charset_;  // the last one, whose lookup is kept

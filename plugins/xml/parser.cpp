@@ -62,7 +62,8 @@ void require_memory(std::string_view text) {
 
 }  // namespace
 
-pugi::xml_node parser::parse(std::string_view text) {
+pugi::xml_node parser::parse(std::string_view text, std::optional<text_place> origin) {
+    origin_ = origin.value_or(text_place());
     text_ = text;
     if (const std::size_t offset = find_invalid_character(text); offset != not_found) {
         if (sdk::utf8_character(text.substr(offset)) < 0) throw error_at(offset, "the text is not UTF-8; set `encoding`");
@@ -75,7 +76,8 @@ pugi::xml_node parser::parse(std::string_view text) {
     const pugi::xml_parse_result result = document_.load_buffer_inplace(buffer_.data(), buffer_.size(), parse_flags, pugi::encoding_utf8);
     if (result.status == pugi::status_out_of_memory) throw std::bad_alloc();
     if (result.status == pugi::status_end_element_mismatch)
-        throw error_at(static_cast<std::size_t>(result.offset), "an end tag is missing or wrong; a message must be one whole document");
+        throw error_at(static_cast<std::size_t>(result.offset),
+                       sdk::join("an end tag is missing or wrong", origin ? "" : "; a message must be one whole document"));
     if (!result) throw error_at(static_cast<std::size_t>(result.offset), sdk::join("the XML is not well-formed: ", result.description()));
     return find_root();
 }
@@ -169,10 +171,9 @@ void parser::resolve_references(std::string_view value) {
 }
 
 sdk::failure parser::error_at(std::size_t offset, std::string_view problem) const {
-    const std::string_view before = text_.substr(0, offset);
-    const std::string_view line = before.substr(before.rfind('\n') + 1);
-    const auto characters = std::ranges::count_if(line, [](unsigned char byte) { return (byte & 0xc0) != 0x80; });
-    return sdk::rejected("line ", std::ranges::count(before, '\n') + 1, ", column ", characters + 1, ": ", problem);
+    text_place place = origin_;
+    place.advance(text_.substr(0, offset));
+    return sdk::rejected(place.name(), ": ", problem);
 }
 
 }  // namespace mqb::xml

@@ -1,9 +1,13 @@
 // Parses XML with pugixml, and rejects the malformed documents that pugixml would accept or shorten.
 #pragma once
 
+#include "text_place.hpp"
+
 #include <mqb/sdk/status.hpp>
 
 #include <pugixml.hpp>
+
+#include <optional>
 
 namespace mqb::xml {
 
@@ -13,7 +17,8 @@ public:
     parser(int max_depth, bool ignores_doctype) : max_depth_(max_depth), ignores_doctype_(ignores_doctype) {}
 
     // Takes UTF-8, and returns the root element, which is valid until the next call. Throws sdk::rejected.
-    pugi::xml_node parse(std::string_view text);
+    // `origin` is where the text starts, if it is a part of a file.
+    pugi::xml_node parse(std::string_view text, std::optional<text_place> origin);
     // Frees the document, which can take many times the size of its text.
     void clear() { document_.reset(); }
 
@@ -30,6 +35,7 @@ private:
     const int max_depth_;
     const bool ignores_doctype_;
     std::string_view text_;
+    text_place origin_;
     std::string buffer_;  // a copy of the text, in which the document's names and values lie
     std::string resolved_;
     pugi::xml_document document_;

@@ -1,1 +1,2 @@
 mqb_add_python_test(e2e.xml xml_test.py PLUGINS xml http dir_spool)
+mqb_add_python_test(e2e.xml_records records_test.py PLUGINS xml)

@@ -97,6 +97,8 @@ std::string endpoint_option(const node& endpoint, const std::string& name) {
     return option ? option->value->text : std::string{};
 }
 
+bool has_option(const node& endpoint, const std::string& name) { return endpoint.entries.front().value->find(name) != nullptr; }
+
 // The map with `value` under the nested keys. The same pointer if a value is there already.
 node_ptr with_default_at(const node_ptr& map, std::span<const std::string> keys, const std::string& value) {
     if (map->what != shape::map && map->what != shape::null) return map;
@@ -210,8 +212,13 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
         implied.warning = fmt::format("{} does not select a format in a URL; add ?format={} to use it", type.extension, built_in->second);
         return implied;
     }
-    const std::vector<std::string> formats =
+    std::vector<std::string> formats =
         built_in == implied.rules->extensions.end() ? catalogue.formats_with_extension(type.extension) : std::vector{built_in->second};
+    if (argument.edition == 1 && formats == std::vector<std::string>{"xml"} && implied.selected != "xml" &&
+        !has_option(endpoint, "format_options")) {
+        if (argument.path && implied.selected.empty()) implied.record_format = formats.front();
+        formats.clear();
+    }
     implied.has_known_extension = !formats.empty();
     // A URL with an explicit format keeps all of its meaning, whatever it ends in.
     implied.is_file_name = argument.path || (implied.has_known_extension && implied.selected.empty());
@@ -222,6 +229,16 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
     if (formats.empty() && is_binary_extension(type.extension)) return refusal(unsupported_type(name, type.extension, *implied.rules));
     implied.selected = formats.empty() ? implied.rules->other_format : formats.front();
     return implied;
+}
+
+void select_record_format(copy_end& own, const copy_end& opposite) {
+    if (own.format.record_format.empty() || !opposite.format.has_known_extension) return;
+    const bool has_steps = own.endpoint->entries.size() > 1 || opposite.endpoint->entries.size() > 1;
+    const bool has_text_options = has_option(*own.endpoint, "delimiter") || has_option(*own.endpoint, "encoding");
+    const bool has_named_format = has_option(*opposite.endpoint, "format") && !opposite.format.is_plugin();
+    if (has_steps || has_text_options || has_named_format) return;
+    own.format.selected = own.format.record_format;
+    own.format.has_known_extension = true;
 }
 
 node_ptr with_inferred_options(const copy_end& own, const copy_end& opposite, bool is_target) {

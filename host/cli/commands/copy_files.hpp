@@ -25,6 +25,7 @@ struct copy_argument {
 struct implied_format {
     std::shared_ptr<const config::format_rules> rules;  // null if the endpoint does not name files
     std::string selected;                               // by a parameter or by the extension
+    std::string record_format;                          // replaces plain text opposite a file of records
     std::string compression;
     std::string warning;
     bool has_known_extension = false;
@@ -44,6 +45,9 @@ struct copy_end {
 // Fails for an extension that is ambiguous, or binary and claimed by no plugin.
 [[nodiscard]] core::result<implied_format> infer_format(const copy_argument& argument, const config::node& endpoint,
                                                         const config::schema& options, loading::plugin_catalogue& catalogue);
+
+// In edition 1 an .xml file is plain text, unless the command does nothing but convert it to or from a file of records.
+void select_record_format(copy_end& own, const copy_end& opposite);
 
 // The endpoint with the format and compression that a file name implies, unless they are set already. A standard stream opposite a
 // file name carries bare payloads. Other endpoints are returned unchanged.

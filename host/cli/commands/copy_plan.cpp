@@ -166,9 +166,11 @@ planned_copy plan_copy(const copy_options& options) {
     auto root = std::make_shared<node>();
     root->what = shape::map;
     std::optional<copy_end> from = read_end(options.source, core::consumer_side, options.edition, catalogue, out);
-    const std::optional<copy_end> to = read_end(options.target, core::publisher_side, options.edition, catalogue, out);
+    std::optional<copy_end> to = read_end(options.target, core::publisher_side, options.edition, catalogue, out);
     out.warnings = catalogue.warnings();
     if (!from || !to) return out;
+    select_record_format(*from, *to);
+    select_record_format(*to, *from);
     if (options.wait) from->format.has_must_exist = false;  // the source may still appear
     node_ptr source = in_edition_of(*from, with_inferred_options(*from, *to, false), core::consumer_side);
     const node_ptr target = plan_target(*from, *to, catalogue, out.found);

@@ -48,7 +48,8 @@ void append_key(std::string& json, std::string_view key, bool is_attribute = fal
 
 }  // namespace
 
-void json_mapper::append_root(std::string& json, pugi::xml_node root) {
+void json_mapper::append_root(std::string& json, pugi::xml_node root, std::string_view parent_path) {
+    parent_path_ = parent_path;
     children_.clear();
     reordered_element_ = {};
     append_element(json, root, {});
@@ -67,7 +68,8 @@ void json_mapper::append_element(std::string& json, pugi::xml_node element, scop
     append_attributes(json, element, current);
     const std::size_t begin = children_.size();
     const bool has_late_text = collect_content(element, current);
-    if (children_.size() == begin && attribute_keys_.empty()) {
+    const auto selects_element = [&](const std::string& path) { return path == "*" || matches(element, path); };
+    if (children_.size() == begin && attribute_keys_.empty() && std::ranges::none_of(options_.objects, selects_element)) {
         json.pop_back();
         sdk::append_json_text(json, text_);
         return;
@@ -202,7 +204,9 @@ bool json_mapper::matches(pugi::xml_node element, std::string_view path) const n
         if (path.back() != '/' && path.back() != '.') return false;
         path.remove_suffix(1);
     }
-    return path.empty();  // it began with a separator, which anchors it at the root
+    // A separator at its start anchors the path at the root.
+    if (path.empty() || path == parent_path_) return true;
+    return parent_path_.ends_with(path) && parent_path_[parent_path_.size() - path.size() - 1] == '/';
 }
 
 }  // namespace mqb::xml

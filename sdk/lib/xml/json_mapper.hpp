@@ -10,7 +10,8 @@
 namespace mqb::xml {
 
 struct mapping_options {
-    std::vector<std::string> arrays;  // names, or ends of paths with `/` or `.` between the names
+    std::vector<std::string> arrays;        // names, or ends of paths with `/` or `.` between the names
+    std::vector<std::string> objects = {};  // likewise, or `*` for all
     bool strips_namespaces = false;
     bool trims = false;
     bool drops_indentation = true;  // false if the parser has done it
@@ -24,7 +25,8 @@ public:
     explicit json_mapper(mapping_options options) : options_(std::move(options)) {}
 
     // Appends the content of the element, without its name. Throws sdk::rejected.
-    void append_root(std::string& json, pugi::xml_node root);
+    // `parent_path`, such as `/shop/orders`, names the ancestors of an element that was parsed without them.
+    void append_root(std::string& json, pugi::xml_node root, std::string_view parent_path = {});
     void release_memory() { children_ = std::vector<child>(); }
     std::string_view key_of(std::string_view name) const noexcept;
     // The first element of the last document whose content lost its order, or an empty node.
@@ -53,6 +55,7 @@ private:
     bool matches(pugi::xml_node element, std::string_view path) const noexcept;
 
     mapping_options options_;
+    std::string_view parent_path_;
     std::vector<child> children_;  // a stack with the children of each open element
     std::vector<std::string_view> attribute_keys_;
     std::string text_;  // of the innermost open element

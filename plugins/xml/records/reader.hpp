@@ -1,0 +1,46 @@
+// Reads the records of an XML file, one at a time.
+#pragma once
+
+#include "../element_decoder.hpp"
+#include "format.hpp"
+#include "scanner.hpp"
+
+namespace mqb::xml {
+
+// A position is the scanner's offset behind a record. It does not hold the open elements, so a reader resumes by scanning up to it.
+class record_reader {
+public:
+    record_reader(record_format& format, sdk::byte_source file, std::uint64_t position);
+
+    void read(sdk::format_batch& batch);
+
+private:
+    bool find_record();
+    bool enter_element(bool is_empty);
+    void leave_element();
+    void skip_content();
+    void check_text();
+    void check_end(token last);
+    void note_record(const std::string& name);
+    void deliver(sdk::format_batch& batch);
+    void convert();
+    std::string open_path() const;
+    sdk::failure error(std::string_view problem) const;
+    sdk::failure truncation(std::string_view inside);
+
+    record_format& format_;
+    const format_config& options_;
+    const std::uint64_t resume_position_;
+    text_source source_;
+    scanner scanner_;
+    element_decoder decoder_;
+    std::vector<std::string> open_elements_;  // outside of records
+    text_place start_;                        // of the current record, or of the last token outside one
+    std::string first_record_name_;
+    std::set<std::string> other_paths_;  // a sample of the elements before the first record
+    std::string json_;
+    bool has_root_ = false;
+    bool has_reported_names_ = false;
+};
+
+}  // namespace mqb::xml
