@@ -24,8 +24,26 @@ std::string offered_name(offer_kind kind, std::string_view name) {
     return type;
 }
 
-bool lists_extension(std::string_view list, std::string_view extension) {
-    return !extension.empty() && (' ' + std::string{list} + ' ').find(' ' + std::string{extension} + ' ') != std::string::npos;
+bool lists_word(std::string_view list, std::string_view word) {
+    return !word.empty() && (' ' + std::string{list} + ' ').find(' ' + std::string{word} + ' ') != std::string::npos;
+}
+
+// What a later release has added to the project's plugins yields to a user's plugin, which may have had that name first.
+bool is_replaceable(const found_file& found, std::string_view what) {
+    const auto* const known = std::ranges::find(packaged_types, name_in_file_name(found.file), &packaged_type::plugin);
+    return !found.is_named && known != std::end(packaged_types) && lists_word(known->replaceable, what);
+}
+
+// The user's data directory is searched after the installation.
+void prefer_replacements(std::vector<found_file>& files) {
+    for (found_file& replacement : files) {
+        if (!replacement.is_shadowed || replacement.is_beside_binary || !is_replaceable(replacement, "file")) continue;
+        found_file& shipped = *std::ranges::find(files, replacement.shadowed_by, &found_file::file);
+        if (!shipped.is_beside_binary || shipped.is_shadowed) continue;
+        std::swap(shipped.is_shadowed, replacement.is_shadowed);
+        shipped.shadowed_by = replacement.file;
+        replacement.shadowed_by.clear();
+    }
 }
 
 lookup_failure index_mismatch(const library& plugin, offer_kind kind, std::string_view name) {
@@ -83,7 +101,9 @@ void plugin_catalogue::refuse(candidate& c, std::string why) {
 
 void plugin_catalogue::scan() {
     files_.clear();
-    for (found_file& f : find_files(options_)) {
+    std::vector<found_file> found = find_files(options_);
+    prefer_replacements(found);
+    for (found_file& f : found) {
         candidate& c = files_.emplace_back();
         c.found = std::move(f);
         if (!c.found.is_shadowed) examine(c);
@@ -161,7 +181,10 @@ std::vector<plugin_catalogue::candidate*> plugin_catalogue::claimants(offer_kind
     };
     auto telling = [&](const candidate& c) { return c.found.is_named || name_in_file_name(c.found.file) == name; };
     std::vector<candidate*> found = collect(telling);
-    return found.empty() ? collect([](const candidate&) { return true; }) : found;
+    const auto yields = [kind](const candidate* c) { return is_replaceable(c->found, to_text(kind)); };
+    if (std::ranges::all_of(found, yields)) found = collect([](const candidate&) { return true; });
+    if (!std::ranges::all_of(found, yields)) std::erase_if(found, yields);
+    return found;
 }
 
 lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view name) const {
@@ -231,10 +254,10 @@ std::vector<std::string> plugin_catalogue::formats_with_extension(std::string_vi
         const std::string name = name_in_file_name(file.found.file);
         if (!file.why.empty() && !file.is_described && extension.substr(1) == name) names.push_back(name);
         for (const offer& entry : file.about.offers)
-            if (lists_extension(entry.extensions, extension)) names.push_back(entry.name);
+            if (lists_word(entry.extensions, extension) && !is_replaceable(file.found, "format")) names.push_back(entry.name);
     }
     for (const packaged_type& known : packaged_types)
-        if (names.empty() && lists_extension(known.extensions, extension)) names.emplace_back(known.type);
+        if (names.empty() && lists_word(known.extensions, extension)) names.emplace_back(known.type);
     return names;
 }
 
@@ -319,6 +342,8 @@ std::vector<std::string> plugin_catalogue::clashes(const std::function<bool(cons
             const std::string what = "the " + std::string{to_text(o.kind)} + " \"" + o.name + '"', file = c.found.file.string();
             if (is_built_in(o))
                 out.push_back(what + " of " + file + " is not used, because the host has one of that name built in");
+            else if (is_replaceable(c.found, to_text(o.kind)))
+                continue;
             else if (const auto [first, is_new] = first_files.try_emplace(what, file); !is_new)
                 out.push_back(what + " is offered by two files: " + first->second + " and " + file + "; remove one of them");
         }
