@@ -118,7 +118,9 @@ class Surface(bridge.Case):
 
     def check_example(self, component, side, example):
         self.assertIn(component["name"], example)
-        if example.startswith("steps:"):
+        if component["name"] == "types":  # its output must use them
+            route = example + OPPOSITES["output"] + "output: {memory: {topic: typed}}\n"
+        elif example.startswith("steps:"):
             route = example + "".join(OPPOSITES.values()).replace("opposite", "other", 1)
         elif component["kind"] == "middleware":
             route = example + "  file: {path: other.jsonl}\n" + OPPOSITES[side]
