@@ -22,6 +22,8 @@ void config::check(std::uint32_t side) const {
     }
     check_format(side);
     if (format) check_format_conflicts(is_input);
+    if (is_input && mode != input_mode::listen && !http_sink::parse_servers(url).other_hosts.empty())
+        throw sdk::bad_config("url: an input takes one server, not a list");
     if (is_input && pages) check_pages();
     if (is_input && mode == input_mode::listen)
         check_listener();
@@ -63,8 +65,9 @@ void config::check_client() const {
     if (batch != batch_format::none && method && (net::equals_ignoring_case(*method, "GET") || net::equals_ignoring_case(*method, "HEAD")))
         throw sdk::bad_config("batch_format needs a method that has a body, such as POST");
     if (path && url.has_tokens()) throw sdk::bad_config("path cannot be used with a template in url; put the path into url");
-    if (!url.has_tokens() && !pages) http_sink::check_url("url", url);
-    if (path && boost::urls::url_view(url).encoded_path().size() > 1)
+    const std::string first_url = url.has_tokens() ? "" : http_sink::parse_servers(url).url;
+    if (!url.has_tokens() && !pages) http_sink::check_url("url", first_url);
+    if (path && boost::urls::url_view(first_url).encoded_path().size() > 1)
         throw sdk::bad_config("url already has a path; remove `path` or the path in url");
     http_sink::settings::check_client(server());
 }
@@ -73,12 +76,15 @@ net::listen_address config::address() const { return net::listen_address::parse(
 
 http_sink::server config::server() const {
     if (pages) return {http_pages::fill_url(url, {})};
-    return {url.has_tokens() ? std::string() : configured_url(*this)};
+    if (url.has_tokens()) return {};
+    return {.url = configured_url(*this), .other_hosts = http_sink::parse_servers(url).other_hosts};
 }
 
 std::string configured_url(const config& with) {
-    if (!with.path) return std::string(std::string_view(with.url));
-    const boost::urls::url_view url(with.url);
+    if (with.url.has_tokens()) return std::string(std::string_view(with.url));
+    std::string first_url = http_sink::parse_servers(with.url).url;
+    if (!with.path) return first_url;
+    const boost::urls::url_view url(first_url);
     return sdk::join(url.encoded_origin(), net::absolute_path(*with.path), url.has_query() ? "?" : "", url.encoded_query());
 }
 

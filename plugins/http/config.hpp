@@ -80,7 +80,6 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     batch_format batch = batch_format::none;
     bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
     bool reply_needs_address = false;
-    bool wait_in_outage = false;
     sdk::child_field stream_response_to;
 
     static constexpr std::string_view listener_only =
@@ -103,7 +102,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .suggested("http://127.0.0.1:8080/")
                 .warns(url_rules.text())
                 .doc("For a listener, its address, such as `0.0.0.0:8080`. Otherwise the URL to request, which on an output may be a "
-                     "template."),
+                     "template or a list of equivalent servers."),
             option("path", &config::path)
                 .warns(net::path_pattern_warnings)
                 .doc("The path that a listener accepts, in which `*` is any one segment and a final `**` is any rest. For a client, the "
@@ -296,7 +295,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .doc("Uses a response as a reply only if the message has the metadata `reply_to`."),
             output_option("wait_in_outage", &config::wait_in_outage)
                 .by_default(false)
-                .doc("Counts no attempt for a failed connection, 401, 407 or 429, unless the caller of a listener waits."),
+                .doc("Counts no attempt for a failed connection, 401, 407, 429 or another sign of an outage, unless the caller of a "
+                     "listener waits."),
             output_option("stream_response_to", &config::stream_response_to)
                 .child_publisher()
                 .doc("An endpoint that receives the items of NDJSON and SSE responses."),

@@ -3,10 +3,12 @@
 namespace mqb::http_bulk {
 
 http_sink::server config::server() const {
-    if (!url.starts_with(scheme)) return {url};
-    const std::string rest = url.substr(scheme.size());
-    if (rest.starts_with("://") || rest.starts_with("s://")) return {"http" + rest};
-    return {rest.starts_with('+') ? rest.substr(1) : url};
+    http_sink::server destination = http_sink::parse_servers(url);
+    if (!destination.url.starts_with(scheme)) return destination;
+    const std::string rest = destination.url.substr(scheme.size());
+    if (rest.starts_with("://") || rest.starts_with("s://")) destination.url = "http" + rest;
+    if (rest.starts_with('+')) destination.url = rest.substr(1);
+    return destination;
 }
 
 void config::check(std::uint32_t side) const {
@@ -17,6 +19,7 @@ void config::check(std::uint32_t side) const {
     credentials.headers.clear();
     auth.check_with(credentials, server());
     if (side == MQB_SIDE_CONSUMER) {
+        if (!server().other_hosts.empty()) throw sdk::bad_config("url: an input takes one server, not a list");
         if (!read) throw sdk::bad_config("read: required on an input");
     } else if (query) {
         if (upsert || update || remove) throw sdk::bad_config("query: excludes upsert, update and delete");

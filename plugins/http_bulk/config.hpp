@@ -28,7 +28,7 @@ struct config : http_sink::settings, write_settings, change_settings {
                 .warns(
                     R"([{"limit":true,"sides":["publisher"],"without":["query"],"text":"order holds unless the server applies a request )"
                     R"(late, after a timeout or a crash; only a server that checks document versions prevents that"}])")
-                .doc("The server's URL, which may end with a base path."));
+                .doc("The server's URL, which may end with a base path. On an output, commas separate the nodes of a cluster."));
     }
     static constexpr auto shared_options() { return change_settings::options() + output_options() + client_options(); }
 

@@ -5,6 +5,7 @@ import itertools
 import json
 import os
 import re
+import socket
 import time
 import urllib.parse
 from unittest import mock
@@ -68,6 +69,21 @@ class Faults:
 
     def test_throttling_and_a_refused_login_do_not_use_up_deliveries(self):
         self.deliver(self.output(self.serve([refusal(429), refusal(401)])), max_deliveries=1)
+
+    def test_Y03_with_wait_in_outage_cut_connections_use_no_attempts(self):
+        self.deliver(self.output(self.serve([disconnect] * 4), wait_in_outage=True), max_deliveries=1)
+
+    def test_Y13_a_list_of_servers_fails_over(self):
+        closed = self.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        down = f"http://127.0.0.1:{closed.getsockname()[1]}"
+        running = self.deliver(self.output([down, self.serve()]), max_deliveries=1)
+        self.assertIn("requests now go to", running.text)
+        unavailable = self.stub(lambda request: request.reply(503))
+        self.deliver(self.output(f"{unavailable.url}/, {self.serve()}"))
+        self.assertEqual(len(unavailable.requests), 1)
+        for url in (f"{down},", f"{down},{down}/path", f"{down},{down.replace('http', 'https')}"):
+            self.assertIn("only in host and port", self.check({"static": "x"}, self.output(url)).stderr)
 
     def test_retry_after_is_obeyed(self):
         self.deliver(self.output(self.serve([refusal(429, ("retry-after", "1"))])))

@@ -36,6 +36,7 @@ private:
             take(sink_.builder_->build(whole_send(), first, first + size(), request, body) - first);
         } catch (const sdk::failure& error) { throw sdk::rejected(error.what()); }
         for (const auto& [index, reason] : sink_.builder_->refusals()) reject(index - first, reason);
+        if (const auto& listed = sink_.builder_->rendered_servers()) sink_.session_.servers().assign(*listed);
         if (sink_.schema_) sink_.schema_->save();
         request.is_stream = sink_.stream_target_ != nullptr;
         request.keeps_headers = needs_response() || request.is_stream;
@@ -124,8 +125,7 @@ http_sink::policy request_sink::policy(const config& settings) {
     return {.concurrency = settings.batch_concurrency.value_or(20),
             .responds = settings.returns_responses(),
             .max_concurrency = settings.batch_concurrency.value_or(128),
-            .starts_inline = !settings.format && !settings.stream_response_to,
-            .waits_in_outage = settings.wait_in_outage};
+            .starts_inline = !settings.format && !settings.stream_response_to};
 }
 
 std::unique_ptr<http_sink::batch> request_sink::make_batch() {

@@ -5,6 +5,8 @@
 #include "client/session.hpp"
 #include "net/credential_names.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/rfc/pchars.hpp>
@@ -150,7 +152,10 @@ std::string request_builder::url_for(sdk::message_view message) {
     const std::string query = is_query_open_ ? query_for(message.metadata()) : std::string();
     if (!url_.is_templated() && path.empty() && query.empty()) return fixed_url_;
     std::string base = url_.is_templated() ? url_.of(message) : fixed_url_;
-    if (url_.is_templated()) secrets_.update_rendered("/url", base);
+    if (url_.is_templated()) {
+        secrets_.update_rendered("/url", base);
+        remove_other_hosts(base);
+    }
     const auto parsed = boost::urls::parse_uri(base);
     if (!parsed)
         throw sdk::rejected("url: the template does not give a valid URL; percent-encode the special characters in its fixed parts");
@@ -167,6 +172,14 @@ std::string request_builder::url_for(sdk::message_view message) {
         url += '?' + (query.empty() ? std::string(parsed->encoded_query()) : percent_encoded(keys::query, query, "/?"));
     if (url.size() > (32U << 10)) throw sdk::rejected("the URL exceeds 32 KiB");
     return url;
+}
+
+// Only the origin is searched, because a message can influence the rest.
+void request_builder::remove_other_hosts(std::string& url) {
+    const base::url_parts parts = base::split_url(url);
+    if (parts.host.find(',') == std::string_view::npos) return;
+    rendered_servers_ = http_sink::parse_servers(parts.origin);
+    url = sdk::join(rendered_servers_->url, parts.target);
 }
 
 // The listener's query is used only if no middleware has changed it.

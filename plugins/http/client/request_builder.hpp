@@ -27,6 +27,8 @@ public:
     std::uint32_t build(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, http_client::request& to, std::string& storage);
     // The messages that the last build() has used, but that do not fit the format and are not in the body.
     const std::vector<refusal>& refusals() const noexcept { return refusals_; }
+    // The hosts of a templated URL, if it lists several.
+    const std::optional<http_sink::server>& rendered_servers() const noexcept { return rendered_servers_; }
 
     // True if the message chooses the resource or the method of its request.
     bool selects_target(sdk::message_view message) const noexcept;
@@ -42,6 +44,7 @@ private:
 
     void set_target(sdk::message_view message, http_client::request& to);
     std::string url_for(sdk::message_view message);
+    void remove_other_hosts(std::string& url);
     std::string query_for(sdk::metadata_view metadata);
     void compress(http_client::request& to, std::string& storage);
     bool is_method_open() const noexcept;
@@ -70,6 +73,7 @@ private:
     const std::string joined_type_;  // the Content-Type of a body with several messages
     http_client::request next_target_;
     std::vector<refusal> refusals_;
+    std::optional<http_sink::server> rendered_servers_;
     body_encoder encoder_;
 };
 

@@ -74,6 +74,34 @@ class Refusals(web.Case):
         for status in (403, 404, 503):
             self.pass_failing_url(lambda h, status=status: h.reply(status), ["bad"] * 120 + ["good"] * 40)
 
+    def test_Y03_a_throttled_url_holds_up_no_others(self):
+        requests = self.pass_failing_url(lambda h: h.reply(429, b"", ("retry-after", "3600")), ["bad", "good"] * 100, batch_concurrency=8)
+        self.assertLess(requests, 50)
+
+    def test_a_limit_that_templated_urls_share_slows_the_whole_output(self):
+        self.outage(429, burst=25, path="/${message:id}")
+
+    def test_a_briefly_throttled_url_uses_no_attempts(self):
+        statuses = [429] * 4
+        stub = self.stub(lambda h: h.reply(statuses.pop() if h.path == "/0" and statuses else 200))
+        running = self.send([f'{{"n":{n}}}' for n in (0, 0, 1, 2)], {"http": {"url": stub.url + "/${payload:n}"}}, max_deliveries=1)
+        self.assertEqual(running.ledgers()["r"]["delivered"], 4)
+
+    def test_Y13_a_template_can_follow_a_list_of_hosts(self):
+        down, up = self.stub(lambda h: h.reply(503)), self.stub()
+        self.send(['{"n":7}'], {"http": {"url": f"{down.url},127.0.0.1:{up.server_port}/${{payload:n}}"}})
+        self.assertEqual([request.target for request in up.requests], ["/7"])
+
+    def test_urls_in_a_query_are_no_list(self):
+        stub = self.stub()
+        self.send("1", {"http": {"url": f"{stub.url}/?to=a,{stub.url}/b"}})
+        self.assertEqual(stub.requests[0].target, f"/?to=a,{stub.url}/b")
+
+    def test_Y03_with_wait_in_outage_the_first_message_of_an_outage_is_kept(self):
+        statuses = [200, 502, 503]
+        target = {"http": {"url": self.stub(lambda h: h.reply(statuses.pop())).url, "wait_in_outage": True}}
+        self.assertEqual(self.send("1", target, max_deliveries=1, require=["ordered"]).ledgers()["r"]["delivered"], 1)
+
     def test_Y03_a_url_that_cuts_connections_holds_up_no_others(self):
         self.pass_failing_url(lambda h: setattr(h, "close_connection", True), ["bad"] * 120 + ["good"] * 40)
 

@@ -15,7 +15,7 @@ bool is_index_name(std::string_view name) noexcept {
 }
 
 http_sink::server config::server() const {
-    http_sink::server destination{url};
+    http_sink::server destination = http_sink::parse_servers(url);
     for (const std::string scheme : {"elasticsearch", "opensearch"}) {  // of a URI for `copy`
         if (url.starts_with(scheme + "://")) destination.url.replace(0, scheme.size(), "http");
         if (url.starts_with(scheme + '+')) destination.url.erase(0, scheme.size() + 1);

@@ -36,6 +36,8 @@ public:
     bool has_failed_before(const sdk::message_id& message) const { return suspects_.contains(message); }
     // The message has failed before, and the server has since processed another request.
     bool is_singled_out(const sdk::message_id& message) const;
+    // Lets the window grow from one request again, without a backoff.
+    void narrow() noexcept { window_ = 1; }
     void trip(std::uint64_t request, clock::duration retry_after);
 
 private:

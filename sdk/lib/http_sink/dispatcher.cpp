@@ -156,6 +156,7 @@ void dispatcher::start_batch(batch& current) {
     current.request.expects_continue = config.expect_continue;
     current.request.keeps_headers = false;
     const step first = encode(current);
+    session_.servers().direct(current.request.url);
     if (first.next == step::action::send && withhold(current)) {
         running_.erase(current.place_);
         return;
@@ -235,7 +236,7 @@ void dispatcher::decide(batch& current, const step& next) {
         case step::action::uncertain:
             if (!current.is_cancelled()) note_failure(current, false);
             current.forget_outcomes();
-            conclude(current, uncertain_outcome(next.reason));
+            if (!wait_for_silent_server(current)) conclude(current, uncertain_outcome(next.reason));
             break;
         case step::action::confirm:
             note_success(current);

@@ -7,6 +7,7 @@
 #include "http_sink/failure_history.hpp"
 #include "http_sink/publisher.hpp"
 #include "http_sink/request_window.hpp"
+#include "http_sink/throttled_urls.hpp"
 
 #include <deque>
 
@@ -103,6 +104,9 @@ private:
     void plan_probe(const sdk::message_id& suspect);
     void start_probe();
     void conclude_probe(batch& probe, const step& result);
+    bool has_own_destination(const batch& request) const noexcept;
+    void throttle_destination(const batch& failed);
+    void return_throttled(const batch& waiting, std::string reason);
     void note_failed_destination(const batch& failed);
     void advance_later_message();
     bool withhold(batch& current);
@@ -112,7 +116,11 @@ private:
     // In failures.cpp.
     void decide_by_status(batch& failed);
     void decide_unsent(const batch& failed);
-    void decide_incomplete(const batch& failed);
+    void decide_incomplete(batch& failed);
+    bool wait_for_silent_server(batch& failed);
+    bool is_outage(const batch& failed) const;
+    bool waits_in_outage() const noexcept { return policy_.waits_in_outage || session_.settings().wait_in_outage; }
+    void note_failed_messages(const batch& failed);
     void decide_refused_login(const batch& failed);
     void decide_refused_own_login(const batch& failed);
     void decide_denied(const batch& failed);
@@ -135,6 +143,7 @@ private:
     circuit_breaker breaker_;
     failure_history history_;
     destination_history destinations_;
+    throttled_urls throttled_;
     std::optional<http_client::clock::time_point> pause_end_;  // of the wait for a silent URL; any result ends it
     request_window window_;
     std::unique_ptr<codec::compressor> compressor_;

@@ -46,16 +46,44 @@ void dispatcher::hold(const batch& failed, const std::string& reason) {
 // The host is the same for every message, so the rest of the batch would fail in the same way.
 void dispatcher::decide_unsent(const batch& failed) {
     if (failed.lacks_token()) return decide_refused_login(failed);
-    if (policy_.waits_in_outage && !has_callers_) return hold(failed, describe_failure(failed));
+    if (waits_in_outage() && !has_callers_) return hold(failed, describe_failure(failed));
     withdraw(*failed.parts_.back().send, retry_outcome_of(failed));
     conclude(failed, retry_outcome_of(failed));
 }
 
-void dispatcher::decide_incomplete(const batch& failed) {
+void dispatcher::decide_incomplete(batch& failed) {
     if (failed.response.failure == http_client::fault::not_connected) return decide_unsent(failed);
     if (failed.response.failure == http_client::fault::too_large) return conclude(failed, refused_outcome(describe_failure(failed)));
     if (failed.response.failure == http_client::fault::interrupted) note_failure(failed, false);
-    conclude(failed, uncertain_outcome(describe_failure(failed)));
+    if (!wait_for_silent_server(failed)) conclude(failed, uncertain_outcome(describe_failure(failed)));
+}
+
+// For a request that may have arrived. Returns false if the caller must conclude it, which uses an attempt.
+bool dispatcher::wait_for_silent_server(batch& failed) {
+    const bool is_silent = failed.response.status == 0 && failed.response.failure == http_client::fault::interrupted;
+    if (!is_silent || !waits_in_outage() || needs_failure(failed) || failed.is_cancelled()) return false;
+    if (!policy_.keeps_order) {
+        note_failed_messages(failed);
+        if (history_.is_at_fault(first_id_of(failed)) || !is_outage(failed)) return false;
+    }
+    report_repeats(failed.size(), "a request without a response is sent again");
+    const std::string reason = describe_failure(failed);
+    if (!policy_.keeps_order)
+        return_unsent(failed, reason);
+    else if (!isolate(failed, reason))
+        hold(failed, reason);
+    return true;
+}
+
+void dispatcher::note_failed_messages(const batch& failed) {
+    for (std::uint32_t index = 0; index < failed.size(); ++index)
+        history_.note_failure(id_of(failed, index), failed.response.status, failed.number_);
+}
+
+// For a failure whose message is not known to be at fault. One message can cause a timeout, but hardly 502 or 503.
+bool dispatcher::is_outage(const batch& failed) const {
+    if (!waits_in_outage() || destinations_.is_at_fault(failed.request.url)) return false;
+    return failed.response.status == 502 || failed.response.status == 503 || history_.suggests_outage();
 }
 
 void dispatcher::decide_refused_login(const batch& failed) {
@@ -79,7 +107,7 @@ void dispatcher::decide_refused_own_login(const batch& failed) {
 
 // An unsent message does not count towards max_deliveries. A component that waits for the response needs the failure instead.
 bool dispatcher::needs_failure(const batch& failed) const noexcept {
-    return has_callers_ || (failed.wants_replies() && !policy_.waits_in_outage);
+    return has_callers_ || (failed.wants_replies() && !waits_in_outage());
 }
 
 void dispatcher::return_unsent(const batch& failed, std::string reason) {
@@ -99,11 +127,14 @@ void dispatcher::decide_denied(const batch& failed) {
     note_failure(failed, !has_own_target && !has_callers_);
     const std::string reason = describe_with_remedy(failed);
     report_disconnected(failed.response.status, reason);
+    note_failed_messages(failed);
+    if (is_outage(failed)) return return_unsent(failed, reason);
     conclude(failed, retry_outcome(reason, failed.response.retry_after));
 }
 
 void dispatcher::decide_unavailable(const batch& failed) {
     const int status = failed.response.status;
+    if (status == 429 && has_own_destination(failed) && !needs_failure(failed)) return throttle_destination(failed);
     const bool names_delay = failed.response.retry_after.count() > 0;
     const bool suggests_overload = status == 408 || status == 502 || status == 503 || status == 504 || status == 507;
     const bool is_throttled = is_proxied(failed) ? status == 429 && names_delay : status == 429 || names_delay;
@@ -111,8 +142,8 @@ void dispatcher::decide_unavailable(const batch& failed) {
         back_off(failed, describe_failure(failed));
     else if (suggests_overload)
         note_failure(failed, false);
-    const bool is_outage = suggests_overload && policy_.waits_in_outage && history_.suggests_outage();
-    if (status == 429 || is_outage || awaits_isolation(failed)) return return_unsent(failed, describe_failure(failed));
+    if (suggests_overload && is_outage(failed) && !has_callers_) return return_unsent(failed, describe_with_remedy(failed));
+    if (status == 429 || awaits_isolation(failed)) return return_unsent(failed, describe_failure(failed));
     conclude(failed, retry_outcome_of(failed));
 }
 
@@ -129,6 +160,8 @@ void dispatcher::note_success(const batch& finished) {
     if (finished.request_count_ == 0) return;
     history_.note_success(finished.number_);
     destinations_.note_success(finished.request.url, finished.number_);
+    const bool releases_backlog = throttled_.note_success(finished.request.url, finished.number_);
+    if (releases_backlog) breaker_.narrow();
     breaker_.on_success(finished.number_, first_id_of(finished));
     if (!outage_status_ || breaker_.is_tripped()) return;
     outage_status_.reset();

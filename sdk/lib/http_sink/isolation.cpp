@@ -39,7 +39,7 @@ bool dispatcher::isolate(batch& failed, const std::string& reason) {
     const int status = failed.response.status;
     const bool is_shared_limit = status == 429 && !failed.selects_target() && !failed.selects_credentials();
     if (needs_failure(failed) || is_shared_limit) return false;
-    for (std::uint32_t index = 0; index < failed.size(); ++index) history_.note_failure(id_of(failed, index), status, failed.number_);
+    note_failed_messages(failed);
     if (failed.size() > 1) return search_batch(failed, reason);
     const sdk::message_id message = id_of(failed, 0);
     history_.isolate(message);
@@ -183,9 +183,25 @@ void dispatcher::conclude_probe(batch& probe, const step& result) {
     conclude(probe, {});
 }
 
-void dispatcher::note_failed_destination(const batch& failed) {
+bool dispatcher::has_own_destination(const batch& request) const noexcept {
     const bool may_reorder = !policy_.keeps_order && !requires_order_ && policy_.concurrency_limit() > 1;
-    suspects_destination_ = may_reorder && !has_callers_ && failed.selects_target();
+    return may_reorder && !has_callers_ && request.selects_target();
+}
+
+void dispatcher::throttle_destination(const batch& failed) {
+    suspects_destination_ = true;
+    const bool is_shared = throttled_.note_refusal(failed.request.url, failed.number_, failed.response.retry_after);
+    if (is_shared || breaker_.is_tripped()) back_off(failed, describe_failure(failed));
+    return_throttled(failed, describe_failure(failed));
+}
+
+void dispatcher::return_throttled(const batch& waiting, std::string reason) {
+    if (throttled_.is_at_fault(waiting.request.url)) return conclude(waiting, retry_outcome(std::move(reason), {}));
+    return_unsent(waiting, std::move(reason));
+}
+
+void dispatcher::note_failed_destination(const batch& failed) {
+    suspects_destination_ = has_own_destination(failed);
     if (!suspects_destination_) return;
     auto silence = http_client::clock::now() - failed.start_time_;
     if (failed.response.status != 0 || silence < failed.request.timeout / 2) silence = {};
@@ -206,6 +222,10 @@ void dispatcher::advance_later_message() {
 // fail as if they had timed out. Returns false if the batch may start.
 bool dispatcher::withhold(batch& current) {
     const std::string& url = current.request.url;
+    if (!throttled_.admit(url, current.number_)) {
+        return_throttled(current, "not sent, because its URL has responded with status 429");
+        return true;
+    }
     if (current.size() != 1 || !destinations_.is_silent(url)) return false;
     const auto is_trial = [&](const std::unique_ptr<batch>& other) { return other->request_count_ > 0 && other->request.url == url; };
     const auto trial = std::ranges::find_if(running_, is_trial);

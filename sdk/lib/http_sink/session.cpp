@@ -52,6 +52,7 @@ struct awaited_call final : authenticated_call {
 }  // namespace
 
 void authenticated_call::on_done() {
+    if (sender_->fail_over(*this)) return sender_->authenticate(*this);
     const bool is_refused = (response.status == 401 || response.status == 403) && response.failure != http_client::fault::cancelled;
     const bool may_renew = is_refused && !is_repeated_ && !is_anonymous && sender_->authenticator_;
     if (!may_renew || !sender_->authenticator_->on_refused(*this)) return on_result();
@@ -76,6 +77,8 @@ session::session(const sdk::context& context, std::unique_ptr<configuration> con
 void session::warn_of_risks() const {
     if (authenticator_ && fixed_headers_.view().get("authorization"))
         host_.warning("headers: Authorization has no effect, because auth or oauth2 replaces it; remove one of them");
+    if (std::min(url_.find(",http://"), url_.find(",https://")) < url_.find('?'))
+        host_.warning("url: is read as one URL, because the servers of a list must have the same scheme and path");
     const auto url = boost::urls::parse_uri(url_);
     if (!url) return settings().warn_of_risks(host_, "the server", false);
     const bool has_credentials = authenticator_ || url->has_password() || fixed_headers_.view().get("authorization") ||
@@ -108,13 +111,31 @@ void session::start(authenticated_call& call) {
     call.sender_ = this;
     call.is_repeated_ = false;
     call.lacks_token_ = false;
+    call.failed_servers_ = 0;
     call.generation_ = generation_;
     if (call.is_anonymous) return client_.start(call);
     replace_headers(call.request.headers, fixed_headers_.view());
     authenticate(call);
 }
 
+// Returns whether to repeat the call at once, which is safe only if no server has seen it.
+bool session::fail_over(authenticated_call& ended) {
+    const http_client::response& response = ended.response;
+    if (servers_.size() == 0 || ended.is_anonymous || response.failure == http_client::fault::cancelled) return false;
+    const bool is_silent = response.status == 0 && response.failure != http_client::fault::none;
+    if (!is_silent && (response.status < 502 || response.status > 504)) {
+        if (servers_.note_response(ended.request.url))
+            host_.warning("requests now go to ", servers_.current(), " after ", failover_reason_);
+        return false;
+    }
+    if (!servers_.note_failure(ended.request.url)) return false;
+    failover_reason_ = describe_failure(ended);
+    ++ended.failed_servers_;
+    return response.failure == http_client::fault::not_connected && ended.failed_servers_ < servers_.size();
+}
+
 void session::authenticate(authenticated_call& call) {
+    servers_.direct(call.request.url);
     if (!authenticator_) return client_.start(call);
     awaiting_credentials_.push_back(&call);
     authenticator_->prepare();
@@ -169,7 +190,9 @@ void session::refresh_secrets() {
 
 void session::read_server() {
     const server destination = configuration_->current_server();
-    url_ = destination.url;
+    const server listed = destination.other_hosts.empty() ? parse_servers(destination.url) : destination;
+    url_ = listed.url;
+    servers_.assign(listed);
     fixed_headers_ = configuration_->current_settings().fixed_headers(destination);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "http_sink/authenticator.hpp"
+#include "http_sink/server_list.hpp"
 #include "http_sink/settings.hpp"
 #include "net/secret_watch.hpp"
 
@@ -33,6 +34,7 @@ private:
     void on_done() final;
 
     bool is_repeated_ = false, lacks_token_ = false;
+    std::size_t failed_servers_ = 0;
     http_sink::session* sender_ = nullptr;
     std::uint64_t generation_ = 0;  // of the secrets that the request was built with
 };
@@ -57,6 +59,7 @@ public:
     const http_sink::settings& settings() const noexcept { return configuration_->initial_settings(); }
     // The server's URL followed by a path, which may have a query. A query in the server's URL is kept.
     std::string url_of(std::string_view path) const;
+    server_list& servers() noexcept { return servers_; }
     // Increases whenever a secret file has changed.
     std::uint64_t generation() const noexcept { return generation_; }
     // True if the server has refused a request that was built before a secret changed, so that it should be built and sent again.
@@ -98,6 +101,7 @@ private:
     };
 
     void authenticate(authenticated_call& call);
+    bool fail_over(authenticated_call& ended);
     void on_credentials(const std::string& error);
     void refresh_secrets();
     void read_server();
@@ -109,6 +113,8 @@ private:
     bool is_open_ = false, has_fixed_url_ = false;
     std::uint64_t generation_ = 0;
     std::string url_;
+    server_list servers_;
+    std::string failover_reason_;
     sdk::metadata_block fixed_headers_;
     std::list<authenticated_call*> awaiting_credentials_;
     probe_call probe_;

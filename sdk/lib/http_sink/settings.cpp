@@ -40,8 +40,9 @@ void settings::check_client(const http_sink::server& destination) const {
     if (oauth2) check_url("oauth2.token_url", oauth2->token_url);
     (void)fixed_headers(destination);
     if (destination.url.empty()) return tls.check_client(true);
-    check_url("url", destination.url);
-    tls.check_client(boost::urls::url_view(destination.url).scheme_id() == boost::urls::scheme::https);
+    const std::string first_url = parse_servers(destination.url).url;
+    check_url("url", first_url);
+    tls.check_client(boost::urls::url_view(first_url).scheme_id() == boost::urls::scheme::https);
 }
 
 sdk::metadata_block settings::fixed_headers(const http_sink::server& destination) const {

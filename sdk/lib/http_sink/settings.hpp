@@ -11,7 +11,12 @@ namespace mqb::http_sink {
 struct server {
     std::string url;
     std::map<std::string, std::string> credentials = {};  // headers for every request, such as an API key
+    std::vector<std::string> other_hosts = {};            // with their ports; each can take the place of the URL's host
 };
+
+// Reads one URL, or a list such as `http://a:1/p,http://b:2/p` or `http://a:1,b:2/p`. The library applies it to the URL of a server
+// without other hosts. Throws bad_config.
+server parse_servers(std::string_view urls);
 
 // The base of an endpoint's configuration, which adds:
 //   static constexpr auto options()        its own and any of the groups below; a member without an option keeps its initial value
@@ -26,7 +31,7 @@ struct settings : net::settings {
     std::uint64_t max_request_bytes = 10 << 20, max_response_bytes = 64 << 20, compression_threshold_bytes = 0;
     std::uint32_t request_timeout_ms = 30000, connect_timeout_ms = 4000, tcp_keepalive_ms = 60000, pool_idle_timeout_ms = 90000;
     codec::compression compression = codec::compression::none;
-    bool expect_continue = false;
+    bool expect_continue = false, wait_in_outage = false;
 
     // Part of client_options. `declare(name, member)` returns an option.
     static constexpr auto transport_options(auto declare) {
@@ -98,7 +103,11 @@ struct settings : net::settings {
                                 .at_least(300)
                                 .at_most(599)
                                 .publisher_only()
-                                .doc("Statuses that always dead-letter the messages of a request."));
+                                .doc("Statuses that always dead-letter the messages of a request."),
+                            option("wait_in_outage", &settings::wait_in_outage)
+                                .by_default(false)
+                                .publisher_only()
+                                .doc("Treats a request without a response as an outage, which uses no attempts."));
     }
 
     // Throws bad_config. An empty URL stands for one that differs between requests.
