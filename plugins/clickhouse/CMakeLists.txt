@@ -9,14 +9,14 @@ mqb_add_room(sdk/lib/http_sink)
 
 # The parsers, which the fuzz target links too.
 add_library(clickhouse_parts STATIC input/position.cpp output/lookup_query.cpp sql.cpp
-    types/column_type.cpp types/numbers.cpp types/times.cpp types/value_writer.cpp)
+    types/column_type.cpp types/description.cpp types/new_columns.cpp types/numbers.cpp types/row_types.cpp types/times.cpp types/value_writer.cpp)
 target_include_directories(clickhouse_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(clickhouse_parts PUBLIC mqb::conversion)
 set_target_properties(clickhouse_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(clickhouse SURFACE surface.json LIBS clickhouse_parts mqb::http_sink mqb::support OpenSSL::Crypto
     SOURCES config.cpp plugin.cpp query_client.cpp responses.cpp input/consumer.cpp input/table_queries.cpp input/table_reader.cpp
-    output/insert_batch.cpp output/publisher.cpp output/row_encoder.cpp output/sink.cpp)
+    output/insert_batch.cpp output/publisher.cpp output/row_encoder.cpp output/row_reader.cpp output/sink.cpp output/table_changes.cpp)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(clickhouse RUNS 20000 LIBS clickhouse_parts)

@@ -12,7 +12,7 @@ namespace {
 sdk::broker::url parsed_url(const std::string& text) {
     static constexpr sdk::broker::scheme schemes[] = {
         {"clickhouse", 8123}, {"clickhouses", 8443, true}, {"http", 80}, {"https", 443, true}};
-    return {text, schemes};
+    return {http_sink::parse_servers(text).url, schemes};
 }
 
 // Otherwise, the path of the URL is a database.
@@ -54,10 +54,25 @@ url_parameters portable_insert_parameters() {
             {"input_format_null_as_default", "1"}};
 }
 
+void check_table_options(const config& settings) {
+    for (const std::string& change : settings.table_changes.value_or(std::vector<std::string>()))
+        if (change != "create" && change != "add_columns" && change != "widen")
+            throw sdk::bad_config("table_changes: expected create, add_columns or widen, not \"", change, '"');
+    if (!settings.auto_create_table && !settings.key_columns().empty())
+        throw sdk::bad_config("key: needs auto_create_table; an existing table replaces rows by its own engine and sorting key");
+    if (settings.auto_create_table && (settings.is_lookup() || !settings.columns.empty()))
+        throw sdk::bad_config("auto_create_table: cannot be combined with columns or lookup_query; shape the row in a transform step");
+    if (settings.allows_change("create") && !settings.server().other_hosts.empty())
+        throw sdk::bad_config(
+            "auto_create_table: each server of url would get a separate table; create a replicated one, and set table_changes: "
+            "[add_columns, widen]");
+}
+
 }  // namespace
 
 void config::check(std::uint32_t side) const {
     check_client(server());
+    check_table_options(*this);
     const url_parameters parameters = common_parameters();
     if (is_lookup()) {
         if (!columns.empty()) throw sdk::bad_config("columns: cannot be combined with lookup_query, which inserts nothing");
@@ -80,6 +95,9 @@ http_sink::server config::server() const {
     const bool uses_tls = parts.has_tls || (!has_http_scheme(url) && tls.required);
     http_sink::server destination{
         sdk::join(uses_tls ? "https://" : "http://", parts.address(), '/', has_http_scheme(url) ? parts.path : "")};
+    const std::string_view scheme = base::split_url(url).scheme;
+    for (const std::string& host : http_sink::parse_servers(url).other_hosts)
+        destination.other_hosts.push_back(parsed_url(sdk::join(scheme, scheme.empty() ? "" : "://", host)).address());
     if (username || password || parts.user) {
         const std::string login =
             sdk::join(username.value_or(parts.user.value_or("default")), ':', password.value_or(parts.password.value_or("")));
@@ -88,6 +106,22 @@ http_sink::server config::server() const {
         sdk::append_base64(header, login);
     }
     return destination;
+}
+
+bool config::allows_change(std::string_view change) const {
+    return auto_create_table && (!table_changes || std::ranges::count(table_changes.value(), change) != 0);
+}
+
+std::vector<std::string> config::key_columns() const {
+    if (key.is(sdk::json_kind::text)) return sdk::broker::split(key.text, ',');
+    std::vector<std::string> names(key.items.size());
+    std::ranges::transform(key.items, names.begin(), &sdk::json_value::text);
+    return names;
+}
+
+value_rules config::rules_of(std::string_view column) const {
+    const bool rounds = allow_precision_loss || std::ranges::count(round_columns, column) != 0;
+    return {rounds ? excess_digits::drop : excess_digits::reject, null_as_default, auto_create_table};
 }
 
 url_parameters config::common_parameters() const {

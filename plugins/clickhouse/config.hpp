@@ -3,16 +3,20 @@
 
 #include "http_sink/settings.hpp"
 #include "sql.hpp"
+#include "types/value_writer.hpp"
 
 namespace mqb::clickhouse {
 
 struct config : http_sink::settings {
     std::string url, table, cursor_column, select_columns;
-    sdk::json_value lookup_query;
+    sdk::json_value lookup_query, key;
+    std::vector<std::string> round_columns;
+    std::optional<std::vector<std::string>> table_changes;
     std::optional<std::string> username, password, database, cursor_id;
     std::optional<sdk::json_value> checkpoint_store, server_settings;
     std::map<std::string, sdk::name_field> columns;
-    std::uint32_t polling_interval_ms = 100, max_polling_interval_ms = 0, min_age_ms = 0;
+    std::uint32_t polling_interval_ms = 100, max_polling_interval_ms = 0, min_age_ms = 0, max_columns = 500;
+    bool source_types = false, auto_create_table = false;
     bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false, portable_values = false;
     bool skip_unknown_fields = false, null_as_default = false, allow_precision_loss = false, single_writer = false;
 
@@ -24,7 +28,8 @@ struct config : http_sink::settings {
                 .not_empty()
                 .uri_driver()
                 .address("server")
-                .doc("The HTTP interface: `http://HOST:8123`, `https://…`, or `clickhouse[s]://HOST[:PORT][/DATABASE]`."),
+                .doc("The HTTP interface: `http://HOST:8123`, `https://…`, or `clickhouse[s]://HOST[:PORT][/DATABASE]`. Commas separate "
+                     "replicas."),
             option("table", &config::table)
                 .not_empty()
                 .address("name")
@@ -66,6 +71,10 @@ struct config : http_sink::settings {
                 .not_empty()
                 .consumer_only()
                 .doc("The columns of a message, separated by commas."),
+            option("source_types", &config::source_types)
+                .by_default(false)
+                .consumer_only()
+                .doc("Gives each message the types of its columns."),
             option("single_writer", &config::single_writer)
                 .by_default(false)
                 .consumer_only()
@@ -104,9 +113,12 @@ struct config : http_sink::settings {
                        R"({"with":{"columns":"*"},"text":"has no effect with columns"}])")
                 .doc("Omits fields that have no column, instead of rejecting the message."),
             flag("null_as_default", &config::null_as_default)
-                .doc("Stores the default of a column that is not Nullable for a null, instead of rejecting the message."),
+                .doc("Stores the default of a column or an element that is not Nullable for a null, instead of rejecting the message."),
             flag("allow_precision_loss", &config::allow_precision_loss)
                 .doc("Rounds floats and cuts the excess digits of decimals and times, instead of rejecting the message."),
+            option("round_columns", &config::round_columns)
+                .publisher_only()
+                .doc("The columns that may lose digits, as with `allow_precision_loss`."),
             flag("deduplicate_redeliveries", &config::deduplicate_redeliveries)
                 .doc("Derives the deduplication token from the message ids and rows, so that the table also drops an identical batch after "
                      "a restart."),
@@ -123,13 +135,42 @@ struct config : http_sink::settings {
                 .doc("A SELECT with tokens. The output responds with its first row and inserts nothing."));
     }
 
+    static constexpr auto table_options() {
+        using sdk::option;
+        const auto detail = [](std::string_view name, auto member) {
+            return option(name, member)
+                .publisher_only()
+                .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])");
+        };
+        return sdk::options(
+            option("auto_create_table", &config::auto_create_table)
+                .by_default(false)
+                .publisher_only()
+                .doc("Creates `table` if it does not exist, and adds and widens columns as the messages need them."),
+            option("key", &config::key)
+                .schema(R"("type":["string","array"],"minLength":1,"items":{"type":"string","minLength":1})")
+                .publisher_only()
+                .doc("The sorting key of a created table, as a list or separated by commas. The table is then a `ReplacingMergeTree`."),
+            detail("table_changes", &config::table_changes)
+                .doc("Limits what `auto_create_table` does, to some of `create`, `add_columns` and `widen`. The default is all three."),
+            detail("max_columns", &config::max_columns)
+                .by_default(500)
+                .at_least(1)
+                .doc("How many columns `auto_create_table` may give a table. A message that needs more is rejected."));
+    }
+
     static constexpr auto options() {
-        return server_options() + cursor_options() + insert_options() + output_options("zstd", "4 MiB") + client_options();
+        return server_options() + cursor_options() + insert_options() + table_options() + output_options("zstd", "4 MiB") +
+               client_options();
     }
 
     void check(std::uint32_t side) const;
     http_sink::server server() const;
     bool is_lookup() const noexcept { return !lookup_query.text.empty(); }
+    // `change` is a value of table_changes.
+    bool allows_change(std::string_view change) const;
+    std::vector<std::string> key_columns() const;
+    value_rules rules_of(std::string_view column) const;
 
     // The URL parameters of each kind of statement.
     url_parameters common_parameters() const;

@@ -9,6 +9,7 @@ namespace {
 
 constexpr int readonly_code = 164;
 constexpr int syntax_error_code = 62;
+constexpr int unknown_table_code = 60;
 constexpr int unknown_setting_code = 115;
 
 int exception_code(const http_client::response& response) {
@@ -67,8 +68,8 @@ verdict verdict_of_exception(int code, std::string_view text) {
         case 202:  // TOO_MANY_SIMULTANEOUS_QUERIES
         case 241:  // MEMORY_LIMIT_EXCEEDED
             return verdict::busy;
-        case 47:   // UNKNOWN_IDENTIFIER
-        case 60:   // UNKNOWN_TABLE
+        case 47:  // UNKNOWN_IDENTIFIER
+        case unknown_table_code:
         case 81:   // UNKNOWN_DATABASE
         case 115:  // UNKNOWN_SETTING
         case readonly_code:
@@ -97,6 +98,24 @@ verdict verdict_of(const http_client::response& response) {
 }
 
 bool is_syntax_error(const http_client::response& response) { return exception_code(response) == syntax_error_code; }
+
+bool is_missing_table(const http_client::response& response) {
+    return exception_code(response) == unknown_table_code && !is_view_error(response);
+}
+
+bool is_refused_definition(const http_client::response& response) {
+    switch (exception_code(response)) {
+        case 15:  // DUPLICATE_COLUMN
+        case 36:  // BAD_ARGUMENTS
+        case 44:  // ILLEGAL_COLUMN
+        case 48:  // NOT_IMPLEMENTED
+        case syntax_error_code:
+        case 168:  // TOO_BIG_AST
+        case 524:  // ALTER_OF_COLUMN_IS_FORBIDDEN
+            return true;
+        default: return verdict_of(response) == verdict::bad_data;
+    }
+}
 
 // A dictionary fails for every row while its source is down.
 bool is_expression_error(const http_client::response& response) {

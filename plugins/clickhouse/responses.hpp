@@ -17,6 +17,9 @@ enum class verdict {
 
 verdict verdict_of(const http_client::response& response);
 bool is_syntax_error(const http_client::response& response);
+bool is_missing_table(const http_client::response& response);
+// The server does not take the names or types in a CREATE or ALTER.
+bool is_refused_definition(const http_client::response& response);
 // An expression of the table has failed with a code that verdict_of does not know, so a row is the likely cause.
 bool is_expression_error(const http_client::response& response);
 // A materialized view has failed, which does not undo the insert into the table.

@@ -104,7 +104,9 @@ void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, co
         auto& [json, mark] = waiting_.front();
         const sdk::message_id id =
             sdk::id_from_text(sdk::join(client_.settings().table, ':', mark.copies, ':', mark.value.value(), ':', mark.hash));
-        messages.add(json).id(id.data()).lane(lane_);
+        sdk::added_message row = messages.add(json);
+        row.id(id.data()).lane(lane_);
+        if (!reader_->notation().empty()) row.text(types::metadata_key, reader_->notation());
         receipts.push_back({std::move(mark), lane_});
         ++unsettled_;
     }

@@ -61,6 +61,10 @@ statement table_queries::group(const row_mark& mark) const {
                     ") FROM (SELECT ", row_hash_, " AS _mqb_hash FROM ", table_, " WHERE ", cursor_, " = ", last_value_, ')');
 }
 
+statement table_queries::description() const {
+    return {sdk::join("DESCRIBE (SELECT ", columns_, " FROM ", table_, ") FORMAT JSONCompactEachRow")};
+}
+
 statement table_queries::census(const row_mark& mark) const {
     const std::string is_this_table =
         sdk::join("database = ", database_.empty() ? "currentDatabase()" : "{database:String}", " AND table = {table:String}");

@@ -6,7 +6,7 @@
 
 namespace mqb::clickhouse {
 
-// Each result is tab-separated, without escapes.
+// Each result but the description is tab-separated, without escapes.
 class table_queries {
 public:
     // The name of the cursor column's type.
@@ -18,6 +18,8 @@ public:
     statement page(const row_mark& mark, std::uint64_t max_rows) const;
     // Of the mark's group: all rows, the sum of the hashes below the mark's, and the rows with the mark's hash.
     statement group(const row_mark& mark) const;
+    // The selected columns, for parse_description.
+    statement description() const;
     // What row_mark calls table, columns and rows_below.
     statement census(const row_mark& mark) const;
 

@@ -1,5 +1,7 @@
 #include "table_reader.hpp"
 
+#include "types/row_types.hpp"
+
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/utf8.hpp>
@@ -29,8 +31,20 @@ std::string first_line(const std::string& text) { return text.substr(0, text.fin
 
 table_reader::table_reader(sdk::host_ref host, const config& settings, query_function query, position start)
     : host_(host), table_(settings.table), query_(std::move(query)),
-      queries_(settings, first_line(query_(table_queries::cursor_type(settings)).value_or(""))), position_(std::move(start)) {
+      queries_(settings, first_line(query_(table_queries::cursor_type(settings)).value_or(""))), position_(std::move(start)),
+      has_iso_times_(settings.select_parameters()["date_time_output_format"] == "iso") {
     query_(queries_.page(mark(), 0));  // fails now if a column or a permission is missing
+    if (settings.source_types) refresh_types();
+}
+
+// Returns whether they have changed.
+bool table_reader::refresh_types() {
+    std::optional<std::string> description = query_(queries_.description());
+    if (!description) throw sdk::bad_config("the description of the table ", table_, " is larger than max_response_bytes");
+    if (description == description_) return false;
+    notation_ = row_notation(parse_description(description.value()), has_iso_times_);
+    description_ = std::move(description).value();
+    return true;
 }
 
 std::array<std::uint64_t, 3> table_reader::query_numbers(const statement& query) const {
@@ -100,6 +114,7 @@ bool table_reader::verify_position() {
 
 bool table_reader::fetch(std::deque<row>& rows, bool drains) {
     read_page();
+    if (!notation_.empty() && !page_.empty() && refresh_types()) return false;
     std::vector<row> candidates;
     row_mark end = mark();
     for (std::string_view rest = page_; !rest.empty();) {

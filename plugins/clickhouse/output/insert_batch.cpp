@@ -1,6 +1,7 @@
 #include "insert_batch.hpp"
 
 #include "responses.hpp"
+#include "table_changes.hpp"
 
 #include <mqb/sdk/uuid.hpp>
 
@@ -11,14 +12,12 @@ namespace mqb::clickhouse {
 
 using http_sink::step;
 
-namespace {
+bool insert_batch::may_create_table() const { return is_missing_table(response) && sink_.settings.allows_change("create"); }
 
-bool is_refusal(const http_client::response& response) {
+bool insert_batch::is_refusal() const {
     const verdict result = verdict_of(response);
-    return result == verdict::bad_data || result == verdict::stale_columns || is_expression_error(response);
+    return result == verdict::bad_data || result == verdict::stale_columns || is_expression_error(response) || may_create_table();
 }
-
-}  // namespace
 
 step insert_batch::encode() {
     repeated_ = sink_.unconfirmed.find(message(0));
@@ -37,6 +36,7 @@ step insert_batch::describe() {
 }
 
 step insert_batch::read_description() {
+    if (may_create_table() && changes_ < max_changes) return create_table();
     if (verdict_of(response) != verdict::success) return wait_for_server();
     if (!sink_.encoder || response.body != sink_.description) {
         const std::string_view zone = header_of(response, "x-clickhouse-timezone");
@@ -49,19 +49,64 @@ step insert_batch::read_description() {
     return insert();
 }
 
-// False if the table must be described first.
-bool insert_batch::append_row(std::uint32_t index) {
+step insert_batch::create_table() {
+    sink_.encoder.reset();
+    try {
+        change_ = create_statement(sink_.settings, sink_.reader.read(message(0)));
+    } catch (const sdk::failure& refusal) { return reject_first(refusal.what()); }
+    return change_table();
+}
+
+step insert_batch::change_table() {
+    phase_ = phase::changing;
+    ++changes_;
+    body = change_;
+    return post(sink_.settings.common_parameters());
+}
+
+step insert_batch::read_change() {
+    if (is_refused_definition(response))
+        return reject_first(
+            sdk::join("the table ", sink_.settings.table, " cannot get the columns of this message: ", error_text(response)));
+    if (verdict_of(response) != verdict::success) return wait_for_server();
+    sink_.host.info("has run: ", change_);
+    return describe();
+}
+
+step insert_batch::reject_first(std::string_view reason) {
+    take(1);
+    reject(0, reason);
+    return step::confirm();
+}
+
+bool insert_batch::plan_change(std::uint32_t index) {
+    if (!sink_.settings.auto_create_table || (index == 0 && changes_ == max_changes)) return false;
+    change_ = alter_statement(sink_.settings, sink_.reader.read(message(index)), sink_.description);
+    return !change_.empty();
+}
+
+insert_batch::row_result insert_batch::append_row(std::uint32_t index) {
     const std::size_t start = body.size();
+    std::optional<std::string> refusal;
+    bool is_complete = false;
     try {
         if (body.back() != '[') body += ',';
-        const bool is_complete = sink_.encoder->append_row(body, message(index));
-        if (sink_.encoder->has_lost_cell()) ++lossy_rows_;
-        return is_complete || has_described_;
-    } catch (const sdk::failure& refusal) {
+        is_complete = sink_.encoder->append_row(body, message(index));
+    } catch (const sdk::failure& error) { refusal = error.what(); }
+    if (!is_complete && !has_described_) return row_result::needs_description;
+    try {
+        if (!is_complete && plan_change(index)) {
+            body.resize(start);
+            return row_result::needs_change;
+        }
+    } catch (const sdk::failure& error) { refusal = error.what(); }
+    if (refusal) {
         body.resize(start);
-        if (has_described_) reject(index, refusal.what());
-        return has_described_;
+        reject(index, refusal.value());
+    } else if (sink_.encoder->has_lost_cell()) {
+        ++lossy_rows_;
     }
+    return row_result::decided;
 }
 
 step insert_batch::insert() {
@@ -73,7 +118,11 @@ step insert_batch::insert() {
             take(index);
             break;
         }
-        if (!append_row(index)) return describe();
+        const row_result result = append_row(index);
+        if (result == row_result::decided) continue;
+        if (result == row_result::needs_description) return describe();
+        if (index == 0) return change_table();
+        take(index);
     }
     if (body.back() == '[') return step::confirm();  // for an empty list, the server would insert a row of defaults
     body += row_encoder::insert_end;
@@ -108,8 +157,7 @@ void insert_batch::on_result() {
     const bool was_sent = phase_ == phase::inserting && response.failure != http_client::fault::not_connected;
     const bool is_rejected = std::ranges::count(sink_.settings.reject_statuses, response.status) != 0;
     if (is_rejected && phase_ == phase::repeating) sink_.unconfirmed.remove(repeated_);
-    if (was_sent && !is_rejected && !is_stored() && !is_refusal(response) &&
-        !sink_.settings.is_optional_parameter(unknown_setting(response))) {
+    if (was_sent && !is_rejected && !is_stored() && !is_refusal() && !sink_.settings.is_optional_parameter(unknown_setting(response))) {
         open_insert& attempt = sink_.unconfirmed.add();
         attempt.body = body;
         attempt.token = token_;
@@ -122,6 +170,7 @@ void insert_batch::on_result() {
 
 step insert_batch::decode() {
     if (phase_ == phase::describing) return read_description();
+    if (phase_ == phase::changing) return read_change();
     if (drop_unknown_setting(sink_)) return post_insert();
     if (is_stored()) {
         sink_.max_rows = UINT32_MAX;
@@ -132,12 +181,12 @@ step insert_batch::decode() {
     const bool is_final = phase_ == phase::inserting && result == verdict::bad_data && size() == 1;
     if (is_view_error(response) && !is_final)
         sink_.report_repeats(phase_ == phase::repeating ? repeated_->rows() : size(), error_text(response));
-    if (!is_refusal(response)) return wait_for_server();
+    if (!is_refusal()) return wait_for_server();
     if (phase_ == phase::repeating) {
         sink_.unconfirmed.remove(repeated_);
         return step::restart();
     }
-    if (result != verdict::stale_columns) return isolate_row();
+    if (result != verdict::stale_columns && !may_create_table()) return isolate_row();
     return has_described_ ? wait_for_server() : describe();
 }
 

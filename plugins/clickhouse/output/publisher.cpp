@@ -40,6 +40,8 @@ void publisher::try_permissions() {
         client_.run({"SELECT 1"});
         return;
     }
+    if (settings.allows_change("create") && client_.run({sdk::join("EXISTS TABLE ", settings.quoted_table(), " FORMAT TSV")}) == "0\n")
+        return;
     const row_encoder encoder(host(), settings, client_.run({settings.describe_sql()}).value_or(""), "UTC");
     client_.run({encoder.insert_clause() + " FORMAT JSONEachRow\n", {{"async_insert", "0"}}});
 }

@@ -1,6 +1,6 @@
 #include "row_encoder.hpp"
 
-#include "types/value_writer.hpp"
+#include "types/description.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 
@@ -12,53 +12,30 @@ namespace {
 
 constexpr std::string_view debezium_placeholder = "__debezium_unavailable_value";
 
-// Such a message has only a key, so its row would consist of defaults.
-void refuse_deletion(sdk::message_view message) {
-    constexpr std::string_view advice = " cannot be inserted; filter it out, or record it with the option columns";
-    if (message.is_null()) throw sdk::rejected("a tombstone", advice);
-    for (const sdk::metadata_entry entry : message.metadata()) {
-        if (entry.value() != "delete" && entry.value() != "truncate") continue;
-        const std::string_view key = entry.key();
-        if (key == "postgres.operation" || key == "mysql.operation" || key == "mongodb.operation")
-            throw sdk::rejected("a captured ", entry.value(), advice);
-    }
-}
-
-bool is_container(type_kind kind) {
-    return kind == type_kind::array || kind == type_kind::map || kind == type_kind::tuple || kind == type_kind::json;
-}
-
 // Whether a text quotes a token that reads this field or a part of it.
 bool names_payload_field(std::string_view text, std::string_view field) {
     const auto has_token = [&](char next) { return text.find(sdk::join("${payload:", field, next)) != std::string_view::npos; };
     return std::ranges::any_of(std::string_view("}. |"), has_token);
 }
 
-// Name, type and kind of default.
-std::vector<sdk::json_value> described_column(std::string_view line) {
-    try {
-        sdk::json_value fields = sdk::parse_json(line, {.bytes = line.size()});
-        if (fields.items.size() >= 3) return std::move(fields.items);
-    } catch (const sdk::json_error&) {}
-    throw sdk::retry_later("the server's description of a column is malformed: ", sdk::broker::quoted(line));
-}
-
 }  // namespace
 
 row_encoder::row_encoder(sdk::host_ref host, const config& settings, std::string_view description, std::string_view server_zone)
-    : host_(host), settings_(settings) {
+    : host_(host), settings_(settings), key_(settings.key_columns()) {
     rendered_.kind = sdk::json_kind::text;
     std::string names;
     std::string types;
-    while (!description.empty()) {
-        const std::vector<sdk::json_value> fields = described_column(take_until(description, '\n'));
-        const std::string& name = fields[0].text;
-        const std::string& default_kind = fields[2].text;
+    for (const auto& [name, type, default_kind] : parse_description(description)) {
         const auto mapping = settings.columns.find(name);
         const bool is_mapped = mapping != settings.columns.end();
         if (default_kind == "MATERIALIZED" || default_kind == "ALIAS" || (!settings.columns.empty() && !is_mapped)) continue;
 
-        column added{name, {}, parse_type(fields[1].text, server_zone), is_mapped ? &mapping->second : nullptr, !default_kind.empty()};
+        column added{name,
+                     {},
+                     parse_type(type, server_zone),
+                     is_mapped ? &mapping->second : nullptr,
+                     !default_kind.empty(),
+                     settings.rules_of(name)};
         if (!added.type.is_fully_checked())
             host.warn(sdk::join("column \"", name, "\": values of the type ", added.type.name,
                                 " are not checked, so the server may change them"));
@@ -66,7 +43,7 @@ row_encoder::row_encoder(sdk::host_ref host, const config& settings, std::string
         const std::string_view separator = columns_.empty() ? "" : ",";
         names += sdk::join(separator, quoted_name(name));
         types += sdk::join(separator, R"({"name":)", added.json_key, R"(,"type":)");
-        sdk::append_json_text(types, fields[1].text);
+        sdk::append_json_text(types, type);
         types += '}';
         added.json_key += ':';
         indexes_[name] = columns_.size();
@@ -75,6 +52,9 @@ row_encoder::row_encoder(sdk::host_ref host, const config& settings, std::string
     for (const auto& [name, source] : settings.columns)
         if (!indexes_.contains(name))
             throw sdk::retry_later("columns: the table ", settings.table, " has no writable column \"", name, '"');
+    for (const std::string& name : settings.round_columns)
+        if (!indexes_.contains(name))
+            host.warn(sdk::join("round_columns: the table ", settings.table, " has no writable column \"", name, '"'));
     if (columns_.empty()) throw sdk::retry_later("the server has described no columns of the table ", settings.table);
     insert_clause_ = sdk::join("INSERT INTO ", settings.quoted_table(), " (", names, ")");
     insert_start_ = sdk::join(insert_clause_, " FORMAT JSON\n", R"({"meta":[)", types, R"(],"data":[)");
@@ -109,23 +89,32 @@ std::vector<std::string> row_encoder::unchanged_fields(sdk::message_view message
 }
 
 bool row_encoder::append_payload_fields(std::string& body, sdk::message_view message) {
-    refuse_deletion(message);
-    const sdk::json_value& payload = reader_.read(message.text());
-    if (!payload.is(sdk::json_kind::object)) throw sdk::rejected("the payload is not a JSON object; set columns to store other payloads");
+    const auto [payload, row_type] = rows_.read(message);
+    bool is_complete = true;
     std::size_t matches = 0;
     for (const sdk::json_member& field : payload.members) {
         if (const column* const target = find_column(field.name, matches)) {
-            append_field(body, *target, field.value);
+            append_field(body, *target, field.value, member_type(row_type, field.name, matches));
             ++matches;
-        } else if (!settings_.skip_unknown_fields) {
+        } else if (field.value.is(sdk::json_kind::null) && settings_.allows_change("add_columns")) {
+            continue;  // the column comes with its first value
+        } else if (settings_.skip_unknown_fields) {
+            is_complete = false;
+        } else {
             throw sdk::rejected("the table ", settings_.table, " has no writable column ", sdk::broker::quoted(field.name),
                                 "; add it, or set skip_unknown_fields");
         }
     }
+    // Rows with the default key would replace each other.
+    for (const std::string& name : key_) {
+        const sdk::json_value* const value = payload.find(name);
+        if (value == nullptr || value->is(sdk::json_kind::null))
+            throw sdk::rejected("key: the payload has no value for ", sdk::broker::quoted(name));
+    }
     if (matches == 0) throw sdk::rejected("no field of the payload is a column of the table ", settings_.table);
     for (const std::string& name : unchanged_fields(message))
         if (indexes_.contains(name) && payload.find(name) == nullptr) has_lost_cell_ = true;
-    return matches == payload.members.size();
+    return is_complete;
 }
 
 void row_encoder::append_mapped_field(std::string& body, const column& target, sdk::message_view message) {
@@ -145,17 +134,26 @@ void row_encoder::append_mapped_field(std::string& body, const column& target, s
     }
     const sdk::json_value* value = &rendered_;
     try {
-        if (is_container(target.type.kind)) value = &reader_.read(rendered_.text);
+        if (target.type.is_container()) value = &reader_.read(rendered_.text);
     } catch (const sdk::failure&) { throw refusal(sdk::broker::quoted(rendered_.text), " is not JSON"); }
     append_field(body, target, *value);
 }
 
-void row_encoder::append_field(std::string& body, const column& target, const sdk::json_value& value) {
+void row_encoder::append_field(std::string& body, const column& target, const sdk::json_value& value, const types::field* source) {
     if (value.text == debezium_placeholder) has_lost_cell_ = true;
     if (value.is(sdk::json_kind::null) && !target.type.is_nullable && settings_.null_as_default) return;
     if (body.back() != '{') body += ',';
     body += target.json_key;
-    append_value(body, target.name, target.type, value, settings_.allow_precision_loss ? excess_digits::drop : excess_digits::reject);
+    const bool has_emptied_null = append_value(body, target.name, target.type, value, source, target.rules);
+    if (has_emptied_null) report_emptied_null(target);
+}
+
+void row_encoder::report_emptied_null(const column& target) {
+    host_.count("nulls_stored_as_empty", 1);
+    if (std::exchange(has_reported_nulls_, true)) return;
+    host_.warn(sdk::join("column \"", target.name,
+                         "\": a null is stored as an empty value, because an Array, Map or Tuple cannot be Nullable; "
+                         "set null_as_default to accept that. Such values are counted as nulls_stored_as_empty"));
 }
 
 }  // namespace mqb::clickhouse

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "config.hpp"
-#include "json/tree.hpp"
+#include "row_reader.hpp"
 #include "types/column_type.hpp"
 
 #include <mqb/sdk/message.hpp>
@@ -33,22 +33,26 @@ private:
         column_type type;
         const sdk::name_field* source = nullptr;  // in `columns`
         bool has_default = false;
+        value_rules rules;
     };
 
     const column* find_column(std::string_view name, std::size_t likely_index) const;
     bool append_payload_fields(std::string& body, sdk::message_view message);
     void append_mapped_field(std::string& body, const column& target, sdk::message_view message);
-    void append_field(std::string& body, const column& target, const sdk::json_value& value);
+    void append_field(std::string& body, const column& target, const sdk::json_value& value, const types::field* source = nullptr);
+    void report_emptied_null(const column& target);
     std::vector<std::string> unchanged_fields(sdk::message_view message);
 
     sdk::host_ref host_;
     const config& settings_;
     std::vector<column> columns_;
     std::map<std::string, std::size_t, std::less<>> indexes_;
+    std::vector<std::string> key_;
     std::string insert_clause_, insert_start_;
+    row_reader rows_;
     json::tree_reader reader_, names_reader_;
     sdk::json_value rendered_;
-    bool has_lost_cell_ = false;
+    bool has_lost_cell_ = false, has_reported_nulls_ = false;
 };
 
 }  // namespace mqb::clickhouse

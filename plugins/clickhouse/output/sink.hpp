@@ -23,6 +23,7 @@ struct sink {
     lookup_query lookup;
     std::string description;  // from which the encoder was created
     std::unique_ptr<row_encoder> encoder;
+    row_reader reader;  // for changes of the table
     open_inserts unconfirmed;
     std::uint32_t max_rows = UINT32_MAX;  // lowered while halving, so that a lost response does not restart it
     bool has_reported_lost_cells = false, has_reported_repeats = false;

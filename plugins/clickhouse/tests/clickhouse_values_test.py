@@ -76,9 +76,9 @@ def day(name, low, high):
     def generate():
         days = around(low, high)
         text = str((EPOCH + datetime.timedelta(days)).date())
-        return json.dumps(text), text if low <= days <= high else MISFIT
+        return json.dumps(RANDOM.choice([text, days])), text if low <= days <= high else MISFIT
 
-    return either(name, generate, '"2023-02-29"', '"2024-01-01T10:00:00Z"', "19000")
+    return either(name, generate, '"2023-02-29"', '"2024-01-01T10:00:00Z"', "20260131", '"19000"', "1.5")
 
 
 def timestamp(name, limits, scale, zone="UTC"):

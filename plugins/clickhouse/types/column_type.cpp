@@ -83,6 +83,7 @@ void describe_integer(column_type& type, std::string_view family) {
     const int bits = bounded_number(family.substr(is_signed ? 3 : 4), 256);
     if (bits == 0) return;
     type.kind = type_kind::integer;
+    type.size = bits;
     type.max_digits = power_of_two(is_signed ? bits - 1 : bits);
     type.min_digits = is_signed ? type.max_digits : "0";
     --type.max_digits.back();  // no power of two ends in 0

@@ -35,11 +35,16 @@ struct column_type {
     std::vector<std::string> labels;     // of the children, or of an enumeration's values
     std::vector<std::string> codes;      // of an enumeration's values
     type_kind kind = type_kind::unchecked;
-    int size = 0;   // decimal: digits; string: bytes, or 0 for any; floating, date, timestamp: bits
+    int size = 0;   // decimal: digits; string: bytes, or 0 for any; integer, floating, date, timestamp: bits
     int scale = 0;  // decimal, timestamp: digits after the point
     bool is_nullable = false;
 
     bool is_fully_checked() const;
+    bool is_signed() const noexcept { return min_digits != "0"; }
+    bool is_named_tuple() const noexcept { return kind == type_kind::tuple && !labels.empty() && !labels.front().empty(); }
+    bool is_container() const noexcept {
+        return kind == type_kind::array || kind == type_kind::map || kind == type_kind::tuple || kind == type_kind::json;
+    }
 };
 
 // A name that is not understood gives an unchecked type. `server_zone` applies to timestamps that name none.

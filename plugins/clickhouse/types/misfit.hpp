@@ -14,7 +14,7 @@ struct misfit : std::runtime_error {
 enum class excess_digits { reject, drop };
 
 inline void lose_precision(excess_digits policy) {
-    if (policy == excess_digits::reject) throw misfit("would lose precision (allow_precision_loss accepts that)");
+    if (policy == excess_digits::reject) throw misfit("would lose precision (round_columns or allow_precision_loss accepts that)");
 }
 
 }  // namespace mqb::clickhouse

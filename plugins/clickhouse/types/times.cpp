@@ -6,6 +6,7 @@
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/time_scanner.hpp>
 #include <mqb/base/time_zone.hpp>
+#include <mqb/sdk/broker/values.hpp>
 
 #include <optional>
 
@@ -72,17 +73,28 @@ bool begins_as_printed(std::string_view text) {
 
 bool is_in_wide_range(std::int64_t seconds) { return seconds >= start_of(1900) && seconds < start_of(2300); }
 
-}  // namespace
-
-void append_date(std::string& json, const column_type& type, std::string_view text, excess_digits policy) {
-    if (base::is_json_number(text)) throw misfit(std::string(no_time));  // 20260131 could be a count of days
-    const std::int64_t seconds = time_of_text(text, 0, policy).seconds;
-    if (seconds % seconds_per_day != 0) lose_precision(policy);
+void append_day_of(std::string& json, const column_type& type, std::int64_t seconds) {
     const bool fits = type.size == 16 ? seconds >= 0 && seconds / seconds_per_day <= UINT16_MAX : is_in_wide_range(seconds);
     if (!fits) throw misfit("is out of range");
     json += '"';
     base::append_date(json, base::date_of(base::floor_divide(seconds, seconds_per_day).quotient));
     json += '"';
+}
+
+}  // namespace
+
+void append_date(std::string& json, const column_type& type, std::string_view text, excess_digits policy) {
+    if (base::is_json_number(text)) throw misfit(std::string(no_time));  // "2026" could be a year or a count of days
+    const std::int64_t seconds = time_of_text(text, 0, policy).seconds;
+    if (seconds % seconds_per_day != 0) lose_precision(policy);
+    append_day_of(json, type, seconds);
+}
+
+void append_day_number(std::string& json, const column_type& type, std::string_view text) {
+    const auto days = sdk::broker::number_in<std::int32_t>(text);
+    if (!days || !is_in_wide_range(days.value() * seconds_per_day))
+        throw misfit("is not a number of days since 1970 within the type's range");
+    append_day_of(json, type, days.value() * seconds_per_day);
 }
 
 void append_timestamp(std::string& json, const column_type& type, std::string_view text, excess_digits policy) {

@@ -4,6 +4,7 @@
 #include "times.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/status.hpp>
 #include <mqb/sdk/utf8.hpp>
 #include <mqb/sdk/uuid_text.hpp>
@@ -54,6 +55,18 @@ struct value_place {
     const value_place* parent = nullptr;
     std::string_view name = {};
     std::optional<std::size_t> index = {};
+    const types::field* source = nullptr;
+
+    bool comes_from(types::type_kind kind) const noexcept { return source != nullptr && source->type.kind == kind; }
+    value_place element(std::size_t position) const noexcept {
+        return {this, {}, position, comes_from(types::type_kind::list) ? &source->children.front() : nullptr};
+    }
+    value_place member(std::string_view key, std::size_t position = 0) const noexcept {
+        return {this, key, {}, member_type(source, key, position)};
+    }
+    value_place map_key() const noexcept {
+        return {parent, name, index, comes_from(types::type_kind::map) ? &source->children.front() : nullptr};
+    }
 
     std::string text() const {
         if (parent == nullptr) return std::string(name);
@@ -76,7 +89,9 @@ bool has_only_numbers_of(const json_value& value) {
 
 class value_writer {
 public:
-    value_writer(std::string& json, excess_digits policy) : json_(json), policy_(policy) {}
+    value_writer(std::string& json, const value_rules& rules) : json_(json), rules_(rules) {}
+
+    bool has_emptied_null() const noexcept { return has_emptied_null_; }
 
     void write(const column_type& type, const json_value& value, const value_place& place) {
         try {
@@ -84,7 +99,9 @@ public:
         } catch (const misfit& reason) {
             std::string shown;
             append_compact(shown, value);
-            throw sdk::rejected("column \"", place.text(), "\" (", shortened(type.name), "): ", shortened(shown), ' ', reason.what());
+            const std::string origin = place.source != nullptr ? sdk::join("; the field's type is ", place.source->type.name()) : "";
+            throw sdk::rejected("column \"", place.text(), "\" (", shortened(type.name), "): ", shortened(shown), ' ', reason.what(),
+                                origin);
         }
     }
 
@@ -98,29 +115,71 @@ private:
     }
 
     void write_by_kind(const column_type& type, const json_value& value, const value_place& place) {
-        if (value.is(json_kind::null)) {
-            if (type.is_nullable) return append_compact(json_, value);
-            throw misfit(place.parent == nullptr ? "needs a Nullable column, or null_as_default" : "needs a Nullable type");
-        }
+        if (value.is(json_kind::null)) return write_null(type, place);
         if (place.parent == nullptr && is_empty_cell(type, value)) return append_compact(json_, json_value());
         switch (type.kind) {
             case type_kind::unchecked: return append_compact(json_, value);
             case type_kind::boolean: return write_boolean(number_text(value));
             case type_kind::integer: return append_integer(json_, type, number_text(value));
-            case type_kind::decimal: return append_decimal(json_, type, value.text, policy_);
-            case type_kind::floating: return append_floating(json_, type.size, value.text, policy_);
-            case type_kind::string: return write_string(type, value);
+            case type_kind::decimal: return append_decimal(json_, type, value.text, rules_.digits);
+            case type_kind::floating: return append_floating(json_, type.size, value.text, rules_.digits);
+            case type_kind::string: return write_string(type, value, place);
             case type_kind::enumeration: return write_enumeration(type, value);
             case type_kind::uuid: return write_uuid(value.text);
             case type_kind::ipv4:
             case type_kind::ipv6: return write_address(type, value.text);
-            case type_kind::date: return append_date(json_, type, value.text, policy_);
-            case type_kind::timestamp: return append_timestamp(json_, type, value.text, policy_);
+            case type_kind::date:
+                if (value.is(json_kind::number)) return append_day_number(json_, type, value.text);
+                return append_date(json_, type, value.text, rules_.digits);
+            case type_kind::timestamp: return append_timestamp(json_, type, value.text, rules_.digits);
             case type_kind::array: return write_array(type, value, place);
             case type_kind::map: return write_map(type, value, place);
             case type_kind::tuple: return write_tuple(type, value, place);
             case type_kind::json: return write_document(type, value, place, "");
         }
+    }
+
+    void write_null(const column_type& type, const value_place& place) {
+        if (type.is_nullable || rules_.null_as_default) return write_default(type);
+        if (!rules_.null_as_empty || !type.is_container())
+            throw misfit(sdk::join("needs a Nullable ", place.parent == nullptr ? "column" : "type", ", or null_as_default"));
+        has_emptied_null_ = true;
+        write_default(type);
+    }
+
+    // The server reads a null as zero, which an enumeration may lack.
+    void write_default(const column_type& type) {
+        if (type.is_nullable) return append_compact(json_, json_value());
+        if (type.kind == type_kind::enumeration && !type.labels.empty()) return append_string(json_, type.labels.front());
+        if (!type.is_container()) return append_compact(json_, json_value());
+        if (type.kind != type_kind::tuple) {
+            json_ += type.kind == type_kind::array ? "[]" : "{}";
+            return;
+        }
+        json_ += type.is_named_tuple() ? '{' : '[';
+        for (std::size_t index = 0; index < type.children.size(); ++index) {
+            begin_tuple_element(type, index);
+            write_default(type.children[index]);
+        }
+        json_ += type.is_named_tuple() ? '}' : ']';
+    }
+
+    void begin_tuple_element(const column_type& type, std::size_t index) {
+        if (type.is_named_tuple())
+            append_key(json_, type.labels[index]);
+        else
+            separate(json_);
+    }
+
+    // The server takes any bytes inside a JSON string.
+    void write_bytes(const column_type& type, const json_value& value) {
+        require_kind(value, json_kind::text);
+        std::string bytes(value.text.size(), '\0');
+        const auto size = sdk::read_base64(bytes.data(), value.text);
+        if (!size) throw misfit("is not Base64 (a `types` step declares another encoding)");
+        bytes.resize(size.value());
+        if (type.size != 0 && std::ssize(bytes) != type.size) throw misfit(sdk::join("has ", bytes.size(), " bytes"));
+        append_string(json_, bytes);
     }
 
     void write_boolean(std::string_view text) {
@@ -129,10 +188,12 @@ private:
         json_ += is_true ? "true" : "false";
     }
 
-    void write_string(const column_type& type, const json_value& value) {
+    void write_string(const column_type& type, const json_value& value, const value_place& place) {
+        if (place.comes_from(types::type_kind::binary)) return write_bytes(type, value);
+        const bool is_text = value.is(json_kind::text) && !place.comes_from(types::type_kind::json);
         std::string compact;
-        if (!value.is(json_kind::text)) append_compact(compact, value);
-        const std::string& text = value.is(json_kind::text) ? value.text : compact;
+        if (!is_text) append_compact(compact, value);
+        const std::string& text = is_text ? value.text : compact;
         if (type.size != 0 && std::ssize(text) > type.size) throw misfit("is too long");
         append_string(json_, text);
     }
@@ -165,7 +226,7 @@ private:
         json_ += '[';
         for (std::size_t index = 0; index < value.items.size(); ++index) {
             separate(json_);
-            write(type.children[0], value.items[index], {&place, {}, index});
+            write(type.children[0], value.items[index], place.element(index));
         }
         json_ += ']';
     }
@@ -178,31 +239,30 @@ private:
         for (const sdk::json_member& member : value.members) {
             separate(json_);
             key.text = member.name;
-            write(type.children[0], key, place);  // the server reads a key like a value, so a number stays unquoted
+            write(type.children[0], key, place.map_key());  // the server reads a key like a value, so a number stays unquoted
             json_ += ':';
-            write(type.children[1], member.value, {&place, member.name});
+            write(type.children[1], member.value, place.member(member.name));
         }
         json_ += '}';
     }
 
     void write_tuple(const column_type& type, const json_value& value, const value_place& place) {
-        const bool is_named = !type.labels.empty() && !type.labels.front().empty();
+        const bool is_named = type.is_named_tuple();
         if (!is_named || !value.is(json_kind::object)) {
             require_kind(value, json_kind::array);
             if (value.items.size() != type.children.size()) throw misfit("has the wrong number of elements");
         }
-        for (const sdk::json_member& member : value.members)
+        for (const sdk::json_member& member : value.members) {
+            if (rules_.null_as_empty && member.value.is(json_kind::null)) continue;
             if (index_in(type.labels, member.name) == type.labels.size()) throw misfit("has the unknown element " + shortened(member.name));
+        }
         json_ += is_named ? '{' : '[';
         for (std::size_t index = 0; index < type.children.size(); ++index) {
             const std::string& label = type.labels[index];
             const json_value* const element = value.is(json_kind::array) ? &value.items[index] : value.find(label);
             if (element == nullptr) continue;
-            if (is_named)
-                append_key(json_, label);
-            else
-                separate(json_);
-            write(type.children[index], *element, is_named ? value_place{&place, label} : value_place{&place, {}, index});
+            begin_tuple_element(type, index);
+            write(type.children[index], *element, is_named ? place.member(label, index) : place.element(index));
         }
         json_ += is_named ? '}' : ']';
     }
@@ -236,17 +296,28 @@ private:
         for (const sdk::json_member& member : value.members) check_untyped_numbers(member.value);
         if (!value.is(json_kind::number) || has_integer_type) return;
         std::string unused;
-        append_floating(unused, 64, value.text, policy_);
+        append_floating(unused, 64, value.text, rules_.digits);
     }
 
     std::string& json_;
-    excess_digits policy_;
+    value_rules rules_;
+    bool has_emptied_null_ = false;
 };
 
 }  // namespace
 
-void append_value(std::string& json, std::string_view column, const column_type& type, const json_value& value, excess_digits policy) {
-    value_writer(json, policy).write(type, value, {nullptr, column});
+bool append_value(std::string& json, std::string_view column, const column_type& type, const json_value& value, const types::field* source,
+                  const value_rules& rules) {
+    value_writer writer(json, rules);
+    writer.write(type, value, {nullptr, column, {}, source});
+    return writer.has_emptied_null();
+}
+
+const types::field* member_type(const types::field* parent, std::string_view name, std::size_t likely_index) noexcept {
+    if (parent == nullptr || parent->type.kind == types::type_kind::list) return nullptr;
+    if (parent->type.kind == types::type_kind::map) return &parent->children.back();
+    const bool is_in_order = likely_index < parent->children.size() && parent->children[likely_index].name == name;
+    return is_in_order ? &parent->children[likely_index] : parent->find(name);
 }
 
 void append_compact(std::string& json, const json_value& value) {

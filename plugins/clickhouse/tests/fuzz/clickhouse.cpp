@@ -1,6 +1,8 @@
 // Reads the first line as a ClickHouse type, a lookup query and a position, and the rest as a JSON value of that type.
 #include "input/position.hpp"
 #include "output/lookup_query.hpp"
+#include "types/new_columns.hpp"
+#include "types/row_types.hpp"
 #include "types/value_writer.hpp"
 
 #include <cstdlib>
@@ -13,7 +15,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         const column_type type = parse_type(line, "UTC");
         mqb::json::tree_reader reader;
         std::string json;
-        append_value(json, "c", type, reader.read(rest), excess_digits::reject);
+        row_notation({{"c", line, ""}}, true);
+        const mqb::sdk::json_value& value = reader.read(rest);
+        for (const new_column& column : columns_for(nullptr, value)) widened_type(type, parse_type(column.type, "UTC"));
+        append_value(json, "c", type, value, nullptr, {.null_as_empty = true});
         if (json.empty() || json.find('\n') != std::string::npos) std::abort();
     } catch (const mqb::sdk::failure&) {}
     try {
