@@ -4,7 +4,7 @@ mqb_add_room(sdk/lib/conversion)
 
 add_library(copybook_parts OBJECT
     decimal.cpp decoder.cpp edited_number.cpp encoder.cpp field_codec.cpp floating_point.cpp layout.cpp lexer.cpp parser.cpp picture.cpp
-    text_codec.cpp variant_selector.cpp)
+    record_types.cpp text_codec.cpp variant_selector.cpp)
 target_link_libraries(copybook_parts PUBLIC mqb::code_page mqb::conversion)
 set_target_properties(copybook_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 

@@ -52,6 +52,12 @@ struct config : conversion::common_config, record_settings {
                 .by_default(false)
                 .doc("Reads a zoned or packed number that has only spaces, low-values or high-values as null, and writes null as spaces. "
                      "Otherwise both are errors."),
+            option("padded_numbers", &config::padded_numbers)
+                .by_default(false)
+                .doc("With `to: json`, also reads a zoned or edited number that is padded with spaces or low-values instead of zeros."),
+            option("source_types", &config::source_types)
+                .by_default(false)
+                .doc("With `to: json`, gives each message the types of its fields."),
             option("trim", &config::trim).by_default(true).doc("With `to: json`, removes the spaces and low-values that pad a text field."),
             option("pad_short_records", &config::pad_short_records)
                 .by_default(false)

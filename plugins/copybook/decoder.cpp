@@ -1,5 +1,7 @@
 #include "decoder.hpp"
 
+#include "record_types.hpp"
+
 #include <mqb/sdk/utf8.hpp>
 
 #include <algorithm>
@@ -25,6 +27,7 @@ decoder::decoder(std::string_view source, record_settings settings)
         const bool is_text = entry->usage == storage::display && entry->format.type != category::national_text;
         if (entry->kind == item_kind::field && !is_text) is_all_text_ = false;
     }
+    if (settings_.source_types) notation_ = record_notation(layout_, variants_, codec_.floats());
 }
 
 // The default definition is used only where it leaves out no data.

@@ -13,6 +13,7 @@ public:
     decoder(std::string_view source, record_settings settings);
 
     void convert(std::string_view payload, std::string& json) override;
+    std::string_view result_types() const override { return notation_; }
 
 private:
     void require_rules(const item& entry) const;
@@ -33,6 +34,7 @@ private:
     std::string_view payload_;
     std::string_view record_;  // the payload with any padding
     std::string padded_;
+    std::string notation_;
     bool is_all_text_ = true;
     bool has_short_table_ = false;       // so far in this record
     const item* moved_field_ = nullptr;  // the first one after such a table

@@ -4,6 +4,7 @@
 #include "floating_point.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -75,9 +76,41 @@ void field_codec::append_json(const item& field, std::string_view bytes, std::st
         json += "null";
         return;
     }
+    std::string_view advice = "; check the data, the copybook and `encoding`";
+    if (is_blank) advice = "; set `blank_as_null: true` to read it as null";
+    if (!settings_.padded_numbers && read_padded(field, bytes)) advice = "; if it is only padded, set `padded_numbers: true`";
     throw sdk::rejected(hex_literal(bytes), " is not a valid ", field.usage == storage::display ? "" : "packed ", "number for PIC ",
-                        field.picture_text,
-                        is_blank ? "; set `blank_as_null: true` to read it as null" : "; check the data, the copybook and `encoding`");
+                        field.picture_text, advice);
+}
+
+std::string field_codec::as_literal(const item& field, std::string_view bytes) {
+    const std::string_view text = text_.decode(bytes, field.format.type == category::national_text);
+    std::string result(bytes);
+    write_literal(field, {literal::kind::text, std::string(without_padding(field, text))}, result);
+    return result;
+}
+
+// Without a point, decimal places are counted from the end of the field, so padding there would leave the value open.
+bool field_codec::read_padded(const item& field, std::string_view bytes) {
+    const std::string padding{space(), '\0'};
+    const std::string_view content = base::trim(bytes, padding);
+    if (field.usage != storage::display || content.empty()) return false;
+    edited_ = content;
+    for (char& byte : edited_) byte = text_.symbol_of(byte);
+    if (settings_.decimal_comma) swap_decimal_marks(edited_);
+    const bool is_zoned = field.format.type == category::number;
+    const bool has_point = edited_.find('.') != std::string::npos;
+    const bool has_implied_point = is_zoned && content.end() == bytes.end();
+    if (field.format.scale != 0 && !has_point && !has_implied_point) return false;
+    number_.clear();
+    if (edited_.find_first_not_of("0123456789+-. ") != std::string::npos)
+        return is_zoned && field.format.is_signed && read_zoned(field, content);
+    if (edited_.ends_with('+') || edited_.ends_with('-')) std::rotate(edited_.begin(), edited_.end() - 1, edited_.end());
+    if (edited_.starts_with('+') || edited_.starts_with('-')) edited_.erase(1, edited_.find_first_not_of(' ', 1) - 1);
+    try {
+        number_.parse(edited_, has_point ? field.format.scale : 0);
+    } catch (const sdk::failure&) { return false; }
+    return number_.digits.size() <= field.format.digits;
 }
 
 const decimal* field_codec::read_number(const item& field, std::string_view bytes) {
@@ -96,6 +129,7 @@ const decimal* field_codec::read_number(const item& field, std::string_view byte
         if (settings_.decimal_comma) swap_decimal_marks(edited_);
         is_valid = read_edited(field.format, edited_, number_);
     }
+    if (!is_valid && settings_.padded_numbers) is_valid = read_padded(field, bytes);
     if (number_.is_negative && !field.format.is_signed) return nullptr;
     return is_valid ? &number_ : nullptr;
 }

@@ -28,12 +28,16 @@ public:
     // Zero or spaces.
     void write_default(const item& field, std::span<char> bytes);
 
+    // The bytes of a literal with the text that the JSON shows.
+    std::string as_literal(const item& field, std::string_view bytes);
+    float_format floats() const noexcept { return floats_; }
     std::string number_text(const literal& value) const;
     bool is_ebcdic() const noexcept { return text_.is_ebcdic(); }
     char space() const noexcept { return text_.byte_of(' '); }
 
 private:
     bool read_zoned(const item& field, std::string_view bytes);
+    bool read_padded(const item& field, std::string_view bytes);
     char read_signed_digit(char byte);
     bool read_packed(const item& field, std::string_view bytes);
     void read_binary(const item& field, std::string_view bytes);

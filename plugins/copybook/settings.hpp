@@ -39,6 +39,8 @@ struct record_settings {
     std::optional<std::uint64_t> record_bytes;
     bool trim = true;
     bool blank_as_null = false;
+    bool padded_numbers = false;
+    bool source_types = false;
     bool decimal_comma = false;
     bool pad_short_records = false;
     bool ignore_unknown_keys = false;

@@ -1,5 +1,7 @@
 #include "variant_selector.hpp"
 
+#include <algorithm>
+
 namespace mqb::copybook {
 
 namespace {
@@ -52,6 +54,7 @@ variant_selector::rule variant_selector::compile(layout& record, const variant_r
         throw sdk::bad_config(*source.when, " is floating-point or longer than ", max_field_size, " bytes");
     layout::add_control_field(*field, *definition->parent);
     result.field = field;
+    result.is_condition = condition != nullptr;
     if (condition) {
         for (const value_range& range : condition->ranges) add_range(range, result);
     } else if (source.values.is(sdk::json_kind::array)) {
@@ -75,11 +78,30 @@ void variant_selector::add_range(const value_range& range, rule& target) const {
     }
 }
 
+bool variant_selector::can_select(const item& definition) const {
+    const auto rules = rules_.find(definition.parent->index);
+    if (rules == rules_.end()) return &definition == &default_definition(*definition.parent);
+    return std::ranges::count(rules->second, &definition, &rule::definition) != 0;
+}
+
+bool variant_selector::matches_text(const rule& candidate, std::string_view bytes) const {
+    const auto is_listed = [&](std::string_view value) {
+        return std::ranges::any_of(candidate.byte_ranges,
+                                   [value](const auto& range) { return value >= range.first && value <= range.second; });
+    };
+    if (is_listed(bytes)) return true;
+    const item& field = *candidate.field;
+    if (field.is_number() || (!field.is_justified && bytes.find('\0') == std::string_view::npos)) return false;
+    // Conditions distinguish LOW-VALUES from SPACES.
+    if (candidate.is_condition && bytes.find_first_not_of('\0') == std::string_view::npos) return false;
+    try {
+        return is_listed(codec_.as_literal(field, bytes));
+    } catch (const sdk::failure&) { return false; }
+}
+
 bool variant_selector::matches(const rule& candidate, std::string_view bytes) const {
     if (bytes.empty()) return false;
-    for (const auto& [low, high] : candidate.byte_ranges) {
-        if (bytes >= low && bytes <= high) return true;
-    }
+    if (matches_text(candidate, bytes)) return true;
     if (candidate.number_ranges.empty()) return false;
     const decimal* const number = codec_.read_number(*candidate.field, bytes);
     if (!number) return false;

@@ -12,6 +12,7 @@ public:
     variant_selector(layout& record, const std::vector<variant_rule>& rules, field_codec& codec);
 
     bool has_rules(const item& choice) const { return rules_.contains(choice.index); }
+    bool can_select(const item& definition) const;
     // The cursor has entered the choice. Throws sdk::rejected if it has rules and none matches.
     const item& select(const item& choice, std::string_view record, const record_cursor& cursor) const;
 
@@ -21,9 +22,11 @@ private:
         const item* field = nullptr;  // null: the rule always matches
         std::vector<std::pair<std::string, std::string>> byte_ranges;
         std::vector<std::pair<decimal, decimal>> number_ranges;
+        bool is_condition = false;
     };
     rule compile(layout& record, const variant_rule& source) const;
     void add_range(const value_range& range, rule& target) const;
+    bool matches_text(const rule& candidate, std::string_view bytes) const;
     bool matches(const rule& candidate, std::string_view bytes) const;
 
     field_codec& codec_;

@@ -46,6 +46,7 @@ void check_parts(const config& c) {
 }
 
 void check_delete(const config& c) {
+    if (c.header_bytes + c.footer_bytes > 0) throw sdk::bad_config("delete: cannot be combined with `header_bytes` or `footer_bytes`");
     if (is_pattern(c.path)) throw sdk::bad_config("delete: requires a single file, not the pattern '", c.path, "'");
     if (c.path == standard_input) throw sdk::bad_config("delete: records cannot be deleted from /dev/stdin");
     if (c.is_group()) throw sdk::bad_config("delete: a group saves its position; records are deleted with `mode: consume` or `subscribe`");

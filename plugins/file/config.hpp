@@ -53,182 +53,182 @@ struct config : format_options {
     bool lacks_state_directory = false;  // likewise
     std::uint64_t fsync_interval_ms = 1000, max_open_files = 64;
 
-    static constexpr auto options() {
+    static constexpr auto own_options() {
         return sdk::options(
-                   sdk::option("path", &config::path)
-                       .required()
-                       .not_empty()
-                       .uri_path()
-                       .exclusive_path()
-                       .address("path")
-                       .warns(
-                           R"([{"one_process":true,"sides":["consumer"],"with":{"delete":"true"},)"
-                           R"("text":"each process would delete records that the other has not read. Use group_subscribe without delete"}])")
-                       .doc("The file. An input also accepts a pattern with `*`, `?` or `[…]`, or a directory that ends in `/`. An output "
-                            "also "
-                            "accepts a template, such as `out/${metadata:country}.jsonl`. `-` is standard input or output."),
-                   sdk::option("format", &config::format)
-                       .by_default("normal")
-                       .uri_query()
-                       .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per "
-                            "line), "
-                            "`fixed` or `rdw` (binary records with a fixed length or a length prefix), "
-                            "an envelope with id and metadata (`normal`, `json`, `text`), or the name of a format plugin, such as "
-                            "`parquet`."),
-                   plugin_option(), source_types_option(),
-                   sdk::option("mode", &config::mode)
-                       .by_default("consume")
-                       .value("consume", read_mode::consume)
-                       .value("subscribe", read_mode::subscribe)
-                       .value("group_subscribe", read_mode::group_subscribe)
-                       .warns(R"([{"stamps":true,"needs":true,"sides":["consumer"],)"
-                              R"("text":"the mode consume or group_subscribe, and no standard input, delete or plugin format"},)"
-                              R"({"stamps":true,"rereads":true,"text":"mode: group_subscribe"},)"
-                              R"({"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
-                       .consumer_only()
-                       .uri_query()
-                       .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and "
-                            "`group_subscribe` "
-                            "at the saved position of `group_id`."),
-                   sdk::option("start", &config::start)
-                       .value("earliest")
-                       .value("latest")
-                       .consumer_only()
-                       .uri_query()
-                       .doc("Where reading starts if no position is saved: at the beginning, which is the default, or at the end."),
-                   sdk::option("recursive", &config::recursive)
-                       .consumer_only()
-                       .uri_query()
-                       .doc("Makes `**` in a pattern match any number of directories instead of one. It always does in a plugin's format."),
-                   sdk::option("record_bytes", &config::record_bytes)
-                       .size()
-                       .at_least(1)
-                       .uri_query()
-                       .doc("The length of each record with `format: fixed`."),
-                   sdk::option("length_includes_rdw", &config::length_includes_rdw)
-                       .by_default(true)
-                       .uri_query()
-                       .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to "
-                            "false "
-                            "for files of GnuCOBOL."),
-                   sdk::option("delimiter", &config::delimiter)
-                       .uri_query()
-                       .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than "
-                            "`raw` also "
-                            "detect CR line endings."),
-                   sdk::option("keep_empty_lines", &config::keep_empty_lines)
-                       .by_default(false)
-                       .consumer_only()
-                       .uri_query()
-                       .doc("Delivers an empty line as a message instead of skipping it. It requires `format: raw`."),
-                   sdk::option("encoding", &config::encoding)
-                       .consumer_only()
-                       .uri_query()
-                       .doc("The encoding of a file without a byte order mark: `utf-8`, `utf-16`, or a name of iconv such as "
-                            "`windows-1251`, "
-                            "`shift_jis` or `ibm037`. If unset, it is UTF-8, and CSV cells that are not valid UTF-8 are "
-                            "read as Windows-1252."),
-                   sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."),
-                   sdk::option("max_record_bytes", &config::max_record_bytes)
-                       .by_default(100 << 20)
-                       .size()
-                       .at_least(1)
-                       .consumer_only()
-                       .uri_query()
-                       .doc("The maximum size of a record. A longer one is rejected, and reading continues after it."),
-                   sdk::option("max_message_bytes", &config::max_message_bytes)
-                       .size()
-                       .publisher_only()
-                       .uri_query()
-                       .doc("The maximum size of a payload; a longer one is rejected. If unset, there is no limit."),
-                   sdk::option("fsync", &config::fsync)
-                       .by_default("auto")
-                       .value("auto", fsync_mode::by_input)
-                       .value("off", fsync_mode::off)
-                       .value("batch", fsync_mode::batch)
-                       .value("periodic", fsync_mode::periodic)
-                       .publisher_only()
-                       .uri_query()
-                       .doc("When data is flushed to disk. `off` leaves it to the kernel, `batch` flushes before acknowledging, and "
-                            "`periodic` "
-                            "flushes within `fsync_interval_ms`. `auto` is `periodic` if the input keeps its position, and otherwise "
-                            "`off`."),
-                   sdk::option("fsync_interval_ms", &config::fsync_interval_ms)
-                       .by_default(1000)
-                       .at_least(1)
-                       .publisher_only()
-                       .uri_query()
-                       .doc("The longest time that written data stays unflushed with `fsync: periodic`."),
-                   sdk::option("max_open_files", &config::max_open_files)
-                       .by_default(64)
-                       .at_least(1)
-                       .at_most(100000)
-                       .publisher_only()
-                       .uri_query()
-                       .doc("The maximum number of open files for a templated `path`. The least recently written one is closed first."),
-                   sdk::option("rolling", &config::rolling)
-                       .publisher_only()
-                       .doc("Starts a new file by size or time, and renames the previous one with a timestamp."),
-                   sdk::option("delete", &config::remove)
-                       .by_default(false)
-                       .consumer_only()
-                       .uri_query()
-                       .doc("Removes acknowledged records from the file. It requires the mode `consume` or `subscribe`."),
-                   sdk::option("group_id", &config::group_id)
-                       .consumer_only()
-                       .uri_query()
-                       .warns(R"([{"local_state":true,"text":"the position is saved in a file"}])")
-                       .doc("The name under which `mode: group_subscribe` saves its position."),
-                   sdk::option("position_in_state_dir", &config::checkpoints_in_state)
-                       .by_default(false)
-                       .consumer_only()
-                       .uri_query()
-                       .warns(R"([{"stamps":true,"depends":true,"matches":"true",)"
-                              R"("text":"with position_in_state_dir, another host or route name writes the file again"}])")
-                       .doc("Saves the position of a group in the state directory instead of beside the file, which may then be in a "
-                            "read-only "
-                            "directory."),
-                   sdk::option("read_from_tail", &config::read_from_tail)
-                       .by_default(false)
-                       .consumer_only()
-                       .uri_query()
-                       .doc("Makes a group that has no saved position start at the end of the file."),
-                   sdk::option("source_metadata", &config::source_metadata)
-                       .by_default(false)
-                       .consumer_only()
-                       .uri_query()
-                       .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message."),
-                   sdk::option("compression", &config::compression)
-                       .value("none")
-                       .value("gzip")
-                       .value("lz4")
-                       .value("zstd")
-                       .value("snappy")
-                       .value("brotli")
-                       .value("auto")
-                       .uri_query()
-                       .by_default_in_uri("auto")
-                       .doc(
-                           "The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may "
-                           "follow. If "
-                           "unset, there is none, except in a format that compresses itself, such as `parquet`. Only such a format accepts "
-                           "`snappy` and `brotli`."),
-                   sdk::option("encryption", &config::encryption).doc("Encrypts each batch after compressing it."),
-                   sdk::option("name_by", &config::name_by)
-                       .by_default("auto")
-                       .value("auto")
-                       .value("write_time")
-                       .value("source_position")
-                       .publisher_only()
-                       .uri_query()
-                       .doc("With `source_position`, `path` is a directory of files named by the source positions that they contain, and "
-                            "redelivered messages are not written again."),
-                   sdk::option("idempotency", &config::idempotency)
-                       .publisher_only()
-                       .deprecated()
-                       .uri_query()
-                       .doc("Deprecated; use `name_by: source_position`.")) +
-               framing_options([](std::string_view name, auto member, bool is_for_reading) {
+            sdk::option("path", &config::path)
+                .required()
+                .not_empty()
+                .uri_path()
+                .exclusive_path()
+                .address("path")
+                .warns(R"([{"one_process":true,"sides":["consumer"],"with":{"delete":"true"},)"
+                       R"("text":"each process would delete records that the other has not read. Use group_subscribe without delete"}])")
+                .doc("The file. An input also accepts a pattern with `*`, `?` or `[…]`, or a directory that ends in `/`. An output "
+                     "also "
+                     "accepts a template, such as `out/${metadata:country}.jsonl`. `-` is standard input or output."),
+            sdk::option("format", &config::format)
+                .by_default("normal")
+                .uri_query()
+                .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per "
+                     "line), "
+                     "`fixed` or `rdw` (binary records with a fixed length or a length prefix), "
+                     "an envelope with id and metadata (`normal`, `json`, `text`), or the name of a format plugin, such as "
+                     "`parquet`."),
+            plugin_option(), source_types_option(),
+            sdk::option("mode", &config::mode)
+                .by_default("consume")
+                .value("consume", read_mode::consume)
+                .value("subscribe", read_mode::subscribe)
+                .value("group_subscribe", read_mode::group_subscribe)
+                .warns(R"([{"stamps":true,"needs":true,"sides":["consumer"],)"
+                       R"("text":"the mode consume or group_subscribe, and no standard input, delete or plugin format"},)"
+                       R"({"stamps":true,"rereads":true,"text":"mode: group_subscribe"},)"
+                       R"({"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
+                .consumer_only()
+                .uri_query()
+                .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and "
+                     "`group_subscribe` "
+                     "at the saved position of `group_id`."),
+            sdk::option("start", &config::start)
+                .value("earliest")
+                .value("latest")
+                .consumer_only()
+                .uri_query()
+                .doc("Where reading starts if no position is saved: at the beginning, which is the default, or at the end."),
+            sdk::option("recursive", &config::recursive)
+                .consumer_only()
+                .uri_query()
+                .doc("Makes `**` in a pattern match any number of directories instead of one. It always does in a plugin's format."),
+            sdk::option("record_bytes", &config::record_bytes)
+                .size()
+                .at_least(1)
+                .uri_query()
+                .doc("The length of each record with `format: fixed`."),
+            sdk::option("length_includes_rdw", &config::length_includes_rdw)
+                .by_default(true)
+                .uri_query()
+                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to "
+                     "false "
+                     "for files of GnuCOBOL."),
+            sdk::option("delimiter", &config::delimiter)
+                .uri_query()
+                .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than "
+                     "`raw` also "
+                     "detect CR line endings."),
+            sdk::option("keep_empty_lines", &config::keep_empty_lines)
+                .by_default(false)
+                .consumer_only()
+                .uri_query()
+                .doc("Delivers an empty line as a message instead of skipping it. It requires `format: raw`."),
+            sdk::option("encoding", &config::encoding)
+                .consumer_only()
+                .uri_query()
+                .doc("The encoding of a file without a byte order mark: `utf-8`, `utf-16`, or a name of iconv such as "
+                     "`windows-1251`, "
+                     "`shift_jis` or `ibm037`. If unset, it is UTF-8, and CSV cells that are not valid UTF-8 are "
+                     "read as Windows-1252."),
+            sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."),
+            sdk::option("max_record_bytes", &config::max_record_bytes)
+                .by_default(100 << 20)
+                .size()
+                .at_least(1)
+                .consumer_only()
+                .uri_query()
+                .doc("The maximum size of a record. A longer one is rejected, and reading continues after it."),
+            sdk::option("max_message_bytes", &config::max_message_bytes)
+                .size()
+                .publisher_only()
+                .uri_query()
+                .doc("The maximum size of a payload; a longer one is rejected. If unset, there is no limit."),
+            sdk::option("fsync", &config::fsync)
+                .by_default("auto")
+                .value("auto", fsync_mode::by_input)
+                .value("off", fsync_mode::off)
+                .value("batch", fsync_mode::batch)
+                .value("periodic", fsync_mode::periodic)
+                .publisher_only()
+                .uri_query()
+                .doc("When data is flushed to disk. `off` leaves it to the kernel, `batch` flushes before acknowledging, and "
+                     "`periodic` "
+                     "flushes within `fsync_interval_ms`. `auto` is `periodic` if the input keeps its position, and otherwise "
+                     "`off`."),
+            sdk::option("fsync_interval_ms", &config::fsync_interval_ms)
+                .by_default(1000)
+                .at_least(1)
+                .publisher_only()
+                .uri_query()
+                .doc("The longest time that written data stays unflushed with `fsync: periodic`."),
+            sdk::option("max_open_files", &config::max_open_files)
+                .by_default(64)
+                .at_least(1)
+                .at_most(100000)
+                .publisher_only()
+                .uri_query()
+                .doc("The maximum number of open files for a templated `path`. The least recently written one is closed first."),
+            sdk::option("rolling", &config::rolling)
+                .publisher_only()
+                .doc("Starts a new file by size or time, and renames the previous one with a timestamp."),
+            sdk::option("delete", &config::remove)
+                .by_default(false)
+                .consumer_only()
+                .uri_query()
+                .doc("Removes acknowledged records from the file. It requires the mode `consume` or `subscribe`."),
+            sdk::option("group_id", &config::group_id)
+                .consumer_only()
+                .uri_query()
+                .warns(R"([{"local_state":true,"text":"the position is saved in a file"}])")
+                .doc("The name under which `mode: group_subscribe` saves its position."),
+            sdk::option("position_in_state_dir", &config::checkpoints_in_state)
+                .by_default(false)
+                .consumer_only()
+                .uri_query()
+                .warns(R"([{"stamps":true,"depends":true,"matches":"true",)"
+                       R"("text":"with position_in_state_dir, another host or route name writes the file again"}])")
+                .doc("Saves the position of a group in the state directory instead of beside the file, which may then be in a "
+                     "read-only "
+                     "directory."),
+            sdk::option("read_from_tail", &config::read_from_tail)
+                .by_default(false)
+                .consumer_only()
+                .uri_query()
+                .doc("Makes a group that has no saved position start at the end of the file."),
+            sdk::option("source_metadata", &config::source_metadata)
+                .by_default(false)
+                .consumer_only()
+                .uri_query()
+                .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message."),
+            sdk::option("compression", &config::compression)
+                .value("none")
+                .value("gzip")
+                .value("lz4")
+                .value("zstd")
+                .value("snappy")
+                .value("brotli")
+                .value("auto")
+                .uri_query()
+                .by_default_in_uri("auto")
+                .doc("The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may "
+                     "follow. If "
+                     "unset, there is none, except in a format that compresses itself, such as `parquet`. Only such a format accepts "
+                     "`snappy` and `brotli`."),
+            sdk::option("encryption", &config::encryption).doc("Encrypts each batch after compressing it."),
+            sdk::option("name_by", &config::name_by)
+                .by_default("auto")
+                .value("auto")
+                .value("write_time")
+                .value("source_position")
+                .publisher_only()
+                .uri_query()
+                .doc("With `source_position`, `path` is a directory of files named by the source positions that they contain, and "
+                     "redelivered messages are not written again."),
+            sdk::option("idempotency", &config::idempotency)
+                .publisher_only()
+                .deprecated()
+                .uri_query()
+                .doc("Deprecated; use `name_by: source_position`."));
+    }
+    static constexpr auto options() {
+        return own_options() + framing_options([](std::string_view name, auto member, bool is_for_reading) {
                    const auto declared = sdk::option(name, member).uri_query();
                    return is_for_reading ? declared.consumer_only() : declared;
                });

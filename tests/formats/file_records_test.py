@@ -106,6 +106,33 @@ class Binary(Files):
         self.assertEqual(self.drain(with_rdw([b"abc", b"d"]), RDW | {"max_record_bytes": 2}), b"d\n")
         self.assert_rejected(1, "max_record_bytes")
 
+    def test_Y09_a_header_and_a_footer_are_skipped(self):
+        margins = {"header_bytes": 3, "footer_bytes": 6}
+        for source, frame in ((FIXED, b"".join), (RDW, with_rdw)):
+            content = b"HDR" + frame([b"abcd", b"efgh"]) + b"FOOTER"
+            for number, (options, first) in enumerate((({}, b"abcd\n"), ({"read_from_tail": True}, b""), ({"path": "i?"}, b"abcd\n"))):
+                with self.subTest(source=source, options=options):
+                    group = source | margins | GROUP | options | {"group_id": f"{source['format']}{number}"}
+                    self.assertEqual(self.drain(content[: -len(frame([b"efgh"]))], group), first)
+                    self.assertEqual(self.warnings(), [])
+                    self.assertEqual(self.drain(content, group), b"efgh\n")
+        self.assertEqual(self.drain(b"HDRFOOT", FIXED | margins), b"")
+        self.assert_rejected(1, "shorter than `header_bytes`")
+
+    def test_Y09_the_wrong_size_is_reported_before_the_first_record(self):
+        self.drain(b"HDRabcd", FIXED)
+        self.assert_warns("shifted", "header_bytes")
+        self.assertEqual(self.drain(b"HDRabcd", FIXED | {"on_wrong_size": "fail"}), b"")
+        self.assertNotEqual(self.code, 0)
+
+    def test_Y09_other_length_prefixes(self):
+        records = [b"a", b"", b"x" * 300]
+        for prefix, layout in {"rdw_le": "<xxH", "uint16": ">H", "uint16_le": "<H", "uint32": ">I", "uint32_le": "<I"}.items():
+            options = RDW | {"length_prefix": prefix, "length_includes_rdw": False}
+            content = b"".join(struct.pack(layout, len(record)) + record for record in records)
+            self.assertEqual(self.drain(content, options, options), content)
+            self.assertEqual(self.ledger["delivered"], 3)
+
     def test_an_invalid_rdw_stops_the_route_after_the_records_before_it(self):
         self.assertEqual(self.drain(with_rdw([b"a"]) + b"text", RDW | GROUP), b"a\n")
         self.assertNotEqual(self.code, 0)
@@ -156,6 +183,15 @@ class Objects(bridge.Case):
         result = self.bridge("run", "--drain", self.write("r.json", json.dumps({"r": {"input": source, "output": target}})))
         self.assertEqual(result.returncode, 0, result.stderr)
         return result.stdout
+
+    def test_Y09_an_object_of_the_wrong_size_gives_no_record(self):
+        (self.folder / "bucket").mkdir()
+        self.write("bucket/a", "HEADERabcdF")
+        self.write("bucket/b", "HDRefghF")
+        source = FIXED | {"url": f"file://{self.folder}/bucket", "header_bytes": 3, "footer_bytes": 1, "on_wrong_size": "fail"}
+        route = {"input": {"object_store": source}, "output": {"file": {"path": "-", "format": "raw"}}}
+        self.assertEqual(self.bridge("run", "--drain", self.write("r.json", json.dumps({"r": route}))).stdout, "efgh\n")
+        self.assertIn("shifted", self.bridge("dlq", "list", "--json").stdout)
 
     def test_objects_have_the_formats_and_encodings_of_files(self):
         (self.folder / "bucket").mkdir()

@@ -57,6 +57,46 @@ class Copybook(bridge.Case):
         self.assertEqual(self.encode(pairs.values(), **options), with_rdw(pairs))
 
 
+class Exports(Copybook):
+    def test_Y09_a_rule_compares_the_text_that_the_json_shows(self):
+        rules = [{"use": "B", "when": "K", "is": "C"}, {"use": "A"}]
+        for clause, keys in (("", ["C\0\0", "C\0 ", "C  "]), ("JUSTIFIED", ["  C", "\0\0C"])):
+            layout = f"01 R. 05 K PIC XXX {clause}. 05 A PIC X. 05 B REDEFINES A PIC 9."
+            lines = self.decode([ebcdic(key + "1") for key in keys], layout=layout, variants=rules)
+            self.assertEqual(lines, ['{"K":"C","B":1}'] * len(keys))
+
+    def test_Y09_padded_numbers(self):
+        for picture, values, refused in (
+            ("9(6)", {"    12": "12", "12\0\0\0\0": "12"}, ["1 2   ", "   -12", "  1.5 ", "12A   ", "     +"]),
+            ("S9(4)V99", {"   12J": "-1.21", "-  120": "-1.20", "1.5-  ": "-1.50"}, ["120   ", "12345."]),
+            ("9(3).99", {"7.09  ": "7.09"}, ["709   "]),
+        ):
+            layout = f"01 R. 05 N PIC {picture}."
+            lines = self.decode(map(ebcdic, [*values, *refused]), ["not a valid"] * len(refused), layout=layout, padded_numbers=True)
+            self.assertEqual(lines, [f'{{"N":{value}}}' for value in values.values()])
+        self.decode([ebcdic("7.09  ")], ["`padded_numbers: true`"], layout=layout)
+
+    def types_of(self, record, **options):
+        route = self.route(options | {"to": "json", "source_types": True}, target={})
+        return json.loads(json.loads(self.run_route(with_rdw([record]), route))["metadata"]["mqb.types"])
+
+    def test_Y01_the_types_cover_every_variant_and_every_readable_value(self):
+        part = {"CARD": "int32", "BANK": "string", "KIND": "string"}
+        self.assertEqual(self.types_of(ebcdic("012"), layout=PAYMENT, variants=RULES), {"N": "int32", "PART": [part], "TOTAL": "int32"})
+        types = {
+            "PIC S9(5)V99 COMP-3": "decimal(7,2)",
+            "PIC 9(19)": "decimal(19,0)",
+            "PIC 9(8)PP": "int64",
+            "PIC VPP9": "decimal(3,3)",
+            "PIC 9(4) COMP": "uint16",
+            "PIC S9V9 COMP": "decimal(5,1)",
+            "COMP-1": "double",
+            "POINTER": "uint32",
+        }
+        layout = "01 R.\n" + "".join(f"05 F{index} {clause}.\n" for index, clause in enumerate(types))
+        self.assertEqual(list(self.types_of(bytes(64), layout=layout, blank_as_null=True).values()), list(types.values()))
+
+
 class Records(Copybook):
     def test_T13_a_record_is_converted_both_ways_on_both_sides(self):
         for side in ("input", "output"):

@@ -108,8 +108,10 @@ void consumer::begin_file() {
 void consumer::resume(std::uint64_t position) {
     if (is_binary(config_.format)) {
         // The position may have been saved with another format or record length.
-        const std::uint64_t partial = position % config_.record_bytes.value_or(1);
+        const std::uint64_t partial =
+            position < config_.header_bytes ? position : (position - config_.header_bytes) % config_.record_bytes.value_or(1);
         begin_ = position - partial;
+        if (begin_ > 0) intake_->resume({});
         if (partial > 0) input().go_to(begin_);
         return;
     }
@@ -229,7 +231,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (broken_.whole && !put_aside(to, ends, call)) return;
         look seen;
         const std::uint32_t before = to.size();
-        if (knows_start(at_end)) seen = take(at_end && !leaves_partial_record(), to, ends, call);
+        if (knows_start(at_end, call.drains())) seen = take(at_end && !leaves_partial_record(), to, ends, call);
         if (seen.what == found::too_much) keep(seen);
         if (is_broken(seen.what)) set_aside(seen);
         const bool has_only_messages = !intake_->took_extra_lines() && (seen.what == found::record || seen.what == found::more);
@@ -239,7 +241,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (seen.what == found::record) return;
         if (at_end) {
             if (file_ended_ && to.size() > 0) return;
-            if (call.drains() && leaves_partial_record() && unfinished() > 0)
+            if (call.drains() && leaves_partial_record() && unfinished() > 0 && unfinished() != config_.footer_bytes)
                 host().warning("file source '", input().path(), "' ends with a partial record of ", unfinished(),
                                " bytes, which is left for the next run; the file is still being written or is truncated");
             if (!file_ended_) {
@@ -280,7 +282,8 @@ void consumer::report_unfinished_file() {
     const auto now = std::chrono::steady_clock::now();
     if (watched.path.empty()) {
         const bool has_data = broken_.passed > 0 || block_.unread().find_first_not_of(" \t\r\n") != std::string_view::npos;
-        if (has_data && input().can_change()) watched = {input().path(), input().position(), now, false};
+        const bool is_footer = config_.footer_bytes > 0 && unfinished() == config_.footer_bytes;
+        if (has_data && !is_footer && input().can_change()) watched = {input().path(), input().position(), now, false};
         return;
     }
     if (now - watched.since < patience) return;
@@ -358,7 +361,7 @@ void consumer::name_source(sdk::added_message message, std::uint64_t number) con
 }
 
 // Whether what the file begins with has been seen and passed.
-bool consumer::knows_start(bool at_end) {
+bool consumer::knows_start(bool at_end, bool drains) {
     if (start_known_) return true;
     const file_start start = look_at_start(block_.unread(), at_end, config_.format, config_.encoding_kind());
     if (!start.problem.empty())
@@ -367,6 +370,7 @@ bool consumer::knows_start(bool at_end) {
     if (start.is_undecoded_utf16)
         host().warning("file source '", input().path(),
                        "' starts with a UTF-16 byte order mark, but `raw` splits it as bytes; set `encoding: utf-16` to read its lines");
+    check_size(drains);
     block_.drop(start.skip);
     decoder_ = config_.decoder(start.encoding);
     if (decoder_.converts()) {
@@ -375,6 +379,16 @@ bool consumer::knows_start(bool at_end) {
         decode_into_block(bytes);
     }
     return start_known_ = true;
+}
+
+// A followed file may be in the middle of a write, so it is never refused.
+void consumer::check_size(bool drains) {
+    if (!config_.record_bytes || packed_ || !input().has_end() || (!drains && !config_.refuses_wrong_size())) return;
+    const std::string problem = config_.frame()->size_problem(input().size());
+    if (problem.empty()) return;
+    if (drains && config_.refuses_wrong_size())
+        throw sdk::bad_config("file source '", input().path(), "': ", problem, ", or set `on_wrong_size: warn`");
+    host().warning("file source '", input().path(), "': ", problem);
 }
 
 // The beginning of a record that is longer than a message may be: the rest of it is only counted.

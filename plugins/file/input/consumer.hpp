@@ -95,7 +95,8 @@ private:
     std::uint64_t unfinished() const noexcept { return unread_in_file() + broken_.passed; }
     bool has_quiet_tail();
     void report_unfinished_file();
-    bool knows_start(bool at_end);
+    bool knows_start(bool at_end, bool drains);
+    void check_size(bool drains);
     void keep(const look& record);
     void set_aside(const look& record);
     bool put_aside(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);

@@ -123,7 +123,11 @@ void input_file::go_to_end_of_records(const record_boundaries& boundaries) {
 std::uint64_t input_file::end_of_records(std::uint64_t before, const record_boundaries& boundaries) const {
     constexpr std::uint64_t most = 1 << 20;
     before = std::min(before, size());
-    if (boundaries.frame) return boundaries.frame->last_boundary(descriptor_, 0, before).offset;
+    if (boundaries.frame) {
+        const std::uint64_t total = size();
+        const std::uint64_t footer_start = total - std::min<std::uint64_t>(total, boundaries.frame->footer_size);
+        return boundaries.frame->last_boundary(descriptor_, 0, std::min(before, footer_start)).offset;
+    }
     const std::uint64_t from = before - std::min(before, most);
     const std::string last = bytes_at(descriptor_, from, before - from);
     std::size_t end = last.find_last_of(boundaries.delimiters);

@@ -37,6 +37,11 @@ void check_framing(const format_options& settings, std::uint32_t side) {
     if (!is_fixed && settings.record_bytes) throw sdk::bad_config("record_bytes: needs `format: fixed`");
     if (settings.format != record_format::rdw && !settings.length_includes_rdw)
         throw sdk::bad_config("length_includes_rdw: needs `format: rdw`");
+    if (settings.format != record_format::rdw && settings.length_prefix != prefix_kind::rdw)
+        throw sdk::bad_config("length_prefix: needs `format: rdw`");
+    if (!is_fixed && settings.refuses_wrong_size()) throw sdk::bad_config("on_wrong_size: needs `format: fixed`");
+    if (!is_binary(settings.format) && settings.header_bytes + settings.footer_bytes > 0)
+        throw sdk::bad_config(settings.header_bytes > 0 ? "header_bytes" : "footer_bytes", ": needs `format: fixed` or `format: rdw`");
     if (!is_binary(settings.format)) return;
     if (settings.delimiter) throw sdk::bad_config("delimiter: binary records have none; use `format: raw` for lines");
     if (settings.encoding) throw sdk::bad_config("encoding: binary records are not converted; decode them with a `copybook` step");
@@ -105,7 +110,7 @@ text_decoder format_options::decoder(text_encoding detected) const {
 
 std::optional<record_frame> format_options::frame() const {
     if (!is_binary(format)) return std::nullopt;
-    return record_frame{record_bytes.value_or(0), length_includes_rdw};
+    return record_frame{record_bytes.value_or(0), length_includes_rdw, length_prefix, header_bytes, footer_bytes};
 }
 
 packing format_options::packing_of(std::string_view name) const {

@@ -25,6 +25,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     settings.dialect = (data[0] & 1) != 0 ? compiler::gnucobol : compiler::ibm;
     settings.blank_as_null = (data[0] & 2) != 0;
     settings.pad_short_records = settings.blank_as_null;
+    settings.padded_numbers = settings.blank_as_null;
+    settings.source_types = true;
     settings.decimal_comma = (data[0] & 8) != 0;
     if ((data[0] & 4) != 0) settings.variants = {{"B", "IS-B", {}}, {"A", {}, {}}};
     try {

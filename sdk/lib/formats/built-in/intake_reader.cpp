@@ -10,6 +10,7 @@ namespace mqb::formats {
 intake_reader::intake_reader(sdk::host_ref host, const format& owner, recent_warnings& warnings, byte_source& source,
                              read_settings settings)
     : host_(host), warnings_(warnings), options_(owner.options()), settings_(std::move(settings)),
+      plain_source_(owner.packing_of(settings_.name).is_plain() ? &source : nullptr),
       stream_(source, owner.packing_of(settings_.name).compression, options_.encryption), intake_(make_intake(options_, {})) {}
 
 bool intake_reader::read(sdk::batch& batch, const batch_limits& limits, std::vector<std::uint64_t>* positions) {
@@ -84,6 +85,7 @@ bool intake_reader::knows_start() {
     const file_start start = look_at_start(text_.unread(), is_at_end_, options_.format, options_.encoding_kind());
     if (!start.problem.empty()) throw undecodable("it " + start.problem);
     if (!start.known) return false;
+    check_size();
     text_.drop(start.skip);
     decoder_ = options_.decoder(start.encoding);
     if (decoder_.converts()) {
@@ -94,6 +96,14 @@ bool intake_reader::knows_start() {
     }
     is_start_known_ = true;
     return true;
+}
+
+void intake_reader::check_size() {
+    if (!options_.record_bytes || plain_source_ == nullptr) return;
+    const std::string problem = options_.frame()->size_problem(plain_source_->size().value_or(0));
+    if (problem.empty()) return;
+    if (options_.refuses_wrong_size()) throw undecodable(problem + ", or set `on_wrong_size: warn`");
+    warn(problem);
 }
 
 std::string intake_reader::problem_of(const look& record) const {

@@ -23,6 +23,7 @@ private:
     void count_records(std::uint32_t count, std::vector<std::uint64_t>* positions);
     void read_text();
     bool knows_start();
+    void check_size();
     std::string problem_of(const look& record) const;
     void keep_malformed(const look& record);
     void report_notices();
@@ -32,6 +33,7 @@ private:
     recent_warnings& warnings_;
     const format_options& options_;
     const read_settings settings_;
+    byte_source* plain_source_;  // null if it is compressed or encrypted
     unpacked_stream stream_;
     std::unique_ptr<intake> intake_;
     text_decoder decoder_;
