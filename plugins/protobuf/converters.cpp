@@ -49,7 +49,8 @@ public:
 
     void convert(std::string_view payload, std::string& result) override try {
         const sdk::json_value& json = reader_.read(adapter_.adapt(payload, notation_));
-        protobuf_json::encode(schema_.pool, schema_.type, json, result, protobuf_json::implicit_defaults::omit);
+        protobuf_json::encode(schema_.pool, schema_.type, json, result,
+                              {.omits_defaults = true, .takes_numbers_as_text = !notation_.empty()});
     } catch (const protobuf_json::error& error) {
         throw sdk::rejected("the payload is not a valid ", schema_.type.full_name(), ": ", error.what());
     }

@@ -30,7 +30,7 @@ JSON_TEXTS = [
         '{"n":N,"s":"a","s":"b"}',
         DELIVERED,
         Difference(
-            "amqp1 clickhouse connect copybook grpc line_protocol opensearch parquet xml",
+            "amqp1 clickhouse connect copybook grpc line_protocol opensearch parquet protobuf_step xml",
             Refused(),
             "The target holds a key once, and they report the lost value. Released routes rely on the others to take the last.",
         ),
@@ -39,7 +39,11 @@ JSON_TEXTS = [
         nested(1000),
         DELIVERED,
         FLAT,
-        Difference("amqp1 avro clickhouse grpc mongodb protobuf xml", Refused(), "The target's type or format cannot nest this deep."),
+        Difference(
+            "amqp1 avro clickhouse grpc mongodb protobuf protobuf_step xml",
+            Refused(),
+            "The target's type or format cannot nest this deep.",
+        ),
     ),
     Row(nested(1001), Refused("it is nested deeper than 1000 levels at byte 1019"), FORWARDS, PROTOBUF_DEPTH),
     Row('{"n":N,"s":"a","x":["cut \\ud83d"]}', Refused("unpaired surrogate, which is half of a character, at byte 26"), FORWARDS),
@@ -66,7 +70,7 @@ MANY_NUMBERS = Row(
     '{"n":N,"s":"a","x":[' + "0," * 6_999_999 + "0]}",
     DELIVERED,
     Difference(
-        "avro clickhouse connect copybook grpc json_schema line_protocol mongodb parquet xml",
+        "avro clickhouse connect copybook grpc json_schema line_protocol mongodb parquet protobuf_step xml",
         Refused("has more than"),
         "They build a much larger object for each value, so they limit the number of values.",
     ),

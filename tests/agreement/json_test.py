@@ -139,6 +139,12 @@ class LineProtocol(Case):
         self.assert_agrees("line_protocol", step, stored=lambda: self.written(r"n=(\d\d)"))
 
 
+class Protobuf(Case):
+    def test_y11(self):
+        self.write("row.proto", 'syntax = "proto3"; message Row { int32 n = 1; string s = 2; repeated int32 x = 3; }')
+        self.assert_agrees("protobuf_step", *({"protobuf": {"to": to, "schema_file": "row.proto"}} for to in ("protobuf", "json")))
+
+
 class Split(Case):
     def test_y11(self):
         self.assert_agrees("split", {"split": {"path": "items"}}, rows=[with_member(row, '"items":[{"n":N}],') for row in ROWS])

@@ -260,6 +260,17 @@ class SchemaRegistry(RegistryCase):
         self.assert_errors('"/e" fits both Created and Cancelled')
         self.assertEqual(len(self.encode(lines, subject=self.name, ambiguous_union="first")), 2)
 
+    def test_Y12_protobuf_has_the_json_options_and_types_of_grpc(self):
+        text = 'syntax = "proto3"; message Item { uint64 item_id = 1; int32 stock = 2; }'
+        body = wrappers_pb2.UInt64Value(value=2**64 - 1).SerializeToString()
+        records = [framed(self.server.register(self.name, text, "PROTOBUF"), b"\0" + body)]
+        lines = self.decode(records, int64_numbers=True, default_values=False, proto_names=False)
+        self.assertEqual(lines, ['{"itemId":18446744073709551615}'])
+        self.assertEqual(self.encode(lines, subject=self.name), records)
+        steps = [{"transform": {"expression": "parseJson(meta['mqb.types'])"}}]
+        self.drain(self.records_file(records) | self.middleware(source_types=True), file("types"), steps=steps)
+        self.assertEqual(self.lines("types"), ['{"item_id":"uint64","stock":"int32"}'])
+
     def test_W01_protobuf_records_keep_their_type_and_absent_fields(self):
         fields = "{ optional string id = 1; optional int32 n = 2; }"
         text = f'syntax = "proto2"; package shop; message Created {fields} message Cancelled {fields}'

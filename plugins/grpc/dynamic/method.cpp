@@ -63,11 +63,11 @@ bool method::streams_requests() const noexcept { return state_->descriptor->clie
 
 bool method::streams_responses() const noexcept { return state_->descriptor->server_streaming(); }
 
-std::string_view method::encode(const sdk::json_value& request) {
+std::string_view method::encode(const sdk::json_value& request, bool has_types) {
     const pb::Descriptor& type = *state_->descriptor->input_type();
     state_->request.clear();
     try {
-        protobuf_json::encode(state_->pool, type, request, state_->request);
+        protobuf_json::encode(state_->pool, type, request, state_->request, {.takes_numbers_as_text = has_types});
     } catch (const protobuf_json::error& error) {
         throw sdk::rejected("the request is not a valid ", type.full_name(), ": ", error.what());
     }
@@ -75,7 +75,7 @@ std::string_view method::encode(const sdk::json_value& request) {
 }
 
 std::string_view method::encode(std::string_view json, std::string_view notation) try {
-    return encode(state_->reader.read(state_->adapter->adapt(json, notation)));
+    return encode(state_->reader.read(state_->adapter->adapt(json, notation)), !notation.empty());
 } catch (const protobuf_json::error& error) { throw sdk::rejected(error.what()); }
 
 std::string method::response_types() const { return protobuf_json::decoded_types(*state_->descriptor->output_type(), style_); }

@@ -29,7 +29,7 @@ public:
     std::string response_types() const;
 
     // These throw rejected. A result is valid until the next conversion in the same direction.
-    std::string_view encode(const sdk::json_value& request);
+    std::string_view encode(const sdk::json_value& request, bool has_types = false);
     std::string_view encode(std::string_view json, std::string_view notation);
     const decoded_response& decode(std::string_view response);
 

@@ -16,6 +16,7 @@ message Item { int64 id = 1; int32 stock = 2; bool in_stock = 3; }
 message Order {
   uint64 id = 1; bytes raw = 2; repeated Money prices = 3; map<int64, float> rates = 4; google.protobuf.Timestamp paid_at = 5;
   optional int32 rank = 6; google.protobuf.Int64Value boxed = 7; google.protobuf.Struct extra = 8; Order parent = 9;
+  optional string total = 10;
 }"""
 ORDER = {"id": 2**64 - 1, "raw": "AP8=", "prices": [{"cents": -(2**63)}, {"cents": 0}], "rates": {"-1": 0.5}}
 ORDER |= {"paid_at": "2026-01-31T10:00:00.000000001Z", "rank": 0, "boxed": 0, "extra": {"a": None}}
@@ -76,19 +77,20 @@ class Protobuf(conversion.Case):
 
     def test_P09_messages_have_the_types_of_their_schema(self):
         types = {"id": "uint64", "raw": "binary", "prices": [{"cents": "int64"}], "rates": {"*(int64)": "float"}}
-        types |= {"paid_at": "timestamp(ns)", "rank": "int32", "boxed": "int64", "extra": "json", "parent": "json"}
+        types |= {"paid_at": "timestamp(ns)", "rank": "int32", "boxed": "int64", "extra": "json", "parent": "json", "total": "string"}
         self.assertEqual(self.types(**SCHEMA), types)
         levels = "".join(f"message M{n} {{ M{n + 1} a = 1; M{n + 1} b = 2; }}" for n in range(40))
         self.write("tree.proto", f'edition = "2023"; {levels} message M40 {{}}')
         self.assertLess(len(str(self.types(schema_file="tree.proto", record_name="M0"))), 16000)
 
     def test_P09_an_encoded_value_takes_the_form_of_its_field(self):
-        types = {"id": "timestamp(ms) as ms", "paid_at": "timestamp(ms) as ms", "raw": "binary as hex"}
-        self.write("in", '{"id":1000,"paid_at":1000,"raw":"00ff"}\n')
+        types = {"id": "timestamp(ms) as ms", "paid_at": "timestamp(ms) as ms", "raw": "binary as hex", "total": "decimal(9,2)"}
+        self.write("in", '{"id":1000,"paid_at":1000,"raw":"00ff","total":1.50,"rates":{"1":"inf"}}\n')
         steps = [{"types": types}, {"protobuf": SCHEMA | {"to": "protobuf"}}, {"protobuf": SCHEMA | {"to": "json"}}]
         self.drain(file("in") | {"steps": steps}, file("out", format="json"))
         (message,) = self.messages()
-        self.assertEqual(message["payload"], {"id": 1000, "raw": "AP8=", "prices": [], "rates": {}, "paid_at": "1970-01-01T00:00:01Z"})
+        values = {"id": 1000, "raw": "AP8=", "prices": [], "rates": {"1": "Infinity"}, "paid_at": "1970-01-01T00:00:01Z", "total": "1.50"}
+        self.assertEqual(message["payload"], values)
         self.assertNotIn("mqb.types", message.get("metadata", {}))
 
     def test_a_users_plugin_of_this_name_wins(self):

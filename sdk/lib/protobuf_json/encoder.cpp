@@ -116,14 +116,13 @@ std::optional<std::string> pointer_to(const json_value& root, const json_value* 
 }
 
 // A lenient writer follows the forms that libprotobuf accepts, and continues after each error but changed_value. Its output is unusable.
-// A compact writer is a standard one that omits implicit defaults.
-enum class strictness { standard, compact, lenient };
+enum class strictness { standard, lenient };
 
 class message_writer {
 public:
-    message_writer(const pb::DescriptorPool& pool, std::string& output, strictness mode, const json_outline* outline = nullptr)
-        : pool_(pool), output_(output), outline_(outline), is_lenient_(mode == strictness::lenient),
-          is_compact_(mode == strictness::compact) {
+    message_writer(const pb::DescriptorPool& pool, std::string& output, strictness mode, const json_outline* outline,
+                   encode_options options = {})
+        : pool_(pool), output_(output), outline_(outline), is_lenient_(mode == strictness::lenient), options_(options) {
         set_fields_.reserve(32);
     }
 
@@ -217,7 +216,7 @@ private:
         if (is_lenient_) return write_lenient_field(field, value);
         if (field.is_map()) return write_map(field, value);
         if (!field.is_repeated())
-            return is_compact_ && !field.has_presence() ? write_unless_default(field, value) : write_single(field, value);
+            return options_.omits_defaults && !field.has_presence() ? write_unless_default(field, value) : write_single(field, value);
         if (expect(value, json_kind::array).items.empty()) return;
         if (!field.is_packed()) {
             for (const json_value& item : value.items) {
@@ -269,7 +268,9 @@ private:
 
     void write_single(const FieldDescriptor& field, const json_value& value) {
         switch (field.type()) {
-            case FieldDescriptor::TYPE_STRING: return write_string(field.number(), expect(value, json_kind::text).text);
+            case FieldDescriptor::TYPE_STRING:
+                if (options_.takes_numbers_as_text && value.is(json_kind::number)) return write_string(field.number(), value.text);
+                return write_string(field.number(), expect(value, json_kind::text).text);
             case FieldDescriptor::TYPE_BYTES: return write_string(field.number(), read_bytes(value));
             case FieldDescriptor::TYPE_GROUP:
                 write_tag(field.number(), wire_type::group_start);
@@ -357,7 +358,7 @@ private:
     const json_value* current_ = nullptr;
     int depth_ = 0;
     const bool is_lenient_;
-    const bool is_compact_;
+    const encode_options options_;
 };
 
 void check_values(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, const json_outline* outline) {
@@ -372,9 +373,8 @@ void check_values(const pb::DescriptorPool& pool, const Descriptor& type, const 
 
 }  // namespace
 
-void encode(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, std::string& output,
-            implicit_defaults defaults) {
-    message_writer writer(pool, output, defaults == implicit_defaults::omit ? strictness::compact : strictness::standard);
+void encode(const pb::DescriptorPool& pool, const Descriptor& type, const json_value& value, std::string& output, encode_options options) {
+    message_writer writer(pool, output, strictness::standard, nullptr, options);
     try {
         writer.write_message(type, value);
     } catch (const error& cause) { throw error(writer.describe(value, cause)); }

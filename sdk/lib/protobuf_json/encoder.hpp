@@ -9,13 +9,15 @@
 
 namespace mqb::protobuf_json {
 
-// Whether a field without presence is written if the JSON gives it its default value. A reader gets the same values from both.
-enum class implicit_defaults { write, omit };
+struct encode_options {
+    bool omits_defaults = false;         // of fields without presence; a reader gets the same values either way
+    bool takes_numbers_as_text = false;  // a string is the only field that holds a decimal exactly
+};
 
 // Appends the serialized message. `pool` has the types of Any values, and the generated pool as its underlay.
 // Throws error, which names the field by its JSON pointer.
 void encode(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type, const sdk::json_value& value,
-            std::string& output, implicit_defaults defaults = implicit_defaults::write);
+            std::string& output, encode_options options = {});
 
 // For a value that libprotobuf's parser has accepted, also in forms outside the standard mapping. Throws changed_value.
 void refuse_changed_values(const google::protobuf::DescriptorPool& pool, const google::protobuf::Descriptor& type,

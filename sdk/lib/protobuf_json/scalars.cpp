@@ -88,9 +88,9 @@ template <class Real>
 Real read_real(const sdk::json_value& value) {
     using limits = std::numeric_limits<Real>;
     const std::string_view text = number_text(value);
-    if (text == "NaN") return limits::quiet_NaN();
-    if (text == "Infinity") return limits::infinity();
-    if (text == "-Infinity") return -limits::infinity();
+    if (text == "NaN" || text == "nan" || text == "-nan") return limits::quiet_NaN();
+    if (text == "Infinity" || text == "inf") return limits::infinity();
+    if (text == "-Infinity" || text == "-inf") return -limits::infinity();
     constexpr bool is_double = std::is_same_v<Real, double>;
     Real number = 0;
     if (!read_whole_number(text, number) || !std::isfinite(number))
