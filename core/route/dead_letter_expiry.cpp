@@ -79,24 +79,36 @@ private:
     const std::vector<std::string> keys_;
 };
 
-}  // namespace
-
-std::vector<std::string> expiry_keys_of(const endpoint_definition& output, const CustomEndpointFactory& types) {
+// Another route can send a letter on from its destination or from a channel, to any output. Its steps may need the time of the event.
+std::vector<std::string> recorded_expiry_keys(const endpoint_definition& output, const CustomEndpointFactory& types, letter_path path) {
     std::vector<std::string> keys;
     const auto factory = types.find(output.type);
-    if (!makes_exact_copies(output, factory)) add_declared_expiry_keys(keys, factory);
-    if (endpoint_traits(output, types).channel_option.empty()) return keys;
-    // The route behind a channel can have any output, but its steps may need the time of the event.
-    for (const std::string& type : types.names()) add_declared_expiry_keys(keys, types.find(type));
-    std::erase(keys, timestamp_metadata_key);
+    if (makes_exact_copies(output, factory)) return keys;
+    const bool stores_letters = path == letter_path::to_destination && output.nested.empty();
+    if (stores_letters || !endpoint_traits(output, types).channel_option.empty()) {
+        for (const std::string& type : types.names()) add_declared_expiry_keys(keys, types.find(type));
+        const auto is_in_template = [&](const std::string& key) { return output.config.find("metadata:" + key) != std::string::npos; };
+        std::erase_if(keys, is_in_template);
+        std::erase(keys, timestamp_metadata_key);
+    }
+    add_declared_expiry_keys(keys, factory);
     return keys;
 }
 
-std::vector<std::string> expiry_keys_within(const endpoint_definition& output, const CustomEndpointFactory& types) {
-    std::vector<std::string> keys = expiry_keys_of(output, types);
+}  // namespace
+
+// The readers of a replay rely on the time of the event, so only the output, which knows its retention, may replace that.
+std::vector<std::string> expiry_keys_of(const endpoint_definition& output, const CustomEndpointFactory& types, letter_path path) {
+    std::vector<std::string> keys = recorded_expiry_keys(output, types, path);
+    if (path == letter_path::replay) std::erase(keys, timestamp_metadata_key);
+    return keys;
+}
+
+std::vector<std::string> expiry_keys_within(const endpoint_definition& output, const CustomEndpointFactory& types, letter_path path) {
+    std::vector<std::string> keys = recorded_expiry_keys(output, types, path);
     for (const nested_definition& part : output.nested) {
         if (part.store) continue;
-        for (const std::string& key : expiry_keys_within(part.endpoint, types)) add_expiry_key(keys, key);
+        for (const std::string& key : expiry_keys_within(part.endpoint, types, path)) add_expiry_key(keys, key);
     }
     return keys;
 }

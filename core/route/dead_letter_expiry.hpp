@@ -15,9 +15,13 @@
 
 namespace mqb::core {
 
-// Those of the output itself, and those of the endpoints inside it too.
-[[nodiscard]] std::vector<std::string> expiry_keys_of(const endpoint_definition& output, const CustomEndpointFactory& types);
-[[nodiscard]] std::vector<std::string> expiry_keys_within(const endpoint_definition& output, const CustomEndpointFactory& types);
+enum class letter_path : std::uint8_t { to_destination, replay };
+
+// The keys to remove next to an output, and those to record for it and for the endpoints inside it.
+[[nodiscard]] std::vector<std::string> expiry_keys_of(const endpoint_definition& output, const CustomEndpointFactory& types,
+                                                      letter_path path);
+[[nodiscard]] std::vector<std::string> expiry_keys_within(const endpoint_definition& output, const CustomEndpointFactory& types,
+                                                          letter_path path);
 
 // Of an entry that `plain_headers` has marked as the sender's own header. A destination of dead letters ignores that mark.
 enum class marked_headers : std::uint8_t { kept, recorded };

@@ -159,7 +159,7 @@ private:
         if (!promised) co_return promised.error();
         std::vector<std::string> expiry_keys;
         if (parts.dead_letters == dead_letter_role::destination) {
-            expiry_keys = expiry_keys_within(e, parts.endpoints);
+            expiry_keys = expiry_keys_within(e, parts.endpoints, letter_path::to_destination);
             parts.dead_letters = dead_letter_role::inside_destination;
         }
         auto making = make_output_link(parts, e);

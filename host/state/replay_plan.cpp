@@ -115,7 +115,8 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
                                  std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares,
                                  core::CustomEndpointFactory& endpoints) {
     const std::string type = "dead letters of " + route.name;  // cannot collide with a plugin's names, which have no spaces
-    source->follow({core::expiry_keys_within(route.output, endpoints), route.dead_letters.replays_to_failed_branches.value_or(false)});
+    source->follow({core::expiry_keys_within(route.output, endpoints, core::letter_path::replay),
+                    route.dead_letters.replays_to_failed_branches.value_or(false)});
     endpoints.add(type, std::move(source));
     which.route = route.name;
     core::route_definition replay = route;

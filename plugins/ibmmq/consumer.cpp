@@ -167,6 +167,7 @@ std::string consumer::move_to_backout_queue(const wire_message& message) {
     if (!backout_queue_) return "no backout queue (BOQNAME) of the " + config_.target() + " is known";
     const auto put = [&](MQLONG context) {
         wire_message copy = message;
+        copy.descriptor.Expiry = MQEI_UNLIMITED;
         return connection_->put_one(queue_named(*backout_queue_), copy, put_options(context));
     };
     completion done = put(MQPMO_SET_ALL_CONTEXT);

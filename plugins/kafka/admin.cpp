@@ -105,6 +105,14 @@ std::string cleanup_policy(const client& of, const std::string& topic, int timeo
     return topic_setting(of, topic, "cleanup.policy", timeout_ms);
 }
 
+std::optional<std::int64_t> retention_ms(const client& of, const std::string& topic, int timeout_ms) {
+    constexpr std::chrono::milliseconds default_retention = std::chrono::days(7);
+    if (cleanup_policy(of, topic, timeout_ms) == "compact") return std::nullopt;
+    const std::string setting = topic_setting(of, topic, "retention.ms", timeout_ms);
+    if (setting.starts_with('-')) return std::nullopt;
+    return broker::number_in<std::int64_t>(setting).value_or(default_retention.count());
+}
+
 bool is_compacted(const client& of, const std::string& topic, int timeout_ms) {
     return cleanup_policy(of, topic, timeout_ms).find("compact") != std::string::npos;
 }

@@ -18,6 +18,8 @@ required_topic require_topic(const client& of, const std::string& topic, const c
 std::string cleanup_policy(const client& of, const std::string& topic, int timeout_ms);
 // False also if the cluster does not tell.
 bool is_compacted(const client& of, const std::string& topic, int timeout_ms);
+// The age at which the topic deletes a record, or none if it never does. Kafka's default stands in if the cluster does not tell.
+std::optional<std::int64_t> retention_ms(const client& of, const std::string& topic, int timeout_ms);
 // Why a partition of the topic accepts no record, or empty. `needs_replicas` is for acks=all. Throws if the cluster does not respond.
 std::string write_obstacle(const client& of, const std::string& topic, bool needs_replicas, int timeout_ms);
 // max.message.bytes; none: the cluster does not tell.

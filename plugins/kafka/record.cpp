@@ -1,5 +1,6 @@
 #include "record.hpp"
 
+#include "admin.hpp"
 #include "mirror/origin.hpp"
 
 #include <mqb/sdk/broker/association.hpp>
@@ -10,6 +11,7 @@ namespace {
 
 namespace keys = broker::keys;
 
+constexpr std::string_view original_timestamp_key = "mq_bridge.dlq.original.timestamp";
 constexpr std::string_view fields[] = {keys::key, keys::timestamp};
 constexpr broker::dialect dialect{"kafka.", fields};
 // Beside a key that is no text, so that it is the same after a way through files and brokers that have nothing else (C007).
@@ -117,7 +119,12 @@ std::string_view record_writer::key_of(sdk::message_view message) {
 rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message,
                                            const broker::addressing* address, std::uint64_t mark, std::int32_t partition,
                                            std::optional<header_style> reply_style) {
-    const bool is_associated = message.metadata().get(broker::association::role_key).has_value();
+    bool is_associated = false;
+    bool is_dead_letter = false;
+    for (const sdk::metadata_entry& entry : message.metadata()) {
+        is_associated |= entry.key() == broker::association::role_key;
+        is_dead_letter |= entry.key() == original_timestamp_key;
+    }
     if (is_associated && !address) reply_style = requested_style(message);
     const header_style style = reply_style.value_or(config_.reply_headers);
     // Spring headers that are still in the metadata belong to another leg of the exchange.
@@ -146,6 +153,7 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         if (is_associated && is_escaped && broker::addressing::replaces(name) && !is_plain_header) return;
         add(is_escaped ? name : header_name_of(name, style), entry.is_null() ? std::string_view() : broker::bytes_form(entry, value_));
     });
+    if (is_dead_letter && ms && is_expiring_replay(to, topic, message, *ms)) ms.reset();
     if (!origin_.empty()) add(mirror::origin_header, origin_);
     if (address && address->reply_to) add(header_name_of(keys::reply_to, style), *address->reply_to);
     if (address && address->correlation_id) add(header_name_of(keys::correlation_id, style), *address->correlation_id);
@@ -162,6 +170,20 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
     const bool is_replaced = ms ? *ms == 0 : config_.mirror.has_value();
     if (!error && is_replaced) note_replaced_timestamp(topic);
     return error;
+}
+
+// A replayed dead letter keeps the time of its event while consumers have at least half of the topic's retention to read it.
+bool record_writer::is_expiring_replay(const client& to, const rd_kafka_topic_t* topic, sdk::message_view message, std::int64_t time_ms) {
+    if (config_.mirror) return false;
+    const auto original = message.metadata().get(original_timestamp_key);
+    const auto original_time = original ? broker::time_of(*original) : std::nullopt;
+    if (!original_time || original_time->ms() != time_ms) return false;
+    const std::string name = rd_kafka_topic_name(topic);
+    if (retentions_ms_.size() > config_.max_destinations) retentions_ms_.clear();
+    if (!retentions_ms_.contains(name)) retentions_ms_.emplace(name, retention_ms(to, name, config_.connect_timeout_ms));
+    const std::optional<std::int64_t> retention = retentions_ms_.at(name);
+    const auto now_ms = static_cast<std::int64_t>(host_.wall() / 1'000'000);
+    return retention && time_ms < now_ms - *retention / 2;
 }
 
 // librdkafka takes 0 as "now". It would write -1, but in a batch dated 1970, which a broker that trusts that date expires at once.

@@ -5,6 +5,8 @@
 
 #include <mqb/sdk/broker/headers.hpp>
 
+#include <map>
+
 namespace mqb::kafka {
 
 // Everything but the value, which it returns. `is_verbatim`: no header is taken as an id or a marker.
@@ -34,6 +36,7 @@ private:
     std::string_view key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form);
     std::string_view bytes_of_key(const sdk::metadata_entry& key, std::string_view form);
     std::string missing_key_reason(sdk::message_view message) const;
+    bool is_expiring_replay(const client& to, const rd_kafka_topic_t* topic, sdk::message_view message, std::int64_t time_ms);
     void note_missing_key(sdk::message_view message);
     void note_replaced_timestamp(const rd_kafka_topic_t* topic);
 
@@ -42,7 +45,8 @@ private:
     std::string_view origin_;
     std::string key_, value_;  // text forms
     broker::omissions left_out_{host_};
-    bool lacks_selected_key_ = false;  // of the last key_of()
+    std::map<std::string, std::optional<std::int64_t>> retentions_ms_;  // of the topics of a replay
+    bool lacks_selected_key_ = false;                                   // of the last key_of()
     bool has_reported_missing_key_ = false;
     bool has_replaced_timestamp_ = false;
 };

@@ -33,7 +33,7 @@ def dead_letter_expiry(cell):
     name = next(iter(output))
     if name not in EXPIRY_KEYS or not cell.endpoint.is_main:
         cell.skipTest("does not apply: messages have no expiry of their own, or the main configuration covers it")
-    values = {"expiry": time_in(1), "timestamp": time_in(-1), "amqp.expiration": "3600000", "amqp1.ttl": "3600000", "Nats-TTL": "1h"}
+    values = {"expiry": time_in(1), "timestamp": time_in(-99), "amqp.expiration": "3600000", "amqp1.ttl": "3600000", "Nats-TTL": "1h"}
     if name == "ibmmq":
         output[name]["properties"] = True
         values |= dict.fromkeys(("JMSExpiration", "ibmmq.property.jms.Exp"), "4000000000000")

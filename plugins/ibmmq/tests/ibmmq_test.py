@@ -123,6 +123,14 @@ class Delivery(contract.Queues, Case):
         self.assertEqual(self.received(self.server.input("ALIAS")), numbers(5))
         self.assertEqual((self.program.get("Q.BO"), self.depth("Q.BO"), self.depth()), (bad, 0, 0))
 
+    def test_O02_a_message_does_not_expire_in_the_backout_queue(self):
+        backout_queue = self.name + ".BO"
+        self.alter(backout_queue=backout_queue)
+        self.alter(backout_queue)
+        self.put("order", expiry=36000)
+        self.drain(self.source, file("refused", max_message_bytes=1), on_error="reject")
+        self.assertEqual(self.program.get(backout_queue)["expiry"], -1)
+
     def test_C054_what_always_fails_goes_to_the_backout_queue_or_the_dead_letters_or_waits(self):
         def failing():
             self.write("script.log", ""), self.write("out", "")
