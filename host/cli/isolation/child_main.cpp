@@ -125,8 +125,10 @@ public:
         if (order.command.lease_duration.count() != 0) term_ = std::make_shared<lease_term>(order.command.lease_duration);
         core::route_environment in{
             types_.endpoints, types_.middlewares, link, pool_.executor(), kept_.letters_for(order.route), kept_.instance_directories(link)};
-        in.observer = monitor_ =
-            std::make_shared<route_monitor>(std::shared_ptr<route_probes>{memory_, new (&memory_->probes) route_probes}, term_);
+        stop_hooks hooks;
+        if (order.may_extend_stop) hooks.on_extended = [this] { update([&] { ++status_.stop_extensions; }); };
+        in.observer = monitor_ = std::make_shared<route_monitor>(
+            std::shared_ptr<route_probes>{memory_, new (&memory_->probes) route_probes}, term_, std::move(hooks));
         route_.emplace(std::move(order.route), in);
         obey(order.command);
         route_->start([this] { update([&] { status_.has_ended = true; }); });

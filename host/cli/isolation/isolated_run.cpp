@@ -57,6 +57,7 @@ isolated_run::isolated_run(boost::asio::io_context& control, const config::plann
       monitor_(std::move(monitor)),
       log_(log), order_{route.definition, route.isolated.value(), state_directory.string(), log.lowest(), replay, {}, {}}, timer_(control) {
     earlier_.since = std::chrono::system_clock::now();
+    order_.may_extend_stop = !route.has_shutdown_timeout;
 }
 
 void isolated_run::start(std::function<void()> on_ended) {
@@ -119,6 +120,7 @@ void isolated_run::on_line(std::string_view line) try {
         now.blocked = {};
         if (!event.status->blocked.empty()) log_.write(core::log_level::warning, name_, "", event.status->blocked);
     }
+    if (event.status->stop_extensions != now.status.stop_extensions && monitor_->extend_stop()) now.stopping = {};
     now.status = std::move(*event.status);
     has_connected_ |= now.status.snapshot.state == route_state::running;
     ignore_stale_pause();

@@ -47,9 +47,9 @@ MQB_WIRE_MEMBERS(replay_order, options, is_route_running, borrows_output)
 MQB_WIRE_MEMBERS(sampled_message, id, size, payload, metadata)
 MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, tap_messages, tap_bytes, lease_duration,
                  lease_extended_from, controls, control_name, control_request)
-MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files)
+MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop)
 MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
-MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control)
+MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions)
 MQB_WIRE_MEMBERS(child_event, log, status)
 #undef MQB_WIRE_MEMBERS
 

@@ -37,6 +37,7 @@ struct child_order {
     std::optional<suspect_limits> suspects;  // set after a crash
     child_command command;
     std::vector<std::string> secret_files = {};
+    bool may_extend_stop = false;
 };
 
 struct child_log_line {
@@ -54,6 +55,7 @@ struct child_status {
     std::vector<sampled_message> samples;
     std::uint64_t controls = 0;  // those that have completed
     core::control_outcome control = {};
+    std::uint64_t stop_extensions = 0;
 };
 
 // From the child.

@@ -109,6 +109,12 @@ class Window(broker_faults.Case):
         self.assert_all(self.lines("out", "slow") + self.received(self.source()), payloads)
 
     def test_a_stop_after_a_sudden_slowdown_finishes_the_window_without_repeats(self):
+        self.stop_after_slowdown()
+
+    def test_O06_also_in_an_isolated_route(self):
+        self.stop_after_slowdown(isolate=True)
+
+    def stop_after_slowdown(self, **settings):
         payloads = self.fill(3000)
         seen, pause = [], [0.2]
 
@@ -121,7 +127,7 @@ class Window(broker_faults.Case):
         self.addCleanup(stub.close)
         slow = {"http": {"url": stub.url, "batch_concurrency": 4}}
         target = {"switch": {"when": [{"if": "n >= 1000", "to": slow}], "default": file("out")}}
-        running = self.resume(self.source(prefetch_count=500), target, batch_size=50, send_window=32)
+        running = self.resume(self.source(prefetch_count=500), target, batch_size=50, send_window=32, **settings)
         self.until(lambda: seen and self.status(running)["in_flight"] > 250)
         running.process.terminate()
         beyond_timeout = len(seen) + 220
