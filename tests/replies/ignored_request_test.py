@@ -59,6 +59,13 @@ class OneBroker:
 class OneAcknowledgement(OneBroker):
     """For inputs that acknowledge all their messages together."""
 
+    def test_O07_a_request_that_can_stall_the_input_is_reported(self):
+        self.set_up_brokers(self.broker, self.broker)
+        self.start_service()
+        self.start_bridge(self.routes(timeout_ms=100))
+        self.new_caller().send()
+        self.assertTrue(self.running.wait_for("cannot acknowledge past this request.*max_deliveries"), self.running.text)
+
     def test_a_kill_does_not_lose_the_request_that_others_have_overtaken(self):
         self.set_up_brokers(self.broker, self.broker)
         all_routes = self.routes()
@@ -107,6 +114,7 @@ class Attempts(Ignoring):
         self.assertTrue(warns(unlimited | {"output": {"memory": {"topic": "t", "request_reply": True}}}))
         self.assertFalse(warns(unlimited | {"max_deliveries": 3}))
         self.assertFalse(warns(unlimited | {"input": {"static": "x"}}))
+        self.assertFalse(warns(unlimited | {"input": {"nats": {"url": "nats://127.0.0.1", "subject": "s", "no_jetstream": True}}}))
         self.assertFalse(warns(self.routes(on_no_response="retry")["requests"]))
 
 

@@ -11,7 +11,7 @@ inline constexpr std::string_view shared_rules = R"json({
      "when": "request_reply == true and route.max_deliveries == 0 and not ('retry' in route.steps)",
      "effect": "a request without a response becomes a dead letter"},
     {"edition": 1, "side": "output", "option": "on_no_response",
-     "when": "request_reply == true and on_no_response == null and route.max_deliveries == 0 and 'reply_address' in route.input and not ('retry' in route.steps) and not ('request.to' in place.within)",
+     "when": "request_reply == true and on_no_response == null and route.max_deliveries == 0 and 'acknowledges_together' in route.input and not ('retry' in route.steps) and not ('request.to' in place.within)",
      "warning": "is not set, so a request that the service ignores is repeated without limit unless it expires, and can stall the input; set it to fail, or set max_deliveries on the route"}
   ],
   "request_reply": [
