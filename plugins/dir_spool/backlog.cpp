@@ -26,6 +26,7 @@ std::uint32_t backlog::give(const sdk::message_id& chunk) {
         now.times += before->second.times;
     if (remembers_) {
         given_.insert(chunk);
+        given_.insert(sdk::id_from_text(waiting_.front()));
         if (waiting_.front() > last_given_) last_given_ = waiting_.front();
     }
     out_.emplace(waiting_.front(), now);

@@ -27,6 +27,8 @@ public:
     // What a listing may leave out: what is out by now, and what was ever given.
     bool is_out(std::string_view payload) const { return out_.contains(std::string(payload)); }
     bool was_given(const sdk::message_id& chunk) { return given_.find(chunk); }
+    // Any chunk with this name.
+    bool was_name_given(std::string_view payload) { return given_.find(sdk::id_from_text(payload)); }
     // No chunk behind this name was ever given.
     const std::string& last_given() const noexcept { return last_given_; }
     // Who lists everything that is there asks for each of them in between, or gives it; what is not there is forgotten.
@@ -63,7 +65,7 @@ private:
     std::unordered_map<std::string, giving> out_;  // unsettled or delayed
     std::multimap<clock::time_point, std::string> delayed_;
     std::unordered_map<std::string, giving> again_;  // of those in waiting_ that were given before
-    id_set given_;                                   // empty, unless it remembers
+    id_set given_;                                   // of chunks and their names; empty, unless it remembers
     std::string last_given_;                         // in order
 };
 

@@ -103,7 +103,7 @@ bool consumer::look(bool drains) {
 
 // What stays where it is was given before only if it is still the same: names come back where somebody else empties the spool.
 bool consumer::is_new(std::string_view payload) {
-    if (!config_.drain_on_read && payload <= backlog_.last_given())
+    if (!config_.drain_on_read && payload <= backlog_.last_given() && backlog_.was_name_given(payload))
         if (const auto id = reader_.made_id_of(std::string(payload)); id && backlog_.was_given(*id)) return false;
     return !backlog_.is_out(payload);
 }
@@ -154,6 +154,7 @@ bool consumer::add(const sdk::receive_call& call, sdk::open_batch<given>& batch,
         message.text("mqb.src.spool_path", config_.path).text("mqb.src.spool_chunk", reader_.chunk_of(payload));
     message.id(says.id.value_or(chunk.made_id).data());
     batch->extra.chunks.push_back({payload, chunk.made_id, is_whole, false, false});
+    if (!config_.drain_on_read && backlog_.was_name_given(payload) && !backlog_.was_given(chunk.made_id)) report_changed(payload);
     message.delivery_count(backlog_.give(chunk.made_id));
     return true;
 }
@@ -166,6 +167,14 @@ void consumer::report_vanished(const std::string& payload) {
     if (!std::exchange(is_in_gap_, true))
         sdk::broker::report_gap(
             host(), sdk::join("spool '", config_.path, "': chunks were removed before they were read, starting with ", payload));
+}
+
+// A chunk is one message, so its new part cannot be delivered alone.
+void consumer::report_changed(const std::string& payload) {
+    host().count("chunks_changed", 1);
+    if (std::exchange(warned_of_change_, true)) return;
+    host().warning("spool '", config_.path, "': chunk ", payload, " has changed since it was read, and is delivered again in full; ",
+                   "write each chunk once, under a new name. Further ones are only counted, as chunks_changed");
 }
 
 void consumer::wait(std::chrono::milliseconds slice) {

@@ -58,6 +58,7 @@ private:
     void fill(sdk::receive_call& call, sdk::open_batch<given>& batch);
     bool add(const sdk::receive_call& call, sdk::open_batch<given>& batch, const std::string& payload);
     void report_vanished(const std::string& payload);
+    void report_changed(const std::string& payload);
     void wait(std::chrono::milliseconds slice);
     int remove(const given_chunk& chunk);
     void sync_after(const sdk::settle_call& call, const std::vector<std::string>& directories);
@@ -78,6 +79,7 @@ private:
     std::optional<sdk::failure> failed_;  // to be told when what was read before it has been given
     bool is_in_gap_ = false;              // the last listed chunk had vanished
     bool warned_of_directories_ = false;
+    bool warned_of_change_ = false;
 
     std::mutex mutex_;
     std::condition_variable changed_;

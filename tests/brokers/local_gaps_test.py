@@ -1,5 +1,7 @@
 """The file and dir_spool inputs count each gap once."""
 
+import re
+
 import bridge
 from routes import Case, file, route
 
@@ -27,8 +29,30 @@ class File(Gaps):
             self.assertEqual(self.counts(self.drain(source, file("out"))), counts)
         self.assertEqual(self.lines(), list("abcd"))
 
+    def test_Y07_a_longer_copy_that_replaces_a_match_is_reported(self):
+        self.write("a.log", "a\n")
+        running = self.host(r=route(file("*.log"), file("out")))
+        for count, text in ((1, "b\nc\n"), (3, "b\nc\nd\n")):
+            self.until(lambda count=count: len(self.lines()) == count)
+            self.write("next", text).rename(self.folder / "a.log")
+        self.until(lambda: self.lines() == list("abcbcd"))
+        self.stop(running)
+        self.assertEqual(re.findall(r"begins with the (\d+) bytes already read", running.text), ["4"])
+
 
 class Spool(Gaps):
+    def test_Y07_a_kept_chunk_that_grows_is_reported(self):
+        (self.folder / "d").mkdir()
+        self.write("d/5.bin", "a")
+        running = self.host(r=route({"dir_spool": {"path": "d", "drain_on_read": False}}, file("out")))
+        for count, name, text in ((1, "d/1.bin", "early"), (2, "d/5.bin", "ab")):
+            self.until(lambda count=count: len(self.lines()) == count)
+            self.write("next", text).rename(self.folder / name)
+        self.until(lambda: self.lines() == ["a", "early", "ab"])
+        self.stop(running)
+        self.assertIn("chunk 5.bin has changed", running.text)
+        self.assertEqual(self.counts(running), {"chunks_changed": 1})
+
     def test_chunks_that_are_removed_before_they_are_read(self):
         counts = self.counts_after_retention({"dir_spool": {"path": "d"}})
         self.assertEqual(counts, {"source_gaps": 1, "messages_missed": 2, "chunks_vanished": 2})

@@ -49,6 +49,7 @@ bool matched_files::open() {
     begin_at_ends();
     while (!next_.empty() && files_.empty())
         if (file first = open_next()) files_.push_back(std::move(first));
+    if (is_open()) report_repeat(current().bytes);
     set_begun();
     return is_open();
 }
@@ -149,6 +150,22 @@ void matched_files::report_vanished() {
                                              ", such as '", example, "'"));
 }
 
+void matched_files::remember_path(const input_file& bytes, const saved_place& read) {
+    if (last_reads_.size() >= most_files) last_reads_.clear();
+    if (read.place > 0) last_reads_[checksum(bytes.path())] = {identity_of(bytes), read};
+}
+
+// Such a file may be a longer copy, or new data that begins in the same way. Skipping would lose the latter.
+void matched_files::report_repeat(const input_file& bytes) {
+    const auto last = last_reads_.find(checksum(bytes.path()));
+    if (last == last_reads_.end() || bytes.position() != 0) return;
+    const auto& [identity, read] = last->second;
+    const bool is_same_file = identity == identity_of(bytes) && is_as_old(read, bytes);
+    if (is_same_file || !is_in(read, bytes)) return;
+    host_.warning("file source '", bytes.path(), "' was replaced by a file that begins with the ", read.place,
+                  " bytes already read, so those records are delivered again; append to the file, or give each new file its own name");
+}
+
 void matched_files::pass_over(const std::string& path, std::string_view why) {
     if (passed_over_.size() < most_files && passed_over_.insert(checksum(path)).second)
         host_.warning("file source '", config_.path, "': '", path, "' is not read: ", why);
@@ -196,6 +213,7 @@ matched_files::file matched_files::open_next() {
     }
     one.print.path.clear();
     if (one.print.place > 0 && one.print.place == bytes.size()) {
+        remember_path(bytes, one.print);
         one.read_size = one.print.place;
         one.read_changed = one.changed;
         return nullptr;
@@ -264,6 +282,7 @@ void matched_files::proceed() {
         known& one = at->second;
         one.print = print_of(left.bytes, left_at_);
         one.print.path.clear();
+        remember_path(left.bytes, one.print);
         one.read_size = left.bytes.position();
         one.read_changed = one.changed;
         // Looked at afterwards: if it still is what was read, these were its bytes.
@@ -271,6 +290,7 @@ void matched_files::proceed() {
     }
     ++reading_;
     leave_settled();
+    report_repeat(current().bytes);
 }
 
 void matched_files::leave_settled() noexcept {

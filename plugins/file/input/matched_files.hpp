@@ -49,6 +49,8 @@ private:
     void log_start() const;
     void list();
     void report_vanished();
+    void remember_path(const input_file& bytes, const saved_place& read);
+    void report_repeat(const input_file& bytes);
     // Says so, once for each path.
     void pass_over(const std::string& path, std::string_view why);
     void begin_at_ends();
@@ -71,6 +73,7 @@ private:
     std::map<file_identity, known> all_;
     std::deque<file_identity> next_;  // those with something to read, in order; of one pass
     std::deque<file> files_;
+    std::map<std::uint64_t, std::pair<file_identity, saved_place>> last_reads_;  // by the checksum of the path
     std::size_t reading_ = 0;
     std::uint64_t last_number_ = 0;
     std::unordered_set<std::uint64_t> read_paths_, passed_over_;  // their checksums
