@@ -1,38 +1,47 @@
-// Notices a partition that gives out offsets again, and has therefore lost records that it had confirmed.
+// Remembers the last record that transactions have committed to each partition, and warns of a partition that has lost it.
 #pragma once
 
-#include "client.hpp"
+#include "mirror/group_admin.hpp"
 
-#include <map>
+#include <mqb/sdk/mark_journal.hpp>
 
 namespace mqb::kafka {
 
-// The reports of each partition must arrive in order. Threads: one.
+// The evidence is a partition that ends before that record, gives out its offset again, or has another record there.
+// Retention and compaction do none of these. Threads: one.
 class partition_ends {
 public:
-    // For a confirmed record. Returns the description of a loss, which is usually empty.
-    std::string note(const rd_kafka_message_t& record) {
-        if (record.offset < 0) return {};  // a broker may confirm a retried batch without its offset
-        const std::string_view topic = rd_kafka_topic_name(record.rkt);
-        const std::int64_t end = std::exchange(end_of(topic, static_cast<std::size_t>(record.partition)), record.offset + 1);
-        if (record.offset >= end) return {};
-        return sdk::join("the target has lost confirmed records, as after a restore, an unclean election or a deletion: topic \"", topic,
-                         "\", partition ", record.partition, ", offsets ", record.offset, " to ", end - 1);
-    }
+    partition_ends(sdk::host_ref host, std::string_view directory);
+
+    // The first call verifies the records of earlier runs, and blocks for that. Without it, the state directory is not used.
+    void resume(const config& target);
+    // For the last record of a confirmed batch.
+    void note_batch(const rd_kafka_message_t& last, std::size_t size);
+    // It verifies the earlier records first if a connection has failed since.
+    void commit(const client& producer, const config& target);
+    void forget_producer() noexcept;
 
 private:
-    std::int64_t& end_of(std::string_view topic, std::size_t partition) {
-        constexpr std::size_t max_topics = 10'000;
-        auto known = ends_.find(topic);
-        if (known == ends_.end()) {
-            if (ends_.size() >= max_topics) ends_.clear();
-            known = ends_.try_emplace(std::string(topic)).first;
-        }
-        if (known->second.size() <= partition) known->second.resize(partition + 1);
-        return known->second[partition];
-    }
+    struct last_record {
+        std::int64_t offset = 0;
+        std::string digest;
+    };
+    using record_map = std::map<mirror::partition_id, last_record>;
 
-    std::map<std::string, std::vector<std::int64_t>, std::less<>> ends_;
+    static sdk::commit_mark mark_of(const record_map::value_type& entry);
+    void verify(const config& target);
+    void verify_contents(const record_map& overtaken, const config& target);
+    void report_loss(const mirror::partition_id& partition, std::optional<std::int64_t> first_offset);
+    void save_pending();
+
+    sdk::host_ref host_;
+    sdk::mark_journal journal_;
+    record_map committed_;
+    record_map pending_;
+    broker::clock::time_point next_verification_;
+    std::uint64_t connection_failures_ = 0;
+    bool is_in_doubt_ = false;
+    bool has_resumed_ = false;
 };
 
 }  // namespace mqb::kafka

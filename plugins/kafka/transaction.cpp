@@ -90,6 +90,12 @@ void transaction::open(sdk::host_ref host, const config& input, const std::strin
     }
 }
 
+void transaction::watch_partitions(sdk::host_ref host, std::string_view directory) {
+    if (ends_) return ends_->forget_producer();
+    ends_.emplace(host, directory);
+    ends_->resume(producer_settings_);
+}
+
 void transaction::close() noexcept {
     if (!producer_) return;
     std::unique_lock lock(mutex_);
@@ -164,11 +170,16 @@ bool transaction::produce(record_writer& writer, const destination& to, sdk::mes
 
 void transaction::note_reports(event reports) {
     if (rd_kafka_event_type(reports.get()) != RD_KAFKA_EVENT_DR) return;
-    const bool was_alone = rd_kafka_event_message_count(reports.get()) == 1;
+    const std::size_t size = rd_kafka_event_message_count(reports.get());
+    std::size_t unread = size;
     const std::lock_guard lock(mutex_);
     while (const rd_kafka_message_t* const record = rd_kafka_event_message_next(reports.get())) {
         --unconfirmed_;
-        if (record->err || is_only_inferred(*record)) note_failure(*record, was_alone);
+        --unread;
+        if (record->err || is_only_inferred(*record))
+            note_failure(*record, size == 1);
+        else if (unread == 0)
+            ends_->note_batch(*record, size);
     }
     reports.reset();  // frees their room in the queue before an output sees the count
 }
@@ -213,6 +224,7 @@ bool transaction::serve() {
 }
 
 void transaction::committed() {
+    ends_->commit(*producer_, producer_settings_);
     const std::lock_guard lock(mutex_);
     is_open_ = false;
     for (const std::uint64_t mark : std::exchange(suspects_in_transaction_, {})) suspects_.erase(mark);

@@ -1,6 +1,7 @@
 // The transactional producer that the input and all outputs of an exactly-once route share.
 #pragma once
 
+#include "partition_ends.hpp"
 #include "record.hpp"
 
 #include <map>
@@ -31,6 +32,8 @@ public:
 
     // Creates the producer with the settings of the outermost output, or else those of the input.
     void open(sdk::host_ref host, const config& input, const std::string& cluster, const std::string& id, const broker::doorbell& bell);
+    // After each open(). It warns of partitions that have lost committed records, now and later.
+    void watch_partitions(sdk::host_ref host, std::string_view directory);
     // Aborts the open transaction, if the brokers answer in time. Otherwise the next producer with this id, or the timeout, does.
     void close() noexcept;
     [[nodiscard]] rd_kafka_t* producer() const noexcept { return producer_ ? producer_->get() : nullptr; }
@@ -68,6 +71,7 @@ private:
 
     config producer_settings_;  // outlives the producer
     std::optional<client> producer_;
+    std::optional<partition_ends> ends_;
 
     std::atomic<bool> has_refused_keyless_record_{false}, has_rejection_{false};
 

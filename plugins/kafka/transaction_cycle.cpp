@@ -62,6 +62,7 @@ void transaction_cycle::open(const client& consumer, const broker::doorbell& bel
 
 void transaction_cycle::open_producer() {
     transaction_->open(host_, config_, consumer_->cluster_id(), transactional_id(), *bell_);
+    transaction_->watch_partitions(host_, directory_.native());
     stage_ = stage::initialising;
     initialising_since_.reset();
 }

@@ -18,7 +18,7 @@ namespace broker = sdk::broker;
 enum class reply_subject_policy { association, always, never };
 
 struct config : broker::settings, broker::header_settings {
-    std::string url, deliver_policy, stream_retention;
+    std::string url, deliver_policy, stream_retention, on_new_subject;
     sdk::name_field subject;
     std::optional<std::string> stream, durable, start, token, credentials_file, nkey, nkey_seed_file;
     std::optional<reply_subject_policy> reply_subject;
@@ -82,6 +82,13 @@ struct config : broker::settings, broker::header_settings {
                        .consumer_only()
                        .warns(needs_jetstream)
                        .doc("Where a new consumer starts, in JetStream's terms. It is an alternative to `start`."),
+                   option("on_new_subject", &config::on_new_subject)
+                       .by_default("warn")
+                       .value("warn")
+                       .value("stop")
+                       .consumer_only()
+                       .doc("With `exactly_once`: whether the route warns or stops if a changed `subject` begins among the written "
+                            "messages."),
                    option("stream_timestamp", &config::stream_timestamp)
                        .by_default(false)
                        .consumer_only()

@@ -144,6 +144,14 @@ class Ledger:
         shutil.rmtree(self.folder / self.host_name)
         self.assert_drain_is_exact(has_loss=True)
 
+    def test_X01_a_host_without_any_mark_reports_what_the_target_lacks(self):
+        """Marks belong to the table's name, so another spelling leaves none, like a crash before the source has them."""
+        self.lose_postings()
+        self.output_options["table"] = "public.balances"
+        self.send(10)
+        self.drain()
+        self.assertRegex(self.host.text, r"the target has \S+ up to position \S+, but the input continues at")
+
     def test_X01_a_dump_from_before_the_first_posting_is_filled_again(self):
         self.sink.back_up()
         self.deliver(100)

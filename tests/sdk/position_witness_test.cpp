@@ -37,6 +37,7 @@ public:
         return sdk::decode_report(witness_.serve(request, check())).value();
     }
     void note_rewind() { witness_.serve(R"({"rewound":true})", check()); }
+    std::vector<sdk::commit_mark> report_marks() { return sdk::decode_report(witness_.serve("{}", check())).value().marks; }
     void reconnect() { witness_.reconnect(check()); }
 
 private:
@@ -121,6 +122,22 @@ TEST_CASE("X01: a second restore during the repair is noticed on the same connec
     }
 }
 
+TEST_CASE("X01: a duplicate from the backup does not hide a second restore of it") {
+    marked_target target;
+    marking_output output(target, "duplicate");
+    output.commit(1, 0);
+    output.commit(3, 1);
+    const marked_target backup = target;
+    output.commit(2, 1);
+    target = backup;
+    REQUIRE(output.start().gaps.size() == 1);
+    output.note_rewind();
+    output.commit(2, 1);
+    output.commit(3, 2);
+    target = backup;
+    CHECK_THROWS_AS(output.commit(4, 3), sdk::failure);
+}
+
 TEST_CASE("X01: a lost part of a message is a gap, also for the next instance") {
     marked_target target;
     marking_output output(target, "parts");
@@ -155,7 +172,7 @@ TEST_CASE("X01: a carried mark counts for the same output, unless its loss is ac
     marked_target target;
     marking_output output(target, "carried");
     output.commit(8, 0);
-    const std::vector<sdk::commit_mark> marks = output.start().marks;
+    const std::vector<sdk::commit_mark> marks = output.report_marks();
     target = {};
     CHECK(marking_output(target, "another scope").start(marks).gaps.empty());
     CHECK(marking_output(target, "carried", "2999-01-01T00:00:00Z").start(marks).gaps.empty());

@@ -4,19 +4,12 @@
 #include "../topic_id.hpp"
 
 #include <sstream>
-#include <thread>
 
 namespace mqb::kafka::mirror {
 
 namespace {
 
 constexpr std::string_view unknown_topic_id = "AAAAAAAAAAAAAAAAAAAAAA";  // as from brokers without ids
-
-std::int64_t end_of_partition(const topic_extents& extents, const std::string& topic, std::int32_t partition) {
-    const auto found = extents.find(topic);
-    const auto index = static_cast<std::size_t>(partition);
-    return found != extents.end() && index < found->second.ends.size() ? found->second.ends[index] : 0;
-}
 
 }  // namespace
 
@@ -107,17 +100,11 @@ void copy_witness::save(const std::string& source_topic, std::int32_t partition,
 std::optional<topic_extents> copy_witness::read_extents(std::span<const sdk::commit_mark> marks) const {
     std::set<std::string> topics;
     for (const sdk::commit_mark& mark : marks) topics.insert(mark.incarnation);
-    const std::atomic<broker::clock::time_point> deadline = broker::clock::now() + std::chrono::milliseconds(target_.connect_timeout_ms);
-    for (;;) {
-        try {
-            return group_admin(host_, target_, "", deadline).describe(topics);
-        } catch (const sdk::failure& failed) {
-            if (broker::clock::now() >= deadline.load()) {
-                host_.warning("a partition of the target that has lost records is noticed only at its next copy: ", failed.what());
-                return std::nullopt;
-            }
-        }
-        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    try {
+        return await_extents(host_, target_, topics);
+    } catch (const sdk::failure& failed) {
+        host_.warning("a partition of the target that has lost records is noticed only at its next copy: ", failed.what());
+        return std::nullopt;
     }
 }
 

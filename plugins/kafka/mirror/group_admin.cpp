@@ -5,6 +5,7 @@
 #include <mqb/sdk/broker/secrets.hpp>
 
 #include <cstring>
+#include <thread>
 
 namespace mqb::kafka::mirror {
 
@@ -182,6 +183,24 @@ topic_extents group_admin::describe(const std::set<std::string>& names) {
     read_watermarks(topics, RD_KAFKA_OFFSET_BEGINNING);
     read_watermarks(topics, RD_KAFKA_OFFSET_END);
     return topics;
+}
+
+topic_extents await_extents(sdk::host_ref host, const config& settings, const std::set<std::string>& topics) {
+    const std::atomic<broker::clock::time_point> deadline = broker::clock::now() + std::chrono::milliseconds(settings.connect_timeout_ms);
+    for (;;) {
+        try {
+            return group_admin(host, settings, "", deadline).describe(topics);
+        } catch (const sdk::failure&) {
+            if (broker::clock::now() >= deadline.load()) throw;
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    }
+}
+
+std::int64_t end_of_partition(const topic_extents& extents, const std::string& topic, std::int32_t partition) {
+    const auto found = extents.find(topic);
+    const auto index = static_cast<std::size_t>(partition);
+    return found != extents.end() && index < found->second.ends.size() ? found->second.ends[index] : 0;
 }
 
 }  // namespace mqb::kafka::mirror

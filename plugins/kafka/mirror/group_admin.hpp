@@ -52,4 +52,9 @@ private:
     client client_;
 };
 
+// Like describe(), but it retries for connect_timeout_ms.
+topic_extents await_extents(sdk::host_ref host, const config& settings, const std::set<std::string>& topics);
+// 0 if there is no such partition.
+std::int64_t end_of_partition(const topic_extents& extents, const std::string& topic, std::int32_t partition);
+
 }  // namespace mqb::kafka::mirror

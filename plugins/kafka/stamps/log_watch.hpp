@@ -4,6 +4,7 @@
 #include "../config.hpp"
 #include "state.hpp"
 
+#include <mqb/sdk/log_overlap.hpp>
 #include <mqb/sdk/stamp_marks.hpp>
 
 namespace mqb::kafka::stamps {
@@ -14,7 +15,8 @@ class log_watch {
 public:
     // `stored` must outlive it.
     log_watch(const sdk::context& context, const config& settings, std::string_view state_topic, state& stored)
-        : state_(stored), policy_(settings.on_new_reader), witness_(context, state_topic, settings.accept_loss_until.value_or("")) {}
+        : host_(context.host()), state_(stored), policy_(settings.on_new_reader),
+          witness_(context, state_topic, settings.accept_loss_until.value_or("")) {}
 
     [[nodiscard]] sdk::position_witness& witness() noexcept { return witness_; }
     void note_lost_records() noexcept { has_lost_records_ = true; }
@@ -32,7 +34,7 @@ public:
 
     // The stamp with the log under which its source is stored. Throws bad_config at a new reader, as on_new_reader says.
     sdk::stamp resolve(sdk::stamp stamp) {
-        if (stamp.is_id() || sdk::source_of(stamp).size() == stamp.log.size()) return stamp;
+        if (stamp.is_id() || (!has_reader(stamp) && !sdk::log_overlap::is_possible(stamp))) return stamp;
         auto found = stored_logs_.find(key_of(stamp));
         if (found == stored_logs_.end()) found = stored_logs_.emplace(key_, admit_reader(stamp)).first;
         stamp.log = found->second;
@@ -56,10 +58,12 @@ public:
     void roll_back() noexcept { pending_.clear(); }
 
 private:
+    static bool has_reader(const sdk::stamp& stamp) noexcept { return sdk::source_of(stamp).size() != stamp.log.size(); }
+
     // An empty set records that its reader began after everything that was written, so that it did not mean to write the source again.
     std::string admit_reader(const sdk::stamp& stamp) {
-        std::string log = state_.stored_log_of(stamp);
-        if (log == stamp.log) require_no_other_selection(stamp);
+        std::string log = has_reader(stamp) ? state_.stored_log_of(stamp) : std::string(stamp.log);
+        if (log == stamp.log) check_overlap(stamp);
         if (log == stamp.log || policy_ == sdk::new_reader_policy::skip || stamp.is_replay() || state_.find_written(stamp)) return log;
         sdk::stamp stored = stamp;
         stored.log = log;
@@ -69,13 +73,12 @@ private:
         return log;
     }
 
-    void require_no_other_selection(const sdk::stamp& stamp) {
-        const std::string_view prefix = sdk::selection_prefix_of(stamp);
-        if (prefix.empty() || stamp.is_replay() || state_.find_written(stamp) != nullptr) return;
-        for (const auto& [log, incarnation] : state_.logs_of(sdk::source_of(stamp))) {
-            if (!incarnation.starts_with(prefix)) continue;
+    void check_overlap(const sdk::stamp& stamp) {
+        if (!sdk::log_overlap::is_possible(stamp) || state_.find_written(stamp) != nullptr) return;
+        const sdk::log_overlap overlap(stamp);
+        for (const auto& [log, incarnation] : state_.logs_of(overlap.family())) {
             const sdk::committed_set* const written = state_.find_written(sdk::position_stamp(log, incarnation, {}, {}, {}));
-            if (written != nullptr && stamp.end <= written->top()) throw sdk::bad_config(sdk::new_selection_error(stamp.log, log));
+            if (written != nullptr) overlap.check(host_, log, incarnation, *written);
         }
     }
 
@@ -98,6 +101,7 @@ private:
         return losses;
     }
 
+    sdk::host_ref host_;
     state& state_;
     sdk::new_reader_policy policy_;
     sdk::position_witness witness_;

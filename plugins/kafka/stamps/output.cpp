@@ -19,7 +19,7 @@ std::uint64_t wall_clock_ms() {
 output::output(const sdk::context& context, const config& settings, std::string_view topic)
     : host_(context.host()), config_(settings),
       state_topic_(state_topic_name(settings.exactly_once_scope.value_or(std::string(context.route())), topic)),
-      state_(std::string(context.directory()), state_topic_), topic_memory_(context, state_topic_),
+      ends_(host_, context.directory()), state_(std::string(context.directory()), state_topic_), topic_memory_(context, state_topic_),
       logs_(context, settings, state_topic_, state_) {
     if (context.input_promises(MQB_REDELIVERS_REFUSED)) state_.retry_refused();
 }
@@ -74,6 +74,7 @@ void output::enter(stage next) {
 std::optional<std::string> output::compare_positions(const sdk::position_report& request, const client& cluster) {
     sdk::position_witness& witness = logs_.witness();
     if (request.is_start && !is_verified_) {
+        ends_.resume(config_);
         witness.adopt(request.marks);
         wants_state_ = !witness.is_empty() && !request.is_dry_run;
         if (wants_state_) return std::nullopt;

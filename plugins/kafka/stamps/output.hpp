@@ -94,13 +94,13 @@ private:
 
     stage stage_ = stage::standby;
     broker::clock::time_point stage_began_;  // restarted by a transaction's first message, and by each record that is read
+    partition_ends ends_;
     std::optional<producer> producer_;
     std::optional<state_reader> reader_;
     state state_;
     state_cursor cursor_{state_};
     topic_memory topic_memory_;
     log_watch logs_;
-    partition_ends ends_;
     broker::pace idle_time_;  // since the last commit, or the last look at the topic's end
     bool is_verified_ = false;
     bool wants_state_ = false;

@@ -40,7 +40,7 @@ properties producer_defaults(const std::string& id, std::chrono::milliseconds ti
 
 producer::producer(sdk::host_ref host, config settings, const std::string& state_topic, const limits& target, const broker::doorbell& bell,
                    partition_ends& ends)
-    : host_(host), ends_(ends), config_(std::move(settings)), state_topic_(state_topic), timeout_(timeout_of(config_)),
+    : ends_(ends), config_(std::move(settings)), state_topic_(state_topic), timeout_(timeout_of(config_)),
       client_(host, config_, RD_KAFKA_PRODUCER, producer_defaults(state_topic, timeout_, target), bell) {
     client_.mute();
     client_.defer_fatal_errors();
@@ -49,6 +49,7 @@ producer::producer(sdk::host_ref host, config settings, const std::string& state
 }
 
 producer::~producer() {
+    ends_.forget_producer();
     rd_kafka_purge(client_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
     if (!is_open_ || (fault_ && fault_->is_fenced)) return;
     // librdkafka aborts only after all reports have been read.
@@ -122,6 +123,7 @@ bool producer::commit() {
     serve();
     if (client_.connection_failures() != *failures_before_commit_) may_have_repeated_commit_ = true;
     failures_before_commit_.reset();
+    ends_.commit(client_, config_);
     return true;
 }
 
@@ -140,15 +142,18 @@ void producer::serve() {
 // One event has the records of one batch.
 void producer::note_reports(rd_kafka_event_t* reports) {
     const bool has_refused_batch = fault_ && !fault_->refused_batch.empty();
+    const std::size_t size = rd_kafka_event_message_count(reports);
+    std::size_t unread = size;
     while (const rd_kafka_message_t* const record = rd_kafka_event_message_next(reports)) {
         --unconfirmed_;
+        --unread;
         const auto number = reinterpret_cast<broker::ticket>(record->_private);
         const bool is_state = number == 0;
         if (!record->err && !is_only_inferred(*record)) {
             if (is_state)
                 last_state_offset_ = record->offset;
-            else
-                watch_for_loss(*record);
+            else if (unread == 0)
+                ends_.note_batch(*record, size);
             continue;
         }
         const char* const cause = record->err ? rd_kafka_err2str(record->err) : "the broker did not confirm a record";
@@ -159,13 +164,6 @@ void producer::note_reports(rd_kafka_event_t* reports) {
         fault_->refused_batch.push_back(number);
         if (!record->key) fault_->lacks_key = true;
     }
-}
-
-void producer::watch_for_loss(const rd_kafka_message_t& record) {
-    const std::string loss = ends_.note(record);
-    if (loss.empty()) return;
-    host_.warning("exactly_once: ", loss, ". To write them again, set a new exactly_once_scope and rewind the input, ",
-                  "which also repeats the other messages since then");
 }
 
 void producer::note_error(rd_kafka_resp_err_t error, const std::string& reason) {

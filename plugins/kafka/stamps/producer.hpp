@@ -56,10 +56,8 @@ private:
     bool is_complete(rd_kafka_error_t* result);
     bool is_queued(rd_kafka_resp_err_t error, std::string_view topic);
     void note_reports(rd_kafka_event_t* reports);
-    void watch_for_loss(const rd_kafka_message_t& record);
     void note_error(rd_kafka_resp_err_t error, const std::string& reason);
 
-    sdk::host_ref host_;
     partition_ends& ends_;
     config config_;
     const std::string state_topic_;

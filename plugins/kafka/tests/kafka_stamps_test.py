@@ -4,6 +4,7 @@ import contextlib
 import json
 import re
 import resource
+import time
 
 import bridge
 import kafka_exactly_once_test
@@ -256,6 +257,38 @@ class Stamps(kafka_exactly_once_test.Case):
         self.server.start()
         self.append(["20"])
         self.assertTrue(running.wait_for(f'"{out}", partition 0, offsets '), running.text)
+
+    def test_X01_a_tail_that_is_lost_while_the_route_is_stopped_is_reported(self):
+        """Another producer writes behind the route in the topics `refilled` and `intact`."""
+        self.topic()
+        self.produce(numbers(5))
+        sources = {name: self.append(numbers(5), name) for name in ("cut", "refilled", "intact")} | {"within": self.source()}
+        topics = {name: self.topic(name) for name in sources}
+        first = self.host("--drain", **{name: route(source, self.target(topics[name]), **ONCE) for name, source in sources.items()})
+        self.assertEqual(first.end(), 0, first.text)
+        self.server.stop("kill")
+        for name in ("cut", "refilled", "within"):
+            (segment,) = self.server.folder.glob(f"*/{topics[name]}-0/*.log")
+            segment.write_bytes(b"")
+        self.server.start()
+        for name in ("refilled", "intact") * 20:
+            self.producer.produce(topics[name], "other")
+        self.assertEqual(self.producer.flush(bridge.PATIENCE), 0)
+        log = self.drain_again(first).text
+        self.assertCountEqual(re.findall(rf'lost confirmed records.*"{self.name}(\w+)"', log), ["cut", "refilled", "within"], log)
+
+    def test_O02_a_replay_keeps_its_timestamp_unless_retention_would_soon_remove_it(self):
+        self.topic()
+        two_hours_ago = int(time.time() - 7200) * 1000
+        self.produce(["event"], timestamp=two_hours_ago)
+        failed = self.drain(self.source(), file("refused", max_message_bytes=1))
+        keeps_time = {self.topic("week"): True, self.topic("hour", retention_ms="3600000"): False}
+        corrected = route(self.source(), {"fanout": [self.target(topic) for topic in keeps_time]})
+        replay = self.bridge("dlq", "replay", self.write("corrected.json", json.dumps({"r": corrected})), "--state-dir", failed.state)
+        self.assertEqual(replay.returncode, 0, replay.stderr)
+        for topic, is_kept in keeps_time.items():
+            self.reader.assign(self.partitions[topic])
+            self.assertEqual(self.reader.poll(bridge.PATIENCE).timestamp()[1] == two_hours_ago, is_kept, topic)
 
     def is_stable(self, topic):
         """No transaction is waiting for its marker."""

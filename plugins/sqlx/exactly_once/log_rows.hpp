@@ -3,8 +3,7 @@
 
 #include "state_table.hpp"
 
-#include <mqb/sdk/committed_set.hpp>
-#include <mqb/sdk/log_source.hpp>
+#include <mqb/sdk/log_overlap.hpp>
 #include <mqb/sdk/position_options.hpp>
 
 namespace mqb::sqlx {
@@ -41,16 +40,18 @@ public:
     };
 
     // `database` must outlive it.
-    log_rows(connection& database, std::string scope, sdk::new_reader_policy policy)
-        : database_(database), scope_(std::move(scope)), policy_(policy) {}
+    log_rows(sdk::host_ref host, connection& database, std::string scope, sdk::new_reader_policy policy)
+        : host_(host), database_(database), scope_(std::move(scope)), policy_(policy) {}
 
-    // The row need not exist yet. Throws bad_config if a new reader repeats messages and the policy is to stop, or if a
-    // new selection may repeat some.
+    // The row need not exist yet. Throws bad_config if a new reader repeats messages and the policy is to stop, or as
+    // log_overlap does.
     name find(const sdk::stamp& stamp) {
         name own{id_of(stamp.log, stamp.incarnation), ascii_label(stamp.log)};
-        if (sdk::source_of(stamp) == stamp.log) return own;
+        const bool has_reader = sdk::source_of(stamp) != stamp.log;
+        if (!has_reader && !sdk::log_overlap::is_possible(stamp)) return own;
         if (const auto known = shared_.find(own.id); known != shared_.end()) return known->second;
-        name row = choose(stamp, own);
+        if (!has_reader) check_overlap(stamp, own.id);
+        name row = has_reader ? choose(stamp, own) : own;
         shared_[own.id] = row;
         return row;
     }
@@ -82,7 +83,7 @@ private:
         const std::string source_id = id_of(sdk::source_of(stamp), stamp.incarnation);
         std::map<std::string, summary> rows = rows_of_source(stamp, source_id, own.id);
         if (rows.empty()) {
-            require_no_other_selection(stamp);
+            check_overlap(stamp, own.id);
             return {source_id, own.label};
         }
         const bool has_own_row = rows.contains(own.id);
@@ -95,20 +96,20 @@ private:
         return {id, row.label};
     }
 
-    void require_no_other_selection(const sdk::stamp& stamp) {
-        const std::string prefix = ascii_label(sdk::selection_prefix_of(stamp));
-        if (prefix.empty() || stamp.is_replay()) return;
+    void check_overlap(const sdk::stamp& stamp, const std::string& own_id) {
+        if (!sdk::log_overlap::is_possible(stamp)) return;
+        const sdk::log_overlap overlap(stamp);
         const std::string scope = ascii_label(scope_);
-        const std::string source = ascii_label(sdk::source_of(stamp)) + '/';
+        const std::string prefix = ascii_label(overlap.family()) + '/';
         statement query = database_.sql(sdk::join("SELECT id, log, incarnation, log_id, positions FROM ", log_table_name));
         query << " WHERE scope = " << value{type::text, scope};
-        query << sdk::join(" AND SUBSTR(incarnation, 1, ", prefix.size(), ") = ") << value{type::text, prefix};
-        for (const auto& row : database_.rows(query)) {
+        query << sdk::join(" AND SUBSTR(log, 1, ", prefix.size(), ") = ") << value{type::text, prefix};
+        const auto rows = database_.rows(query);
+        if (std::ranges::any_of(rows, [&](const auto& row) { return row.at(0) == own_id; })) return;
+        for (const auto& row : rows) {
             const std::string& label = row.at(1);
-            const bool is_of_source = label.starts_with(source) && row.at(3) == hash_of_pair(scope_, label);
-            if (!is_of_source || row.at(2) == stamp.incarnation) continue;
-            if (stamp.end <= decode_positions(row.at(0), row.at(4)).top())
-                throw sdk::bad_config(sdk::new_selection_error(ascii_label(stamp.log), label));
+            const bool is_of_family = label.starts_with(prefix) && row.at(3) == hash_of_pair(scope_, label);
+            if (is_of_family) overlap.check(host_, label, row.at(2), decode_positions(row.at(0), row.at(4)));
         }
     }
 
@@ -132,6 +133,7 @@ private:
         return rows;
     }
 
+    sdk::host_ref host_;
     connection& database_;
     std::string scope_;
     sdk::new_reader_policy policy_;

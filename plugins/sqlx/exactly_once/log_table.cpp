@@ -3,7 +3,7 @@
 namespace mqb::sqlx {
 
 log_table::log_table(sdk::host_ref host, connection& database, std::string scope, sdk::new_reader_policy policy)
-    : host_(host), database_(database), scope_(std::move(scope)), rows_(database, scope_, policy) {}
+    : host_(host), database_(database), scope_(std::move(scope)), rows_(host, database, scope_, policy) {}
 
 table_description log_table::create() {
     const std::string_view binary = database_.language.text.binary_type;

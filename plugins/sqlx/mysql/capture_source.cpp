@@ -105,7 +105,9 @@ public:
     }
 
     bool is_finite() const noexcept override { return settings_.consume == capture_mode::snapshot; }
-    bool begins_with_full_copy() const noexcept override { return is_finite() || (has_created_position_ && !skips_existing_rows()); }
+    bool begins_with_full_copy() const noexcept override {
+        return is_finite() || (has_created_position_ && settings_.consume != capture_mode::capture_new && !position_.has_rows);
+    }
 
     bool gives_stamps() const noexcept override { return incarnation_ != nullptr; }
 

@@ -78,6 +78,7 @@ void log_incarnation::begin_transaction(const binlog::gtid& id, const position& 
         stamps.set_source(log);
         log += '/' + cursor_;
     }
+    stamps.declare_aliases();
     stamps.begin(log, incarnation_, id.number, id.number == stamps.transaction() + 1);
 }
 

@@ -135,7 +135,14 @@ void mirror_logs::stage(std::uint64_t last_ticket, std::vector<statement>& state
     std::ranges::sort(staged_logs_, {}, &log_state::id);  // the order of locking
     verify_staged_logs();
     for (log_state* const log : staged_logs_) log->staged = log->stored;
-    for (auto change = changes_.begin(); change != end; ++change) change->log->staged.add(change->span, change->is_written);
+    for (auto change = changes_.begin(); change != end; ++change) {
+        log_state& log = *change->log;
+        const bool is_first = log.staged.end == log.stored.end && log.staged.messages == log.stored.messages;
+        if (is_first && log.stored.messages != 0 && change->span.end > log.stored.end.next() &&
+            !witness_.has_own_mark(log.name, log.incarnation))
+            witness_.report_unwritten(log.name, log.stored.end, change->span.end, false);
+        log.staged.add(change->span, change->is_written);
+    }
     for (log_state* const log : staged_logs_) {
         log->encoded = log->staged.encode();
         statements.push_back(upsert_of(*log));

@@ -17,16 +17,19 @@ public:
             checkpoint_.emplace(context, key, std::move(storage), support::checkpoint_source{"marks"});
     }
 
-    // Stores these marks. The first call returns the earlier ones, or drops them for a full copy. It throws as support::checkpoint does.
+    // Stores these marks. The first call returns the earlier ones, which a full copy removes at the second.
+    // It throws as support::checkpoint does.
     std::vector<sdk::commit_mark> exchange(std::span<const sdk::commit_mark> newer, bool is_full_copy) {
         std::vector<sdk::commit_mark> earlier;
         if (!checkpoint_) return earlier;
+        const bool must_save = std::exchange(has_dropped_marks_, false) || !newer.empty();
         if (!stored_) {
             stored_ = sdk::decode_report(checkpoint_->load().value_or("")).value_or(sdk::position_report());
-            if (is_full_copy) stored_->marks.clear();
             earlier = stored_->marks;
+            has_dropped_marks_ = is_full_copy && !earlier.empty();
+            if (is_full_copy) stored_->marks.clear();
         }
-        if (newer.empty()) return earlier;
+        if (!must_save) return earlier;
         sdk::merge_marks(stored_->marks, newer);
         try {
             checkpoint_->save(sdk::encode_report(stored_.value()));
@@ -43,6 +46,7 @@ private:
     sdk::host_ref host_;
     std::optional<support::checkpoint> checkpoint_;
     std::optional<sdk::position_report> stored_;
+    bool has_dropped_marks_ = false;
 };
 
 }  // namespace mqb::sqlx

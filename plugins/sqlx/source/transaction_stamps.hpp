@@ -27,6 +27,7 @@ public:
     }
     // The start of the log's name, if the rest names its reader.
     void set_source(std::string_view source) noexcept { flags_ = sdk::reader_flags(source); }
+    void declare_aliases() noexcept { flags_ |= sdk::alias_flag; }
     void end() noexcept { is_open_ = false; }
     // Applies to the rest of the transaction.
     void set_floor(sdk::log_position floor) noexcept { floor_ = floor; }

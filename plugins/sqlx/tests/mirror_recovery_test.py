@@ -249,6 +249,17 @@ class FromPostgres(Mirror):
         self.insert(5)
         self.assert_in_step()
 
+    def test_X01_a_new_snapshot_into_a_restored_target_warns_of_lost_deletions(self):
+        self.lose_changes()
+        self.input_options = {"consume": "capture_all", "slot_name": "later_copy"}
+        self.assertIn("does not remove what was deleted", self.catch_up())
+
+    def test_X01_a_host_without_marks_reports_the_range_that_it_cannot_verify(self):
+        self.lose_changes()
+        shutil.rmtree(self.folder / "state")
+        self.insert(1)
+        self.assertIn("but the input continues at", self.catch_up())
+
     def test_X01_it_stops_because_a_slot_cannot_go_back(self):
         self.lose_changes()
         self.assert_stops_before_writing("a replication slot cannot go back")

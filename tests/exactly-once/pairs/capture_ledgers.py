@@ -60,6 +60,21 @@ class MySqlLedger(CaptureLedger, pair.Harness):
         self.input_options |= {"group": "second", "start_gtids": gtids}
         self.assert_asks_before_skipping()
 
+    def test_X08_a_new_cursor_in_a_new_store_stops_before_it_repeats_postings(self):
+        self.deliver(20)
+        self.input_options |= {"group": "second", "checkpoint_store": f"file://{self.folder}/other.json"}
+        self.launch("--drain")
+        self.assertEqual(self.host.end(), 1, self.report())
+        self.assertRegex(self.host.text, "under another name.*start after transaction.*exactly_once_scope")
+        self.input_options |= {"group": "third", "start_gtids": self.server.gtids()}
+        self.deliver(20)
+
+    def test_X01_a_new_cursor_without_a_snapshot_does_not_hide_a_loss(self):
+        self.lose_postings()
+        self.input_options |= {"group": "second", "start_gtids": self.server.gtids()}
+        self.send(10)
+        self.assert_stops_before_writing("checkpoint or options have changed")
+
 
 class PostgresLedger(CaptureLedger, pair.Harness):
     source_kind = PostgresPostings

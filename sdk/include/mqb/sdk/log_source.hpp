@@ -6,9 +6,14 @@
 
 namespace mqb::sdk {
 
-inline constexpr unsigned max_source_segments = 0x7F;
+inline constexpr unsigned max_source_segments = 0x1F;
 // With reader_flags(): what follows the last slash of the incarnation names the part of the source that the reader selects.
 inline constexpr std::uint16_t selection_flag = 0x8000;
+// The source is KIND/READER/SERIES, and logs of one kind and series number the same transactions. Their messages are the same if
+// their incarnations agree after the last slash.
+inline constexpr std::uint16_t alias_flag = 0x4000;
+// With either flag: the output only warns when the log reaches what a related one has written.
+inline constexpr std::uint16_t allows_overlap_flag = 0x2000;
 
 // The flags of a position stamp whose log is `source`, a slash and the name of a reader.
 inline std::uint16_t reader_flags(std::string_view source) noexcept {
@@ -32,19 +37,6 @@ inline std::string new_reader_error(std::string_view log, std::string_view store
     return join("the input reads ", log, ", but this scope has written the same source as ", stored_log,
                 ". To skip the messages that are written, set `on_new_reader: skip` on the output. To write them again, ",
                 "set a new exactly_once_scope");
-}
-
-// How the incarnations of all selections from the stamp's source begin. Empty if it declares no selection.
-inline std::string_view selection_prefix_of(const stamp& value) noexcept {
-    if ((value.flags & selection_flag) == 0) return {};
-    return value.incarnation.substr(0, value.incarnation.rfind('/') + 1);
-}
-
-// Skipping is no choice here, because the stored positions also cover the messages that were not selected.
-inline std::string new_selection_error(std::string_view log, std::string_view stored_log) {
-    return join("the input reads ", log, ", but this scope has written the same part of the source with another filter, as ", stored_log,
-                ". To repeat nothing, restore that filter and read the other messages in a second route. ",
-                "To write all that the new filter selects, set a new exactly_once_scope");
 }
 
 }  // namespace mqb::sdk

@@ -15,6 +15,7 @@ struct mark_loss {
     bool is_absent = false;    // it has no record of the log
     bool is_passed = false;    // it would skip the message
     bool is_unproven = false;  // it may have lost only its positions, and would then get the messages twice
+    log_position top{};        // it has nothing above
 };
 
 inline constexpr std::string_view unproven_loss_obstacle = "the target has no stored positions, but may still have the data";
@@ -64,6 +65,7 @@ public:
         known.mark = std::move(mark);
         known.is_awaited = false;
         known.is_reported = false;
+        known.is_adopted = false;
         if (!journal_.append(known.mark)) save();
         trim();
     }
@@ -91,6 +93,27 @@ public:
         const entry& known = found->second;
         const std::optional<mark_loss> loss = check(known.mark);
         if (loss && std::max(loss->resume, known.mark.origin) < known.rewind_position) report(known.mark, *loss);
+    }
+
+    // A message up to here may come from the backup, so finding it again says nothing about later commits.
+    [[nodiscard]] log_position restored_top(std::string_view log, std::string_view incarnation) const {
+        const auto found = entries_.find(key(log, incarnation));
+        return found == entries_.end() ? log_position() : found->second.restored_top;
+    }
+
+    // False: commits may have followed the last known one, because a source gets the marks later than the acknowledgements.
+    [[nodiscard]] bool has_own_mark(std::string_view log, std::string_view incarnation) const {
+        const auto found = entries_.find(key(log, incarnation));
+        return found != entries_.end() && (!found->second.is_adopted || found->second.is_awaited);
+    }
+
+    // Without its own mark, the output cannot tell lost messages from filtered ones. `is_unusual`: the route has skipped none before.
+    void report_unwritten(std::string_view log, log_position written, log_position reached, bool is_unusual) const {
+        if (host_.raw() == nullptr) return;
+        host_.log(is_unusual ? MQB_LOG_WARNING : MQB_LOG_INFO, "the target has ", detail::percent_encoded(log), " up to position ",
+                  position_text(written), ", but the input continues at ", position_text(reached),
+                  ". This host has no record of whether messages between were written; ",
+                  "if the target was restored or has failed over, check that it has them");
     }
 
     // Also of an awaited mark.
@@ -125,8 +148,8 @@ public:
         constexpr std::size_t max_probed_marks = 256;
         const position_report request = decode_report(request_json).value_or(position_report());
         is_dry_run_ = request.is_dry_run;
-        if (request.is_full_copy) forget_if([](const commit_mark&) { return true; });
         const bool has_adopted = adopt(request.marks);
+        if (request.is_full_copy) forget_lost_marks(check);
         if (request.is_start || has_adopted)
             verify(check);
         else if (has_started_ && clock::now() >= next_probe_)
@@ -144,6 +167,7 @@ public:
             const log_position origin = is_new ? mark.origin : std::min(known.origin, mark.origin);
             if (is_new || mark.end > known.end) {
                 known = mark;
+                place->second.is_adopted = true;
                 has_adopted = true;
             }
             known.origin = origin;
@@ -185,7 +209,7 @@ public:
         position_report response;
         if (has_loss_) describe_loss(response);
         for (auto& [name, known] : entries_)
-            if (!std::exchange(known.is_reported, true)) response.marks.push_back(known.mark);
+            if (!request.is_start && !std::exchange(known.is_reported, true)) response.marks.push_back(known.mark);
         return encode_report(response);
     }
 
@@ -199,8 +223,10 @@ private:
         std::optional<mark_loss> loss;
         log_position rewind_position;            // while it is awaited: where the input has gone back to
         std::optional<commit_mark> repair_mark;  // and the last commit since
+        log_position restored_top;
         bool is_awaited = false;
         bool is_reported = true;
+        bool is_adopted = false;
     };
 
     static key key_of(const commit_mark& mark) { return {mark.log, mark.incarnation}; }
@@ -243,11 +269,30 @@ private:
         entries_.erase(name);
     }
 
+    // A full copy repairs every loss but that of a deletion. The source has dropped its marks, so it gets the intact ones again.
+    void forget_lost_marks(const mark_check& check) {
+        if (entries_.empty()) return;
+        const std::vector<commit_mark> marks = newest_marks(SIZE_MAX);
+        const std::vector<std::optional<mark_loss>> losses = check(marks);
+        const auto is_absent = [](const std::optional<mark_loss>& loss) { return loss && loss->is_absent && !loss->is_unproven; };
+        const bool is_new_target = std::ranges::all_of(losses, is_absent);
+        for (std::size_t i = 0; i < marks.size(); ++i) {
+            if (!losses.at(i)) continue;
+            if (!is_new_target)
+                host_.warning("the target lacks ", range_text(marks[i], *losses[i]),
+                              "; the new copy does not remove what was deleted in that range, so it needs an empty target");
+            entries_.erase(key_of(marks[i]));
+        }
+        for (auto& [name, known] : entries_) known.is_reported = false;
+        save();
+    }
+
     void await_gaps() {
         for (auto& [name, known] : entries_) {
             if (!known.loss) continue;
             known.is_awaited = true;
             known.rewind_position = known.loss->resume;
+            known.restored_top = known.loss->top;
             known.repair_mark.reset();
             known.loss.reset();
         }

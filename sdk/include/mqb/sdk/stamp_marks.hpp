@@ -21,7 +21,7 @@ inline std::optional<mark_loss> loss_of(const commit_mark& mark, const committed
     message.end = mark.end;
     if (parts.size() % stamp_part_size == 0) message.parts = parts;
     if (set->contains(message)) return std::nullopt;
-    return mark_loss{set->settled_run_end(mark.origin), false, false};
+    return mark_loss{.resume = set->settled_run_end(mark.origin), .top = set->top()};
 }
 
 // What one transaction adds to the set of one log. Threads: one.
@@ -30,7 +30,8 @@ public:
     // Throws bad_config if `set`, as the transaction has read it, lacks the log's mark. The witness must outlive this object.
     log_progress(position_witness& witness, std::string_view source, std::string_view incarnation, const committed_set& set,
                  std::string_view set_name)
-        : witness_(&witness), origin_(witness.origin_of(source, incarnation)), holds_floor_(witness.is_in_doubt()) {
+        : witness_(&witness), known_end_(witness.restored_top(source, incarnation)), origin_(witness.origin_of(source, incarnation)),
+          holds_floor_(witness.is_in_doubt()), checks_floor_(!witness.has_own_mark(source, incarnation)) {
         mark_.log = source;
         mark_.incarnation = incarnation;
         mark_.note = set_name;
@@ -44,11 +45,12 @@ public:
             witness.report(*known, *loss);
             return;
         }
-        known_end_ = known->end;
+        known_end_ = std::max(known_end_, known->end);
     }
 
     // Use these two instead of the set's own functions. A duplicate makes a mark too, because the response to its commit may have been lost.
     void add(committed_set& set, const stamp& value) {
+        if (std::exchange(checks_floor_, false)) check_floor(set, value);
         const bool is_new = holds_floor(set) ? set.add(without_floor(value)) : set.add(value);
         if (is_new && !has_new_message_) mark_.end = {};
         if (is_new) has_new_message_ = true;
@@ -59,7 +61,10 @@ public:
         mark_.end = value.end;
         parts_ = value.parts;
     }
-    void note_refusal(committed_set& set, const stamp& value) const { set.note_refusal(holds_floor(set) ? without_floor(value) : value); }
+    void note_refusal(committed_set& set, const stamp& value) const {
+        if (checks_floor_) check_floor(set, value);
+        set.note_refusal(holds_floor(set) ? without_floor(value) : value);
+    }
 
     // Once, after the commit.
     void confirm() {
@@ -70,6 +75,18 @@ public:
     }
 
 private:
+    // Some inputs have no floor until they have settled a message. Neither a new epoch nor the number of a transaction shows that one was passed.
+    void check_floor(const committed_set& set, const stamp& value) const {
+        const log_position written = set.written_run_end(std::max(set.floor(), set.origin()));
+        const bool has_messages = set.top() != log_position();
+        const bool uses_begin = value.floor == log_position() && has_messages && value.begin.low != written.low;
+        const log_position reached = uses_begin ? value.begin : value.floor;
+        if (reached <= written) return;
+        const bool has_every_message = has_messages && set.written_run_end(set.origin()) == set.top();
+        const bool starts_transaction = reached == log_position(value.end.high, 0);
+        witness_->report_unwritten(mark_.log, written, reached, has_every_message && !starts_transaction);
+    }
+
     // The source's floor includes what other writers have lost, and would make the set skip those messages when they come again.
     [[nodiscard]] bool holds_floor(const committed_set& set) const noexcept {
         constexpr std::size_t max_intervals = 1024;
@@ -86,6 +103,7 @@ private:
     log_position known_end_;
     std::optional<log_position> origin_;
     bool holds_floor_;
+    bool checks_floor_;
     bool has_new_message_ = false;
 };
 
