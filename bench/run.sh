@@ -33,6 +33,7 @@ python3 bench/http/bench.py build/bench/bin/mqbridge # MQB_BENCH_PEERS: a direct
 python3 bench/transforms/bench.py build/bench/bin/mqbridge
 python3 bench/sinks/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/formats/bench.py build/bench/bin/mqbridge
+/usr/bin/python3 bench/typed/bench.py build/bench/bin/mqbridge avro xml
 python3 bench/databases/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/debezium/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/mirror/bench.py build/bench/bin/mqbridge

@@ -105,8 +105,9 @@ export interface _InputAbfsTls {
 export interface _InputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
+  "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -136,6 +137,10 @@ export interface _InputAbfs {
   "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "source_metadata"?: boolean | Variable | null;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "header_bytes"?: number | bigint | string | Variable;
+  "footer_bytes"?: number | bigint | string | Variable;
+  "on_wrong_size"?: "warn" | "fail" | Variable | null;
   "group"?: string | null;
   "poll_interval"?: string | 0 | Variable;
   "rescan_interval"?: string | 0 | Variable;
@@ -253,7 +258,7 @@ export interface _InputAws {
 }
 
 export interface _InputClickHouse {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "table"?: string;
   "database"?: string;
   "username"?: string;
@@ -264,6 +269,7 @@ export interface _InputClickHouse {
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "select_columns"?: string;
+  "source_types"?: boolean | Variable | null;
   "single_writer"?: boolean | Variable;
   "min_age_ms"?: number | bigint | Variable;
   "polling_interval_ms"?: number | bigint | Variable;
@@ -312,8 +318,9 @@ export interface _InputDirSpool {
 
 export interface _InputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
+  "source_types"?: boolean | Variable | null;
   "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
   "start"?: "earliest" | "latest" | Variable;
   "recursive"?: boolean | Variable | null;
@@ -331,6 +338,10 @@ export interface _InputFile {
   "source_metadata"?: boolean | Variable | null;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "header_bytes"?: number | bigint | string | Variable;
+  "footer_bytes"?: number | bigint | string | Variable;
+  "on_wrong_size"?: "warn" | "fail" | Variable | null;
   "resume"?: boolean | Variable | null;
   "max_message_bytes"?: number | bigint | string | Variable;
   "group"?: string | null;
@@ -356,6 +367,10 @@ export interface _InputGrpc {
   "method_name"?: string;
   "request"?: unknown;
   "server_streaming"?: boolean | Variable;
+  "default_values"?: boolean | Variable | null;
+  "proto_names"?: boolean | Variable | null;
+  "int64_numbers"?: boolean | Variable | null;
+  "source_types"?: boolean | Variable | null;
   "timeout_ms"?: number | bigint | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -447,8 +462,9 @@ export interface _InputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable | "lines";
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | "xml" | Variable | "lines";
   "format_options"?: Record<string, unknown>;
+  "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
   "encoding"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
@@ -548,7 +564,7 @@ export interface _InputHttpBulkAuth {
 }
 
 export interface _InputHttpBulk {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "read"?: _InputHttpBulkRead;
   "auth"?: _InputHttpBulkAuth;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
@@ -726,6 +742,7 @@ export interface _InputMariadb {
   "max_polling_interval_ms"?: number | bigint | Variable;
   "timestamps"?: "text" | "rfc3339" | Variable | null;
   "portable_values"?: boolean | Variable | null;
+  "source_types"?: boolean | Variable | null;
   "bits"?: "base64" | "number" | Variable | null;
   "connect_record"?: "with_schema" | "without_schema" | Variable;
   "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
@@ -759,7 +776,7 @@ export interface _InputMariadb {
 }
 
 export interface _InputMeilisearch {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "api_key"?: string;
   "index"?: string | null;
   "primary_key"?: string;
@@ -909,6 +926,7 @@ export interface _InputMysqlCdc {
   "deletes"?: "event" | "tombstone" | "both" | Variable;
   "truncates"?: "event" | "skip" | Variable;
   "column_types"?: boolean | Variable | null;
+  "source_types"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
   "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
@@ -941,6 +959,7 @@ export interface _InputNats {
   "durable"?: string | null;
   "start"?: string;
   "deliver_policy"?: "all" | "last" | "new" | "last_per_subject" | Variable;
+  "on_new_subject"?: "warn" | "stop" | Variable | null;
   "stream_timestamp"?: boolean | Variable | null;
   "prefetch_count"?: number | bigint | Variable;
   "ack_wait_ms"?: number | bigint | Variable;
@@ -996,6 +1015,7 @@ export interface _InputPgcdc {
   "deletes"?: "event" | "tombstone" | "both" | Variable;
   "truncates"?: "event" | "skip" | Variable;
   "column_types"?: boolean | Variable | null;
+  "source_types"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
   "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
@@ -1023,7 +1043,7 @@ export interface _InputPgcdc {
 }
 
 export interface _InputQdrant {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "api_key"?: string;
   "collection": string;
   "cursor_id"?: string;
@@ -1194,8 +1214,9 @@ export interface _InputZeromq {
 
 export interface _InputStdin {
   "accept_pipe_loss"?: boolean | Variable | null;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
+  "source_types"?: boolean | Variable | null;
   "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
   "start"?: "earliest" | "latest" | Variable;
   "recursive"?: boolean | Variable | null;
@@ -1213,6 +1234,10 @@ export interface _InputStdin {
   "source_metadata"?: boolean | Variable | null;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "header_bytes"?: number | bigint | string | Variable;
+  "footer_bytes"?: number | bigint | string | Variable;
+  "on_wrong_size"?: "warn" | "fail" | Variable | null;
   "resume"?: boolean | Variable | null;
   "max_message_bytes"?: number | bigint | string | Variable;
   "group"?: string | null;
@@ -1311,7 +1336,7 @@ export interface _OutputAbfsRolling {
 export interface _OutputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "csv"?: _OutputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
@@ -1344,6 +1369,7 @@ export interface _OutputAbfs {
   "request_timeout_ms"?: number | bigint | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
   "concurrency"?: number | bigint | Variable;
   "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
@@ -1468,7 +1494,7 @@ export interface _OutputAws {
 }
 
 export interface _OutputClickHouse {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "table"?: string;
   "database"?: string;
   "username"?: string;
@@ -1479,13 +1505,19 @@ export interface _OutputClickHouse {
   "skip_unknown_fields"?: boolean | Variable;
   "null_as_default"?: boolean | Variable;
   "allow_precision_loss"?: boolean | Variable;
+  "round_columns"?: ReadonlyArray<string>;
   "deduplicate_redeliveries"?: boolean | Variable;
   "async_insert"?: boolean | Variable;
   "wait_for_async_insert"?: boolean | Variable;
   "lookup_query"?: string;
+  "auto_create_table"?: boolean | Variable;
+  "key"?: string | ReadonlyArray<string>;
+  "table_changes"?: ReadonlyArray<string>;
+  "max_columns"?: number | bigint | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -1497,6 +1529,7 @@ export interface _OutputClickHouse {
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
   "on_unknown_field"?: "reject" | "ignore" | Variable;
+  "create"?: boolean | Variable;
   "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
@@ -1520,7 +1553,7 @@ export interface _OutputDirSpool {
 }
 
 export interface _OutputElasticsearch {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "index": string;
   "mode"?: "index" | "create" | "update" | Variable;
   "id_field"?: string;
@@ -1532,6 +1565,8 @@ export interface _OutputElasticsearch {
   "pipeline"?: string;
   "mirror"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;
+  "flattened"?: boolean | Variable;
+  "decode_values"?: boolean | Variable | null;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
   "on_delete"?: "delete" | "ignore" | Variable | null;
@@ -1543,6 +1578,7 @@ export interface _OutputElasticsearch {
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -1572,7 +1608,7 @@ export interface _OutputFileRolling {
 
 export interface _OutputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -1587,6 +1623,7 @@ export interface _OutputFile {
   "encryption"?: _InputAbfsEncryption;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
   "fsync_interval"?: string | 0 | Variable;
   "on_unknown_field"?: "reject" | "warn" | Variable | null;
   "accept_pipe_loss"?: boolean | Variable | null;
@@ -1609,6 +1646,9 @@ export interface _OutputGrpc {
   "service_name"?: string;
   "method_name"?: string;
   "server_streaming"?: boolean | Variable;
+  "default_values"?: boolean | Variable | null;
+  "proto_names"?: boolean | Variable | null;
+  "int64_numbers"?: boolean | Variable | null;
   "timeout_ms"?: number | bigint | Variable;
   "connect_timeout_ms"?: number | bigint | Variable;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -1638,7 +1678,7 @@ export interface _OutputGrpc {
 }
 
 export interface _OutputHttp {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "path"?: string;
   "method"?: string | null;
   "custom_headers"?: Record<string, string>;
@@ -1648,7 +1688,7 @@ export interface _OutputHttp {
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | Variable | "lines";
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | "xml" | Variable | "lines";
   "format_options"?: Record<string, unknown>;
   "csv"?: _OutputAbfsCsv;
   "tls"?: _InputAbfsTls | boolean | Variable;
@@ -1775,7 +1815,7 @@ export interface _OutputHttpBulkQuery {
 }
 
 export interface _OutputHttpBulk {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "upsert"?: _OutputHttpBulkUpsert;
   "update"?: _OutputHttpBulkUpsert;
   "delete"?: _OutputHttpBulkDelete;
@@ -1784,6 +1824,8 @@ export interface _OutputHttpBulk {
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
   "format"?: "row" | "debezium" | Variable;
+  "flattened"?: boolean | Variable;
+  "decode_values"?: boolean | Variable | null;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
   "on_delete"?: "delete" | "ignore" | Variable | null;
@@ -1791,6 +1833,7 @@ export interface _OutputHttpBulk {
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -1967,6 +2010,8 @@ export interface _OutputMariadb {
   "mirror"?: boolean | Variable;
   "trust_topic_order"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;
+  "flattened"?: boolean | Variable;
+  "on_unknown_encoding"?: "guess" | "reject" | Variable | null;
   "version_column"?: string;
   "schemas"?: ReadonlyArray<string> | null;
   "extra_column"?: string;
@@ -2006,11 +2051,13 @@ export interface _OutputMariadb {
 }
 
 export interface _OutputMeilisearch {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "api_key"?: string;
   "index"?: string | null;
   "primary_key"?: string;
   "format"?: "row" | "debezium" | Variable;
+  "flattened"?: boolean | Variable;
+  "decode_values"?: boolean | Variable | null;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
   "on_delete"?: "delete" | "ignore" | Variable | null;
@@ -2018,6 +2065,7 @@ export interface _OutputMeilisearch {
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -2090,6 +2138,8 @@ export interface _OutputMongodb {
   "update_batch_field"?: string;
   "meta_collection"?: string;
   "mirror"?: boolean | Variable;
+  "flattened"?: boolean | Variable;
+  "decode_values"?: boolean | Variable | null;
   "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "id_from"?: "value" | "key" | "whole_key" | Variable;
@@ -2179,11 +2229,13 @@ export interface _OutputNats {
 export type _OutputNull = Record<string, never>;
 
 export interface _OutputQdrant {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "api_key"?: string;
   "collection": string;
   "wait"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;
+  "flattened"?: boolean | Variable;
+  "decode_values"?: boolean | Variable | null;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
   "on_delete"?: "delete" | "ignore" | Variable | null;
@@ -2191,6 +2243,7 @@ export interface _OutputQdrant {
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -2256,10 +2309,12 @@ export interface _OutputSwitch {
 }
 
 export interface _OutputTypesense {
-  "url": string;
+  "url": string | ReadonlyArray<string>;
   "api_key"?: string;
   "collection": string;
   "format"?: "row" | "debezium" | Variable;
+  "flattened"?: boolean | Variable;
+  "decode_values"?: boolean | Variable | null;
   "operation"?: string;
   "delete_values"?: ReadonlyArray<string>;
   "on_delete"?: "delete" | "ignore" | Variable | null;
@@ -2267,6 +2322,7 @@ export interface _OutputTypesense {
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
   "request_timeout_ms"?: number | bigint | Variable;
@@ -2335,7 +2391,7 @@ export interface _OutputZeromq {
 
 export interface _OutputStdout {
   "accept_pipe_loss"?: boolean | Variable | null;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -2350,6 +2406,7 @@ export interface _OutputStdout {
   "encryption"?: _InputAbfsEncryption;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
   "fsync_interval"?: string | 0 | Variable;
   "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
@@ -2490,6 +2547,15 @@ export interface _OutputMiddlewareAssociationReply {
   "linger"?: string | 0 | Variable;
 }
 
+export interface _InputMiddlewareAvro {
+  "to": "json" | "avro" | Variable;
+  "schema_file": string;
+  "ambiguous_union"?: "fail" | "first" | Variable;
+  "source_types"?: boolean | Variable | null;
+  "max_bytes"?: number | bigint | string | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
 export interface _InputMiddlewareBuffer {
   "max_messages": number | bigint | Variable;
   "max_delay_ms"?: number | bigint | Variable;
@@ -2541,6 +2607,7 @@ export interface _InputMiddlewareConnect {
   "numeric_decimals"?: "none" | "key" | "value" | "both" | Variable;
   "named_map_entries"?: boolean | Variable;
   "typed_nulls"?: boolean | Variable;
+  "source_types"?: boolean | Variable | null;
   "on_error"?: "fail" | "drop" | Variable;
 }
 
@@ -2563,6 +2630,8 @@ export interface _InputMiddlewareCopybook {
   "decimal_comma"?: boolean | Variable;
   "record_bytes"?: number | bigint | string | Variable;
   "blank_as_null"?: boolean | Variable;
+  "padded_numbers"?: boolean | Variable;
+  "source_types"?: boolean | Variable | null;
   "trim"?: boolean | Variable;
   "pad_short_records"?: boolean | Variable;
   "ignore_unknown_keys"?: boolean | Variable;
@@ -2679,6 +2748,19 @@ export interface _OutputMiddlewarePack {
   "drop_message_id"?: boolean | Variable;
 }
 
+export interface _InputMiddlewareProtobuf {
+  "to": "json" | "protobuf" | Variable;
+  "schema_file": string;
+  "record_name"?: string;
+  "import_paths"?: ReadonlyArray<string>;
+  "source_types"?: boolean | Variable | null;
+  "default_values"?: boolean | Variable;
+  "proto_names"?: boolean | Variable;
+  "int64_numbers"?: boolean | Variable;
+  "max_bytes"?: number | bigint | string | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
+}
+
 export interface _InputMiddlewareRandomPanic {
   "mode"?: "panic" | "disconnect" | "timeout" | "json_format_error" | "nack" | Variable;
   "trigger_on_message"?: number | bigint | Variable;
@@ -2699,8 +2781,9 @@ export interface _OutputMiddlewareRetry {
 }
 
 export interface _InputMiddlewareSplit {
-  "format"?: "json" | "lines" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | Variable;
+  "format"?: "json" | "lines" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable;
   "format_options"?: Record<string, unknown>;
+  "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
   "encoding"?: string;
   "record_bytes"?: number | bigint | string | Variable;
@@ -2708,6 +2791,10 @@ export interface _InputMiddlewareSplit {
   "max_decoded_bytes"?: number | bigint | string | Variable;
   "path"?: string;
   "on_error"?: "fail" | "drop" | Variable;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "header_bytes"?: number | bigint | string | Variable;
+  "footer_bytes"?: number | bigint | string | Variable;
+  "on_wrong_size"?: "warn" | "fail" | Variable;
   "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
@@ -2789,6 +2876,7 @@ export interface _InputMiddlewareXml {
   "to": "json" | "xml" | Variable;
   "root"?: string;
   "arrays"?: ReadonlyArray<string>;
+  "objects"?: ReadonlyArray<string>;
   "namespaces"?: "keep" | "strip" | Variable;
   "mixed_content"?: "warn" | "group" | "keep" | "fail" | Variable;
   "trim"?: boolean | Variable;
@@ -2805,6 +2893,7 @@ export interface StepConfig {
   "aggregate"?: _InputMiddlewareAggregate | null;
   "association"?: _OutputMiddlewareAssociation | null;
   "association_reply"?: _OutputMiddlewareAssociationReply | null;
+  "avro"?: _InputMiddlewareAvro;
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
   "connect"?: _InputMiddlewareConnect | null;
@@ -2824,11 +2913,13 @@ export interface StepConfig {
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
+  "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "retry"?: _OutputMiddlewareRetry | null;
   "split"?: _InputMiddlewareSplit | null;
   "timeout"?: _OutputMiddlewareTimeout;
   "transform"?: string | _InputMiddlewareTransform | null;
+  "types"?: Record<string, unknown> | null;
   "unique_id"?: _InputMiddlewareUniqueId;
   "unpack"?: _InputMiddlewareUnpack | null;
   "weak_join"?: _InputMiddlewareWeakJoin;
@@ -2865,6 +2956,7 @@ export interface _InputMiddlewareSchemaRegistry {
   "url": string;
   "parts"?: "value" | "key" | "both" | Variable;
   "connect_schema"?: boolean | Variable;
+  "source_types"?: boolean | Variable | null;
   "avro_bytes_length"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
@@ -2873,6 +2965,9 @@ export interface _InputMiddlewareSchemaRegistry {
   "request_timeout_ms"?: number | bigint | Variable;
   "cache_size"?: number | bigint | Variable;
   "on_error"?: "fail" | "drop" | Variable;
+  "default_values"?: boolean | Variable;
+  "proto_names"?: boolean | Variable;
+  "int64_numbers"?: boolean | Variable | null;
   "token"?: string;
   "request_timeout"?: string | 0 | Variable;
 }
@@ -2880,6 +2975,7 @@ export interface _InputMiddlewareSchemaRegistry {
 export interface InputMiddlewareConfig {
   "custom"?: _RouteConfigHandler;
   "aggregate"?: _InputMiddlewareAggregate | null;
+  "avro"?: _InputMiddlewareAvro;
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
   "compression"?: _InputMiddlewareCompression | null;
@@ -2900,10 +2996,12 @@ export interface InputMiddlewareConfig {
   "metadata"?: _InputMiddlewareMetadata | null;
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
+  "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "schema_registry"?: _InputMiddlewareSchemaRegistry;
   "split"?: _InputMiddlewareSplit | null;
   "transform"?: string | _InputMiddlewareTransform | null;
+  "types"?: Record<string, unknown> | null;
   "unique_id"?: _InputMiddlewareUniqueId;
   "unpack"?: _InputMiddlewareUnpack | null;
   "weak_join"?: _InputMiddlewareWeakJoin;
@@ -2932,6 +3030,7 @@ export interface _OutputMiddlewareSchemaRegistry {
   "schema_type"?: "avro" | "protobuf" | "json" | Variable;
   "references"?: ReadonlyArray<_OutputMiddlewareSchemaRegistryReferences>;
   "auto_register"?: boolean | Variable;
+  "sanitize_names"?: boolean | Variable;
   "ambiguous_union"?: "fail" | "first" | Variable;
   "username"?: string;
   "password"?: string;
@@ -2950,6 +3049,7 @@ export interface OutputMiddlewareConfig {
   "aggregate"?: _InputMiddlewareAggregate | null;
   "association"?: _OutputMiddlewareAssociation | null;
   "association_reply"?: _OutputMiddlewareAssociationReply | null;
+  "avro"?: _InputMiddlewareAvro;
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
   "compression"?: _InputMiddlewareCompression | null;
@@ -2969,11 +3069,13 @@ export interface OutputMiddlewareConfig {
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
+  "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "retry"?: _OutputMiddlewareRetry | null;
   "schema_registry"?: _OutputMiddlewareSchemaRegistry;
   "timeout"?: _OutputMiddlewareTimeout;
   "transform"?: string | _InputMiddlewareTransform | null;
+  "types"?: Record<string, unknown> | null;
   "xml"?: _InputMiddlewareXml;
 }
 

@@ -110,8 +110,9 @@ _InputAbfsTls = TypedDict("_InputAbfsTls", {
 _InputAbfs = TypedDict("_InputAbfs", {
     "url": Required["_String"],
     "azure": "_InputAbfsAzure",
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
+    "source_types": "bool | None",
     "csv": "_InputAbfsCsv",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
@@ -141,6 +142,10 @@ _InputAbfs = TypedDict("_InputAbfs", {
     "tls": "_InputAbfsTls | bool",
     "connect_timeout_ms": "int",
     "source_metadata": "bool | None",
+    "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
+    "header_bytes": "int | _String",
+    "footer_bytes": "int | _String",
+    "on_wrong_size": "Literal['warn'] | Literal['fail'] | None",
     "group": "_String | None",
     "poll_interval": "_String | Literal[0]",
     "rescan_interval": "_String | Literal[0]",
@@ -258,7 +263,7 @@ _InputAws = TypedDict("_InputAws", {
 }, total=False)
 
 _InputClickHouse = TypedDict("_InputClickHouse", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "table": "_String",
     "database": "_String",
     "username": "_String",
@@ -269,6 +274,7 @@ _InputClickHouse = TypedDict("_InputClickHouse", {
     "cursor_id": "_String",
     "checkpoint_store": "_String | Mapping[str, Any]",
     "select_columns": "_String",
+    "source_types": "bool | None",
     "single_writer": "bool",
     "min_age_ms": "int",
     "polling_interval_ms": "int",
@@ -317,8 +323,9 @@ _InputDirSpool = TypedDict("_InputDirSpool", {
 
 _InputFile = TypedDict("_InputFile", {
     "path": Required["_String"],
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
+    "source_types": "bool | None",
     "mode": "Literal['consume'] | Literal['subscribe'] | Literal['group_subscribe'] | None",
     "start": "Literal['earliest'] | Literal['latest']",
     "recursive": "bool | None",
@@ -336,6 +343,10 @@ _InputFile = TypedDict("_InputFile", {
     "source_metadata": "bool | None",
     "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto'] | None",
     "encryption": "_InputAbfsEncryption",
+    "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
+    "header_bytes": "int | _String",
+    "footer_bytes": "int | _String",
+    "on_wrong_size": "Literal['warn'] | Literal['fail'] | None",
     "resume": "bool | None",
     "max_message_bytes": "int | _String",
     "group": "_String | None",
@@ -361,6 +372,10 @@ _InputGrpc = TypedDict("_InputGrpc", {
     "method_name": "_String",
     "request": "Any",
     "server_streaming": "bool",
+    "default_values": "bool | None",
+    "proto_names": "bool | None",
+    "int64_numbers": "bool | None",
+    "source_types": "bool | None",
     "timeout_ms": "int",
     "connect_timeout_ms": "int",
     "request_timeout_ms": "int",
@@ -452,8 +467,9 @@ _InputHttp = TypedDict("_InputHttp", {
     "pass_through_status": "bool",
     "compression_enabled": "bool",
     "compression_threshold_bytes": "int | _String",
-    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['avro'] | Literal['parquet'] | Literal['lines']",
+    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines']",
     "format_options": "Mapping[str, Any]",
+    "source_types": "bool | None",
     "csv": "_InputAbfsCsv",
     "encoding": "_String",
     "tls": "_InputAbfsTls | bool",
@@ -553,7 +569,7 @@ _InputHttpBulkAuth = TypedDict("_InputHttpBulkAuth", {
 }, total=False)
 
 _InputHttpBulk = TypedDict("_InputHttpBulk", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "read": "_InputHttpBulkRead",
     "auth": "_InputHttpBulkAuth",
     "basic_auth": "Sequence[_String] | Mapping[str, _String]",
@@ -731,6 +747,7 @@ _InputMariadb = TypedDict("_InputMariadb", {
     "max_polling_interval_ms": "int",
     "timestamps": "Literal['text'] | Literal['rfc3339'] | None",
     "portable_values": "bool | None",
+    "source_types": "bool | None",
     "bits": "Literal['base64'] | Literal['number'] | None",
     "connect_record": "Literal['with_schema'] | Literal['without_schema']",
     "numeric_mapping": "Literal['none'] | Literal['precision_only'] | Literal['best_fit']",
@@ -764,7 +781,7 @@ _InputMariadb = TypedDict("_InputMariadb", {
 }, total=False)
 
 _InputMeilisearch = TypedDict("_InputMeilisearch", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "api_key": "_String",
     "index": "_String | None",
     "primary_key": "_String",
@@ -914,6 +931,7 @@ _InputMysqlCdc = TypedDict("_InputMysqlCdc", {
     "deletes": "Literal['event'] | Literal['tombstone'] | Literal['both']",
     "truncates": "Literal['event'] | Literal['skip']",
     "column_types": "bool | None",
+    "source_types": "bool | None",
     "id_hash": "Literal['fnv1a'] | Literal['sha256']",
     "split_key_change": "bool | None",
     "old_row": "bool",
@@ -946,6 +964,7 @@ _InputNats = TypedDict("_InputNats", {
     "durable": "_String | None",
     "start": "_String",
     "deliver_policy": "Literal['all'] | Literal['last'] | Literal['new'] | Literal['last_per_subject']",
+    "on_new_subject": "Literal['warn'] | Literal['stop'] | None",
     "stream_timestamp": "bool | None",
     "prefetch_count": "int",
     "ack_wait_ms": "int",
@@ -1001,6 +1020,7 @@ _InputPgcdc = TypedDict("_InputPgcdc", {
     "deletes": "Literal['event'] | Literal['tombstone'] | Literal['both']",
     "truncates": "Literal['event'] | Literal['skip']",
     "column_types": "bool | None",
+    "source_types": "bool | None",
     "id_hash": "Literal['fnv1a'] | Literal['sha256']",
     "split_key_change": "bool | None",
     "old_row": "bool",
@@ -1028,7 +1048,7 @@ _InputPgcdc = TypedDict("_InputPgcdc", {
 }, total=False)
 
 _InputQdrant = TypedDict("_InputQdrant", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "api_key": "_String",
     "collection": Required["_String"],
     "cursor_id": "_String",
@@ -1199,8 +1219,9 @@ _InputZeromq = TypedDict("_InputZeromq", {
 
 _InputStdin = TypedDict("_InputStdin", {
     "accept_pipe_loss": "bool | None",
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
+    "source_types": "bool | None",
     "mode": "Literal['consume'] | Literal['subscribe'] | Literal['group_subscribe'] | None",
     "start": "Literal['earliest'] | Literal['latest']",
     "recursive": "bool | None",
@@ -1218,6 +1239,10 @@ _InputStdin = TypedDict("_InputStdin", {
     "source_metadata": "bool | None",
     "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto'] | None",
     "encryption": "_InputAbfsEncryption",
+    "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
+    "header_bytes": "int | _String",
+    "footer_bytes": "int | _String",
+    "on_wrong_size": "Literal['warn'] | Literal['fail'] | None",
     "resume": "bool | None",
     "max_message_bytes": "int | _String",
     "group": "_String | None",
@@ -1316,7 +1341,7 @@ _OutputAbfsRolling = TypedDict("_OutputAbfsRolling", {
 _OutputAbfs = TypedDict("_OutputAbfs", {
     "url": Required["_String"],
     "azure": "_InputAbfsAzure",
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
     "csv": "_OutputAbfsCsv",
     "record_bytes": "int | _String",
@@ -1349,6 +1374,7 @@ _OutputAbfs = TypedDict("_OutputAbfs", {
     "request_timeout_ms": "int",
     "tls": "_InputAbfsTls | bool",
     "connect_timeout_ms": "int",
+    "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
     "concurrency": "int",
     "request_timeout": "_String | Literal[0]",
     "connect_timeout": "_String | Literal[0]",
@@ -1473,7 +1499,7 @@ _OutputAws = TypedDict("_OutputAws", {
 }, total=False)
 
 _OutputClickHouse = TypedDict("_OutputClickHouse", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "table": "_String",
     "database": "_String",
     "username": "_String",
@@ -1484,13 +1510,19 @@ _OutputClickHouse = TypedDict("_OutputClickHouse", {
     "skip_unknown_fields": "bool",
     "null_as_default": "bool",
     "allow_precision_loss": "bool",
+    "round_columns": "Sequence[_String]",
     "deduplicate_redeliveries": "bool",
     "async_insert": "bool",
     "wait_for_async_insert": "bool",
     "lookup_query": "_String",
+    "auto_create_table": "bool",
+    "key": "_String | Sequence[_String]",
+    "table_changes": "Sequence[_String]",
+    "max_columns": "int",
     "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
     "max_request_bytes": "int | _String",
     "reject_statuses": "Sequence[int]",
+    "wait_in_outage": "bool | None",
     "tls": "_InputAbfsTls | bool",
     "headers": "Mapping[str, _String]",
     "request_timeout_ms": "int",
@@ -1502,6 +1534,7 @@ _OutputClickHouse = TypedDict("_OutputClickHouse", {
     "max_response_bytes": "int | _String",
     "retry_statuses": "Sequence[int]",
     "on_unknown_field": "Literal['reject'] | Literal['ignore']",
+    "create": "bool",
     "request_timeout": "_String | Literal[0]",
     "connect_timeout": "_String | Literal[0]",
     "tcp_keepalive": "_String | Literal[0]",
@@ -1525,7 +1558,7 @@ _OutputDirSpool = TypedDict("_OutputDirSpool", {
 }, total=False)
 
 _OutputElasticsearch = TypedDict("_OutputElasticsearch", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "index": Required["_String"],
     "mode": "Literal['index'] | Literal['create'] | Literal['update']",
     "id_field": "_String",
@@ -1537,6 +1570,8 @@ _OutputElasticsearch = TypedDict("_OutputElasticsearch", {
     "pipeline": "_String",
     "mirror": "bool",
     "format": "Literal['row'] | Literal['debezium']",
+    "flattened": "bool",
+    "decode_values": "bool | None",
     "operation": "_String",
     "delete_values": "Sequence[_String]",
     "on_delete": "Literal['delete'] | Literal['ignore'] | None",
@@ -1548,6 +1583,7 @@ _OutputElasticsearch = TypedDict("_OutputElasticsearch", {
     "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
     "max_request_bytes": "int | _String",
     "reject_statuses": "Sequence[int]",
+    "wait_in_outage": "bool | None",
     "tls": "_InputAbfsTls | bool",
     "headers": "Mapping[str, _String]",
     "request_timeout_ms": "int",
@@ -1577,7 +1613,7 @@ _OutputFileRolling = TypedDict("_OutputFileRolling", {
 
 _OutputFile = TypedDict("_OutputFile", {
     "path": Required["_String"],
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
@@ -1592,6 +1628,7 @@ _OutputFile = TypedDict("_OutputFile", {
     "encryption": "_InputAbfsEncryption",
     "name_by": "Literal['auto'] | Literal['write_time'] | Literal['source_position']",
     "idempotency": "bool",
+    "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
     "fsync_interval": "_String | Literal[0]",
     "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
     "accept_pipe_loss": "bool | None",
@@ -1614,6 +1651,9 @@ _OutputGrpc = TypedDict("_OutputGrpc", {
     "service_name": "_String",
     "method_name": "_String",
     "server_streaming": "bool",
+    "default_values": "bool | None",
+    "proto_names": "bool | None",
+    "int64_numbers": "bool | None",
     "timeout_ms": "int",
     "connect_timeout_ms": "int",
     "request_timeout_ms": "int",
@@ -1643,7 +1683,7 @@ _OutputGrpc = TypedDict("_OutputGrpc", {
 }, total=False)
 
 _OutputHttp = TypedDict("_OutputHttp", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "path": "_String",
     "method": "_String | None",
     "custom_headers": "Mapping[str, _String]",
@@ -1653,7 +1693,7 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "pass_through_status": "bool",
     "compression_enabled": "bool",
     "compression_threshold_bytes": "int | _String",
-    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['avro'] | Literal['parquet'] | Literal['lines']",
+    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['raw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines']",
     "format_options": "Mapping[str, Any]",
     "csv": "_OutputAbfsCsv",
     "tls": "_InputAbfsTls | bool",
@@ -1780,7 +1820,7 @@ _OutputHttpBulkQuery = TypedDict("_OutputHttpBulkQuery", {
 }, total=False)
 
 _OutputHttpBulk = TypedDict("_OutputHttpBulk", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "upsert": "_OutputHttpBulkUpsert",
     "update": "_OutputHttpBulkUpsert",
     "delete": "_OutputHttpBulkDelete",
@@ -1789,6 +1829,8 @@ _OutputHttpBulk = TypedDict("_OutputHttpBulk", {
     "basic_auth": "Sequence[_String] | Mapping[str, _String]",
     "bearer_token": "_String",
     "format": "Literal['row'] | Literal['debezium']",
+    "flattened": "bool",
+    "decode_values": "bool | None",
     "operation": "_String",
     "delete_values": "Sequence[_String]",
     "on_delete": "Literal['delete'] | Literal['ignore'] | None",
@@ -1796,6 +1838,7 @@ _OutputHttpBulk = TypedDict("_OutputHttpBulk", {
     "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
     "max_request_bytes": "int | _String",
     "reject_statuses": "Sequence[int]",
+    "wait_in_outage": "bool | None",
     "tls": "_InputAbfsTls | bool",
     "headers": "Mapping[str, _String]",
     "request_timeout_ms": "int",
@@ -1972,6 +2015,8 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
     "mirror": "bool",
     "trust_topic_order": "bool",
     "format": "Literal['row'] | Literal['debezium']",
+    "flattened": "bool",
+    "on_unknown_encoding": "Literal['guess'] | Literal['reject'] | None",
     "version_column": "_String",
     "schemas": "Sequence[_String] | None",
     "extra_column": "_String",
@@ -2011,11 +2056,13 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
 }, total=False)
 
 _OutputMeilisearch = TypedDict("_OutputMeilisearch", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "api_key": "_String",
     "index": "_String | None",
     "primary_key": "_String",
     "format": "Literal['row'] | Literal['debezium']",
+    "flattened": "bool",
+    "decode_values": "bool | None",
     "operation": "_String",
     "delete_values": "Sequence[_String]",
     "on_delete": "Literal['delete'] | Literal['ignore'] | None",
@@ -2023,6 +2070,7 @@ _OutputMeilisearch = TypedDict("_OutputMeilisearch", {
     "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
     "max_request_bytes": "int | _String",
     "reject_statuses": "Sequence[int]",
+    "wait_in_outage": "bool | None",
     "tls": "_InputAbfsTls | bool",
     "headers": "Mapping[str, _String]",
     "request_timeout_ms": "int",
@@ -2095,6 +2143,8 @@ _OutputMongodb = TypedDict("_OutputMongodb", {
     "update_batch_field": "_String",
     "meta_collection": "_String",
     "mirror": "bool",
+    "flattened": "bool",
+    "decode_values": "bool | None",
     "on_delete": "Literal['delete'] | Literal['ignore'] | None",
     "on_truncate": "Literal['reject'] | Literal['delete'] | Literal['ignore']",
     "id_from": "Literal['value'] | Literal['key'] | Literal['whole_key']",
@@ -2184,11 +2234,13 @@ _OutputNats = TypedDict("_OutputNats", {
 _OutputNull = TypedDict("_OutputNull", {})
 
 _OutputQdrant = TypedDict("_OutputQdrant", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "api_key": "_String",
     "collection": Required["_String"],
     "wait": "bool",
     "format": "Literal['row'] | Literal['debezium']",
+    "flattened": "bool",
+    "decode_values": "bool | None",
     "operation": "_String",
     "delete_values": "Sequence[_String]",
     "on_delete": "Literal['delete'] | Literal['ignore'] | None",
@@ -2196,6 +2248,7 @@ _OutputQdrant = TypedDict("_OutputQdrant", {
     "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
     "max_request_bytes": "int | _String",
     "reject_statuses": "Sequence[int]",
+    "wait_in_outage": "bool | None",
     "tls": "_InputAbfsTls | bool",
     "headers": "Mapping[str, _String]",
     "request_timeout_ms": "int",
@@ -2261,10 +2314,12 @@ _OutputSwitch = TypedDict("_OutputSwitch", {
 }, total=False)
 
 _OutputTypesense = TypedDict("_OutputTypesense", {
-    "url": Required["_String"],
+    "url": Required["_String | Sequence[_String]"],
     "api_key": "_String",
     "collection": Required["_String"],
     "format": "Literal['row'] | Literal['debezium']",
+    "flattened": "bool",
+    "decode_values": "bool | None",
     "operation": "_String",
     "delete_values": "Sequence[_String]",
     "on_delete": "Literal['delete'] | Literal['ignore'] | None",
@@ -2272,6 +2327,7 @@ _OutputTypesense = TypedDict("_OutputTypesense", {
     "compression": "Literal['none'] | Literal['gzip'] | Literal['zstd'] | Literal['lz4']",
     "max_request_bytes": "int | _String",
     "reject_statuses": "Sequence[int]",
+    "wait_in_outage": "bool | None",
     "tls": "_InputAbfsTls | bool",
     "headers": "Mapping[str, _String]",
     "request_timeout_ms": "int",
@@ -2340,7 +2396,7 @@ _OutputZeromq = TypedDict("_OutputZeromq", {
 
 _OutputStdout = TypedDict("_OutputStdout", {
     "accept_pipe_loss": "bool | None",
-    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['lines'] | None",
+    "format": "Literal['normal'] | Literal['envelope'] | Literal['json'] | Literal['envelope_json'] | Literal['text'] | Literal['envelope_text'] | Literal['raw'] | Literal['payload'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['xml'] | Literal['lines'] | None",
     "format_options": "Mapping[str, Any]",
     "record_bytes": "int | _String",
     "length_includes_rdw": "bool",
@@ -2355,6 +2411,7 @@ _OutputStdout = TypedDict("_OutputStdout", {
     "encryption": "_InputAbfsEncryption",
     "name_by": "Literal['auto'] | Literal['write_time'] | Literal['source_position']",
     "idempotency": "bool",
+    "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
     "fsync_interval": "_String | Literal[0]",
     "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
 }, total=False)
@@ -2495,6 +2552,15 @@ _OutputMiddlewareAssociationReply = TypedDict("_OutputMiddlewareAssociationReply
     "linger": "_String | Literal[0]",
 }, total=False)
 
+_InputMiddlewareAvro = TypedDict("_InputMiddlewareAvro", {
+    "to": Required["Literal['json'] | Literal['avro']"],
+    "schema_file": Required["_String"],
+    "ambiguous_union": "Literal['fail'] | Literal['first']",
+    "source_types": "bool | None",
+    "max_bytes": "int | _String",
+    "on_error": "Literal['fail'] | Literal['drop']",
+}, total=False)
+
 _InputMiddlewareBuffer = TypedDict("_InputMiddlewareBuffer", {
     "max_messages": Required["int"],
     "max_delay_ms": "int",
@@ -2546,6 +2612,7 @@ _InputMiddlewareConnect = TypedDict("_InputMiddlewareConnect", {
     "numeric_decimals": "Literal['none'] | Literal['key'] | Literal['value'] | Literal['both']",
     "named_map_entries": "bool",
     "typed_nulls": "bool",
+    "source_types": "bool | None",
     "on_error": "Literal['fail'] | Literal['drop']",
 }, total=False)
 
@@ -2568,6 +2635,8 @@ _InputMiddlewareCopybook = TypedDict("_InputMiddlewareCopybook", {
     "decimal_comma": "bool",
     "record_bytes": "int | _String",
     "blank_as_null": "bool",
+    "padded_numbers": "bool",
+    "source_types": "bool | None",
     "trim": "bool",
     "pad_short_records": "bool",
     "ignore_unknown_keys": "bool",
@@ -2684,6 +2753,19 @@ _OutputMiddlewarePack = TypedDict("_OutputMiddlewarePack", {
     "drop_message_id": "bool",
 }, total=False)
 
+_InputMiddlewareProtobuf = TypedDict("_InputMiddlewareProtobuf", {
+    "to": Required["Literal['json'] | Literal['protobuf']"],
+    "schema_file": Required["_String"],
+    "record_name": "_String",
+    "import_paths": "Sequence[_String]",
+    "source_types": "bool | None",
+    "default_values": "bool",
+    "proto_names": "bool",
+    "int64_numbers": "bool",
+    "max_bytes": "int | _String",
+    "on_error": "Literal['fail'] | Literal['drop']",
+}, total=False)
+
 _InputMiddlewareRandomPanic = TypedDict("_InputMiddlewareRandomPanic", {
     "mode": "Literal['panic'] | Literal['disconnect'] | Literal['timeout'] | Literal['json_format_error'] | Literal['nack']",
     "trigger_on_message": "int",
@@ -2704,8 +2786,9 @@ _OutputMiddlewareRetry = TypedDict("_OutputMiddlewareRetry", {
 }, total=False)
 
 _InputMiddlewareSplit = TypedDict("_InputMiddlewareSplit", {
-    "format": "Literal['json'] | Literal['lines'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet']",
+    "format": "Literal['json'] | Literal['lines'] | Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array'] | Literal['fixed'] | Literal['rdw'] | Literal['avro'] | Literal['parquet'] | Literal['xml']",
     "format_options": "Mapping[str, Any]",
+    "source_types": "bool | None",
     "csv": "_InputAbfsCsv",
     "encoding": "_String",
     "record_bytes": "int | _String",
@@ -2713,6 +2796,10 @@ _InputMiddlewareSplit = TypedDict("_InputMiddlewareSplit", {
     "max_decoded_bytes": "int | _String",
     "path": "_String",
     "on_error": "Literal['fail'] | Literal['drop']",
+    "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
+    "header_bytes": "int | _String",
+    "footer_bytes": "int | _String",
+    "on_wrong_size": "Literal['warn'] | Literal['fail']",
     "on_unknown_field": "Literal['reject'] | Literal['warn'] | None",
 }, total=False)
 
@@ -2794,6 +2881,7 @@ _InputMiddlewareXml = TypedDict("_InputMiddlewareXml", {
     "to": Required["Literal['json'] | Literal['xml']"],
     "root": "_String",
     "arrays": "Sequence[_String]",
+    "objects": "Sequence[_String]",
     "namespaces": "Literal['keep'] | Literal['strip']",
     "mixed_content": "Literal['warn'] | Literal['group'] | Literal['keep'] | Literal['fail']",
     "trim": "bool",
@@ -2810,6 +2898,7 @@ StepConfig = TypedDict("StepConfig", {
     "aggregate": "_InputMiddlewareAggregate | None",
     "association": "_OutputMiddlewareAssociation | None",
     "association_reply": "_OutputMiddlewareAssociationReply | None",
+    "avro": "_InputMiddlewareAvro",
     "buffer": "_InputMiddlewareBuffer",
     "cache": "_InputMiddlewareCache",
     "connect": "_InputMiddlewareConnect | None",
@@ -2829,11 +2918,13 @@ StepConfig = TypedDict("StepConfig", {
     "metrics": "_OutputNull | None",
     "otel": "_InputMiddlewareOtel | None",
     "pack": "_OutputMiddlewarePack | None",
+    "protobuf": "_InputMiddlewareProtobuf",
     "random_panic": "_InputMiddlewareRandomPanic | None",
     "retry": "_OutputMiddlewareRetry | None",
     "split": "_InputMiddlewareSplit | None",
     "timeout": "_OutputMiddlewareTimeout",
     "transform": "_String | _InputMiddlewareTransform | None",
+    "types": "Mapping[str, Any] | None",
     "unique_id": "_InputMiddlewareUniqueId",
     "unpack": "_InputMiddlewareUnpack | None",
     "weak_join": "_InputMiddlewareWeakJoin",
@@ -2870,6 +2961,7 @@ _InputMiddlewareSchemaRegistry = TypedDict("_InputMiddlewareSchemaRegistry", {
     "url": Required["_String"],
     "parts": "Literal['value'] | Literal['key'] | Literal['both']",
     "connect_schema": "bool",
+    "source_types": "bool | None",
     "avro_bytes_length": "bool | None",
     "username": "_String",
     "password": "_String",
@@ -2878,6 +2970,9 @@ _InputMiddlewareSchemaRegistry = TypedDict("_InputMiddlewareSchemaRegistry", {
     "request_timeout_ms": "int",
     "cache_size": "int",
     "on_error": "Literal['fail'] | Literal['drop']",
+    "default_values": "bool",
+    "proto_names": "bool",
+    "int64_numbers": "bool | None",
     "token": "_String",
     "request_timeout": "_String | Literal[0]",
 }, total=False)
@@ -2885,6 +2980,7 @@ _InputMiddlewareSchemaRegistry = TypedDict("_InputMiddlewareSchemaRegistry", {
 InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "custom": "_RouteConfigHandler",
     "aggregate": "_InputMiddlewareAggregate | None",
+    "avro": "_InputMiddlewareAvro",
     "buffer": "_InputMiddlewareBuffer",
     "cache": "_InputMiddlewareCache",
     "compression": "_InputMiddlewareCompression | None",
@@ -2905,10 +3001,12 @@ InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "metadata": "_InputMiddlewareMetadata | None",
     "metrics": "_OutputNull | None",
     "otel": "_InputMiddlewareOtel | None",
+    "protobuf": "_InputMiddlewareProtobuf",
     "random_panic": "_InputMiddlewareRandomPanic | None",
     "schema_registry": "_InputMiddlewareSchemaRegistry",
     "split": "_InputMiddlewareSplit | None",
     "transform": "_String | _InputMiddlewareTransform | None",
+    "types": "Mapping[str, Any] | None",
     "unique_id": "_InputMiddlewareUniqueId",
     "unpack": "_InputMiddlewareUnpack | None",
     "weak_join": "_InputMiddlewareWeakJoin",
@@ -2937,6 +3035,7 @@ _OutputMiddlewareSchemaRegistry = TypedDict("_OutputMiddlewareSchemaRegistry", {
     "schema_type": "Literal['avro'] | Literal['protobuf'] | Literal['json']",
     "references": "Sequence[_OutputMiddlewareSchemaRegistryReferences]",
     "auto_register": "bool",
+    "sanitize_names": "bool",
     "ambiguous_union": "Literal['fail'] | Literal['first']",
     "username": "_String",
     "password": "_String",
@@ -2955,6 +3054,7 @@ OutputMiddlewareConfig = TypedDict("OutputMiddlewareConfig", {
     "aggregate": "_InputMiddlewareAggregate | None",
     "association": "_OutputMiddlewareAssociation | None",
     "association_reply": "_OutputMiddlewareAssociationReply | None",
+    "avro": "_InputMiddlewareAvro",
     "buffer": "_InputMiddlewareBuffer",
     "cache": "_InputMiddlewareCache",
     "compression": "_InputMiddlewareCompression | None",
@@ -2974,11 +3074,13 @@ OutputMiddlewareConfig = TypedDict("OutputMiddlewareConfig", {
     "metrics": "_OutputNull | None",
     "otel": "_InputMiddlewareOtel | None",
     "pack": "_OutputMiddlewarePack | None",
+    "protobuf": "_InputMiddlewareProtobuf",
     "random_panic": "_InputMiddlewareRandomPanic | None",
     "retry": "_OutputMiddlewareRetry | None",
     "schema_registry": "_OutputMiddlewareSchemaRegistry",
     "timeout": "_OutputMiddlewareTimeout",
     "transform": "_String | _InputMiddlewareTransform | None",
+    "types": "Mapping[str, Any] | None",
     "xml": "_InputMiddlewareXml",
 }, total=False)
 

@@ -42,7 +42,7 @@ enum class encoding : std::uint8_t {
     unscaled,  // decimal: base64 of the unscaled big-endian two's complement, or {"scale":2,"value":BASE64}
     text,      // json: a string that holds the JSON
     number,    // boolean: 0 or 1
-    utc,       // timestamp: a time in UTC that may lack its offset
+    utc,       // a time or a timestamp, with or without `Z`
     days,      // date: since 1970
     seconds,   // this and the following: a time since midnight, or a timestamp since 1970
     milliseconds,

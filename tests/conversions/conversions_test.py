@@ -1,0 +1,180 @@
+"""The table of types runs from every typed source to every typed output, through a filter and a rename."""
+
+import datetime as dt
+import json
+import struct
+import uuid
+from decimal import Decimal
+
+import manual_page
+import typed_files
+import typed_tables
+from type_table import CREATED, EDGES, LACKED_EDGES, NESTED, READ, VALUES
+
+import binlog_servers
+import bridge
+import clickhouse_server
+import databases
+from schema_registry_test import Registry
+
+FILTERED_ID = 0
+EDGE_IDS = {edge: number for number, edge in enumerate(EDGES, 10)}
+FROM_TEXT = dict.fromkeys(("json", *NESTED), json.loads) | {
+    "uint64": int,
+    "double": float,
+    "decimal(38,10)": Decimal,
+    "uuid": uuid.UUID,
+    "date": dt.date.fromisoformat,
+    "time": dt.time.fromisoformat,
+    "timestamp": dt.datetime.fromisoformat,
+    "local_timestamp": dt.datetime.fromisoformat,
+}
+
+
+def comparable(kind, value):
+    """Undoes what a client, or a column of a substitute type, does to the form of a value."""
+    if isinstance(value, str) and kind in FROM_TEXT:
+        value = FROM_TEXT[kind](value)
+    if isinstance(value, float):
+        return "NaN" if value != value else struct.pack(">f" if kind == "float" else ">d", value).hex()
+    if isinstance(value, dt.timedelta):
+        return (dt.datetime.min + value).time()
+    if isinstance(value, dt.datetime) and value.tzinfo:
+        return value.astimezone(dt.UTC).replace(tzinfo=None)
+    return bytes(value) if isinstance(value, memoryview) else value
+
+
+def columns_of(source):
+    return {"id": "int64"} | {f"c{number}": kind for number, kind in enumerate(VALUES) if kind in READ[source.name]}
+
+
+def rows_of(source):
+    """Nulls and zeros come first, since they mislead inference."""
+    columns = columns_of(source)
+    low, high = ({name: VALUES[kind][end] for name, kind in columns.items()} for end in (0, 1))
+    nulls = {name: low[name] if kind in source.never_null else None for name, kind in columns.items()}
+    rows = [high | {"id": FILTERED_ID}, nulls | {"id": 1}, low | {"id": 2}, high | {"id": 3}]
+    for edge, (edge_kind, value) in EDGES.items():
+        if edge not in LACKED_EDGES.get(source.name, ()):
+            rows += [low | {"id": EDGE_IDS[edge], name: value} for name, kind in columns.items() if kind == edge_kind]
+    return rows
+
+
+def renamed(fields):
+    return {name if name == "id" else f"new_{name}": value for name, value in fields.items()}
+
+
+class Conversions(bridge.Case):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.postgres = typed_tables.Postgres(cls.enterClassContext(databases.Postgres("max_wal_senders = 40")))
+        cls.mariadb = typed_tables.MariaDb(cls.enterClassContext(binlog_servers.LoggingServer()))
+        cls.sqlite = typed_tables.Sqlite(cls.enterClassContext(databases.Sqlite()))
+        cls.clickhouse = typed_tables.ClickHouse(cls.enterClassContext(clickhouse_server.RelayedClickHouse()))
+        cls.registry = typed_files.RegisteredAvro(cls.enterClassContext(Registry()))
+        cls.targets = [typed_files.Parquet(), typed_files.AvroFile(), cls.registry, cls.postgres, cls.mariadb, cls.sqlite, cls.clickhouse]
+
+    def setUp(self):
+        super().setUp()
+        self.source_path = self.folder / f"t{uuid.uuid4().hex[:8]}"
+
+    def path_of(self, target):
+        """Its name is also that of the route."""
+        return self.source_path.with_name(f"{self.source_path.name}_{type(target).__name__.lower()}")
+
+    def drain(self, source, endpoint):
+        members = renamed({name: name for name in columns_of(source)})
+        rename = "{" + ", ".join(f"{new}: {old}" for new, old in members.items()) + "}"
+        shared = {"input": endpoint, "steps": [{"filter": f"id != {FILTERED_ID}"}, {"transform": rename}]}
+        routes = {self.path_of(target).name: shared | {"output": target.output(self.path_of(target))} for target in self.targets}
+        host = self.start("run", self.write("routes.json", json.dumps({"edition": 2, "routes": routes})), "--drain")
+        host.end()
+        self.assertTrue(host.summary_file.exists(), host.text)
+        self.assertEqual({ledger["state"] for ledger in host.ledgers().values()}, {"completed"}, host.text)
+
+    def assert_stored(self, source, target, errors):
+        columns = renamed(columns_of(source))
+        expected = {row["id"]: renamed(row) for row in rows_of(source) if row["id"] != FILTERED_ID}
+        refused = [EDGES[edge][0] for edge in LACKED_EDGES.get(target.name, ()) if expected.pop(EDGE_IDS[edge], None)]
+        self.assertEqual(len(errors), len(refused), errors)
+        for name, kind in columns.items():
+            facts = (name, kind, CREATED[target.name][kind])
+            self.assertEqual(sum(all(fact in error for fact in facts) for error in errors if kind in refused), refused.count(kind), errors)
+
+        types, rows = target.read(self.path_of(target), columns)
+        self.assertEqual(types, {name: CREATED[target.name][kind] for name, kind in columns.items()})
+        self.assertCountEqual([row["id"] for row in rows], expected)
+        empty = dict(zip(NESTED, ([], {}, {"n": None}), strict=True)) if target.never_null else {}
+        for name, kind in columns.items():
+            values = {number: empty.get(kind) if row[name] is None else comparable(kind, row[name]) for number, row in expected.items()}
+            self.assertEqual({row["id"]: comparable(kind, row[name]) for row in rows}, values, kind)
+
+    def assert_arrives(self, source, endpoint):
+        self.drain(source, endpoint)
+        letters = json.loads(self.bridge("dlq", "list", "routes.json", "--json").stdout)
+        for target in self.targets:
+            with self.subTest(type(target).__name__):
+                self.assert_stored(source, target, [letter["error"] for letter in letters if letter["route"] == self.path_of(target).name])
+
+    def assert_converts(self, source):
+        self.assert_arrives(source, source.source(self.source_path, columns_of(source), rows_of(source)))
+
+    def assert_converts_snapshot(self, source):
+        source.source(self.source_path, columns_of(source), rows_of(source))
+        self.assert_arrives(source, source.capture(self.source_path))
+
+    def assert_converts_changes(self, source):
+        source.create(self.source_path, columns_of(source))
+        self.drain(source, source.capture(self.source_path))
+        for target in self.targets:
+            self.path_of(target).unlink(missing_ok=True)
+        source.insert(self.source_path, columns_of(source), rows_of(source))
+        self.assert_arrives(source, source.capture(self.source_path))
+
+    def test_Y01_parquet(self):
+        self.assert_converts(typed_files.Parquet())
+
+    def test_Y01_registered_avro(self):
+        self.assert_converts(self.registry)
+
+    def test_avro_file(self):
+        self.assert_converts(typed_files.AvroFile())
+
+    def test_protobuf(self):
+        self.assert_converts(typed_files.Protobuf())
+
+    def test_copybook(self):
+        self.assert_converts(typed_files.Copybook())
+
+    def test_clickhouse(self):
+        self.assert_converts(self.clickhouse)
+
+    def test_sqlite(self):
+        self.assert_converts(self.sqlite)
+
+    def test_postgres_table(self):
+        self.assert_converts(self.postgres)
+
+    def test_postgres_snapshot(self):
+        self.assert_converts_snapshot(self.postgres)
+
+    def test_postgres_changes(self):
+        self.assert_converts_changes(self.postgres)
+
+    def test_mariadb_table(self):
+        self.assert_converts(self.mariadb)
+
+    def test_mariadb_snapshot(self):
+        self.assert_converts_snapshot(self.mariadb)
+
+    def test_mariadb_changes(self):
+        self.assert_converts_changes(self.mariadb)
+
+    def test_the_manual_has_the_table(self):
+        self.assertEqual(manual_page.PATH.read_text(), manual_page.text(), "run tests/conversions/manual_page.py")
+
+
+if __name__ == "__main__":
+    bridge.main()
