@@ -167,7 +167,7 @@ CREATED = {
     | dict.fromkeys(NESTED, "json text")
     | dict.fromkeys(("uint64", "decimal(38,10)", "uuid", "time"), "text")
     | dict.fromkeys(("timestamp", "local_timestamp"), "datetime")
-    | {"int16": "smallint", "int32": "integer", "float": "double", "date": "date"},
+    | {"int16": "smallint", "int32": "int", "float": "double", "date": "date"},
     "ClickHouse": CLICKHOUSE | dict.fromkeys(("binary", "time", "json"), "String") | {"local_timestamp": "DateTime64(6, 'UTC')"},
 }
 LACKED_EDGES = {

@@ -6,6 +6,7 @@ import json
 import re
 import struct
 import subprocess
+import uuid
 
 from google.protobuf import descriptor_pb2, message_factory
 from type_table import NESTED, READ
@@ -15,7 +16,8 @@ from schema_registry_test import DIRECT, avro, fastavro, framed, logical, record
 
 
 def records_input(path, payloads):
-    path.write_text("".join(json.dumps({"payload_base64": base64.b64encode(payload).decode()}) + "\n" for payload in payloads))
+    envelopes = [{"message_id": str(uuid.uuid4()), "payload_base64": base64.b64encode(payload).decode()} for payload in payloads]
+    path.write_text("".join(json.dumps(envelope) + "\n" for envelope in envelopes))
     return {"file": {"path": str(path), "format": "envelope", "resume": False}}
 
 
