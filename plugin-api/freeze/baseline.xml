@@ -421,7 +421,7 @@
         <var-decl name='append_typed' type-id='1512aa4a' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_format_batch' size-in-bits='320' is-struct='yes' visibility='default' id='7e06a230'>
+    <class-decl name='mqb_format_batch' size-in-bits='384' is-struct='yes' visibility='default' id='7e06a230'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
       </data-member>
@@ -439,6 +439,9 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='256'>
         <var-decl name='set_types' type-id='71c14457' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='pause' type-id='b7f9d8e6' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_format_record' size-in-bits='384' is-struct='yes' visibility='default' id='5b31698d'>

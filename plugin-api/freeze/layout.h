@@ -408,13 +408,14 @@ MQB_FIELD(mqb_format_record, reserved, 4, 4);
 MQB_FIELD(mqb_format_record, payload, 8, 16);
 MQB_FIELD(mqb_format_record, rejection, 24, 16);
 MQB_FIELD(mqb_format_record, position, 40, 8);
-MQB_TYPE(mqb_format_batch, 40);
+MQB_TYPE(mqb_format_batch, 48);
 MQB_FIELD(mqb_format_batch, struct_size, 0, 4);
 MQB_FIELD(mqb_format_batch, max_records, 4, 4);
 MQB_FIELD(mqb_format_batch, max_bytes, 8, 8);
 MQB_FIELD(mqb_format_batch, self, 16, 8);
 MQB_FIELD(mqb_format_batch, put, 24, 8);
 MQB_FIELD(mqb_format_batch, set_types, 32, 8);
+MQB_FIELD(mqb_format_batch, pause, 40, 8);
 MQB_TYPE(mqb_format, 184);
 MQB_FIELD(mqb_format, struct_size, 0, 4);
 MQB_FIELD(mqb_format, flags, 4, 4);
@@ -456,6 +457,7 @@ MQB_VALUE(MQB_STAMP_TYPE, 255);
 
 /* ---- independent.h ---- */
 MQB_VALUE(MQB_INDEPENDENT, 2);
+MQB_VALUE(MQB_MAY_HAVE_ARRIVED, 4);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

@@ -91,7 +91,7 @@ format_reading format_driver::read(memory_file file, std::uint64_t position, std
     const owned_handle owner(reader, table.free_reader);
     while (reading.status == MQB_OK) {
         record_collector collector{reading, max_bytes};
-        const mqb_format_batch batch{sizeof batch, max_records, max_bytes, &collector, record_collector::put, nullptr};
+        const mqb_format_batch batch{sizeof batch, max_records, max_bytes, &collector, record_collector::put, nullptr, nullptr};
         reading.status = enter("format.read", [&] { return table.read(reader, &batch, sink_into(reason)); });
         checkpoint();
         require(collector.count <= max_records, rules::format_read, "a read exceeds max_records");

@@ -70,6 +70,9 @@ typedef struct mqb_format_batch {
     /* [call] Inside read, on its thread. States the types of the records that this read puts afterwards, in the notation of the
        metadata entry `mqb.types`; empty: none. Null, or beyond struct_size, if the caller does not use types. */
     mqb_status (*set_types)(void *self, mqb_text types);
+    /* [call] Inside read, on its thread. Lets this read return OK without a record, so that skipping much data takes several short
+       reads. Null, or beyond struct_size, if the caller does not support that. */
+    void (*pause)(void *self);
 } mqb_format_batch;
 
 /* Flags of `begin`. */
@@ -101,8 +104,8 @@ typedef struct mqb_format {
 
     /* [any] position: 0, or that of a record of this file. The source stays valid until free_reader. REJECTED: a malformed file. */
     mqb_status (*open)(void *instance, const mqb_byte_source *source, uint64_t position, mqb_text_sink explain, void **reader);
-    /* [serial] OK: at least one record was put. END: none is left, and none was put. REJECTED: the rest of the file is malformed.
-       Records that were put before a failure are valid. Only free_reader follows a failure. */
+    /* [serial] OK: a record was put, or `pause` was called. END: none is left, and none was put. REJECTED: the rest of the file is
+       malformed. Records that were put before a failure are valid. Only free_reader follows a failure. */
     mqb_status (*read)(void *reader, const mqb_format_batch *batch, mqb_text_sink explain);
     void (*free_reader)(void *reader); /* [serial] */
 

@@ -28,7 +28,7 @@ struct memory_file {
         requests = 0;
         read_outcome outcome;
         const mqb_byte_source source{sizeof(mqb_byte_source), 0, this, bytes.size(), read_at};
-        const mqb_format_batch target{sizeof(mqb_format_batch), 1, 0, &outcome, put, set_types};
+        const mqb_format_batch target{sizeof(mqb_format_batch), 1, 0, &outcome, put, set_types, nullptr};
         try {
             file_reader reader(sdk::byte_source(source), position, max_row_group_bytes);
             while (outcome.rows.size() < max_rows) {

@@ -8,40 +8,62 @@
 
 namespace mqb::xml {
 
+namespace {
+
+// Namespace declarations and the location of a schema are not data.
+bool has_data_attribute(std::string_view start_tag) {
+    std::string element(start_tag);
+    if (element.ends_with('>') && !element.ends_with("/>")) element.insert(element.size() - 1, 1, '/');
+    pugi::xml_document document;
+    document.load_buffer(element.data(), element.size(), pugi::parse_minimal, pugi::encoding_utf8);
+    for (pugi::xml_attribute entry = document.first_child().first_attribute(); !entry.empty(); entry = entry.next_attribute()) {
+        const std::string_view name = entry.name();
+        if (!name.starts_with("xmlns") && !name.starts_with("xsi:")) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
 record_reader::record_reader(record_format& format, sdk::byte_source file, std::uint64_t position)
     : format_(format), options_(format.options()), resume_position_(position), source_(file, options_.encoding),
       scanner_(source_, options_.max_bytes), decoder_(options_, [&format](const std::string& text) { format.warn(text); }) {}
 
 void record_reader::read(sdk::format_batch& batch) {
-    while (!batch.full() && find_record()) {
+    constexpr std::uint64_t bytes_between_pauses = 128 << 10;
+    const std::uint64_t pause_offset = scanner_.offset() + bytes_between_pauses;
+    while (!batch.full() && !is_at_end_) {
+        if (scanner_.offset() >= pause_offset && batch.pause()) return;
+        const bool ends_record = record_depth_ > 0 ? scan_inside_record() : scan_outside_records();
+        if (!ends_record) continue;
+        open_elements_.pop_back();
         if (scanner_.offset() > resume_position_) deliver(batch);
     }
 }
 
-// Leaves the record as the scanner's marked range.
-bool record_reader::find_record() {
-    for (;;) {
-        scanner_.mark();
-        start_ = scanner_.place();
-        switch (const token found = scanner_.next()) {
-            case token::start_tag:
-            case token::empty_tag:
-                if (enter_element(found == token::empty_tag)) return true;
-                break;
-            case token::end_tag: leave_element(); break;
-            case token::text: check_text(); break;
-            case token::doctype:
-                if (options_.ignore_doctype) break;
-                throw error("the document has a DOCTYPE, which is never processed; set format_options.ignore_doctype to skip it");
-            case token::ignored: break;
-            case token::malformed: throw error("the tag is malformed");
-            case token::cut:
-            case token::end: check_end(found); return false;
-        }
+bool record_reader::scan_outside_records() {
+    scanner_.mark();
+    start_ = scanner_.place();
+    switch (const token found = scanner_.next()) {
+        case token::start_tag:
+        case token::empty_tag: return enter_element(found == token::empty_tag);
+        case token::end_tag: leave_element(); break;
+        case token::text: check_text(); break;
+        case token::doctype:
+            if (options_.ignore_doctype) break;
+            throw error("the document has a DOCTYPE, which is never processed; set format_options.ignore_doctype to skip it");
+        case token::ignored: break;
+        case token::malformed: throw error("the tag is malformed");
+        case token::cut:
+        case token::end:
+            is_at_end_ = true;
+            check_end(found);
+            break;
     }
+    return false;
 }
 
-// Returns true, behind the element, if it is a record.
+// Returns true if the tag is a whole record.
 bool record_reader::enter_element(bool is_empty) {
     constexpr std::size_t max_other_paths = 8;
     const bool is_second_root = open_elements_.empty() && std::exchange(has_root_, true);
@@ -54,12 +76,14 @@ bool record_reader::enter_element(bool is_empty) {
         throw error(sdk::join("the element is nested deeper than max_depth (", options_.max_depth, ")"));
     if (is_record) {
         note_record(name);
-        if (!is_empty) skip_content();
-    } else if (first_record_name_.empty() && other_paths_.size() < max_other_paths) {
-        other_paths_.insert(open_path());
+        record_name_ = scanner_.name();
+        record_depth_ = is_empty ? 0 : 1;
+        return is_empty;
     }
-    if (is_record || is_empty) open_elements_.pop_back();
-    return is_record;
+    if (!options_.record) check_root_attributes();
+    if (first_record_name_.empty() && other_paths_.size() < max_other_paths) other_paths_.insert(open_path());
+    if (is_empty) open_elements_.pop_back();
+    return false;
 }
 
 void record_reader::leave_element() {
@@ -70,14 +94,18 @@ void record_reader::leave_element() {
 }
 
 // It counts only tags with the record's name, so a wrong tag inside rejects this record alone.
-void record_reader::skip_content() {
-    const std::string name = scanner_.name();
-    for (std::uint64_t depth = 1; depth > 0;) {
-        const token found = scanner_.next();
-        if (found == token::cut || found == token::end) throw truncation("the record that starts at " + start_.name());
-        if (found == token::start_tag && scanner_.name() == name) ++depth;
-        if (found == token::end_tag && scanner_.name() == name) --depth;
-    }
+bool record_reader::scan_inside_record() {
+    const token found = scanner_.next();
+    if (found == token::cut || found == token::end) throw truncation("the record that starts at " + start_.name());
+    if (found == token::start_tag && scanner_.name() == record_name_) ++record_depth_;
+    if (found == token::end_tag && scanner_.name() == record_name_) --record_depth_;
+    return record_depth_ == 0;
+}
+
+void record_reader::check_root_attributes() {
+    if (!has_data_attribute(scanner_.marked_text())) return;
+    format_.warn(sdk::join("the attributes of the root element ", sdk::broker::quoted(open_elements_.front()),
+                           " are skipped; set format_options.record to the records' name to accept that, or to /* for the whole document"));
 }
 
 void record_reader::check_text() {

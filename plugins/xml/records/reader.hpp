@@ -15,10 +15,12 @@ public:
     void read(sdk::format_batch& batch);
 
 private:
-    bool find_record();
+    // Both take one token, and return true if it ends a record, which is then the scanner's marked range.
+    bool scan_outside_records();
+    bool scan_inside_record();
     bool enter_element(bool is_empty);
     void leave_element();
-    void skip_content();
+    void check_root_attributes();
     void check_text();
     void check_end(token last);
     void note_record(const std::string& name);
@@ -34,11 +36,14 @@ private:
     text_source source_;
     scanner scanner_;
     element_decoder decoder_;
-    std::vector<std::string> open_elements_;  // outside of records
+    std::vector<std::string> open_elements_;  // down to the current record
     text_place start_;                        // of the current record, or of the last token outside one
+    std::string record_name_;                 // as the source encodes it
+    std::uint64_t record_depth_ = 0;          // the open elements of that name; 0 outside a record
     std::string first_record_name_;
     std::set<std::string> other_paths_;  // a sample of the elements before the first record
     std::string json_;
+    bool is_at_end_ = false;
     bool has_root_ = false;
     bool has_reported_names_ = false;
 };

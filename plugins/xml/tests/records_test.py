@@ -2,7 +2,9 @@
 
 import gzip
 import json
+import os
 import re
+import signal
 from xml.etree import ElementTree
 
 import bridge
@@ -54,6 +56,20 @@ class Records(web.Case):
         self.assertRegex(self.last.text, "gave no records.*/rss/channel/g:item")
         self.assertEqual(len(self.read(feed)), 2)
         self.assertRegex(self.last.text, "both .channel. and .item.")
+
+    def test_Y10_the_default_path_reports_skipped_attributes(self):
+        for attributes, options, warnings in (("day='1'", {}, 1), ("day='1'", {"record": "r"}, 0), ("xmlns='a=b' xsi:type='t'", {}, 0)):
+            self.assertEqual(self.read(f"<l {attributes}><r/></l>", **options), [{}])
+            self.assertEqual(self.last.text.count("attributes of the root"), warnings)
+
+    def test_Y10_a_route_stops_while_it_skips_data(self):
+        self.write("r.yaml", "edition: 2\nroutes: {r: {input: {file: {path: sparse.xml}}, output: {file: {path: out.jsonl}}}}")
+        self.write("sparse.xml", "<l>text<r>")
+        os.truncate(self.folder / "sparse.xml", 1 << 38)
+        run = self.start("run", "r.yaml")
+        run.wait_for("text in the root")
+        run.process.send_signal(signal.SIGTERM)
+        self.assertEqual(run.end(), 0, run.text)
 
     def test_Y10_markup_and_characters_may_cross_blocks_in_each_encoding(self):
         for encoding, text in (("UTF-8", "é😀"), ("UTF-16", "😀" * 20000), ("Shift_JIS", "表"), ("ISO-8859-1", "é"), ("IBM037", "é")):

@@ -29,7 +29,7 @@ mqb_status keep_record(void* records, const mqb_format_record* record) {
 record_list read_records(mqb::xml::record_format& format, std::string_view file, std::uint64_t position = 0) {
     record_list records;
     const mqb_byte_source source{sizeof(mqb_byte_source), 0, &file, file.size(), read_range};
-    const mqb_format_batch target{sizeof(mqb_format_batch), UINT32_MAX, 0, &records, keep_record, nullptr};
+    const mqb_format_batch target{sizeof(mqb_format_batch), UINT32_MAX, 0, &records, keep_record, nullptr, nullptr};
     mqb::sdk::format_batch batch(target);
     try {
         mqb::xml::record_reader(format, mqb::sdk::byte_source(source), position).read(batch);

@@ -6,7 +6,7 @@
 //   std::string save_state(), void load_state(std::string_view), void learn(byte_source)      each optional
 // Reader, or `none`:
 //   Reader(Format&, byte_source, std::uint64_t position)
-//   void read(format_batch&)                       adds records while the batch is not full; adding none ends the file
+//   void read(format_batch&)                       adds records while the batch is not full; adding none ends the file, unless paused
 // Writer, or `none`:
 //   Writer(Format&, byte_sink) or Writer(Format&, byte_sink, std::uint32_t flags)
 //   append_result append(std::string_view payload), or append(std::string_view payload, std::string_view types) with empty for none
@@ -94,6 +94,14 @@ public:
         if (result != MQB_OK) throw failure(static_cast<status>(result), "the endpoint did not take the types of the records");
     }
 
+    // If this returns true, `read` may return without a record and is called again. Use it while skipping much data.
+    [[nodiscard]] bool pause() noexcept {
+        is_paused_ = MQB_HAS(mqb_format_batch, raw_, pause) && raw_->pause != nullptr;
+        if (is_paused_) raw_->pause(raw_->self);
+        return is_paused_;
+    }
+    bool is_paused() const noexcept { return is_paused_; }
+
     // `position` is where a reader continues behind this record.
     void add(std::string_view payload, std::uint64_t position) { put(payload, position, {}); }
     void reject(std::string_view payload, std::uint64_t position, std::string_view reason) {
@@ -112,6 +120,7 @@ private:
     const mqb_format_batch* raw_;
     std::uint32_t count_ = 0;
     std::uint64_t bytes_ = 0;
+    bool is_paused_ = false;
 };
 
 struct append_result {
@@ -185,7 +194,7 @@ struct format_edge {
         return guard_format_call(explain, MQB_REJECTED, [&] {
             format_batch batch(*raw);
             static_cast<Reader*>(reader)->read(batch);
-            return batch.empty() ? status::end : status::done;
+            return batch.empty() && !batch.is_paused() ? status::end : status::done;
         });
     }
 

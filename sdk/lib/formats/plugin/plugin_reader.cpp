@@ -46,12 +46,14 @@ bool plugin_reader::deliver_overflow(destination& target) {
 void plugin_reader::read_from_plugin(destination& target) {
     const std::uint32_t max_records = target.limits.max_messages - target.batch.size();
     const std::uint64_t max_bytes = target.limits.max_bytes == 0 ? 0 : target.limits.max_bytes - target.batch.payload_bytes();
-    mqb_format_batch request{sizeof(mqb_format_batch), max_records, max_bytes, &target, put_for_plugin, nullptr};
+    const auto note_pause = [](void* self) { static_cast<destination*>(self)->is_paused = true; };
+    mqb_format_batch request{sizeof(mqb_format_batch), max_records, max_bytes, &target, put_for_plugin, nullptr, note_pause};
     if (owner_.options().source_types) request.set_types = set_types_for_plugin;
     types_.reset();
+    target.is_paused = false;
     const std::uint64_t records_before = records_;
     status_ = owner_.table().read(handle_.get(), &request, call_.start());
-    if (status_ != MQB_OK || records_ != records_before) return;
+    if (status_ != MQB_OK || records_ != records_before || target.is_paused) return;
     call_.check(status_);
     throw sdk::bad_config("the format plugin `", owner_.info().name, "` returned neither a record nor the end of ", settings_.name);
 }

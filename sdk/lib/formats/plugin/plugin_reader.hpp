@@ -26,6 +26,7 @@ private:
         std::vector<std::uint64_t>* positions;
         shared_notation last_types = {};
         std::uint32_t typed_index = 0;  // of a message whose only metadata is `last_types`
+        bool is_paused = false;
     };
     struct waiting_record {
         std::string payload;
