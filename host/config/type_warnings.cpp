@@ -27,13 +27,11 @@ bool gives_types(const core::route_definition& route, const route_facts& facts) 
     return is_on || !has_setting(route.input, "source_types", false);
 }
 
-std::string untyped_subject(const core::type_forecast& forecast) {
+std::string list_of_names(const std::vector<std::string>& fields) {
     constexpr std::size_t max_named_fields = 8;
-    if (forecast.lacks_all) return "all fields";
     std::string names;
-    for (std::size_t i = 0; i < std::min(forecast.untyped_fields.size(), max_named_fields); ++i)
-        names.append(i == 0 ? "" : ", ").append(forecast.untyped_fields[i]);
-    if (forecast.untyped_fields.size() > max_named_fields) names += " and others";
+    for (std::size_t i = 0; i < std::min(fields.size(), max_named_fields); ++i) names.append(i == 0 ? "" : ", ").append(fields[i]);
+    if (fields.size() > max_named_fields) names += " and others";
     return names;
 }
 
@@ -49,9 +47,16 @@ void warn_of_types(const route_shape& route, const core::route_definition& plann
 
     const bool has_end = planned.drain || route.is_copy || ends.input_chain.front().has.has(core::promises::finite);
     // A released route must still pass `check --strict`.
-    if (has_end || !facts.output.contains("infers_types") || (route.edition < 2 && !declares)) return;
-    const std::string subject = untyped_subject(core::forecast_types(planned, gives_types(planned, facts), types.middlewares));
-    if (subject.empty()) return;
+    const bool reports_inference = !has_end && facts.output.contains("infers_types") && (route.edition >= 2 || declares);
+    if (!reports_inference && !declares) return;
+    const core::type_forecast forecast = core::forecast_types(planned, gives_types(planned, facts), types.middlewares);
+    if (declares && !forecast.doubtful_fields.empty())
+        to.warning(route.output.what.at, route.output.path,
+                   "gets the declared types of " + list_of_names(forecast.doubtful_fields) +
+                       " even if `merge` replaces them with undeclared fields; put the step `types` after the `transform`");
+
+    const std::string subject = forecast.lacks_all ? "all fields" : list_of_names(forecast.untyped_fields);
+    if (!reports_inference || subject.empty()) return;
     to.warning(route.output.what.at, route.output.path,
                "infers the types of " + subject +
                    " from the first messages, so a later value may not fit, such as 19.99 after 20; declare them with the step `types`");

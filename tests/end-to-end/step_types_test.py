@@ -147,6 +147,13 @@ class Steps(Case):
         self.assertIn("has no effect", self.check([{"types": {"a": "date"}}], {"file": {"path": "out.csv", "format": "jsonl"}}))
         self.assertNotIn("has no effect", self.check([{"types": {"a": "date"}}], {"memory": {"topic": "t"}}))
 
+    def test_check_reports_a_declaration_that_a_merge_may_outdate(self):
+        declaration, channel = {"types": {"day": DAY, "home.zip": "int32"}}, {"memory": {"topic": "t"}}
+        merge = {"transform": "merge(omit($root, 'home'), home)"}
+        self.assertIn("declared types of day even if", self.check([declaration, merge], channel))
+        for steps in [merge, declaration], [declaration, {"transform": "merge({a: 0}, $root, {b: day})"}]:
+            self.assertNotRegex(self.check(steps, channel), "even if|error")
+
     def test_patterns_and_meta_leave_the_types_out(self):
         self.assert_types("metadata", [({"remove": ["*"]}, TYPES), ({"remove": ["mqb.types"]}, None)])
         self.assertEqual(self.through([{"transform": "$meta"}]), [("{}", None)])

@@ -31,11 +31,18 @@ void list_untyped(const shapes::shape& value, const std::string& path, std::vect
     for (const shapes::shape& member : value.children) list_untyped(member, prefix + member.name, fields);
 }
 
+shapes::shape with_undeclared_members(shapes::shape value) {
+    if (value.rest == shapes::others::unlikely) value.rest = shapes::others::possible;
+    for (shapes::shape& child : value.children) child = with_undeclared_members(std::move(child));
+    return value;
+}
+
 // Follows a payload through steps. Without types so far, it stays unknown until a declaration.
 struct payload_forecast {
     const CustomMiddlewareFactory& steps;
     bool may_have_types;
     shapes::shape payload = may_have_types ? shapes::empty_object(shapes::others::typed) : shapes::shape{};
+    std::vector<std::string> doubtful_fields = {};
 
     void pass(const middleware_definition& step, side which) {
         const component_traits traits = step_traits(step, steps);
@@ -47,7 +54,20 @@ struct payload_forecast {
         else if (!traits.transforms && !traits.enriches)
             payload = shapes::empty_object(shapes::others::typed);
         else if (!payload.is(types::type_kind::unknown))
-            payload = traits.transforms ? transformed_shape(step.config, payload) : behind_enrichment(step.config, payload);
+            payload = traits.transforms ? behind_transform(step.config) : behind_enrichment(step.config, payload);
+    }
+
+    // A message does not say whether its types are a partial declaration, so only the route can show that.
+    shapes::shape behind_transform(std::string_view config) {
+        shapes::shape result = transformed_shape(config, payload);
+        if (config.find("merge(") == std::string_view::npos && config.find("mergeDeep(") == std::string_view::npos) return result;
+        std::vector<std::string> untyped;
+        list_untyped(result, {}, untyped);
+        std::vector<std::string> untyped_if_partial;
+        list_untyped(transformed_shape(config, with_undeclared_members(payload)), {}, untyped_if_partial);
+        for (const std::string& path : untyped_if_partial)
+            if (std::ranges::count(untyped, path) == 0) doubtful_fields.push_back(path);
+        return result;
     }
 
     // Steps inside the branches count as if every message passed them, but only with their declarations.
@@ -78,6 +98,7 @@ type_forecast forecast_types(const route_definition& route, bool is_source_typed
     }
     forecast.pass_branches(route.output);
     type_forecast result;
+    result.doubtful_fields = std::move(forecast.doubtful_fields);
     result.lacks_all = forecast.payload.is(types::type_kind::unknown);
     if (!result.lacks_all) list_untyped(forecast.payload, {}, result.untyped_fields);
     return result;

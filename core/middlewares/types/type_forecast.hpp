@@ -7,7 +7,8 @@ namespace mqb::core {
 
 struct type_forecast {
     bool lacks_all = false;
-    std::vector<std::string> untyped_fields;  // as keys of the step `types`
+    std::vector<std::string> untyped_fields;   // as keys of the step `types`
+    std::vector<std::string> doubtful_fields;  // a merge keeps their declared types, though an undeclared member may replace them
 };
 
 // It reports nothing of a step whose effect it cannot tell.
