@@ -16,40 +16,36 @@ struct config : formats::format_options {
 
     static constexpr auto options() {
         using sdk::option;
-        return sdk::options(
-                   option("format", &config::format)
-                       .by_default("json")
-                       .doc("The format of the payload: `json` (an array), `lines`, `csv`, `tsv`, `jsonl`, `json_array`, `fixed`, `rdw`, "
-                            "or the "
-                            "name of a format plugin, such as `parquet`."),
-                   plugin_option(R"("type":"object","x-mqb-formats":{"side":"consumer",)"
-                                 R"("built_in":["json","lines","csv","tsv","jsonl","json_array","fixed","rdw"]})"),
-                   source_types_option(),
-                   option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as on a `file` input."),
-                   option("encoding", &config::encoding)
-                       .doc("The encoding of `csv`, `tsv`, `jsonl` or `json_array` without a byte order mark, as on a `file` input."),
-                   option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
-                   option("length_includes_rdw", &config::length_includes_rdw)
-                       .by_default(true)
-                       .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix."),
-                   option("max_decoded_bytes", &config::max_decoded_bytes)
-                       .size()
-                       .at_least(1)
-                       .doc("The memory that the records of one message may take, in formats other than `json` and `lines`. If unset, it "
-                            "is 128 "
-                            "MiB."),
-                   option("path", &config::path)
-                       .by_default("")
-                       .doc("The location of the array in the payload, as member names and indexes separated by dots. By default "
-                            "the payload is the array."),
-                   option("on_error", &config::policy)
-                       .by_default("fail")
-                       .value("fail", payload::on_error::fail)
-                       .value("drop", payload::on_error::drop)
-                       .doc("What happens to a message that is malformed or has no array at `path`. `fail` applies the route's error "
-                            "policy. "
-                            "`drop` discards and counts it.")) +
-               framing_options([](std::string_view name, auto member, bool) { return sdk::option(name, member); });
+        const auto own_options = sdk::options(
+            option("format", &config::format)
+                .by_default("json")
+                .doc("The format of the payload: `json` (an array), `lines`, `csv`, `tsv`, `jsonl`, `json_array`, `fixed`, `rdw`, "
+                     "or the name of a format plugin, such as `parquet`."),
+            plugin_option(R"("type":"object","x-mqb-formats":{"side":"consumer",)"
+                          R"("built_in":["json","lines","csv","tsv","jsonl","json_array","fixed","rdw"]})"),
+            source_types_option(), option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as on a `file` input."),
+            option("encoding", &config::encoding)
+                .doc("The encoding of `csv`, `tsv`, `jsonl` or `json_array` without a byte order mark, as on a `file` input."),
+            option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
+            option("length_includes_rdw", &config::length_includes_rdw)
+                .by_default(true)
+                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix."),
+            option("max_decoded_bytes", &config::max_decoded_bytes)
+                .size()
+                .at_least(1)
+                .doc("The memory that the records of one message may take, in formats other than `json` and `lines`. If unset, it "
+                     "is 128 MiB."),
+            option("path", &config::path)
+                .by_default("")
+                .doc("The location of the array in the payload, as member names and indexes separated by dots. By default "
+                     "the payload is the array."),
+            option("on_error", &config::policy)
+                .by_default("fail")
+                .value("fail", payload::on_error::fail)
+                .value("drop", payload::on_error::drop)
+                .doc("What happens to a message that is malformed or has no array at `path`. `fail` applies the route's error "
+                     "policy. `drop` discards and counts it."));
+        return own_options + framing_options([](std::string_view name, auto member, bool) { return sdk::option(name, member); });
     }
 
     void check(std::uint32_t side) const;
