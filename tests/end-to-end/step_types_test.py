@@ -62,6 +62,10 @@ class Case(bridge.Case):
 
 
 class Transform(Case):
+    def test_a_lost_encoding_is_reported(self):
+        self.through([{"transform": "{a: day ?? home.since, b: home ?? undeclared}"}])
+        self.assertIn("$.b is either an encoded value", self.log)
+
     def test_Y01_kept_and_renamed_fields_keep_their_types(self):
         cases = {
             "{key: id, zip: home.zip, line: lines[0], tag: tags.a}": {"key": "uint64", "zip": "int32", "line": LINE, "tag": "float"},

@@ -121,6 +121,7 @@ public:
     }
     std::string take_warning() override {
         if (std::string text = case_check_.take_warning(); !text.empty()) return text;
+        if (std::string text = types_.take_warning(); !text.empty()) return text;
         if (watch_) add_warning(warnings_, watch_->take_warning());
         return take_warnings(warnings_, evaluator_);
     }

@@ -40,6 +40,12 @@ bool may_hide(const shape& object, const shape& member) {
     return object.rest == others::possible || (object.rest == others::unlikely && member.is_computed);
 }
 
+// A time with or without `Z` is readable without its type.
+bool needs_decoding(const shape& value) {
+    const bool is_encoded = value.type.form != types::encoding::plain && value.type.form != types::encoding::utc;
+    return is_encoded || value.has_lost_encoding || std::ranges::any_of(value.children, needs_decoding);
+}
+
 shape either_object(const shape& first, const shape& second) {
     shape result = empty_object(std::max(first.rest, second.rest));
     for (const shape& member : first.children) {
@@ -180,6 +186,7 @@ shape either(const shape& first, const shape& second) {
     result.is_required = first.is_required && second.is_required;
     result.is_written = first.is_written && second.is_written;
     result.is_computed = first.is_computed && second.is_computed;
+    result.has_lost_encoding = result.is(type_kind::unknown) && (needs_decoding(first) || needs_decoding(second));
     return result;
 }
 

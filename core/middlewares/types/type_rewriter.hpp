@@ -7,6 +7,7 @@
 #include "types/schema_cache.hpp"
 
 #include <functional>
+#include <utility>
 
 namespace mqb::core {
 
@@ -22,13 +23,17 @@ public:
     [[nodiscard]] const std::string& result_for(std::string_view notation);
     // Replaces `notation`, the types of the message. Throws type_error also if the metadata has no room.
     void rewrite(message& subject, std::string_view notation, std::vector<counted_block>& blocks);
+    // Not empty once, after the first derivation that has lost an encoding.
+    [[nodiscard]] std::string take_warning() { return std::exchange(warning_, {}); }
 
 private:
-    [[nodiscard]] std::string derive(std::string_view notation) const;
+    [[nodiscard]] std::string derive(std::string_view notation);
 
     derivation derive_;
     types::schema_cache<std::string> results_;
     std::size_t result_bytes_ = 0;  // the cache counts only its keys
+    std::string warning_;
+    bool has_warned_ = false;
 };
 
 }  // namespace mqb::core

@@ -47,6 +47,10 @@ class Protobuf(conversion.Case):
             self.assertEqual(json.loads(self.convert([record], side, to="json", **schema)[0]), ORDER)
             self.assert_converts([(json.dumps(ORDER), record), ('{"id":0}', b"")], side=side, to="protobuf", **schema)
 
+    def test_an_unknown_enum_number_returns_from_a_string_column(self):
+        self.write("state.proto", 'syntax = "proto3"; enum State { NEW = 0; } message Row { State state = 1; }')
+        self.assert_converts([('{"state":"7"}', b"\x08\7")], to="protobuf", schema_file="state.proto", record_name="Row")
+
     def test_Y12_each_option_changes_one_thing(self):
         for options, result in (
             ({}, '{"id":7,"stock":0,"in_stock":false}'),

@@ -5,6 +5,8 @@
 #include "protobuf_json/scalars.hpp"
 #include "protobuf_json/wire_reader.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <google/protobuf/struct.pb.h>
 #include <google/protobuf/util/field_mask_util.h>
 
@@ -66,7 +68,9 @@ std::int32_t read_enum(const pb::EnumDescriptor& type, const json_value& value) 
     if (value.is(json_kind::null)) return pb::NULL_VALUE;
     if (value.is(json_kind::text)) {
         if (const auto* const named = type.FindValueByName(value.text)) return named->number();
-    } else {
+    }
+    // A string column holds an unknown number as its digits.
+    if (!value.is(json_kind::text) || base::parse_integer<std::int32_t>(value.text)) {
         const auto number = read_integer<std::int32_t>(value);
         if (is_open(type) || type.FindValueByNumber(number)) return number;
     }
