@@ -35,7 +35,8 @@ private:
 
     void on_outcome(const message& request, const outcome& result) override {
         const bool is_final = result.sent() == send_result::done || result.sent() == send_result::refused;
-        if (result.sent() == send_result::unsent || (is_final && unanswered_.empty())) return;
+        const bool has_left = result.sent() != send_result::unsent || (result.flags & was_uncertain) != 0;
+        if (!has_left || (is_final && unanswered_.empty())) return;
         const auto deadline = deadline_of(request);
         if (!deadline) return;
         if (is_final)

@@ -3,6 +3,8 @@
 #include "host/loading/message_fault.hpp"
 #include "host/loading/plugin_calls.hpp"
 
+#include <mqb/independent.h>
+
 namespace mqb::loading {
 
 namespace {
@@ -40,6 +42,8 @@ core::status plugin_publisher::finish_send(operation& op, mqb_status answer) noe
     auto& c = static_cast<core::send_call&>(*op.upper);
     self.instance_->collect(op, to_abi(c.outcomes));
     check_results(op, c.outcomes, self.highest_result_, MQB_UNCERTAIN);
+    for (std::uint32_t i = 0; i < c.outcomes.count; ++i)
+        if ((c.outcomes[i].flags & MQB_MAY_HAVE_ARRIVED) != 0) c.outcomes[i].flags |= core::was_uncertain;
     if (op.has_thrown) [[unlikely]] {
         // Nobody knows how far it came.
         for (std::uint32_t i = 0; i < c.outcomes.count; ++i)

@@ -102,6 +102,19 @@ class Refusals(web.Case):
         target = {"http": {"url": self.stub(lambda h: h.reply(statuses.pop())).url, "wait_in_outage": True}}
         self.assertEqual(self.send("1", target, max_deliveries=1, require=["ordered"]).ledgers()["r"]["delivered"], 1)
 
+    def test_a_dead_letter_records_an_unanswered_request_of_an_outage(self):
+        bodies = set()
+
+        def cut_then_refuse(handler):
+            if handler.seen.body in bodies:
+                handler.reply(409, b"", ("connection", "close"))
+            bodies.add(handler.seen.body)
+            handler.close_connection = True
+
+        running = self.send("123", {"http": {"url": self.stub(cut_then_refuse).url, "wait_in_outage": True}})
+        shown = [self.bridge("dlq", "show", str(letter["id"]), "--state-dir", running.state) for letter in self.dead_letters(running)]
+        self.assertEqual(["ended without a response" in result.stdout for result in shown], [True] * 3)
+
     def test_Y03_a_url_that_cuts_connections_holds_up_no_others(self):
         self.pass_failing_url(lambda h: setattr(h, "close_connection", True), ["bad"] * 120 + ["good"] * 40)
 

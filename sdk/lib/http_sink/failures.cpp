@@ -1,6 +1,8 @@
 // The part of the dispatcher that decides whether a failure concerns the messages or the server.
 #include "http_sink/dispatcher.hpp"
 
+#include <mqb/independent.h>
+
 namespace mqb::http_sink {
 
 namespace {
@@ -65,6 +67,11 @@ bool dispatcher::wait_for_silent_server(batch& failed) {
     if (!policy_.keeps_order) {
         note_failed_messages(failed);
         if (history_.is_at_fault(first_id_of(failed)) || !is_outage(failed)) return false;
+    }
+    for (std::uint32_t index = 0; index < failed.size(); ++index) {
+        const batch::location place = failed.locate(index);
+        mqb_outcome& entry = place.call.outcome(place.index);
+        if (entry.result == MQB_UNSENT) entry.flags |= MQB_MAY_HAVE_ARRIVED;
     }
     report_repeats(failed.size(), "a request without a response is sent again");
     const std::string reason = describe_failure(failed);
