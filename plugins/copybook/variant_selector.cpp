@@ -84,24 +84,24 @@ bool variant_selector::can_select(const item& definition) const {
     return std::ranges::count(rules->second, &definition, &rule::definition) != 0;
 }
 
-bool variant_selector::matches_text(const rule& candidate, std::string_view bytes) const {
-    const auto is_listed = [&](std::string_view value) {
-        return std::ranges::any_of(candidate.byte_ranges,
-                                   [value](const auto& range) { return value >= range.first && value <= range.second; });
-    };
-    if (is_listed(bytes)) return true;
+bool variant_selector::rule::lists(std::string_view bytes) const {
+    return std::ranges::any_of(byte_ranges, [bytes](const auto& range) { return bytes >= range.first && bytes <= range.second; });
+}
+
+bool variant_selector::matches_without_padding(const rule& candidate, std::string_view bytes) const {
+    if (bytes.empty()) return false;
     const item& field = *candidate.field;
     if (field.is_number() || (!field.is_justified && bytes.find('\0') == std::string_view::npos)) return false;
     // Conditions distinguish LOW-VALUES from SPACES.
     if (candidate.is_condition && bytes.find_first_not_of('\0') == std::string_view::npos) return false;
     try {
-        return is_listed(codec_.as_literal(field, bytes));
+        return candidate.lists(codec_.as_literal(field, bytes));
     } catch (const sdk::failure&) { return false; }
 }
 
 bool variant_selector::matches(const rule& candidate, std::string_view bytes) const {
     if (bytes.empty()) return false;
-    if (matches_text(candidate, bytes)) return true;
+    if (candidate.lists(bytes)) return true;
     if (candidate.number_ranges.empty()) return false;
     const decimal* const number = codec_.read_number(*candidate.field, bytes);
     if (!number) return false;
@@ -114,8 +114,13 @@ bool variant_selector::matches(const rule& candidate, std::string_view bytes) co
 const item& variant_selector::select(const item& choice, std::string_view record, const record_cursor& cursor) const {
     const auto rules = rules_.find(choice.index);
     if (rules == rules_.end()) return default_definition(choice);
+    // Low-values can be data, so a rule for the exact bytes comes first.
     for (const rule& candidate : rules->second) {
-        if (!candidate.field || matches(candidate, cursor.bytes_of(*candidate.field, record))) return *candidate.definition;
+        if (!candidate.field) break;
+        if (matches(candidate, cursor.bytes_of(*candidate.field, record))) return *candidate.definition;
+    }
+    for (const rule& candidate : rules->second) {
+        if (!candidate.field || matches_without_padding(candidate, cursor.bytes_of(*candidate.field, record))) return *candidate.definition;
     }
     const item& field = *rules->second.front().field;
     const std::string_view bytes = cursor.bytes_of(field, record);

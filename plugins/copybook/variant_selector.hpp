@@ -23,10 +23,12 @@ private:
         std::vector<std::pair<std::string, std::string>> byte_ranges;
         std::vector<std::pair<decimal, decimal>> number_ranges;
         bool is_condition = false;
+
+        bool lists(std::string_view bytes) const;
     };
     rule compile(layout& record, const variant_rule& source) const;
     void add_range(const value_range& range, rule& target) const;
-    bool matches_text(const rule& candidate, std::string_view bytes) const;
+    bool matches_without_padding(const rule& candidate, std::string_view bytes) const;
     bool matches(const rule& candidate, std::string_view bytes) const;
 
     field_codec& codec_;

@@ -65,6 +65,12 @@ class Exports(Copybook):
             lines = self.decode([ebcdic(key + "1") for key in keys], layout=layout, variants=rules)
             self.assertEqual(lines, ['{"K":"C","B":1}'] * len(keys))
 
+    def test_a_rule_for_the_exact_bytes_precedes_one_that_ignores_padding(self):
+        layout = "01 R. 05 K PIC XX. 88 UNSET VALUE LOW-VALUES.\n05 A PIC X. 05 B REDEFINES A PIC 9."
+        rules = [{"use": "A", "when": "K", "is": " "}, {"use": "B", "when": "UNSET"}]
+        lines = self.decode([ebcdic("  1"), ebcdic("\0\0" + "1")], layout=layout, variants=rules)
+        self.assertEqual(lines, ['{"K":"","A":"1"}', '{"K":"","B":1}'])
+
     def test_Y09_padded_numbers(self):
         for picture, values, refused in (
             ("9(6)", {"    12": "12", "12\0\0\0\0": "12"}, ["1 2   ", "   -12", "  1.5 ", "12A   ", "     +"]),
