@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include <mqb/sdk/message_id.hpp>
+#include <mqb/sdk/utf8.hpp>
 
 namespace mqb::clickhouse {
 
@@ -104,12 +105,21 @@ void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, co
         auto& [json, mark] = waiting_.front();
         const sdk::message_id id =
             sdk::id_from_text(sdk::join(client_.settings().table, ':', mark.copies, ':', mark.value.value(), ':', mark.hash));
+        if (!sdk::is_utf8(json)) report_binary_row(mark);
         sdk::added_message row = messages.add(json);
         row.id(id.data()).lane(lane_);
         if (!reader_->notation().empty()) row.text(types::metadata_key, reader_->notation());
         receipts.push_back({std::move(mark), lane_});
         ++unsettled_;
     }
+}
+
+void consumer::report_binary_row(const row_mark& mark) {
+    host().count("rows_not_utf8", 1);
+    if (std::exchange(has_reported_binary_row_, true)) return;
+    host().warning("the table ", client_.settings().table, " has a string that is not UTF-8 at the cursor value ", mark.value.value(),
+                   ", so that message is not valid JSON; read a view that selects hex(COLUMN), or leave the column out of select_columns. "
+                   "Such rows are counted as rows_not_utf8");
 }
 
 bool consumer::record(const row_receipt& receipt, const sdk::settle_entry&) {

@@ -41,6 +41,7 @@ private:
     void start_reader();
     void rewind() noexcept;
     void poll(bool drains);
+    void report_binary_row(const row_mark& mark);
     std::optional<std::string> run_query(const statement& query);
 
     query_client client_;
@@ -53,7 +54,7 @@ private:
     std::uint64_t lane_ = 0, unsettled_ = 0;
     sdk::broker::clock::time_point next_poll_;
     std::chrono::milliseconds interval_{0};
-    bool is_at_end_ = false, has_opened_ = false;
+    bool is_at_end_ = false, has_opened_ = false, has_reported_binary_row_ = false;
 };
 
 }  // namespace mqb::clickhouse

@@ -56,6 +56,22 @@ class Types(clickhouse_server.Case):
         notations = [json.loads(line["metadata"]["mqb.types"]) for line in self.lines()[:2]]
         self.assertEqual(notations, [{"id": "uint8 not null"}, {"id": "uint8 not null", "t": "timestamp(ms)"}])
 
+    def test_a_binary_string_is_reported_and_a_view_copies_it(self):
+        self.create("id UInt8, data String")
+        self.sql("INSERT INTO $T VALUES (1, 'a'), (2, unhex('FF00'))")
+        self.assertIn("not UTF-8 at the cursor value 2", self.drain(input=self.server.input(self.table)).text)
+        self.sql("CREATE VIEW $Tv AS SELECT * REPLACE (hex(data) AS data) FROM $T")
+        target = self.server.output(self.table + "c", create=True)
+        self.drain(input=self.server.input(self.table + "v"), steps=[{"types": {"data": "binary as hex"}}], output=target)
+        self.assertEqual(self.sql("SELECT hex(data) FROM $Tc ORDER BY id"), [["61"], ["FF00"]])
+
+    def test_a_list_of_structs_is_one_column_that_can_grow(self):
+        old = {"n": "int8", "l": [{"a": "int8"}]}
+        new = {"n": "int8", "l": [{"b": "string", "a": "int16"}], "m": [{"c": "int8"}]}
+        rows = [(old, {"n": 1, "l": [{"a": 1}]}), (new, {"n": 2, "l": [{"b": "x", "a": 300}], "m": [{"c": 3}]})]
+        self.assertEqual(self.insert_typed(rows, create=True), [])
+        self.assertEqual(self.sql("SELECT l.a, l.b, m.c FROM $T ORDER BY n"), [[[1], [None], []], [[300], ["x"], [3]]])
+
     def test_Y01_types_decide_how_a_value_is_read(self):
         self.create("b Array(String), f FixedString(2), t DateTime64(6, 'Asia/Tokyo'), u DateTime('Asia/Tokyo'), j String, n UInt8")
         types = {"b": ["binary"], "f": "binary as hex", "t": "timestamp(ms) as ms", "u": "timestamp as utc", "j": "json", "n": "int32"}
