@@ -87,6 +87,17 @@ void pin_input(node& endpoint) {
     if (type == "file") pin_compression(endpoint, "path");
 }
 
+void pin_decoding_steps(node& steps) {
+    node pinned;
+    for (node step : steps.children()) {
+        const node* const registry = step.find("schema_registry");
+        if (registry != nullptr && !has_option(*registry, "connect_schema"))
+            pin(step["schema_registry"], "int64_numbers", "false", "Protobuf's 64-bit integers are numbers");
+        pinned.append(step);
+    }
+    steps = pinned;
+}
+
 void pin_output(node& endpoint) {
     const std::string& type = endpoint.key();
     if (type == "sqlx") pin_sql_output(endpoint);
@@ -118,6 +129,7 @@ void rewrite_in_edition_2(node& route_entry) {
     use_common_names(output);
     add_required_options(output, input);
     pin_input(input);
+    if (has_option(route_entry["input"], "steps")) pin_decoding_steps(route_entry["input"]["steps"]);
     pin_output(output);
     const node* dead_letters = route_entry.find("dead_letters");
     if (dead_letters != nullptr && has_option(*dead_letters, "endpoint"))

@@ -145,11 +145,16 @@ bool postgres_rounds_value(const sql_type& column_type, std::string_view text) {
 }
 
 bool postgres_rounds_elements(const sql_type& element_type, std::string_view literal) {
+    bool is_rounded = false;
+    visit_postgres_elements(element_type, literal,
+                            [&](std::string_view element) { is_rounded = is_rounded || postgres_rounds_value(element_type, element); });
+    return is_rounded;
+}
+
+void visit_postgres_elements(const sql_type& element_type, std::string_view literal, const std::function<void(std::string_view)>& visit) {
     scanner input{literal};
     if (element_type.is_array) input.take(literal.find('{'));  // the bounds, as in [0:1]={1,2}
-    while (!input.rest.empty())
-        if (postgres_rounds_value(element_type, take_literal_element(input))) return true;
-    return false;
+    while (!input.rest.empty()) visit(take_literal_element(input));
 }
 
 }  // namespace mqb::sqlx

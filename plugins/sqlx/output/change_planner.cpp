@@ -9,6 +9,16 @@ std::string_view old_row_of(const outgoing& item, const changes::row_values& dec
     return item.metadata(item.change.server == changes::origin::mysql ? "mysql.old_row" : "postgres.old_row");
 }
 
+bool has_columns_for(const target_table& table, field_span fields) {
+    return std::ranges::all_of(fields, [&](const json_field& field) { return table.find(field.name) != nullptr; });
+}
+
+bool adds_cells(const target_table& table, const table_row& row, const table_row& old_row) {
+    for (std::size_t index = 0; index < table.columns.size(); ++index)
+        if (row.has(index) && !old_row.has(index)) return true;
+    return false;
+}
+
 }  // namespace
 
 change_planner::change_planner(sdk::host_ref host, const config& options, const dialect& language, table_lookup& lookup)
@@ -27,6 +37,10 @@ const changes::row_values& change_planner::decode(const outgoing& item) const {
         if (found == nullptr) return {};
         if (found->kind == type::json) return "json";  // MariaDB declares it as longtext
         return found->base_type.empty() ? found->declared_type : found->base_type;
+    };
+    target.is_in_key = [this](std::string_view name) {
+        const column* const found = table_->find(name);
+        return std::ranges::any_of(table_->key, [&](std::size_t index) { return &table_->columns[index] == found; });
     };
     if (table_->key.size() == 1) target.key_column = table_->columns[table_->key.front()].name;
     target.server = language_.traits.origin;
@@ -57,7 +71,7 @@ void change_planner::assign_old_row(const outgoing& item, std::string_view json)
 
 // The old key is metadata, which a step that renames fields does not change.
 void change_planner::warn_of_renamed_key(field_span old_key) {
-    if (std::ranges::all_of(old_key, [&](const json_field& field) { return table_->find(field.name) != nullptr; })) return;
+    if (has_columns_for(*table_, old_key)) return;
     warn_once(sdk::join("a key has changed in the source, but ", table_->sql_name,
                         " lacks a column of that key, so the old row can remain; set split_key_change: true on the capture"));
 }
@@ -215,6 +229,10 @@ void change_planner::plan_without_key(const outgoing& item) {
     if (old_row.empty()) throw sdk::rejected("the table ", table_->sql_name, " has no primary key, and the update lacks the old row");
     assign_old_row(item, old_row);
     rows_.require_key(old_row_);
+    if (!is_removal && adds_cells(*table_, row_, old_row_) && !has_columns_for(*table_, json_fields().read_object(old_row)))
+        warn_once(sdk::join("an update can change the wrong row of ", table_->sql_name,
+                            ", which has no primary key and cannot compare a renamed field of the old row; keep the source's names, or "
+                            "give both tables a primary key"));
     if (lookup_.has_stored_row(row_action::find_equal))
         return actions_.push_back(is_removal ? row_action::remove_equal : row_action::update_equal);
     host_.count("changes_without_row", 1);

@@ -1,5 +1,6 @@
 #include "field_converter.hpp"
 
+#include "dialects/postgres_text.hpp"
 #include "sql/capacity.hpp"
 #include "sql/literals.hpp"
 
@@ -132,7 +133,13 @@ value field_converter::to_column(const json_field& field, const target& to, std:
     if (given.data.empty() && lacks_empty_value(to.declared, to.kind)) return {};
     if (to.kind != type::array) return to_scalar(given, to, scratch);
     if (!field.raw.starts_with('[')) {
-        if (language_.rounds_elements(to.declared, given.data)) report_rounding(given.data, to);
+        const auto check_element = [&](std::string_view element) {
+            if (parse_decimal(element)) check_amount(element, to);
+        };
+        if (!money_.has_cents() && to.declared.name == "money")
+            visit_postgres_elements(to.declared, given.data, check_element);
+        else if (language_.rounds_elements(to.declared, given.data))
+            report_rounding(given.data, to);
         return to_text(given, to, scratch);
     }
     scratch.clear();
@@ -183,7 +190,8 @@ value field_converter::to_scalar(value given, const target& to, std::string& scr
     if (given.is_null()) return given;
     if (declared_ != nullptr)
         if (const std::optional<value> typed = by_declared_type(given, to, scratch)) return *typed;
-    if (config_.auto_create_table && source_ == changes::origin::unknown && language_.traits.enforces_types &&
+    const bool may_be_text = declared_ == nullptr || declared_->type.kind == types::type_kind::string || declared_->type.is_nested();
+    if (config_.auto_create_table && may_be_text && source_ == changes::origin::unknown && language_.traits.enforces_types &&
         is_respelled(given, to.declared))
         warn_once(to, "converts a string such as \"007\" or \"no\" to its own type; to keep the spelling, alter it to text");
     if (to.kind == type::boolean) given = to_boolean(given, to);

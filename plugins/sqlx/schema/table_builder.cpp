@@ -33,6 +33,12 @@ std::optional<sql_type> widened_within_kind(const sql_type& current, const sql_t
     return wider;
 }
 
+// Leaves the fields that a step has added or renamed. Debezium's types say less about the others than their declarations do.
+types::field without_columns_of(const source_table& source, types::field row) {
+    std::erase_if(row.children, [&](const types::field& member) { return source.find(member.name) != nullptr; });
+    return row;
+}
+
 }  // namespace
 
 table_builder::table_builder(sdk::host_ref host, const config& settings, connection& database, std::string table_name,
@@ -103,12 +109,11 @@ void table_builder::read_declarations(const sample& row) {
     const std::string_view definition = entry ? entry->value() : "";
     const bool is_same_table = definition == definition_ && std::ranges::equal(row.change.columns, connect_columns_);
     static const types::field undeclared;
-    const bool uses_event_type = row.change.row_types != nullptr && definition.empty() && row.change.columns.empty();
-    const types::field& event_type = uses_event_type ? *row.change.row_types : undeclared;
+    const types::field& event_type = row.change.row_types != nullptr ? *row.change.row_types : undeclared;
     if (is_same_table && row.row_type == row_type_ && event_type == event_type_) return;
     source_ = definition.empty() ? source_table::from_connect_schema(row.change.columns) : source_table::parse(definition);
     if (row.row_type) source_.apply_types(*row.row_type, database_.language);
-    source_.apply_types(event_type, database_.language);
+    source_.apply_types(without_columns_of(source_, event_type), database_.language);
     event_type_ = event_type;
     row_type_ = row.row_type;
     definition_ = definition;

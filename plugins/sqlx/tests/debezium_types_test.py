@@ -70,6 +70,29 @@ class OwnEvents(Case):
         create_copy = "CREATE TABLE copied (LIKE types INCLUDING ALL)"
         self.assert_mirrors_each_type(self.server, columns, create_copy, "SELECT to_json(t) FROM {} t ORDER BY id")
 
+    def test_a_text_key_matches_the_rows_of_older_events(self):
+        self.server.sql("CREATE TABLE days (day date PRIMARY KEY, n int)", "INSERT INTO days VALUES ('1970-01-03', 1)")
+        self.server.sql("CREATE TABLE texts (day text PRIMARY KEY, n int)", "INSERT INTO texts VALUES ('2', 0)")
+        log = self.run_route(self.snapshot(self.server, "days", publication=self.name), self.mirror(table="texts"))
+        self.assertEqual(self.server.sql("SELECT * FROM texts"), [("2", 1)])
+        self.assertIn("is a text key", log)
+
+    def test_a_renamed_field_gets_a_column_of_its_type(self):
+        self.server.sql(f"INSERT INTO {self.name} VALUES {ROW}")
+        step = {"transform": "merge($root, {after: {id: after.id, moment: after.at}})"}
+        source = self.snapshot(self.server, self.name, publication=self.name)
+        self.run_route(source, self.mirror(table="renamed", create=True), step, edition=2)
+        self.assertEqual(self.server.sql("SELECT moment FROM renamed"), [(MOMENT,)])
+
+    def test_an_unwrapped_infinity_stays_infinite(self):
+        self.server.sql(
+            "CREATE TABLE ends (d date PRIMARY KEY, ms timestamp(3), us timestamp)",
+            "INSERT INTO ends SELECT d, d, d FROM unnest('{-infinity,infinity}'::date[]) d",
+        )
+        target = {"sqlx": {"url": self.server.url(), "table": "unwrapped", "create": True}}
+        self.run_route(self.snapshot(self.server, "ends", publication=self.name), target, {"transform": "after"}, edition=2)
+        self.assertEqual(self.server.sql("TABLE ends EXCEPT TABLE unwrapped"), [])
+
 
 class OtherProducers(Case):
     def messages(self, *payloads):

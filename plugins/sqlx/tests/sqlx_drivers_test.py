@@ -197,6 +197,12 @@ class Money(Case):
         running = self.send(['{"m":12.34}', '{"m":"$12.34"}'], self.table("is_IS", columns="auto"))
         self.assertEqual(len(self.dead_letters(running)), 2)
 
+    def test_a_fraction_is_also_refused_in_an_array_literal(self):
+        self.server.sql(f"CREATE TABLE {self.name} (m MONEY[])")
+        running = self.send(['{"m":"{1,12.34}"}', '{"m":"{12,NULL,1.234 kr}"}'], self.table("is_IS", columns="auto"))
+        self.assertEqual(len(self.dead_letters(running)), 1)
+        self.assertEqual(self.server.sql(f"SELECT m::numeric[]::text FROM {self.name}"), [("{12,NULL,1234}",)])
+
     def test_edition_1_warns_of_a_decimal_comma(self):
         self.assertIn("can store 12.34 as 1234", self.send(['{"m":12.34}'], self.table("de_DE", columns="auto")).text)
 

@@ -191,6 +191,19 @@ class PostgreSql(Servers, Case):
     def capture(self, **options):
         return {"postgres_cdc": {"url": self.server.url(), "tables": [self.name]} | options}
 
+    def test_a_rename_is_reported_without_a_key(self):
+        self.server.sql(f"CREATE TABLE {self.name} AS SELECT 1 a, 1 b", f"ALTER TABLE {self.name} REPLICA IDENTITY FULL")
+        output = self.server.table(self.name + "_copy", create=True, mirror=True)
+        route = {"input": self.capture(), "steps": [{"transform": 'rename($root, "a", "c")'}], "output": output}
+        self.assertNotIn("the wrong row", self.run_edition_2(**route))
+        self.server.sql(f"UPDATE {self.name} SET b = 2")
+        self.assertIn("the wrong row", self.run_edition_2(**route))
+
+    def test_a_declared_number_in_a_string_gives_no_warning(self):
+        source = file(self.write("in.jsonl", '{"n":"007","b":"1"}\n'), format="lines")
+        steps = [{"types": {"n": "decimal(9,2)", "b": "boolean"}}]
+        self.assertNotIn("spelling", self.run_edition_2(input=source, steps=steps, output=self.server.table(self.name, create=True)))
+
     def test_signed_years_keep_their_era(self):
         row = {"d": "-0001-03-01", "t": "+10000-01-01T00:00:00Z"}
         self.assertEqual(self.write_typed(({"d": "date", "t": "timestamp"}, row), auto_create_table=True), [])

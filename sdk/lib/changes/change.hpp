@@ -93,6 +93,7 @@ struct target {
     // The only column of the key. It receives the key of a tombstone that is a single value instead of an object.
     std::string_view key_column = {};
     origin server = origin::unknown;
+    std::function<bool(std::string_view column)> is_in_key = {};
 };
 
 }  // namespace mqb::changes

@@ -171,12 +171,23 @@ decoded_row row_decoder::decode_row(const json::nodes& fields, const row_descrip
     return row;
 }
 
-// Hexadecimal digits and JSON are also valid as strings.
+bool row_decoder::is_text_key() const {
+    const std::string& name = column_type_.name;
+    const bool is_text = name.empty() || name.ends_with("text") || name.find("char") != std::string::npos;
+    return is_text && table_.is_in_key && table_.is_in_key(column_name_);
+}
+
+// Hexadecimal digits and JSON are also valid as strings. A text key must match the rows of events that had no cdc.encodings.
 bool row_decoder::undoes_captured(encoding kind, bool has_source_column) const {
     if (kind == encoding::plain) return false;
     if (kind == encoding::hex) return is_binary_column(column_type_);
     if (kind == encoding::bytes || has_source_column || settings_.captured_values == decoding::all) return true;
     if (kind == encoding::json || settings_.captured_values == decoding::none) return false;
+    if (kind != encoding::geometry && is_text_key()) {
+        log_.report(column_name_, "can stay in Debezium's encoding, because its column is a text key",
+                    "to store its value, set column_types: true on the capture and refill the table");
+        return false;
+    }
     return kind == encoding::decimal || !is_number_column(column_type_);
 }
 

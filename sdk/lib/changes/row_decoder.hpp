@@ -57,6 +57,7 @@ private:
 
     std::string decode_field(const json::node& field, const row_description& known);
     const field_type* stated_type(const row_description& known) const;
+    bool is_text_key() const;
     bool undoes_captured(encoding kind, bool has_source_column) const;
     std::string decode_plain(const json::node& value, const field_type& type);
     std::string decode_children(const json::node& value, const field_type& type, int dimension = 1);

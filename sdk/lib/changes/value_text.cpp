@@ -1,5 +1,7 @@
 #include "value_text.hpp"
 
+#include "types/infinity.hpp"
+
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/twos_complement.hpp>
@@ -41,17 +43,12 @@ std::string decimal_text(std::string_view unscaled, std::int64_t scale) {
 }
 
 std::string date_text(std::int32_t days) {
-    // Debezium writes the infinities as -5877611-06-21 and the day after it, or infinity as a day beyond PostgreSQL's last.
-    constexpr std::int32_t infinity = -2'147'472'692, last_day = 2'145'042'905;
-    if (days == infinity || days > last_day) return "infinity";
-    if (days == infinity + 1 || days == INT32_MIN) return "-infinity";
+    if (const std::string_view infinity = types::infinity_of_days(days); !infinity.empty()) return std::string(infinity);
     return calendar_text(days, "");
 }
 
 std::string timestamp_text(std::int64_t ticks, int digits) {
-    // Depending on its version, Debezium writes these constants of the JDBC driver or the limits of an int64.
-    if (ticks >= 9'223'372'036'825'200'000) return "infinity";
-    if (ticks <= -9'223'372'036'832'400'000) return "-infinity";
+    if (const std::string_view infinity = types::infinity_of_ticks(ticks); !infinity.empty()) return std::string(infinity);
     const auto [days, time] = base::floor_divide(ticks, base::seconds_per_day * base::power_of_ten(digits));
     return calendar_text(days, sdk::join(' ', time_text(time, digits)));
 }

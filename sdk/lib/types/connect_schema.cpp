@@ -2,6 +2,7 @@
 
 #include "json/text.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -75,10 +76,7 @@ const connect_schema* connect_schema::find(std::string_view field_name) const no
 std::string_view connect_schema::parameter(std::string_view key) const noexcept { return schema_property(parameters, key).text; }
 
 std::optional<int> connect_schema::integer_parameter(std::string_view key) const noexcept {
-    const std::string_view text = parameter(key);
-    int number = 0;
-    const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
-    return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
+    return base::parse_integer<int>(parameter(key));
 }
 
 connect_schema connect_array(connect_schema items, presence use) {

@@ -2,9 +2,11 @@
 
 #include "json/document.hpp"
 #include "json/text.hpp"
+#include "types/infinity.hpp"
 
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/hex.hpp>
+#include <mqb/base/text.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/twos_complement.hpp>
 #include <mqb/sdk/base64.hpp>
@@ -47,13 +49,6 @@ bool append_from_latin1(std::string& to, std::string_view text) {
     return true;
 }
 
-template <class Integer>
-std::optional<Integer> whole_number(std::string_view text) {
-    Integer number = 0;
-    const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
-    return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
-}
-
 bool append_from_unscaled(std::string& to, const json::node& value, const value_type& type) {
     constexpr std::size_t max_characters = 82'000;  // enough for PostgreSQL's largest numeric
     if (value.is_number()) {                        // Connect's decimal.format=NUMERIC has the same schema
@@ -63,7 +58,7 @@ bool append_from_unscaled(std::string& to, const json::node& value, const value_
     if (!value.is_object() && type.width == 0) return false;
     const std::string_view encoded = value.is_object() ? value["value"].string() : value.string();
     std::optional<int> scale = type.scale;
-    if (value.is_object()) scale = whole_number<std::int16_t>(value["scale"].text);
+    if (value.is_object()) scale = base::parse_integer<std::int16_t>(value["scale"].text);
     if (!scale || encoded.empty() || encoded.size() > max_characters) return false;
 
     std::string bytes(encoded.size(), '\0');
@@ -117,7 +112,17 @@ void append_duration(std::string& to, std::int64_t ticks, int digits) {
     base::append_fraction(to, std::abs(ticks % ticks_per_second), digits);
 }
 
+// In nanoseconds, the limits of an int64 are times in 1677 and 2262.
+std::string_view infinity_of(std::int64_t count, const value_type& type) noexcept {
+    if (type.kind == type_kind::time || type.form == encoding::nanoseconds || type.form == encoding::seconds) return {};
+    return type.kind == type_kind::date ? infinity_of_days(count) : infinity_of_ticks(count);
+}
+
 bool append_count(std::string& to, std::int64_t count, const value_type& type) {
+    if (const std::string_view infinity = infinity_of(count, type); !infinity.empty()) {
+        to += infinity;
+        return true;
+    }
     if (type.kind == type_kind::date) return append_day(to, count);
     const int digits = digits_of_unit(type.form);
     if (type.kind == type_kind::time) {
@@ -134,7 +139,7 @@ bool append_count(std::string& to, std::int64_t count, const value_type& type) {
 }
 
 bool append_from_count(std::string& to, const json::node& value, const value_type& type) {
-    const auto count = whole_number<std::int64_t>(value.text);
+    const auto count = base::parse_integer<std::int64_t>(value.text);
     if (!count) {
         to += value.raw;
         return value.is_string();
