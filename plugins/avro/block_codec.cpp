@@ -68,9 +68,10 @@ struct stream_progress {
 block_state read_stream(std::size_t max_bytes, std::string& records, const auto& decompress) {
     constexpr std::size_t step_bytes = 128 << 10;
     for (;;) {
-        records.resize(records.size() + step_bytes);
+        const std::size_t start = records.size();
+        records.resize(start + step_bytes);
         const stream_progress progress = decompress(std::span(records).last(step_bytes));
-        records.resize(records.size() - progress.unused_bytes);
+        records.erase(start + step_bytes - progress.unused_bytes);
         if (records.size() > max_bytes) return block_state::too_large;
         if (progress.has_ended) return block_state::complete;
         if (progress.unused_bytes != 0) return block_state::incomplete;

@@ -19,11 +19,9 @@ struct record_schema {
 
 namespace {
 
-schema_registry::connect_envelope envelope_of(std::string_view payload) {
-    return schema_registry::split_envelope(payload,
-                                           "an Avro file of Connect records needs JSON with only `schema` and `payload`; set "
-                                           "connect_schema on the input or its schema_registry");
-}
+constexpr const char* missing_schema =
+    "an Avro file needs JSON with only `schema` and `payload`; set connect_schema on the input or its schema_registry. "
+    "For plain JSON only, set format_options.infer_schema";
 
 bool is_envelope(const json::node& row) {
     if (row.size() != 2 || !row["payload"].exists()) return false;
@@ -54,8 +52,13 @@ sdk::append_result writer::append(std::string_view payload, std::string_view not
     try {
         if (declared_) return append_declared(payload, notation);
         if (format_.needs_envelopes()) return append_envelope(payload);
+        const bool takes_envelopes = format_.options().connect_schema != false;
+        if (notation.empty() && !format_.options().infers_schema()) {
+            if (takes_envelopes) return append_envelope(payload);
+            throw invalid("the message has no types; declare them in a `types` step, or set format_options.infer_schema");
+        }
         const json::node row = parse(payload);
-        if (format_.options().connect_schema != false && is_envelope(row)) return append_envelope(payload);
+        if (takes_envelopes && is_envelope(row)) return append_envelope(payload);
         return append_derived(row, notation);
     } catch (const invalid& error) { return sdk::append_result::refused(error.what()); } catch (const types::type_error& error) {
         return sdk::append_result::refused(error.what());
@@ -69,9 +72,9 @@ sdk::append_result writer::append_declared(std::string_view payload, std::string
 }
 
 sdk::append_result writer::append_envelope(std::string_view payload) {
+    const auto envelope = schema_registry::split_envelope(payload, missing_schema);
     if (derived_ && is_only_file_)
         throw invalid("the payload has `schema` and `payload`, but the file began with plain JSON; set format_options.connect_schema");
-    const auto envelope = envelope_of(payload);
     const bool is_known = connect_ && connect_->connect_text == envelope.schema;
     const shared_schema schema = is_known ? connect_ : format_.schema_for(envelope.schema);
     format_.require_envelopes();

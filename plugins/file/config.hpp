@@ -63,17 +63,14 @@ struct config : format_options {
                 .address("path")
                 .warns(R"([{"one_process":true,"sides":["consumer"],"with":{"delete":"true"},)"
                        R"("text":"each process would delete records that the other has not read. Use group_subscribe without delete"}])")
-                .doc("The file. An input also accepts a pattern with `*`, `?` or `[…]`, or a directory that ends in `/`. An output "
-                     "also "
+                .doc("The file. An input also accepts a pattern with `*`, `?` or `[…]`, or a directory that ends in `/`. An output also "
                      "accepts a template, such as `out/${metadata:country}.jsonl`. `-` is standard input or output."),
             sdk::option("format", &config::format)
                 .by_default("normal")
                 .uri_query()
-                .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per "
-                     "line), "
+                .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per line), "
                      "`fixed` or `rdw` (binary records with a fixed length or a length prefix), "
-                     "an envelope with id and metadata (`normal`, `json`, `text`), or the name of a format plugin, such as "
-                     "`parquet`."),
+                     "an envelope with id and metadata (`normal`, `json`, `text`), or the name of a format plugin, such as `parquet`."),
             plugin_option(), source_types_option(),
             sdk::option("mode", &config::mode)
                 .by_default("consume")
@@ -86,8 +83,7 @@ struct config : format_options {
                        R"({"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
                 .consumer_only()
                 .uri_query()
-                .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and "
-                     "`group_subscribe` "
+                .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and `group_subscribe` "
                      "at the saved position of `group_id`."),
             sdk::option("start", &config::start)
                 .value("earliest")
@@ -107,13 +103,11 @@ struct config : format_options {
             sdk::option("length_includes_rdw", &config::length_includes_rdw)
                 .by_default(true)
                 .uri_query()
-                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to "
-                     "false "
+                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to false "
                      "for files of GnuCOBOL."),
             sdk::option("delimiter", &config::delimiter)
                 .uri_query()
-                .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than "
-                     "`raw` also "
+                .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than `raw` also "
                      "detect CR line endings."),
             sdk::option("keep_empty_lines", &config::keep_empty_lines)
                 .by_default(false)
@@ -123,8 +117,7 @@ struct config : format_options {
             sdk::option("encoding", &config::encoding)
                 .consumer_only()
                 .uri_query()
-                .doc("The encoding of a file without a byte order mark: `utf-8`, `utf-16`, or a name of iconv such as "
-                     "`windows-1251`, "
+                .doc("The encoding of a file without a byte order mark: `utf-8`, `utf-16`, or a name of iconv such as `windows-1251`, "
                      "`shift_jis` or `ibm037`. If unset, it is UTF-8, and CSV cells that are not valid UTF-8 are "
                      "read as Windows-1252."),
             sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."),
@@ -148,10 +141,8 @@ struct config : format_options {
                 .value("periodic", fsync_mode::periodic)
                 .publisher_only()
                 .uri_query()
-                .doc("When data is flushed to disk. `off` leaves it to the kernel, `batch` flushes before acknowledging, and "
-                     "`periodic` "
-                     "flushes within `fsync_interval_ms`. `auto` is `periodic` if the input keeps its position, and otherwise "
-                     "`off`."),
+                .doc("When data is flushed to disk. `off` leaves it to the kernel, `batch` flushes before acknowledging, and `periodic` "
+                     "flushes within `fsync_interval_ms`. `auto` is `periodic` if the input keeps its position, and otherwise `off`."),
             sdk::option("fsync_interval_ms", &config::fsync_interval_ms)
                 .by_default(1000)
                 .at_least(1)
@@ -184,8 +175,7 @@ struct config : format_options {
                 .uri_query()
                 .warns(R"([{"stamps":true,"depends":true,"matches":"true",)"
                        R"("text":"with position_in_state_dir, another host or route name writes the file again"}])")
-                .doc("Saves the position of a group in the state directory instead of beside the file, which may then be in a "
-                     "read-only "
+                .doc("Saves the position of a group in the state directory instead of beside the file, which may then be in a read-only "
                      "directory."),
             sdk::option("read_from_tail", &config::read_from_tail)
                 .by_default(false)
@@ -207,8 +197,7 @@ struct config : format_options {
                 .value("auto")
                 .uri_query()
                 .by_default_in_uri("auto")
-                .doc("The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may "
-                     "follow. If "
+                .doc("The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may follow. If "
                      "unset, there is none, except in a format that compresses itself, such as `parquet`. Only such a format accepts "
                      "`snappy` and `brotli`."),
             sdk::option("encryption", &config::encryption).doc("Encrypts each batch after compressing it."),

@@ -24,16 +24,29 @@ std::uint32_t deriving_encoder::encode(const std::string& topic, const std::stri
     if (current.id && avro::try_encode_row(current.root, row, body)) return *current.id;
 
     if (current.root.type.kind != types::type_kind::object) throw invalid("a schema is derived only for a JSON object; set schema_file");
+    try {
+        return encode_new_version(current, topic, subject, row, body);
+    } catch (const invalid& error) {
+        // The subject may have a later version, whose types the inferred fields must adopt.
+        if (!registry_.recheck(subject, error.what())) throw;
+    }
+    return encode_new_version(current, topic, subject, row, body);
+} catch (const types::type_error& error) { throw invalid(error.what()); }
+
+std::uint32_t deriving_encoder::encode_new_version(version& current, const std::string& topic, const std::string& subject,
+                                                   const json::node& row, std::string& body) {
     avro::column root = current.root;
     avro::widen(root, row);
     avro::keep_compatible(root, current.root);
     if (has_inferred_types(root)) adopt_registered_types(root, subject);
     avro::widen(root, row);
-    avro::encode_row(root, row, body);
+    std::string record;
+    avro::encode_row(root, row, record);
     current.id = registry_.get(derivation{topic, record_parts::value, avro::print_schema(root, names_)}).id;
     current.root = std::move(root);
+    body += record;
     return *current.id;
-} catch (const types::type_error& error) { throw invalid(error.what()); }
+}
 
 json::node deriving_encoder::parse(std::string_view json) try {
     document_.clear();

@@ -27,6 +27,9 @@ private:
         std::optional<std::uint32_t> id = {};  // of `root`
     };
 
+    // Changes nothing if it throws.
+    std::uint32_t encode_new_version(version& current, const std::string& topic, const std::string& subject, const json::node& row,
+                                     std::string& body);
     json::node parse(std::string_view json);
     void adopt_registered_types(avro::column& root, const std::string& subject);
 

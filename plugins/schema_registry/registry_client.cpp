@@ -14,6 +14,18 @@ namespace mqb::schema_registry {
 
 namespace {
 
+// The registry will not register the schema that one message's types need.
+struct refused_schema : invalid {
+    using invalid::invalid;
+};
+
+// Other codes of the status 422, such as that of a read-only registry, do not depend on the schema.
+bool is_schema_refusal(const http_client::response& response, std::int64_t code) {
+    const bool is_incompatible = response.status == 409 && code >= 0;  // registries differ in the code, but a proxy has none
+    const bool is_invalid = code == 42201;
+    return is_incompatible || is_invalid;
+}
+
 bytes_length bytes_length_of(const config& settings) {
     if (settings.avro_bytes_length) return *settings.avro_bytes_length ? bytes_length::present : bytes_length::absent;
     return settings.parts == record_parts::value ? bytes_length::unknown : bytes_length::absent;
@@ -87,6 +99,9 @@ sdk::json_value registry_client::call(const std::string& path, const std::string
     const std::int64_t code = integer_at(answer, "error_code");
     const std::string message = text_at(answer, "message").substr(0, 300);
     if (code >= 40401 && code <= 40403) throw invalid("the registry does not have it");
+    if (config_.derives_from_types() && !body.empty() && is_schema_refusal(response, code))
+        throw refused_schema(sdk::join("the registry refuses it: ", message,
+                                       "; declare the registered types in a `types` step, or change the subject's compatibility"));
     if (response.status == 401 || response.status == 403)
         throw sdk::retry_later("the registry answers with status ", response.status, "; check username, password or bearer_token");
     if (code < 0 ? response.status < 500 : response.status == 404)
@@ -170,7 +185,7 @@ registered_schema registry_client::by_derivation(const derivation& source) {
     try {
         const std::string path = path_of(subject) + (config_.auto_register ? "/versions" : "");
         return {id_in(call(path, registration(schema.text, "avro"))), std::move(converter)};
-    } catch (const invalid&) {
+    } catch (const refused_schema&) { throw; } catch (const invalid&) {
         throw sdk::retry_later("the subject \"", subject, "\" does not have this schema; register it or set auto_register: ", schema.text);
     }
 }

@@ -30,8 +30,8 @@ struct derivation {
     auto operator<=>(const derivation&) const = default;
 };
 
-// Calls block. They throw invalid if there is no such schema, unusable_schema if it does not compile, and sdk::failure with the
-// status retry in every other case. Threads: one at a time, and stop from any.
+// Calls block. They throw invalid if there is no such schema or one derived from types is refused, unusable_schema if it does not
+// compile, and sdk::failure with the status retry in every other case. Threads: one at a time, and stop from any.
 class registry_client {
 public:
     explicit registry_client(config with);

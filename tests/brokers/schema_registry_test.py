@@ -493,6 +493,17 @@ class SchemaRegistry(RegistryCase):
         restarted = list(self.derived(file(self.write("in", '{"n":2,"note":null}\n'))))
         self.assertEqual(restarted, [(*results[1][:2], {"n": 2, "note": None})])
 
+    def test_only_an_incompatible_derived_schema_is_a_dead_letter(self):
+        self.assertEqual(len(list(self.derived(file(self.write("in", '{"n":1}\n'))))), 1)
+        url, headers = f"{self.server.url()}/config/{self.name}-value", {"content-type": "application/json"}
+        DIRECT.open(urllib.request.Request(url, b'{"compatibility":"BACKWARD"}', headers, method="PUT")).close()
+        # The last message is inferred as long, and must adopt the double that was registered after the subject was cached.
+        messages = [(2, ""), (0.5, '{"n":"double"}'), (True, '{"n":"boolean"}'), (3, '{"note":"string"}')]
+        lines = (json.dumps({"message_id": 1, "payload": json.dumps({"n": n}), "metadata": {"mqb.types": types}}) for n, types in messages)
+        results = self.derived(file(self.write("in", "\n".join(lines) + "\n"), format="normal"))
+        self.assertEqual([row["n"] for _, _, row in results], [2, 0.5, 3])
+        self.assert_errors("the registry refuses it")
+
     def test_check_names_wrong_options(self):
         for options, text in (
             ({}, "needs topic or subject"),

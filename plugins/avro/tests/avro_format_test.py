@@ -50,6 +50,20 @@ class Files(Case):
         self.assertEqual(list(self.convert([number(1), '{"n":2}'])), [{"n": 1}])
         self.assertIn("set connect_schema", self.last.text)
 
+    def test_plain_json_before_the_first_connect_record_is_rejected_too(self):
+        self.assertEqual(list(self.convert(['{"n":0}', number(1), number(2)])), [{"n": 1}, {"n": 2}])
+        self.assertIn("set format_options.infer_schema", self.last.text)
+
+    def test_edition_2_infers_a_schema_unless_the_route_was_upgraded(self):
+        self.write("in", '{"n":0}\n' + number(1) + "\n")
+        for edition, wanted in ((1, [{"n": 1}]), (2, [{"n": 0}])):
+            routes = {"r": {"input": file("in", format="jsonl"), "output": file(f"{edition}.avro", format="avro")}}
+            path = self.write(f"{edition}.json", json.dumps({"edition": edition, "routes": routes}))
+            for command in (("upgrade", "--write"), ("run", "--drain")):
+                done = self.bridge(*command, path)
+                self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(list(reader((self.folder / f"{edition}.avro").read_bytes())), wanted)
+
     def test_a_new_schema_starts_a_rolling_file(self):
         self.send([number(1), number("2", "string")], file("out.avro", format="avro", rolling={"every": "1h"}))
         self.assertCountEqual([list(reader(path.read_bytes())) for path in self.folder.glob("out*.avro")], [[{"n": 1}], [{"n": "2"}]])

@@ -146,7 +146,7 @@ class Writing(AvroCase):
 
     def test_names_change_only_on_request(self):
         messages = [({"unit price": 1}, None), ({"unit_price": 2}, None)]
-        self.store(messages)
+        self.store(messages, format_options={"infer_schema": True})
         self.assertEqual(self.stored()[1], [{"unit_price": 2}])
         self.assertIn("set sanitize_names", self.errors()[0])
         self.store(messages, "sanitized.avro", format_options={"sanitize_names": True})
@@ -159,6 +159,11 @@ class Writing(AvroCase):
         message = ({"n": "7", "raw": "00ff", "at": 5}, {"n": "int32", "raw": "binary as hex", "at": "timestamp as ms"})
         self.store([message], format_options={"schema_file": "row.avsc"})
         self.assertEqual(self.stored(), (fields, [{"nothing": None, "n": 7, "raw": b"\0\xff", "at": 5}]))
+
+    def test_a_local_timestamp_in_utc_fits_a_declared_timestamp(self):
+        self.write("row.avsc", json.dumps(record("Row", at=logical("long", "timestamp-millis"))))
+        self.store([({"at": "2026-01-31T10:00:00Z"}, {"at": "local_timestamp as utc"})], format_options={"schema_file": "row.avsc"})
+        self.assertEqual(self.stored()[1], [{"at": dt.datetime(2026, 1, 31, 10, tzinfo=dt.UTC)}])
 
 
 class Step(AvroCase):

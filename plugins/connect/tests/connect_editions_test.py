@@ -26,6 +26,8 @@ INTENDED = {
     ("ibmmq", "reply_correlation", "correlation_id"),
     # Only steps for other formats than Avro get this.
     ("schema_registry", "avro_bytes_length", False),
+    # Every record that reaches an imported Avro output has a Connect schema.
+    ("s3", "format_options", '{"infer_schema": true}'),
 }
 RELEASED_OUTPUT = pathlib.Path(__file__).with_name("imported-02685801.yaml")
 

@@ -98,6 +98,15 @@ class Types(bridge.Case):
         self.assertNotIn("warning", self.succeed("copy", "in.parquet?source_types=true|delay?delay_ms=1", "out.parquet"))
         self.assertEqual(self.described(self.target), self.described(self.source))
 
+    def test_declared_columns_keep_the_offset_of_a_local_timestamp_in_utc(self):
+        schema = {"instant": "timestamp", "text": "string"}
+        row = {"id": 1} | dict.fromkeys(schema, "1970-01-01T00:00:01Z")
+        types = dict.fromkeys(schema, "local_timestamp as utc")
+        self.write("in", json.dumps({"message_id": 1, "payload": json.dumps(row), "metadata": {"mqb.types": json.dumps(types)}}) + "\n")
+        output = {"file": {"path": self.target.name, "format_options": {"schema": schema, "unknown_fields": "ignore"}}}
+        self.convert({"file": {"path": "in", "format": "envelope"}}, output)
+        self.assertEqual(query(f"SELECT epoch_ms(instant), text FROM '{self.target}'"), [(1000, row["text"])])
+
     def test_an_untyped_output_gets_no_types(self):
         self.create("1 AS v")
         self.convert(output={"file": {"path": "out", "format": "envelope"}})

@@ -3,12 +3,11 @@
 #include "writing/misfit.hpp"
 
 #include <mqb/base/decimal.hpp>
+#include <mqb/base/text.hpp>
 #include <mqb/base/twos_complement.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include <endian.h>
-
-#include <charconv>
 
 namespace mqb::parquet_format {
 
@@ -29,11 +28,9 @@ void put_interval(column_buffer& column, const json::node& value) {
     constexpr const char* problem = "is not an object of months, days and milliseconds, each a whole number from 0 to 4294967295";
     if (!value.is_object() || value.size() != 3) throw misfit(problem);
     for (const std::string_view unit : {"months", "days", "milliseconds"}) {
-        const std::string_view text = value[unit].text;
-        std::uint32_t count = 0;
-        const auto [end, error] = std::from_chars(text.begin(), text.end(), count);
-        if (error != std::errc() || end != text.end()) throw misfit(problem);
-        column.put<std::uint32_t>(htole32(count));
+        const auto count = base::parse_integer<std::uint32_t>(value[unit].text);
+        if (!count) throw misfit(problem);
+        column.put<std::uint32_t>(htole32(*count));
     }
 }
 

@@ -16,8 +16,8 @@ namespace {
 bool stores_encoded_form(const value_type& column, types::encoding form) {
     switch (form) {
         case types::encoding::plain:
-        case types::encoding::unscaled:
-        case types::encoding::utc: return false;
+        case types::encoding::unscaled: return false;
+        case types::encoding::utc:
         case types::encoding::hex:
         case types::encoding::latin1:
         case types::encoding::text: return column.kind == type_kind::string;
@@ -27,6 +27,8 @@ bool stores_encoded_form(const value_type& column, types::encoding form) {
 
 // An existing column of milliseconds as integers, or of hexadecimal strings, continues to get those.
 void keep_encoded_forms(types::field& stated, const field& column) {
+    const bool is_instant = stated.type.kind == type_kind::local_timestamp && stated.type.form == types::encoding::utc;
+    if (is_instant && column.type.kind == type_kind::timestamp) stated.type.kind = type_kind::timestamp;
     if (stores_encoded_form(column.type, stated.type.form)) stated.type = column.type;
     if (stated.type != column.type) return;
     for (types::field& child : stated.children) {

@@ -38,7 +38,7 @@ mqb_status check_types(void* /*result*/, mqb_text notation) {
 records read_file(std::string file, std::uint64_t position) {
     records result;
     const mqb_byte_source source{sizeof(mqb_byte_source), 0, &file, file.size(), copy_range};
-    const mqb_format_batch target{sizeof(mqb_format_batch), max_records, 0, &result, keep_record, check_types};
+    const mqb_format_batch target{sizeof(mqb_format_batch), max_records, 0, &result, keep_record, check_types, nullptr};
     try {
         sdk::format_batch batch(target);
         avro_format::reader(sdk::byte_source(source), position, 1 << 24).read(batch);
@@ -54,7 +54,9 @@ std::int32_t append_line(avro_format::writer& file, std::string_view line) {
 void check_writing(const std::string& text) {
     std::string bytes;
     const mqb_byte_sink sink{sizeof(mqb_byte_sink), 0, &bytes, append_bytes};
-    avro_format::format output({}, {});
+    avro_format::format_config options;
+    options.infer_schema = true;
+    avro_format::format output(options, {});
     avro_format::writer trial(output, sdk::byte_sink(sink), MQB_FORMAT_REWRITABLE);
     std::vector<std::string> accepted;
     std::istringstream lines(text);

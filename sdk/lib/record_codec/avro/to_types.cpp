@@ -94,6 +94,8 @@ private:
 
 // A field takes an encoded value as it is if it is declared with that encoding, as a string or as a bare integer.
 void keep_needed_encodings(types::field& source, const types::field& target) {
+    const bool is_instant = source.type.kind == type_kind::local_timestamp && source.type.form == types::encoding::utc;
+    if (is_instant && target.type.kind == type_kind::timestamp) source.type.kind = type_kind::timestamp;
     const bool is_bare = target.type.kind == type_kind::string || target.type.is_integer();
     if (source.type.form == target.type.form || (is_bare && source.type.form != types::encoding::unscaled))
         source.type.form = types::encoding::plain;
