@@ -27,7 +27,7 @@ INTENDED = {
     # Only steps for other formats than Avro get this.
     ("schema_registry", "avro_bytes_length", False),
     # Every record that reaches an imported Avro output has a Connect schema.
-    ("s3", "format_options", '{"infer_schema": true}'),
+    ("s3", "infer_schema", True),
 }
 RELEASED_OUTPUT = pathlib.Path(__file__).with_name("imported-02685801.yaml")
 
