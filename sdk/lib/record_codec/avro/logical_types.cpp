@@ -106,6 +106,9 @@ std::optional<std::int64_t> temporal_value(const type& of, std::string_view text
 }
 
 std::optional<std::int64_t> temporal_value_in_any_year(const type& of, std::string_view text) {
+    const bool has_infinities = of.logical != meaning::time && of.scale < 9;  // in nanoseconds, the limits are times in 1677 and 2262
+    if (has_infinities && text == "infinity") return of.logical == meaning::date ? INT32_MAX : INT64_MAX;
+    if (has_infinities && text == "-infinity") return of.logical == meaning::date ? INT32_MIN : INT64_MIN;
     const base::scanned_time time = scan_temporal(of, text);
     return time.is_exact_at(of.scale) ? value_of_time(of, time, true) : std::nullopt;
 }
