@@ -15,6 +15,16 @@ const types::field* member_type(const types::field& root, std::string_view name,
     return root.find(name);
 }
 
+// The server would take the time for UTC.
+void require_offset(const json_field& field, const types::value_type& declared) {
+    if (declared.kind != types::type_kind::timestamp || declared.form != types::encoding::plain) return;
+    const std::string_view text = field.parsed.data;
+    const std::size_t clock = text.find(':');
+    if (clock == std::string_view::npos || text.find_first_not_of("0123456789:.", clock) != std::string_view::npos) return;
+    throw sdk::rejected("the field '", field.name, "' of type ", declared.name(),
+                        " has no offset from UTC; declare it as `timestamp as utc` or `local_timestamp` in a `types` step");
+}
+
 }  // namespace
 
 std::shared_ptr<const types::field> message_types::read(sdk::metadata_view metadata) try {
@@ -33,6 +43,7 @@ std::span<const json_field> typed_fields::apply(std::span<const json_field> fiel
         const types::field* const declared = member_type(*root, field.name, position);
         if (declared == nullptr || declared->type.kind == types::type_kind::unknown) continue;
         field.declared = declared;
+        require_offset(field, declared->type);
         // Sessions use UTC, so such a time is right with or without its offset.
         if (field.parsed.is_null() || declared->type.form == types::encoding::utc || !types::has_encodings(*declared)) continue;
         if (keeps_encoding(field, table))

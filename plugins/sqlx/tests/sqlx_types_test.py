@@ -96,6 +96,12 @@ class Tables:
         self.assertIn("mqb.types", error)
         self.assertEqual(self.texts(self.name), [["1", "None"], [str(2**31), "None"], ["3", "None"]])
 
+    def test_a_timestamp_without_an_offset_needs_a_declared_zone(self):
+        rows = ({"t": "timestamp"}, {"t": LOCAL}), ({"t": "timestamp as utc"}, {"t": LOCAL})
+        (error,) = self.write_typed(*rows, auto_create_table=True)
+        self.assertIn("has no offset", error)
+        self.assertEqual(len(self.texts(self.name)), 1)
+
     def test_an_existing_column_keeps_its_encoding(self):
         self.server.sql(f"CREATE TABLE {self.name} (n BIGINT, h TEXT, u {self.blob})")
         types = {"n": "timestamp as ms", "h": "binary as hex", "u": "uuid"}
