@@ -1337,7 +1337,7 @@ export interface _OutputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
   "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
-  "format_options"?: Record<string, unknown>;
+  "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -1609,7 +1609,7 @@ export interface _OutputFileRolling {
 export interface _OutputFile {
   "path": string;
   "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
-  "format_options"?: Record<string, unknown>;
+  "format_options"?: Record<string, unknown> | null;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;
@@ -1689,7 +1689,7 @@ export interface _OutputHttp {
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
   "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | "xml" | Variable | "lines";
-  "format_options"?: Record<string, unknown>;
+  "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
@@ -2392,7 +2392,7 @@ export interface _OutputZeromq {
 export interface _OutputStdout {
   "accept_pipe_loss"?: boolean | Variable | null;
   "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
-  "format_options"?: Record<string, unknown>;
+  "format_options"?: Record<string, unknown> | null;
   "record_bytes"?: number | bigint | string | Variable;
   "length_includes_rdw"?: boolean | Variable;
   "delimiter"?: string;

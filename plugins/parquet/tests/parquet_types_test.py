@@ -70,6 +70,12 @@ class Types(bridge.Case):
         self.convert()
         self.assertEqual(pq.read_table(self.target), table)
 
+    def test_an_empty_cell_of_a_declared_type_is_null(self):
+        self.write("in.csv", "id,price,note\n1,,\n")
+        steps = [{"types": {"price": "decimal(9,2)", "note": "string"}}]
+        self.convert({"file": {"path": "in.csv", "csv": {"types": {"id": "integer"}}}, "steps": steps})
+        self.assertEqual(pq.read_table(self.target).to_pylist(), [{"id": 1, "price": None, "note": ""}])
+
     def test_a_type_that_messages_lack_is_reported(self):
         self.create("MAP {[1]: 2} AS m, 1::VARIANT AS v")
         self.assertIn('columns "m.key", "v.metadata" are passed on as', self.convert())

@@ -188,7 +188,9 @@ void put_value(column_buffer& column, const json::node& value) {
 
 bool is_null_in(const field& column, const json::node& value) {
     if (value.kind == sdk::json_kind::null) return true;
-    if (!value.is_string() || column.origin != type_origin::declared) return false;
+    if (!value.is_string()) return false;
+    const bool is_stated_scalar = column.is_stated && column.type.kind != type_kind::null && !column.type.is_nested();
+    if (column.origin != type_origin::declared && !is_stated_scalar) return false;
     return storage_of(column.type) != storage::bytes && is_blank(value.text);
 }
 
