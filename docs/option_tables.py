@@ -99,7 +99,7 @@ def common_form(name: Schema, option: Schema) -> str:
 
 
 def table(schema: Schema, has_both_sides: bool) -> str:
-    options: dict[str, Schema] = schema["properties"]
+    options: dict[str, Schema] = schema.get("properties", {})
     ignored = [name for name, option in options.items() if has_no_effect(option)]
     common_names: list[Schema] = schema.get("common_names", [])
     rows = [["Option", "Type", "Default", "Side", "Meaning"]]

@@ -67,6 +67,9 @@ def route_command(route: Config, program: pathlib.Path = MQBRIDGE, edition: int 
 
 
 def fill_topic(kafka: str, schema_id: int) -> None:
+    admin = importlib.import_module("confluent_kafka.admin")
+    client = admin.AdminClient({"bootstrap.servers": kafka})
+    client.create_topics([admin.NewTopic("orders", 1, 1)])["orders"].result()
     producer = importlib.import_module("confluent_kafka").Producer({"bootstrap.servers": kafka, "queue.buffering.max.messages": MESSAGES})
     schema = registries.fastavro.parse_schema(SCHEMA)
     for order in orders(MESSAGES):
@@ -76,11 +79,11 @@ def fill_topic(kafka: str, schema_id: int) -> None:
     producer.flush()
 
 
-def our_archive(kafka: str, registry: str) -> list[str]:
+def our_archive(kafka: str, registry: str, **options: str) -> list[str]:
     source = {"url": kafka, "topic": "orders", "group": uuid.uuid4().hex, "start": "earliest"}
     target = {"url": f"file://{os.getcwd()}/out", "format": "parquet", "compression": "zstd"}
     return route_command(
-        {"input": {"kafka": source, "steps": [{"schema_registry": {"url": registry}}]}, "output": {"object_store": target}}
+        {"input": {"kafka": source, "steps": [{"schema_registry": {"url": registry}}]}, "output": {"object_store": target}, **options}
     )
 
 
@@ -122,7 +125,11 @@ def measure_archive(command: Callable[[], list[str]]) -> dict[str, float]:
 def avro() -> None:
     with importlib.import_module("servers").Kafka() as kafka, registries.Registry() as registry:
         fill_topic(kafka.url(), registry.register("orders-value", SCHEMA))
-        commands = {measuring.OURS: our_archive, "Bento": bento_archive}
+        commands: dict[str, Callable[[str, str], list[str]]] = {
+            measuring.OURS: our_archive,
+            f"{measuring.OURS}, 24 MiB in flight": functools.partial(our_archive, max_in_flight_bytes="24 MiB"),
+            "Bento": bento_archive,
+        }
         bound = {name: functools.partial(command, kafka.url(), registry.url()) for name, command in commands.items()}
         medians = SETTING.interleave({name: functools.partial(measure_archive, command) for name, command in bound.items()})
     print("| Avro from Kafka to Parquet | Messages per second | Per CPU second | Peak MiB |\n" + "|---" * 4 + "|")

@@ -212,7 +212,7 @@ TEST_CASE("a rewritable file takes no type that one of its rows would not fit") 
 
 TEST_CASE("a stated type refuses what it would change or guess, and then leaves no column") {
     const std::array<std::string_view, 3> cases[] = {
-        {"int8", R"("x")", "is a"},
+        {"int8", R"("x")", "is not"},
         {"float16", "2049", "would lose digits"},
         {"float16", "1e6", "is out of range"},
         {"decimal(40,0)", "1e40", "is out of range"},
