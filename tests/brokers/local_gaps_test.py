@@ -30,14 +30,14 @@ class File(Gaps):
         self.assertEqual(self.lines(), list("abcd"))
 
     def test_Y07_a_longer_copy_that_replaces_a_match_is_reported(self):
-        self.write("a.log", "a\n")
+        self.write("a.log", "a\n" * 8)
         running = self.host(r=route(file("*.log"), file("out")))
-        for count, text in ((1, "b\nc\n"), (3, "b\nc\nd\n")):
+        for count, text in ((8, "b\nc\n" * 4), (16, "b\nc\n" * 4 + "d\n")):
             self.until(lambda count=count: len(self.lines()) == count)
             self.write("next", text).rename(self.folder / "a.log")
-        self.until(lambda: self.lines() == list("abcbcd"))
+        self.until(lambda: self.lines() == list("a" * 8 + "bc" * 8 + "d"))
         self.stop(running)
-        self.assertEqual(re.findall(r"begins with the (\d+) bytes already read", running.text), ["4"])
+        self.assertEqual(re.findall(r"begins with the (\d+) bytes already read", running.text), ["16"])
 
 
 class Spool(Gaps):

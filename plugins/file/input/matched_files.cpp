@@ -152,7 +152,8 @@ void matched_files::report_vanished() {
 
 void matched_files::remember_path(const input_file& bytes, const saved_place& read) {
     if (last_reads_.size() >= most_files) last_reads_.clear();
-    if (read.place > 0) last_reads_[checksum(bytes.path())] = {identity_of(bytes), read};
+    constexpr std::uint64_t min_evidence_bytes = 16;  // a shorter beginning, such as that of a trigger file, recurs in new data
+    if (read.place >= min_evidence_bytes) last_reads_[checksum(bytes.path())] = {identity_of(bytes), read};
 }
 
 // Such a file may be a longer copy, or new data that begins in the same way. Skipping would lose the latter.
