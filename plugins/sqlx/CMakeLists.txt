@@ -40,7 +40,7 @@ function(mqb_sqlx_library name)
 endfunction()
 
 mqb_sqlx_library(database DIRECTORIES sql dialects drivers options
-    LIBS mqb::changes mqb::support mqb::types PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 mqb::json OpenSSL::Crypto)
+    LIBS mqb::changes mqb::mirror mqb::support mqb::types PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 mqb::json OpenSSL::Crypto)
 mqb_sqlx_library(output DIRECTORIES schema exactly_once output USES database)
 mqb_sqlx_library(events DIRECTORIES source events snapshot USES database)
 mqb_sqlx_library(input DIRECTORIES input USES events)

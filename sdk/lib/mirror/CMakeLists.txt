@@ -1,0 +1,7 @@
+# mirror: what captures and mirrors exchange about whole tables, and the decisions that all mirrors share. Plugins link it privately.
+add_library(mqb_mirror STATIC marker.cpp report.cpp)
+add_library(mqb::mirror ALIAS mqb_mirror)
+target_include_directories(mqb_mirror PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
+target_compile_features(mqb_mirror PUBLIC cxx_std_20)
+target_link_libraries(mqb_mirror PUBLIC mqb::sdk)
+set_target_properties(mqb_mirror PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
