@@ -31,5 +31,5 @@ add_test(NAME example.quoted COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURC
 set_tests_properties(example.quoted PROPERTIES LABELS unit TIMEOUT 30)
 if(TARGET mqb_mqi)
     add_subdirectory(ibmmq-exit)
-    add_dependencies(tests_ibmmq plugin_transaction_code)
+    add_dependencies(test_helpers plugin_transaction_code)
 endif()

@@ -48,7 +48,11 @@ class SearchServer(servers.Server):
         """Every document with its `_id`, `_version` and `_seq_no`. A missing index has none."""
         self.call("POST", f"/{index}/_refresh?ignore_unavailable=true")
         query = {"size": 10_000, "version": True, "seq_no_primary_term": True, "sort": ["_doc"]}
-        page = self.call("POST", f"/{index}/_search?ignore_unavailable=true&scroll=2m", query)
+        path = f"/{index}/_search?ignore_unavailable=true&scroll=2m"
+        status, page = self.request("POST", path, query)
+        if status >= 300:  # an index that is being created has no started shard
+            self.call("GET", f"/_cluster/health/{index}?wait_for_active_shards=1&wait_for_no_initializing_shards=true")
+            page = self.call("POST", path, query)
         hits = list(page["hits"]["hits"])
         while len(page["hits"]["hits"]) == query["size"]:
             page = self.call("POST", "/_search/scroll", {"scroll": "2m", "scroll_id": page["_scroll_id"]})

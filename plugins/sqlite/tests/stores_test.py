@@ -74,8 +74,12 @@ class Embedded(stateful.Lasting, routes.Case):
         source = self.append(numbers(9000))
         running = self.host(r=route(through(source, once("keys?max_bytes=64KiB")), file("out"), batch_size=100, shutdown_timeout_ms=2000))
         self.until(lambda: "is full" in (self.status(running).get("cause") or ""))
-        self.stop(running, 1)
-        self.assertEqual(running.ledgers()["r"]["state"], "stopped", running.text)
+        running.process.terminate()
+        code = running.end()
+        ledger = running.ledgers()["r"]
+        # The store can fill up after the messages were delivered, when their keys are confirmed.
+        self.assertEqual((ledger["state"], code), ("stopped", 1 if ledger["in_flight"] else 0), running.text)
+        self.assertLess(ledger["delivered"], 9000)
         self.drain(through(source, once("keys")), file("out"))
         self.assert_all(self.lines(), numbers(9000), 800)
 
