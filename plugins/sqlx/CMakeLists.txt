@@ -41,14 +41,16 @@ endfunction()
 
 mqb_sqlx_library(database DIRECTORIES sql dialects drivers options
     LIBS mqb::changes mqb::mirror mqb::support mqb::types PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 mqb::json OpenSSL::Crypto)
-mqb_sqlx_library(output DIRECTORIES schema exactly_once output USES database)
+mqb_sqlx_library(digest DIRECTORIES digest USES database)
+mqb_sqlx_library(output DIRECTORIES schema repair exactly_once output USES digest)
 mqb_sqlx_library(events DIRECTORIES source events snapshot USES database)
 mqb_sqlx_library(input DIRECTORIES input USES events)
 mqb_sqlx_library(postgres_capture DIRECTORIES capture USES events)
 mqb_sqlx_library(mysql_capture DIRECTORIES binlog mysql USES events LIBS ZLIB::ZLIB ${MQB_zstd_LIBRARY})
+mqb_sqlx_library(comparison_input DIRECTORIES comparison_input USES digest postgres_capture mysql_capture)
 
 mqb_add_plugin(sqlx SURFACE surface.json SOURCES consumer.cpp endpoint_config.cpp plugin.cpp store.cpp
-    LIBS sqlx_input sqlx_output sqlx_postgres_capture sqlx_mysql_capture)
+    LIBS sqlx_comparison_input sqlx_input sqlx_output sqlx_postgres_capture sqlx_mysql_capture)
 
 mqb_add_test(sqlx_unit SINGLE_THREADED LABEL unit LIBS sqlx_output sqlx_postgres_capture sqlx_mysql_capture
     SOURCES binlog/assembler_test.cpp capture/pgoutput_test.cpp dialects/type_mapping_test.cpp output/change_planner_test.cpp

@@ -1,5 +1,6 @@
 mqb_add_python_test(chaos.mirror mirror_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(chaos.mirror_cascades mirror_cascades_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.mirror_schema mirror_schema_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.mirror_recovery mirror_recovery_test.py PLUGINS sqlx split COST 20)
 mqb_add_python_test(e2e.postgres brokers/sqlx_test.py PostgreSql PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.mariadb brokers/sqlx_test.py MariaDb PLUGINS sqlx COST 40)
@@ -38,3 +39,5 @@ mqb_add_python_test(e2e.postgres_distance brokers/database_distance_test.py Post
 mqb_add_python_test(e2e.sqlx_exactly_once sqlx_exactly_once_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx split unique_id COST 30)
 mqb_add_python_test(e2e.sqlx_exactly_once_pooled sqlx_exactly_once_test.py PgBouncer PLUGINS sqlx split unique_id CONFIGURATIONS long)
 mqb_add_python_test(e2e.sqlx_editions sqlx_editions_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.mirror_verify mirror_verify_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.verify_in_flight verify_in_flight_test.py PLUGINS sqlx COST 20)

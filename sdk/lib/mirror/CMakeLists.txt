@@ -1,5 +1,5 @@
 # mirror: what captures and mirrors exchange about whole tables, and the decisions that all mirrors share. Plugins link it privately.
-add_library(mqb_mirror STATIC marker.cpp report.cpp)
+add_library(mqb_mirror STATIC comparison.cpp follower.cpp guards.cpp marker.cpp report.cpp table_record.cpp)
 add_library(mqb::mirror ALIAS mqb_mirror)
 target_include_directories(mqb_mirror PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_compile_features(mqb_mirror PUBLIC cxx_std_20)
