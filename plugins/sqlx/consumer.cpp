@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "capture/change_source.hpp"
+#include "comparison_input/sources.hpp"
 #include "input/cursor_source.hpp"
 #include "input/queue_source.hpp"
 #include "mysql/capture_source.hpp"
@@ -12,6 +13,7 @@ namespace {
 
 // A snapshot that is interrupted reads other rows when it resumes, so they have no stable position.
 bool reads_only_changes(const auto& settings) {
+    if (settings.verify_interval_ms) return false;
     return settings.consume == capture_mode::capture_new && settings.schema_change_policy() != schema_change_action::snapshot;
 }
 
@@ -39,12 +41,24 @@ consumer::consumer(const sdk::context& made, const endpoint_config& with) : brok
 }
 
 consumer::consumer(const sdk::context& made, const capture_config& with)
-    : broker::consumer<receipt>(made), source_(std::make_unique<change_source>(made, with)), marks_(marks_of(made, with)) {
+    : broker::consumer<receipt>(made), is_comparison_(with.comparison.has_value()) {
+    if (is_comparison_) {
+        source_ = comparing::make_source(made, with);
+        return;
+    }
+    source_ = std::make_unique<change_source>(made, with);
+    marks_ = marks_of(made, with);
     with.warn_of_server_risks(host());
 }
 
 consumer::consumer(const sdk::context& context, const mysql::capture_settings& settings)
-    : broker::consumer<receipt>(context), source_(mysql::make_capture_source(context, settings)), marks_(marks_of(context, settings)) {
+    : broker::consumer<receipt>(context), is_comparison_(settings.comparison.has_value()) {
+    if (is_comparison_) {
+        source_ = comparing::make_source(context, settings);
+        return;
+    }
+    source_ = mysql::make_capture_source(context, settings);
+    marks_ = marks_of(context, settings);
     settings.warn_of_server_risks(host());
 }
 
@@ -67,7 +81,7 @@ sdk::promises consumer::promise(const endpoint_config& with) {
 sdk::promises consumer::promise(const capture_config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
-    if (with.consume == capture_mode::snapshot) return all.finite();
+    if (with.consume == capture_mode::snapshot || with.comparison) return all.finite();
     if (!with.temporary_slot && !with.snapshot_at_start && reads_only_changes(with)) all.set(MQB_GIVES_STAMPS);
     return with.temporary_slot ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position();
 }
@@ -75,6 +89,7 @@ sdk::promises consumer::promise(const capture_config& with) {
 sdk::promises consumer::promise(const mysql::capture_settings& settings) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
+    if (settings.comparison) return all.finite();
     // By default, the position belongs to one host and one route name. Another host or name would start at the end of the log.
     if (reads_only_changes(settings) && settings.cursor_id && settings.checkpoint_store) all.set(MQB_GIVES_STAMPS);
     return settings.consume == capture_mode::snapshot ? all.finite() : all.keeps_position();
@@ -84,6 +99,8 @@ void consumer::open() { source_->open(); }
 
 // A query that the server rejects will be rejected again.
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+    snapshots::engine* const engine = call.drains() ? source_->snapshot_engine() : nullptr;
+    if (engine != nullptr) engine->end_schedule();
     try {
         hurry(source_->take(to, receipts, call));
     } catch (const sql_error& error) {
@@ -149,6 +166,34 @@ void consumer::exchange_positions(sdk::operation<sdk::control_call>& call) {
     call.complete(sdk::status::done);
 }
 
+mirror::report consumer::report_tables(const mirror::report& request) {
+    if (std::optional<mirror::report> response = source_->exchange_tables(request)) return std::move(*response);
+    snapshots::engine* const engine = source_->snapshot_engine();
+    if (request.action == mirror::report_action::repair) {
+        if (engine == nullptr) throw sdk::rejected("a repair needs an input that reads changes; set start: earliest");
+        if (source_->gives_stamps()) throw sdk::rejected("the route requires exactly_once, which a repair cannot keep");
+    }
+    return engine == nullptr ? mirror::report{} : engine->exchange(request);
+}
+
+void consumer::exchange_tables(sdk::operation<sdk::control_call>& call) {
+    if (why_closed() != nullptr) return call.complete(*why_closed());
+    std::optional<sdk::failure> refusal;
+    std::string response;
+    guarded([&] {
+        try {
+            response = mirror::encode_report(report_tables(mirror::decode_report(call->request())));
+        } catch (const sdk::failure& error) {
+            if (error.answer != sdk::status::rejected) throw;
+            refusal = error;
+        }
+    });
+    if (why_closed() != nullptr) return call.complete(*why_closed());
+    if (refusal) return call.complete(*refusal);
+    call->answer(response);
+    call.complete(sdk::status::done);
+}
+
 // The base class can report a lag only in messages.
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name)
@@ -158,6 +203,8 @@ sdk::status consumer::control(sdk::control_call& call) {
         });
     if (call.name() == sdk::positions_control && marks_)
         return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) { exchange_positions(taken); });
+    if (call.name() == mirror::tables_control && (marks_ || is_comparison_))
+        return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) { exchange_tables(taken); });
     if (call.name() == "snapshot") return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) { request_snapshot(taken); });
     if (call.name() != "lag") return broker::consumer<receipt>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {

@@ -29,6 +29,8 @@ private:
 
     void request_snapshot(sdk::operation<sdk::control_call>& call);
     void exchange_positions(sdk::operation<sdk::control_call>& call);
+    void exchange_tables(sdk::operation<sdk::control_call>& call);
+    mirror::report report_tables(const mirror::report& request);
     void open() override;
     void close() noexcept override { source_->close(); }
     void interrupt() noexcept override { source_->interrupt(); }
@@ -45,6 +47,7 @@ private:
 
     std::unique_ptr<source> source_;
     std::unique_ptr<carried_marks> marks_;  // only of a capture
+    bool is_comparison_ = false;
     sdk::checkpoint_control checkpoints_;
 };
 

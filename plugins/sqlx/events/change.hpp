@@ -19,6 +19,8 @@ inline constexpr std::string_view snapshot = "cdc.snapshot";  // "true" for a ro
 // `nullable`, and where they apply `base_type`, `labels`, `default`, `collation` and `generated`.
 // `foreign_keys`, if there are any, has objects with the members of cascading_key.
 inline constexpr std::string_view columns = "cdc.columns";
+// MySQL: a JSON array with [SCHEMA, TABLE] for each table whose changes cascade to this one, if there are any.
+inline constexpr std::string_view parents = "cdc.parents";
 // Row format: a JSON array of the columns that hold JSON's null rather than NULL.
 inline constexpr std::string_view json_nulls = "cdc.json_nulls";
 // Debezium format: a JSON object with the encoding of each column, such as {"id":"plain","at":"timestamp(3)","prices":"decimal(2)[]"}.
@@ -46,6 +48,7 @@ struct column_definition {
     std::string collation = {};
     bool is_nullable = true;
     bool is_generated = false;
+    std::string facts = {};  // further members of its JSON object, each after a comma
 
     const std::string& resolved_type() const noexcept { return base_type.empty() ? declared_type : base_type; }
     bool operator==(const column_definition&) const = default;
@@ -67,6 +70,7 @@ struct table_definition {
     std::string root_schema = {}, root_name = {};  // empty unless it is a partition
     bool has_full_old_rows = false;                // otherwise only the key columns of an old row are known
     std::vector<cascading_key> foreign_keys = {};
+    std::string facts = {};  // as for a column
     bool operator==(const table_definition&) const = default;
 };
 

@@ -33,6 +33,10 @@ void encoder::add_message(std::string_view prefix, std::string_view content, con
         add_plain_log_message(*writer_, prefix, content, position);
 }
 
+void encoder::add_marker(const table_definition& table, const mirror::marker& content, const log_position& position) const {
+    writer_->push_marker(table, content, position);
+}
+
 void encoder::begin_transaction() noexcept { writer_->begin_transaction(); }
 
 }  // namespace mqb::sqlx::events

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "change.hpp"
+#include "mirror/marker.hpp"
 #include "options.hpp"
 #include "source/backlog.hpp"
 
@@ -35,6 +36,8 @@ public:
     std::shared_ptr<table_encoder> prepare(table_definition table) const;
     // A message of pg_logical_emit_message(). Outside a transaction, the position has no transaction and no time.
     void add_message(std::string_view prefix, std::string_view content, const log_position& position);
+    // A table without columns does not exist. Of the position, only `text` and `order` count.
+    void add_marker(const table_definition& table, const mirror::marker& content, const log_position& position) const;
     // Restarts the numbering of changes, so that a redelivered transaction has the same ids.
     void begin_transaction() noexcept;
 

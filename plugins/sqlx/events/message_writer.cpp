@@ -74,6 +74,25 @@ void message_writer::push(const change& event, message_part part, std::string_vi
     backlog_.push(payload, metadata_.view(), id);
 }
 
+// Its key is unique, so that it is no row's tombstone. A template for a table or a topic finds the same names as in a change.
+void message_writer::push_marker(const table_definition& table, const mirror::marker& content, const log_position& position) {
+    const std::string json = mirror::encode_marker(content);
+    identity_ = sdk::join(table.schema, '.', table.name, " marker", position.order, json);
+    const sdk::message_id id = message_id();
+    format_settings with_columns = settings_;
+    with_columns.column_types = !table.columns.empty();
+    metadata_ = table_metadata(with_columns, stream_, table);
+    metadata_.text(mirror::marker_key, json).text(keys::snapshot, "true");
+    metadata_.text(broker::keys::key, sdk::join("{\"", mirror::marker_key, "\":\"", sdk::uuid_text(id.data()), "\"}"));
+    if (!settings_.is_debezium()) {
+        const std::string prefix = stream_.server == server_kind::postgres ? "postgres." : "mysql.";
+        metadata_.text(prefix + "operation", "marker").text(prefix + "schema", table.schema).text(prefix + "table", table.name);
+    }
+    if (!position.order.empty())
+        metadata_.text(keys::position, sdk::join(position.order, static_cast<char>(message_part::row))).text(keys::direct, "true");
+    backlog_.push_marker(metadata_.view(), id);
+}
+
 // One position can hold many rows. The commit time keeps the ids apart from those of a rebuilt server.
 void message_writer::add_log_position(const log_position& position) {
     ordinal_ = last_position_ == position.text ? ordinal_ + 1 : 0;

@@ -40,6 +40,8 @@ public:
     void add_column_names(std::string_view name, const table_definition& table, std::span<const std::size_t> indexes);
     // A tombstone has no payload.
     void push(const change& event, message_part part, std::string_view payload = {});
+    // Needs no begin().
+    void push_marker(const table_definition& table, const mirror::marker& content, const log_position& position);
 
     // Reports a truncate that the settings leave out.
     bool admits_truncate(const table_definition& table);

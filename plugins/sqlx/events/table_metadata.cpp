@@ -23,7 +23,7 @@ void append_definition(std::string& to, const column_definition& column) {
     if (!column.default_expression.empty()) append(to, ",\"default\":", json_string(column.default_expression));
     if (!column.collation.empty()) append(to, ",\"collation\":", json_string(column.collation));
     if (column.is_generated) to += ",\"generated\":true";
-    to += '}';
+    append(to, column.facts, '}');
 }
 
 void append_definition(std::string& to, const cascading_key& key) {
@@ -41,6 +41,17 @@ void append_definitions(std::string& to, std::string_view member, const auto& de
     to += ']';
 }
 
+std::string parents_json(const table_definition& table) {
+    std::string json = "[";
+    for (const cascading_key& key : table.foreign_keys) {
+        separate(json);
+        json += json_strings({key.schema, key.table});
+    }
+    return json + ']';
+}
+
+}  // namespace
+
 std::string definition_json(server_kind server, const table_definition& table) {
     constexpr std::string_view dialects[] = {"postgres", "mysql", "mariadb"};
     std::vector<std::string> key;
@@ -49,10 +60,8 @@ std::string definition_json(server_kind server, const table_definition& table) {
     std::string json = sdk::join("{\"dialect\":\"", dialects[static_cast<std::size_t>(server)], "\",\"key\":", json_strings(key));
     append_definitions(json, "columns", table.columns);
     if (!table.foreign_keys.empty()) append_definitions(json, "foreign_keys", table.foreign_keys);
-    return json + '}';
+    return json + table.facts + '}';
 }
-
-}  // namespace
 
 std::string topic_name(std::string_view name) {
     constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
@@ -76,6 +85,7 @@ sdk::metadata_block table_metadata(const format_settings& settings, const stream
         .text(keys::topic, topic_name(sdk::join(settings.topic_prefix.value_or(stream.database), '.', table.schema, '.', table.name)));
     if (!stream.source.empty()) metadata.text(keys::source, stream.source);
     if (settings.column_types) metadata.text(keys::columns, definition_json(stream.server, table));
+    if (!table.foreign_keys.empty()) metadata.text(keys::parents, parents_json(table));
     return metadata;
 }
 

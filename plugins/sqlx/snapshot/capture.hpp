@@ -14,6 +14,8 @@ struct listed_table {
     std::string identity = {};  // the table is read again when this changes
     bool is_streamed_since_creation = false;
     bool awaits_privilege = false;  // if it joins later, its snapshot waits instead of failing; the capture warns of it
+    std::string obstacle = {};      // why its rows cannot be read, and the fix; a pass sets the table aside until this is empty
+    table_id root = {};             // of a partition that is captured by itself, which can have no pass
 };
 
 struct table_query {
@@ -52,8 +54,10 @@ public:
     virtual std::vector<listed_table> list_tables() = 0;
     // Whether the same tables were captured at the time of the exported snapshot that `database` has imported.
     virtual bool shows_listed_tables(connection& /*database*/) { return true; }
-    // Must query only `database`, which has locked the table. Nothing if the table is no longer captured.
+    // Must query only `database`, which has locked the table if its rows will be read. Nothing if the table is no longer captured.
     virtual std::optional<table_query> describe_table(connection& database, const table_id& table) = 0;
+    // From the statistics of the catalog; 0 if there are none. It must not wait for a lock.
+    virtual std::uint64_t estimate_rows(connection& /*database*/, const table_id& /*table*/) { return 0; }
     // The progress record. An empty text stands for none. It is durable when save_progress() returns.
     virtual std::string load_progress() = 0;
     virtual void save_progress(const std::string& text) = 0;

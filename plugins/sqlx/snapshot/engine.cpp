@@ -1,8 +1,8 @@
 #include "engine.hpp"
 
 #include "overlay.hpp"
+#include "passes.hpp"
 #include "range_reader.hpp"
-#include "schedule.hpp"
 
 #include "sql/row_position.hpp"
 
@@ -16,6 +16,8 @@ namespace {
 
 constexpr milliseconds reading_turn{1000}, listing_interval{2000}, stall_warning_interval{10'000};
 constexpr std::size_t max_page_bytes = 4 << 20;
+// After the order of a change, it sorts before each of its messages.
+constexpr char before_change = '-';
 
 // The snapshot and the stream take turns:
 //   closed:      the stream runs. A view opens between two transactions.
@@ -28,6 +30,7 @@ constexpr std::size_t max_page_bytes = 4 << 20;
 // 2. Every row of a table has been delivered as a whole, or lies in an unread range. A change that moves a row without carrying all of
 //    it adds a range, which is saved before the change is delivered.
 // 3. A table stops being pending after its parents are settled and before its view opens, unless that view shows all changes so far.
+// 4. The rows of a pass come from views that show all changes before its `begin`, since the overlay omits the rows of such changes.
 class range_engine final : public engine {
 public:
     range_engine(sdk::host_ref host, settings options, capture& source, const events::encoder& encoder, const backlog& messages,
@@ -44,35 +47,55 @@ public:
 
     sdk::metadata_view observe(const events::table_definition& table, const events::change& change) override {
         if (!schedule_.is_listed() || is_new(table)) list_tables();
-        if (is_read()) return {};
+        if (notices_.has_unsent()) send_notices(change.position.text, sdk::join(change.position.order, before_change));
+        if (schedule_.queue().empty()) return {};
         const std::string name = table_id{table.schema, table.name}.text();
         const bool cascades = note_moved_rows(name, table, change);
         if (cascades) warn_of_cascade_in_cycle(name);
         if (!view().sees(change.position) && phase_ != phase::closed) note_unseen(name, table, change, cascades);
         const table_progress* const state = schedule_.find(name);
-        return state != nullptr && state->is_pending ? pending_.view() : sdk::metadata_view{};
+        if (state == nullptr) return {};
+        if (cascades && state->pass.replaces_table && !state->pass.misses_cascades) {
+            schedule_.amend(name, [](table_progress& entry) { entry.pass.misses_cascades = true; });
+            schedule_.save();
+        }
+        const bool may_not_fit = state->pass.replaces_table && !state->pass.is_begun;
+        return state->is_pending || may_not_fit ? pending_.view() : sdk::metadata_view{};
     }
 
     bool is_due(std::string_view file, std::uint64_t offset) const override {
+        if (notices_.has_unsent()) return true;
         if (phase_ != phase::closed) return view_->is_reached(file, offset);
         return !is_read() && broker::clock::now() >= next_attempt_;
     }
 
     bool advance(const stream_point& point) override {
         if (!schedule_.is_listed()) list_tables();
+        start_due_passes();
+        if (notices_.has_unsent()) {
+            send_notices(point.text, point.order);
+            return true;
+        }
         end_long_turn();
         if (!is_due(point.file, point.offset)) return false;
         if (phase_ == phase::closed && !open_view(point)) return false;
         if (!view_->is_reached(point.file, point.offset)) return false;
         if (phase_ == phase::catching_up && !begin_turn()) return false;
-        if (!reader_ && !begin_table(point)) return phase_ == phase::reading;
-        read_page(point);
+        const std::string name = schedule_.queue().front();
+        try {
+            if (!reader_ && !begin_table(point)) return phase_ == phase::reading;
+            read_page(point);
+        } catch (const sdk::failure& error) {
+            if (!is_refusal(error) || !schedule_.listing().contains(name) || !passes_.give_up(name, error.what())) throw;
+            replan();
+        }
         schedule_.settle(settled_end_);
         return true;
     }
 
     void settled(std::uint64_t end) override {
         settled_end_ = end;
+        notices_.settle(end);
         schedule_.settle(end);
     }
 
@@ -98,34 +121,112 @@ public:
             if (matches.size() > 1) throw sdk::rejected(broker::quoted(name), " can mean ", joined(matches, " or "), "; add the schema");
             tables.push_back(matches.front());
         }
-        for (const std::string& table : tables) schedule_.request(table);
-        close_view();
-        plan();
+        for (const std::string& table : tables)
+            passes_.read_again(table, mirror::pass_cause::request, "`mqbridge snapshot` has asked for it");
+        replan();
         return tables;
     }
 
     void read_again(const table_id& table) override {
         list_tables();
         if (schedule_.find(table.text()) == nullptr) return;
-        schedule_.request(table.text());
-        close_view();
-        plan();
+        passes_.read_again(table.text(), mirror::pass_cause::changed_rows, "a statement has changed its rows without logging them");
+        replan();
     }
 
     void created(const table_id& table) override {
         if (!options_.copies_all) return;
         list_tables();
+        if (options_.mirroring.repair) return;  // the listing has begun its copy
         schedule_.skip(table.text());
-        close_view();
-        plan();
+        replan();
     }
 
+    void repair(const table_id& table, mirror::pass_cause cause, const std::string& reason) override {
+        list_tables();
+        for (const std::string& name : parts_of(table)) passes_.repair(name, cause, reason);
+        replan();
+    }
+
+    // The catalog is read in another session, which must not wait behind the locks of a view.
+    void announce(events::table_definition table, mirror::marker content) override {
+        list_tables();
+        const std::string name = table_id{table.schema, table.name}.text();
+        if (!content.edits.empty() && schedule_.find(name) != nullptr) passes_.restart(name);
+        notices_.add(std::move(table), content);
+        replan();
+    }
+
+    void set_aside(const table_id& table, const std::string& reason) override {
+        list_tables();
+        for (const std::string& name : parts_of(table)) passes_.set_aside(name, reason);
+        replan();
+    }
+
+    mirror::report exchange(const mirror::report& request) override {
+        if (request.action == mirror::report_action::repair) {
+            request_repairs(request);
+        } else if (can_end_turn()) {
+            bool has_new_pass = false;
+            for (const mirror::table_report& output : request.tables)
+                if (passes_.follow_output(output)) has_new_pass = true;
+            if (has_new_pass) replan();
+        }
+        return {.tables = passes_.report()};
+    }
+
+    void end_schedule() noexcept override { is_draining_ = true; }
+
     bool holds_locks() const noexcept override { return phase_ == phase::reading; }
-    bool is_read() const noexcept override { return schedule_.is_listed() && schedule_.queue().empty(); }
+    bool is_read() const noexcept override { return schedule_.is_listed() && schedule_.queue().empty() && !notices_.has_unsent(); }
     bool is_finished() const noexcept override { return is_read() && schedule_.is_saved(); }
 
 private:
     enum class phase : std::uint8_t { closed, catching_up, reading };
+
+    // The table itself, or its partitions if they are captured instead.
+    std::vector<std::string> parts_of(const table_id& table) const {
+        std::vector<std::string> names;
+        for (const auto& [name, listed] : schedule_.listing())
+            if (listed.id == table || (!table.name.empty() && listed.root == table)) names.push_back(name);
+        return names;
+    }
+
+    void request_repairs(const mirror::report& request) {
+        list_tables();
+        std::vector<std::string> names;
+        if (request.tables.empty()) names = schedule_.tables_named({});
+        for (const mirror::table_report& wanted : request.tables) {
+            const table_id table{wanted.schema, wanted.table};
+            const std::vector<std::string> parts = parts_of(table);
+            if (parts.empty()) throw sdk::rejected("the input does not capture a table ", table.text());
+            names.insert(names.end(), parts.begin(), parts.end());
+        }
+        for (const std::string& name : names)
+            passes_.repair(name, mirror::pass_cause::request, "`mqbridge verify` has asked for it", request.allows_mass_delete);
+        replan();
+    }
+
+    void start_due_passes() {
+        if (phase_ != phase::closed) return;
+        if (passes_.end_pauses()) plan();
+        if (!is_read() || has_ended_schedule_) return;
+        has_ended_schedule_ = is_draining_;
+        if (!passes_.is_round_due()) return;
+        list_tables();
+        passes_.start_round();
+        plan();
+    }
+
+    void push_marker(const events::table_definition& table, mirror::marker content, std::string_view text, std::string_view order) {
+        content.origin = options_.origin;
+        encoder_.add_marker(table, content, {.text = text, .order = next_order(order)});
+    }
+
+    void send_notices(std::string_view text, std::string_view order) {
+        notices_.send(
+            [&](const events::table_definition& table, mirror::marker content) { push_marker(table, std::move(content), text, order); });
+    }
 
     // It is true once for each listing interval, since the table may be gone.
     bool is_new(const events::table_definition& table) {
@@ -142,16 +243,23 @@ private:
     // Only an exported view is open before the first listing.
     void list_tables() {
         const bool was_listed = schedule_.is_listed();
-        if (!schedule_.list_tables()) return;
+        const bool has_changed = schedule_.list_tables();
+        if (!passes_.follow_listing() && !has_changed) return;
         const bool keeps_view = !was_listed && phase_ != phase::closed && source_.shows_listed_tables(view_->database());
         if (!keeps_view) close_view();
         plan();
     }
 
+    void replan() {
+        close_view();
+        plan();
+    }
+
     void plan() {
-        if (schedule_.has_unread_rows()) references_ = references(view().database());
-        schedule_.plan(references_);
-        if (is_read()) return disconnect();
+        if (schedule_.has_unread_rows() || passes_.has_undefined_tables()) references_ = references(view().database());
+        passes_.plan(references_);
+        if (schedule_.queue().empty()) return disconnect();
+        if (!schedule_.current().pass.is_periodic) next_attempt_ = {};
         view().expect(schedule_.queue());
         stalled_.restart();
     }
@@ -187,7 +295,8 @@ private:
     // In a cycle, a copy can have a row without its parent, and then cannot repeat a cascade from that parent.
     void warn_of_cascade_in_cycle(const std::string& changed) {
         const std::string& current = schedule_.queue().front();
-        if (warned_cycle_ == current) return;
+        const pass_progress& pass = schedule_.current().pass;
+        if (warned_cycle_ == current || (pass.exists() && !pass.is_copy)) return;
         const std::set<std::string> ancestors = references_.ancestors(current);
         if (!ancestors.contains(current) || !ancestors.contains(changed)) return;
         if (ancestors.size() == 1 && schedule_.current().is_pending) return;
@@ -264,9 +373,14 @@ private:
             host_.warning("the snapshot of ", schedule_.queue().front(), " is waiting because ", reason, lock_failure_);
     }
 
+    bool can_end_turn() const {
+        if (phase_ != phase::reading) return true;
+        return !holds_stream_ && (!reader_ || (reader_->has_key() && !cascades_in_cycle_));
+    }
+
     void end_long_turn() {
-        const bool can_resume = !cascades_in_cycle_ && (!reader_ || reader_->has_key());
-        if (phase_ == phase::reading && can_resume && !holds_stream_ && broker::clock::now() >= turn_end_) close_view();
+        const bool continues_cycle = cascades_in_cycle_ && !schedule_.queue().empty() && !schedule_.current().pass.is_periodic;
+        if (phase_ == phase::reading && can_end_turn() && !continues_cycle && broker::clock::now() >= turn_end_) close_view();
     }
 
     void postpone_for_table(const std::string& name) {
@@ -299,17 +413,60 @@ private:
             return false;
         }
         range_reader& reader = reader_.emplace(*view_, *table, page_);
-        schedule_.use_key(reader.key_names(), reader.key_types());
-        const bool is_resumed = schedule_.current().is_partly_read();
-        if (std::exchange(announced_, name) != name) host_.info(is_resumed ? "resuming" : "starting", " the snapshot of ", name);
         cascades_in_cycle_ =
             !options_.logs_cascades && !table->definition.foreign_keys.empty() && references_.ancestors(name).contains(name);
+        const bool has_new_key = schedule_.use_key(reader.key_names(), reader.key_types());
+        // A work table cannot repeat a cascade from a row that it still lacks.
+        const bool may_miss_cascades = cascades_in_cycle_ && schedule_.current().is_partly_read();
+        if (has_new_key || !reader.has_key() || may_miss_cascades) passes_.restart(name);
+        const bool is_resumed = schedule_.current().is_partly_read();
+        if (!is_resumed) expect_rows(id);
+        if (!enter_pass(table->definition, point)) return false;
+        if (std::exchange(announced_, name) != name) host_.info(is_resumed ? "resuming" : "starting", " the snapshot of ", name);
         table_encoder_ = encoder_.prepare(std::move(table->definition));
         adjust_ = std::move(table->adjust);
         table_rows_ = is_resumed ? 1 : 0;
         conflicts_ = 0;
         lock_failure_.clear();
         return true;
+    }
+
+    void expect_rows(const table_id& table) {
+        const std::uint64_t estimate = source_.estimate_rows(view_->database(), table);
+        schedule_.amend(table.text(), [&](table_progress& state) { state.rows_expected = estimate; });
+        unmarked_rows_ = 0;
+    }
+
+    // Begins the table's pass, if that is due. False if its rows need a later view.
+    bool enter_pass(const events::table_definition& table, const stream_point& point) {
+        const pass_progress& pass = schedule_.current().pass;
+        pass_metadata_.clear();
+        has_pass_rows_ = pass.exists() && !pass.is_copy;
+        if (!has_pass_rows_) return true;
+        if (!table.root_name.empty()) throw sdk::rejected("it is a partition; set publish_via_partition_root for its publication");
+        pass_metadata_.text(mirror::pass_key, pass.id);
+        if (pass.is_begun) return true;
+        schedule_.save();  // an id that it replaces must not be resumed
+        push_marker(table, passes_.marker_of_current(mirror::marker_kind::begin), point.text, point.order);
+        schedule_.mark_begun(backlog_.end());
+        if (shows_all_changes_ || table.key.empty()) return true;
+        close_view();
+        return false;
+    }
+
+    void mark_progress(std::string after) { schedule_.mark(std::move(after), backlog_.end(), std::exchange(unmarked_rows_, 0)); }
+
+    // In rows per second; 0 for no limit.
+    std::uint64_t current_rate() const {
+        if (!schedule_.current().pass.is_periodic) return 0;
+        return static_cast<std::uint64_t>(options_.mirroring.verify_rows_per_second.value_or(0));
+    }
+
+    // The stream runs during the pause, which must be worth a new view.
+    void pause_after(std::uint64_t rows, std::uint64_t rate, broker::clock::time_point start) {
+        constexpr milliseconds min_pause{200};
+        next_attempt_ = std::max(next_attempt_, start) + std::chrono::microseconds(rows * 1'000'000 / rate);
+        if (next_attempt_ > broker::clock::now() + min_pause) turn_end_ = {};
     }
 
     // Ranges of moved rows come first. They are read together, so that new ones cannot keep the rest of the table waiting.
@@ -319,7 +476,7 @@ private:
             const bool is_last_range = schedule_.current().unread.size() == 1;
             if (!read_range(point, is_last_range)) return;
             if (is_last_range) return end_table(point);
-            schedule_.mark({}, backlog_.end());
+            mark_progress({});
         }
     }
 
@@ -330,8 +487,10 @@ private:
         const auto mark = [&] {
             std::vector<value> cells(last_key.size());
             std::ranges::transform(last_key, cells.begin(), &owned_value::view);
-            if (!cells.empty()) schedule_.mark(encode_position(cells), backlog_.end());
+            if (!cells.empty()) mark_progress(encode_position(cells));
         };
+        const std::uint64_t rate = current_rate();
+        const broker::clock::time_point start = broker::clock::now();
         std::size_t rows = 0;
         const bool has_ended = reader_.value().read(range, [&](values row, values key, bool is_last) {
             if (const std::optional<values> current = overlay_.apply(adjust_ ? adjust_(row) : row))
@@ -339,8 +498,9 @@ private:
             last_key.clear();
             for (const value cell : key) last_key.emplace_back(cell);
             if (++rows % rows_per_mark == 0) mark();
-            return backlog_.bytes() < max_page_bytes;
+            return backlog_.bytes() < max_page_bytes && rows != rate;
         });
+        if (rate != 0) pause_after(rows, rate, start);
         if (!has_ended) mark();
         return has_ended;
     }
@@ -348,12 +508,17 @@ private:
     // The overlay is for one table, so the view serves the next one only if it needs none.
     void end_table(const stream_point& point) {
         for (const std::vector<value>& row : overlay_.added_rows()) push(row, point, false);
-        host_.info("the snapshot has read ", std::exchange(announced_, {}));
-        schedule_.mark({}, backlog_.end());
+        const std::string name = std::exchange(announced_, {});
+        const pass_progress pass = schedule_.current().pass;
+        if (pass.exists())
+            push_marker(table_encoder_->table(), passes_.marker_of_current(mirror::marker_kind::end), point.text, point.order);
+        host_.info("the snapshot has read ", name);
+        mark_progress({});
         reader_.reset();
         page_ = {};
         if (!shows_all_changes_) close_view();
-        if (is_read()) disconnect();
+        if (passes_.finish(name, pass, references_)) replan();
+        if (schedule_.queue().empty()) disconnect();
     }
 
     events::snapshot_place place_of_row(bool ends_table) const {
@@ -363,17 +528,26 @@ private:
         return table_rows_ == 0 ? place::first_in_table : place::inside;
     }
 
-    void push(values row, const stream_point& point, bool ends_table) {
-        order_ = point.order;
+    // Valid until the next call.
+    std::string_view next_order(std::string_view place) {
+        order_ = place;
         const std::uint64_t sequence = schedule_.next_sequence();
         if (!order_.empty()) base::append_hex_number(order_, sequence, 16);
+        return order_;
+    }
+
+    void push(values row, const stream_point& point, bool ends_table) {
         events::change change{.what = events::operation::read, .place = place_of_row(ends_table), .after = row};
-        change.position = {.text = point.text, .order = order_, .row = table_rows_, .file = point.file};
+        change.position = {.text = point.text, .order = next_order(point.order), .row = table_rows_, .file = point.file};
         if (point.has_stream()) change.position.offset = point.offset;
         change.position.snapshot_id = schedule_.current().snapshot_id;
-        if (table_rows_ == 0 && table_encoder_->table().key.empty()) change.metadata = restart_.view();
+        if (has_pass_rows_)
+            change.metadata = pass_metadata_.view();
+        else if (table_rows_ == 0 && table_encoder_->table().key.empty())
+            change.metadata = restart_.view();
         table_encoder_->add(change);
         ++table_rows_;
+        ++unmarked_rows_;
         is_first_row_ = false;
     }
 
@@ -384,9 +558,11 @@ private:
     const backlog& backlog_;
     support::interrupter& cancellation_;
     schedule schedule_;
+    notices notices_{schedule_, source_, backlog_};
+    passes passes_{host_, options_, schedule_, notices_};
     references references_;
     std::map<std::string, std::set<std::string>> streamed_;  // the tables of recent changes, by schema
-    sdk::metadata_block pending_, restart_;
+    sdk::metadata_block pending_, restart_, pass_metadata_;
 
     std::unique_ptr<read_view> view_;  // only while there are unread tables
     overlay overlay_;
@@ -399,11 +575,13 @@ private:
     std::string order_, announced_, obstacle_, lock_failure_, warned_cycle_;
     broker::clock::time_point next_attempt_, turn_end_;
     broker::pace listed_, stalled_;
-    std::uint64_t settled_end_, table_rows_ = 0;
+    std::uint64_t settled_end_, table_rows_ = 0, unmarked_rows_ = 0;
     unsigned conflicts_ = 0;
     phase phase_ = phase::closed;
     bool is_first_row_, holds_stream_, shows_all_changes_ = true;
     bool cascades_in_cycle_ = false;  // the table that is being read
+    bool has_pass_rows_ = false;      // likewise
+    bool is_draining_ = false, has_ended_schedule_ = false;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include "capture.hpp"
 #include "events/encoder.hpp"
+#include "options.hpp"
 
 namespace mqb::sqlx::snapshots {
 
@@ -26,6 +27,10 @@ struct settings {
     bool precedes_changes = false;       // a fresh snapshot holds the stream until it ends or is interrupted
     std::string start = {};              // the stream's position; a part of the ids of the first snapshot's rows
     std::string exported_snapshot = {};  // of a new PostgreSQL slot
+    mirror_settings mirroring = {};
+    std::string origin = {};  // marker::origin
+    // With `repair`: why an earlier stream cannot be continued. The first snapshot then consists of repairs.
+    std::optional<mirror::pass_cause> restart_cause = {};
 };
 
 // For one connection of a capture. Threads: one. Errors: as for connection and checkpoint; the engine is then unusable.
@@ -33,7 +38,7 @@ class engine {
 public:
     virtual ~engine() = default;
 
-    // Call it for each streamed change before encoding it. Returns the value for change::metadata.
+    // Call it for each streamed change before encoding it. It may push markers. Returns the value for change::metadata.
     virtual sdk::metadata_view observe(const events::table_definition& table, const events::change& change) = 0;
     // Call it after each transaction and heartbeat. If it is true, read no further event before advance().
     virtual bool is_due(std::string_view file, std::uint64_t offset) const = 0;
@@ -54,9 +59,24 @@ public:
     // The stream has shown the creation of this table, so it carries all of its rows.
     virtual void created(const table_id& table) = 0;
 
+    // These three need `repair`. They may be called within a transaction, and are durable on return. A root stands for its partitions.
+    // Schedules a pass, which replaces an unfinished one and inherits its causes. It ignores an unknown table.
+    // After `replaced_table`, the table's changes carry pending_key until the pass begins.
+    virtual void repair(const table_id& table, mirror::pass_cause cause, const std::string& reason) = 0;
+    // Sends `define`, `drop` or `doubt` before the next change. For `define` without columns, the catalog gives them.
+    // If a restart leaves it uncertain whether edits have arrived, a pass replaces them.
+    virtual void announce(events::table_definition table, mirror::marker content) = 0;
+    // The stream cannot follow the table. A pass is tried after a pause, which grows.
+    virtual void set_aside(const table_id& table, const std::string& reason) = 0;
+
+    // Serves the actions `status` and `repair` of the control `tables`. Throws rejected for a repair of an unknown table.
+    virtual mirror::report exchange(const mirror::report& request) = 0;
+    // For a drain: only a comparison that is due now still begins.
+    virtual void end_schedule() noexcept = 0;
+
     // While this is true, a query that locks a captured table in another session can wait for ever behind an ALTER TABLE.
     virtual bool holds_locks() const noexcept = 0;
-    // All rows have been pushed.
+    // All markers and rows have been pushed, except those of tables that are set aside.
     virtual bool is_read() const noexcept = 0;
     // All rows are settled, and the record says so.
     virtual bool is_finished() const noexcept = 0;

@@ -1,10 +1,44 @@
 #include "progress.hpp"
 
+#include "mirror/json_form.hpp"
+#include "mirror/marker.hpp"
 #include "sql/value.hpp"
 
 #include <mqb/sdk/json.hpp>
 
 #include <stdexcept>
+
+template <>
+struct mqb::mirror::json_form<mqb::sqlx::snapshots::pass_progress> {
+    static void members(auto& pass, const auto& visit) {
+        visit("id", pass.id);
+        visit("opening", pass.opening);
+        visit("copy", pass.is_copy);
+        visit("begun", pass.is_begun);
+        visit("optional", pass.is_optional);
+        visit("periodic", pass.is_periodic);
+        visit("replaces_table", pass.replaces_table);
+        visit("misses_cascades", pass.misses_cascades);
+    }
+};
+
+template <>
+struct mqb::mirror::json_form<mqb::sqlx::snapshots::saved_notice> {
+    static void members(auto& notice, const auto& visit) {
+        visit("table", notice.table);
+        visit("marker", notice.marker);
+    }
+};
+
+template <>
+struct mqb::mirror::json_form<mqb::sqlx::snapshots::mirror_notes> {
+    static void members(auto& notes, const auto& visit) {
+        visit("notices", notes.notices);
+        visit("former_tables", notes.former_tables);
+        visit("last_pass", notes.last_pass);
+        visit("compared_ms", notes.compared_ms);
+    }
+};
 
 namespace mqb::sqlx::snapshots {
 
@@ -29,18 +63,33 @@ void append_list(std::string& text, const Items& items, Append append) {
     text += ']';
 }
 
+template <class Value>
+void append_unless_default(std::string& text, std::string_view name, const Value& member) {
+    if (member != Value{}) text += sdk::join(",\"", name, "\":", mirror::to_json_form(member));
+}
+
+template <class Value>
+void read_if_present(const sdk::json_value& object, std::string_view name, Value& member) {
+    if (const sdk::json_value* const field = object.find(name)) mirror::json_forms::read(*field, name, member);
+}
+
 void append_table(std::string& text, const progress::value_type& entry) {
     const table_progress& table = entry.second;
     append_json_string(text.append(R"({"table":)"), entry.first);
     append_json_string(text.append(R"(,"identity":)"), table.identity);
     append_list(text.append(R"(,"unread":)"), table.unread, append_range);
     if (table.lacks_snapshot) text.append(R"(,"no_snapshot":true)");
+    append_unless_default(text, "defined", table.is_defined);
+    append_unless_default(text, "wanted_pass", table.wanted_pass);
     if (!table.unread.empty()) {
         append_json_string(text.append(R"(,"snapshot":)"), table.snapshot_id);
         append_list(text.append(R"(,"key":)"), table.key, append_json_string);
         append_json_string(text.append(R"(,"key_types":)"), table.key_types);
         text.append(R"(,"pending":)").append(table.is_pending ? "true" : "false");
         text.append(R"(,"requested":)").append(table.is_requested ? "true" : "false");
+        append_unless_default(text, "pass", table.pass);
+        append_unless_default(text, "rows_read", table.rows_read);
+        append_unless_default(text, "rows_expected", table.rows_expected);
     }
     text += '}';
 }
@@ -60,7 +109,13 @@ table_progress parse_table(const sdk::json_value& entry) {
             range.equal[member.name] = member.value.text;
     }
     table.lacks_snapshot = entry.find("no_snapshot") != nullptr;
+    read_if_present(entry, "defined", table.is_defined);
+    read_if_present(entry, "wanted_pass", table.wanted_pass);
     if (table.unread.empty()) return table;
+    read_if_present(entry, "pass", table.pass);
+    read_if_present(entry, "rows_read", table.rows_read);
+    read_if_present(entry, "rows_expected", table.rows_expected);
+    if (table.pass.exists()) static_cast<void>(mirror::decode_marker(table.pass.opening));
     table.snapshot_id = record_field(entry, "snapshot").text;
     for (const sdk::json_value& name : record_field(entry, "key", sdk::json_kind::array).items) table.key.push_back(name.text);
     table.key_types = record_field(entry, "key_types").text;
@@ -74,6 +129,7 @@ table_progress parse_table(const sdk::json_value& entry) {
 std::string progress_text(const progress_record& record) {
     std::string text = R"({"sequence":)" + std::to_string(record.max_sequence) + R"(,"tables":)";
     append_list(text, record.tables, append_table);
+    append_unless_default(text, "mirror", record.notes);
     return text + '}';
 }
 
@@ -85,7 +141,10 @@ progress_record parse_progress(const std::string& text) {
         tables[record_field(entry, "table").text] = parse_table(entry);
     const auto sequence = record_field(record, "sequence", sdk::json_kind::number).as_integer<std::uint64_t>();
     if (!sequence) throw std::runtime_error("the field \"sequence\" is out of range");
-    return {std::move(tables), *sequence};
+    mirror_notes notes;
+    read_if_present(record, "mirror", notes);
+    for (const saved_notice& notice : notes.notices) static_cast<void>(mirror::decode_marker(notice.marker));
+    return {std::move(tables), *sequence, std::move(notes)};
 }
 
 void journal::amend(const std::string& table, const std::function<void(table_progress&)>& edit) {
@@ -108,8 +167,15 @@ void journal::mark(const std::string& table, std::string after, std::uint64_t en
         state.unread.erase(state.unread.begin());
     else
         state.unread.front().after = std::move(after);
+    if (state.unread.empty()) state.pass = {};
     // A copy of the list for each of its ranges would take quadratic memory.
     if (!ends_range || state.unread.size() <= 1) marks_.push_back({end, table, state});
+}
+
+void journal::mark_begun(const std::string& table, std::uint64_t end) {
+    table_progress& state = pushed_.at(table);
+    state.pass.is_begun = true;
+    marks_.push_back({end, table, state});
 }
 
 bool journal::settle(std::uint64_t end) {

@@ -17,6 +17,20 @@ struct key_range {
     bool operator==(const key_range&) const = default;
 };
 
+struct pass_progress {
+    std::string id = {};
+    std::string opening = {};  // its marker, encoded
+    bool is_copy = false;
+    bool is_begun = false;
+    bool is_optional = false;  // nothing suggests that the mirror differs
+    bool is_periodic = false;
+    bool replaces_table = false;
+    bool misses_cascades = false;  // a mirror may have skipped changes that cascade to other tables
+
+    bool exists() const noexcept { return !id.empty(); }
+    bool operator==(const pass_progress&) const = default;
+};
+
 struct table_progress {
     std::string identity = {};
     std::string snapshot_id = {};
@@ -25,7 +39,12 @@ struct table_progress {
     std::vector<key_range> unread = {};  // the last one is the rest of the table; the others hold rows that moved out of it
     bool is_pending = false;             // no row was delivered, and its changes carry pending_key
     bool is_requested = false;
-    bool lacks_snapshot = false;  // its existing rows were neither read nor scheduled, because only changes were wanted
+    bool lacks_snapshot = false;   // its existing rows were neither read nor scheduled, because only changes were wanted
+    bool is_defined = false;       // a marker with its definition is sent or scheduled
+    std::string wanted_pass = {};  // the output's last request
+    pass_progress pass = {};       // only with unread rows, as are the counts
+    std::uint64_t rows_read = 0;
+    std::uint64_t rows_expected = 0;
 
     bool is_partly_read() const noexcept { return !unread.empty() && !unread.back().after.empty(); }
     bool operator==(const table_progress&) const = default;
@@ -34,9 +53,24 @@ struct table_progress {
 // By table_id::text().
 using progress = std::map<std::string, table_progress>;
 
+struct saved_notice {
+    std::string table = {};
+    std::string marker = {};  // encoded
+    bool operator==(const saved_notice&) const = default;
+};
+
+struct mirror_notes {
+    std::vector<saved_notice> notices = {};
+    std::vector<std::string> former_tables = {};  // no longer captured, but a mirror may have them
+    std::uint64_t last_pass = 0;
+    std::uint64_t compared_ms = 0;  // when the interval of scheduled comparisons began, since 1970
+    bool operator==(const mirror_notes&) const = default;
+};
+
 struct progress_record {
     progress tables;
     std::uint64_t max_sequence = 0;  // no row has had a higher number
+    mirror_notes notes = {};
     bool operator==(const progress_record&) const = default;
 };
 
@@ -59,6 +93,10 @@ public:
 
     // The messages before the number `end` complete the table's first range up to the key `after`, or all of it if that is empty.
     void mark(const std::string& table, std::string after, std::uint64_t end);
+    // The messages before the number `end` include the `begin` of the table's pass.
+    void mark_begun(const std::string& table, std::uint64_t end);
+    // They count from the next mark on.
+    void add_rows(const std::string& table, std::uint64_t rows) { pushed_.at(table).rows_read += rows; }
     // Returns whether settled() has changed.
     bool settle(std::uint64_t end);
 

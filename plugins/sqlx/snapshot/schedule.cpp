@@ -2,13 +2,9 @@
 
 namespace mqb::sqlx::snapshots {
 
-namespace {
-
 std::uint64_t wall_clock_ns() {
     return static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch() / std::chrono::nanoseconds(1));
 }
-
-}  // namespace
 
 schedule::schedule(sdk::host_ref host, const settings& options, capture& source) : host_(host), options_(options), source_(source) {
     const std::string record = source.load_progress();
@@ -19,7 +15,8 @@ schedule::schedule(sdk::host_ref host, const settings& options, capture& source)
         for (auto& [name, table] : saved.tables)
             if (!table.is_requested && !table.unread.empty()) table = {.identity = table.identity, .lacks_snapshot = true};
     journal_ = journal(saved.tables);
-    is_listed_ = !options.copies_all && !has_unread_rows();
+    notes_ = std::move(saved.notes);
+    is_listed_ = !options.copies_all && !has_unread_rows() && notes_.notices.empty();
 }
 
 const table_progress* schedule::find(const std::string& table) const {
@@ -32,15 +29,24 @@ bool schedule::has_unread_rows() const {
 }
 
 void schedule::replace(const std::string& table, const table_progress& state) {
-    journal_.amend(table, [&](table_progress& entry) { entry = state; });
+    amend(table, [&](table_progress& entry) { entry = state; });
+}
+
+void schedule::amend(const std::string& table, const std::function<void(table_progress&)>& edit) {
+    journal_.amend(table, edit);
     is_changed_ = true;
+}
+
+mirror_notes& schedule::edit_notes() noexcept {
+    is_changed_ = true;
+    return notes_;
 }
 
 void schedule::report_missing_record() const {
     if (has_record_ || !options_.copies_all) return;
     if (options_.past == history::unfinished)
         host_.warning("there is no record of the snapshot's progress, so all tables are read from the start");
-    if (options_.past == history::finished)
+    if (options_.past == history::finished && !options_.mirroring.repair)
         host_.warning(
             "there is no record of which tables were copied, so all count as copied; if one was added after the first snapshot, "
             "read its rows with `mqbridge snapshot ROUTE --table TABLE`");
@@ -50,6 +56,8 @@ void schedule::report_missing_record() const {
 void schedule::adopt(const listed_table& table) {
     const std::string name = table.id.text();
     const table_progress* const known = find(name);
+    if (known == nullptr) changes_.added.push_back(name);
+    if (known != nullptr && known->identity != table.identity) changes_.former[name] = *known;
     table_progress state{table.identity, has_record_ ? std::to_string(wall_clock_ns()) : options_.start};
     state.is_requested = known != nullptr && known->is_requested && !known->unread.empty();
     state.is_pending = known != nullptr && known->is_pending;
@@ -69,20 +77,28 @@ bool schedule::list_tables() {
     std::set<std::string> gone;
     for (const auto& [name, state] : journal_.pushed()) gone.insert(name);
     listed_.clear();
+    listing_.clear();
+    changes_.lacks_record = !has_record_;
     for (const listed_table& table : tables) {
         const std::string name = table.id.text();
         const table_progress* const known = find(name);
         const bool is_complete = known == nullptr && table.is_streamed_since_creation;
         const bool is_deferred = table.awaits_privilege && has_record_ && options_.copies_all && !is_complete;
         gone.erase(name);
-        if (known != nullptr || !is_deferred) listed_.push_back(name);
+        if (known != nullptr || !is_deferred) {
+            listed_.push_back(name);
+            listing_[name] = table;
+        }
         const bool is_same = known != nullptr && known->identity == table.identity;
         const bool needs_snapshot = is_same && known->lacks_snapshot && options_.copies_all;
         if (is_deferred || (is_same && !needs_snapshot)) continue;
         adopt(table);
         needs_plan = true;
     }
-    for (const std::string& name : gone) journal_.erase(name);
+    for (const std::string& name : gone) {
+        changes_.former[name] = at(name);
+        journal_.erase(name);
+    }
     if (!has_record_ || !gone.empty()) is_changed_ = true;
     has_record_ = true;
     return needs_plan || !gone.empty();
@@ -103,6 +119,8 @@ void schedule::request(const std::string& table) {
     state.unread.assign(1, key_range{});
     state.is_requested = true;
     state.lacks_snapshot = false;
+    state.pass = {};
+    state.rows_read = 0;
     replace(table, state);
 }
 
@@ -112,7 +130,7 @@ void schedule::skip(const std::string& table) {
     if (known != nullptr && !known->is_requested && !known->is_pending && known->key.empty()) replace(table, {known->identity});
 }
 
-void schedule::plan(const references& keys) {
+void schedule::plan(const references& keys, const std::set<std::string>& paused) {
     for (const std::string& table : std::exchange(undelivered_, {})) {
         const bool lacks_parents = std::ranges::any_of(keys.ancestors(table), [&](const std::string& parent) {
             return find(parent) != nullptr && !journal_.settled().at(parent).unread.empty();
@@ -120,8 +138,9 @@ void schedule::plan(const references& keys) {
         journal_.amend(table, [&](table_progress& state) { state.is_pending = lacks_parents; });
     }
     queue_ = listed_;
-    std::erase_if(queue_, [&](const std::string& table) { return journal_.pushed().at(table).unread.empty(); });
+    std::erase_if(queue_, [&](const std::string& table) { return at(table).unread.empty() || paused.contains(table); });
     keys.sort_parents_first(queue_);
+    std::ranges::stable_partition(queue_, [&](const std::string& table) { return !at(table).pass.is_periodic; });
     save();
 }
 
@@ -134,16 +153,19 @@ bool schedule::begin_current() {
     return true;
 }
 
-void schedule::use_key(const std::vector<std::string>& names, const std::string& types) {
-    if (current().key == names && current().key_types == types) return;
+bool schedule::use_key(const std::vector<std::string>& names, const std::string& types) {
+    if (current().key == names && current().key_types == types) return false;
     table_progress state = current();
     state.key = names;
     state.key_types = types;
     state.unread.assign(1, key_range{});
+    state.rows_read = 0;
     replace(queue_.front(), state);
+    return true;
 }
 
-void schedule::mark(std::string after, std::uint64_t end) {
+void schedule::mark(std::string after, std::uint64_t end, std::uint64_t rows) {
+    journal_.add_rows(queue_.front(), rows);
     journal_.mark(queue_.front(), std::move(after), end);
     if (current().unread.empty()) queue_.erase(queue_.begin());
 }
@@ -182,7 +204,7 @@ void schedule::settle(std::uint64_t end) {
 }
 
 void schedule::save() {
-    if (is_changed_) source_.save_progress(progress_text({journal_.settled(), max_sequence_}));
+    if (is_changed_) source_.save_progress(progress_text({journal_.settled(), max_sequence_, notes_}));
     is_changed_ = false;
 }
 

@@ -7,6 +7,14 @@
 
 namespace mqb::sqlx::snapshots {
 
+std::uint64_t wall_clock_ns();
+
+struct listing_changes {
+    std::vector<std::string> added;
+    progress former;  // of the tables that are gone or have another identity
+    bool lacks_record = false;
+};
+
 // Work is saved as soon as it is added, and removed from the record only when its rows are settled. The record can therefore cause a row
 // to be read twice, but never to be left out. Tables are named by table_id::text(). Threads: one. Errors: as for the capture.
 class schedule {
@@ -16,16 +24,25 @@ public:
 
     // Compares the captured tables with the record. If it returns true, plan() must follow.
     bool list_tables();
-    // Reads the table from its start. plan() must follow.
+    listing_changes take_changes() { return std::exchange(changes_, {}); }
+    // The captured tables that the record has.
+    const std::map<std::string, listed_table>& listing() const noexcept { return listing_; }
+    // Reads the table from its start, without a pass. plan() must follow.
     void request(const std::string& table);
-    // Orders the unread tables and saves the record.
-    void plan(const references& keys);
+    // Orders the unread tables that are not paused, and saves the record.
+    void plan(const references& keys, const std::set<std::string>& paused);
     // The tables that have this name, with or without a schema; all tables for an empty name.
     std::vector<std::string> tables_named(const std::string& name) const;
     // The stream carries all rows of the table. plan() must follow.
     void skip(const std::string& table);
 
     const table_progress* find(const std::string& table) const;
+    const table_progress& at(const std::string& table) const { return journal_.pushed().at(table); }
+    const table_progress& settled(const std::string& table) const { return journal_.settled().at(table); }
+    // As journal::amend. The next save includes these edits.
+    void amend(const std::string& table, const std::function<void(table_progress&)>& edit);
+    mirror_notes& edit_notes() noexcept;
+    const mirror_notes& notes() const noexcept { return notes_; }
     bool has_unread_rows() const;
     bool is_listed() const noexcept { return is_listed_; }
     // The unread tables, of which the first is the current one.
@@ -34,10 +51,11 @@ public:
 
     // Ends the current table's pending state. False while the rows of its parents are not settled.
     bool begin_current();
-    // Starts the current table again if its key has changed.
-    void use_key(const std::vector<std::string>& names, const std::string& types);
-    // As journal::mark, for the current table.
-    void mark(std::string after, std::uint64_t end);
+    // Starts the current table again if its key has changed, and returns whether it has.
+    bool use_key(const std::vector<std::string>& names, const std::string& types);
+    // As in the journal, for the current table. `rows` were pushed since the previous mark.
+    void mark(std::string after, std::uint64_t end, std::uint64_t rows);
+    void mark_begun(std::uint64_t end) { journal_.mark_begun(queue_.front(), end); }
     // Rows may have moved to this range from the unread part of the table, without appearing in the stream as a whole.
     void add_moved_rows(const std::string& table, const key_range& range);
 
@@ -59,6 +77,9 @@ private:
     journal journal_{{}};
     std::vector<std::string> listed_, queue_;
     std::vector<std::string> undelivered_;  // new tables, until plan()
+    std::map<std::string, listed_table> listing_;
+    listing_changes changes_;
+    mirror_notes notes_;
     broker::pace saved_;
     std::uint64_t sequence_ = 0, max_sequence_ = 0;
     bool has_record_ = false, is_listed_ = false, is_changed_ = false;

@@ -17,6 +17,20 @@ public:
             {bytes_.size(), payload.size(), metadata.raw().size, stamp.size(), id, std::move(position), payload.data() == nullptr});
         bytes_.append(payload).append(sdk::view(metadata.raw())).append(stamp);
     }
+    // A redelivered transaction need not have the same markers, so skip() does not count them.
+    void push_marker(sdk::metadata_view metadata, const sdk::message_id& id) {
+        markers_.push_back(end());
+        entries_.push_back({bytes_.size(), 0, metadata.raw().size, 0, id, {}, true});
+        bytes_.append(sdk::view(metadata.raw()));
+    }
+    // How many of the messages with numbers in [first, last) count for skip().
+    std::uint64_t count_changes(std::uint64_t first, std::uint64_t last) const noexcept {
+        if (last <= first) return 0;
+        const auto markers = std::ranges::lower_bound(markers_, last) - std::ranges::lower_bound(markers_, first);
+        return last - first - static_cast<std::uint64_t>(markers);
+    }
+    // count_changes() will not be asked about earlier messages.
+    void forget_before(std::uint64_t number) noexcept { markers_.erase(markers_.begin(), std::ranges::lower_bound(markers_, number)); }
     transaction_stamps& stamps() noexcept { return stamps_; }
     // Discards this many of the next messages.
     void skip(std::uint64_t count) noexcept { to_skip_ = count; }
@@ -72,6 +86,7 @@ private:
     transaction_stamps stamps_;
     std::string bytes_;
     std::vector<entry> entries_;
+    std::vector<std::uint64_t> markers_;  // their numbers
     std::size_t next_ = 0;
     std::uint64_t taken_ = 0, first_current_ = 0, to_skip_ = 0, lane_ = 0;
 };

@@ -1,6 +1,7 @@
 // One way to read from a database: a queue table, a cursor or change capture. A source outlives its connections.
 #pragma once
 
+#include "mirror/report.hpp"
 #include "sql/connection.hpp"
 
 #include <mqb/sdk/batch.hpp>
@@ -46,6 +47,8 @@ public:
     virtual std::span<const std::string> created_tables() const { return {}; }
     // Null unless it is an open capture that can take snapshots on request.
     virtual snapshots::engine* snapshot_engine() { return nullptr; }
+    // The response of an open source to the control `tables`. Nothing leaves the request to the snapshot engine.
+    virtual std::optional<mirror::report> exchange_tables(const mirror::report& /*request*/) { return {}; }
     // After the first open(): it has no earlier position, and reads all existing rows.
     virtual bool begins_with_full_copy() const noexcept { return false; }
     // Before the first take(): delivers the messages of these gaps again, or returns why it cannot.

@@ -1,0 +1,123 @@
+#include "topic_guard.hpp"
+
+namespace mqb::sqlx {
+
+namespace {
+
+constexpr std::string_view single_partition_advice =
+    "give the capture `repair: true`, and its Kafka output one new topic and `key_metadata: cdc.schema`. Give this output `repair: true` "
+    "and "
+    "`trust_topic_order: true`, and run `mqbridge snapshot`; see docs/mirror-through-kafka.md";
+
+std::optional<std::int64_t> record_number(const outgoing& item, std::string_view key) {
+    const auto entry = item.message.metadata().get(key);
+    return entry ? broker::number_of(entry.value()) : std::nullopt;
+}
+
+std::size_t fingerprint_of(std::string_view text, std::size_t seed) { return std::hash<std::string_view>{}(text) + 31 * seed; }
+
+}  // namespace
+
+bool topic_guard::ordering::admit(const place& record, bool is_barrier) {
+    if (record.is_behind(is_barrier ? change : barrier)) return false;
+    change.raise_to(record);
+    if (is_barrier) barrier.raise_to(record);
+    return true;
+}
+
+void topic_guard::check_marker(const outgoing& item) const {
+    if (!record_number(item, "mqb.src.kafka_offset")) return;
+    const std::string_view key = item.metadata(broker::keys::key);
+    const bool is_key_of_table = key == item.source_schema() || key == item.source_table() || key == item.metadata("cdc.topic");
+    if (key.empty() || !is_key_of_table)
+        throw sdk::bad_config("a marker of ", item.source_schema(), '.', item.source_table(),
+                              " can overtake its rows in other partitions; ", single_partition_advice);
+    if (!config_.trust_topic_order)
+        throw sdk::bad_config("the topic's capture sends markers, and repeats changes after a crash; set trust_topic_order: true");
+}
+
+topic_guard::table& topic_guard::table_named(std::string_view source, std::string_view schema, std::string_view name) {
+    name_.assign(source).append(1, '\0').append(schema).append(1, '.').append(name);
+    return tables_[name_];
+}
+
+void topic_guard::read_parents(const outgoing& item, table& child) {
+    const std::string_view names = item.metadata("cdc.parents");
+    if (names == child.parent_names) return;
+    sdk::json_value list;
+    try {
+        if (!names.empty()) list = sdk::parse_json(names, {.values = 4096});
+    } catch (const std::runtime_error& error) { throw sdk::rejected("the metadata cdc.parents is malformed: ", error.what()); }
+    child.parent_names = names;
+    child.parents.clear();
+    for (const sdk::json_value& parent : list.items)
+        if (parent.items.size() == 2) child.parents.push_back(&table_named(item.change.source, parent.items[0].text, parent.items[1].text));
+}
+
+bool topic_guard::admit_cascades(const outgoing& item, table& subject) {
+    read_parents(item, subject);
+    const bool is_delete = item.change.action == changes::operation::remove;
+    if (is_delete || !item.metadata("mysql.old_key").empty()) {
+        if (record_.is_behind(subject.dependent_change)) return false;
+        subject.removal.raise_to(record_);
+    }
+    if (is_delete) return true;
+    ++visits_;
+    for (std::vector<table*> ancestors = subject.parents; !ancestors.empty();) {
+        table& ancestor = *ancestors.back();
+        ancestors.pop_back();
+        if (std::exchange(ancestor.visit, visits_) == visits_) continue;
+        if (record_.is_behind(ancestor.removal)) return false;
+        ancestor.dependent_change.raise_to(record_);
+        ancestors.insert(ancestors.end(), ancestor.parents.begin(), ancestor.parents.end());
+    }
+    return true;
+}
+
+bool topic_guard::is_barrier(const outgoing& item, bool has_key) const {
+    if (item.change.action == changes::operation::truncate) return config_.policy().truncates != truncate_policy::ignore;
+    if (has_key) return false;
+    if (item.change.action == changes::operation::remove) return config_.policy().deletes != delete_policy::ignore;
+    return item.change.action == changes::operation::update || !item.metadata("cdc.snapshot_restart").empty();
+}
+
+bool topic_guard::is_repeat(const outgoing& item) {
+    constexpr std::size_t max_recent = 65'536;
+    const std::size_t row = fingerprint_of(broker::hex_of(item.message.id().data()), 0);
+    const std::size_t fingerprint = fingerprint_of(item.change.position, fingerprint_of(item.change.source, row));
+    if (recent_.size() == max_recent) earlier_ = std::exchange(recent_, {});
+    return earlier_.contains(fingerprint) || !recent_.insert(fingerprint).second;
+}
+
+std::string_view topic_guard::problem_of(const outgoing& item, bool has_key) {
+    table& subject = table_named(item.change.source, item.change.schema, item.change.table);
+    if (!subject.rows.admit(record_, is_barrier(item, has_key)))
+        return has_key ? "was truncated, and its changes arrive out of order from several partitions"
+                       : "has no key, and its changes arrive out of order from several partitions";
+    const bool can_cascade = item.change.server == changes::origin::mysql && config_.policy().deletes != delete_policy::ignore;
+    if (can_cascade && !admit_cascades(item, subject))
+        return "takes part in a cascade, whose changes arrive out of order from several topics or partitions";
+    if (!has_key && !item.change.is_snapshot && is_repeat(item)) return "has no key, and its capture has repeated a change";
+    return {};
+}
+
+std::string topic_guard::check_change(const outgoing& item, bool has_key) {
+    constexpr std::size_t max_entries = 100'000, max_name_bytes = 2048;
+    const changes::change& change = item.change;
+    if (change.position.empty()) return {};
+    const std::optional<std::int64_t> offset = record_number(item, "mqb.src.kafka_offset");
+    if (!offset || change.source.size() + change.position.size() + change.schema.size() + change.table.size() > max_name_bytes) return {};
+    if (tables_.size() > max_entries) tables_.clear();
+    if (next_offsets_.size() > max_entries) next_offsets_.clear();
+    const auto partition = static_cast<std::size_t>(record_number(item, "mqb.src.kafka_partition").value_or(0));
+    record_.partition = fingerprint_of(item.metadata("mqb.src.kafka_topic"), partition);
+    record_.position = change.position;
+    std::int64_t& next_offset = next_offsets_[record_.partition];
+    if (*offset < next_offset) return {};  // a retry
+    const std::string_view problem = problem_of(item, has_key);
+    if (!problem.empty()) return sdk::join("the table ", change.schema, '.', change.table, ' ', problem, "; ", single_partition_advice);
+    next_offset = *offset + 1;
+    return {};
+}
+
+}  // namespace mqb::sqlx

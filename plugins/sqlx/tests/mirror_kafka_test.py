@@ -1,0 +1,158 @@
+"""A mirror through Kafka ends equal to its source, or its route stops and names the settings that it needs."""
+
+import json
+import os
+import re
+import shutil
+from unittest import mock
+
+import bridge
+import databases
+import routes
+import servers
+from mirror_test import MySql, Postgres
+
+FAMILY = (
+    "CREATE TABLE parent (id INT PRIMARY KEY)",
+    "CREATE TABLE child (id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE)",
+)
+ROWS = ", ".join(f"({number})" for number in range(300))
+
+
+class Case(routes.Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.kafka = cls.enterClassContext(servers.Kafka.shared())
+
+    def setUp(self):
+        super().setUp()
+        self.target = self.enterContext(databases.Sqlite())
+
+    def delete_parents(self, source):
+        for key in range(20):
+            source.sql(f"INSERT INTO parent VALUES ({key})", f"INSERT INTO child VALUES ({key}, {key})")
+            source.sql(f"DELETE FROM parent WHERE id = {key} AND id > 0")
+
+
+class Guide(Case):
+    def prepare_pair(self, source_type):
+        self.source = self.enterContext(source_type())
+        urls = {"SOURCE_URL": self.source.url(), "TARGET_URL": self.target.url(), "KAFKA_URL": self.kafka.url()}
+        self.enterContext(mock.patch.dict(os.environ, urls))
+        page = (servers.HERE / "../../docs/mirror-through-kafka.md").read_text()
+        pair = re.search(r"```yaml\n(.*?)```", page, re.S)[1].replace("shop-changes", self.name)
+        self.pair = pair.replace("postgres_cdc", f"{self.source.dialect}_cdc").replace("  load:", f"  {self.name}:")
+        self.write("mirror.yaml", self.pair)
+        self.source.sql(*FAMILY, "CREATE TABLE unused (id INT PRIMARY KEY)", "CREATE TABLE t (id INT PRIMARY KEY, a INT)")
+        self.source.sql("CREATE TABLE history (n INT)", f"INSERT INTO history VALUES {ROWS}", "INSERT INTO t VALUES (1, 1), (2, 2)")
+
+    def command(self, *arguments, code=0):
+        result = self.bridge(*arguments, "--state-dir", "state")
+        self.assertEqual(result.returncode, code, result.stdout + result.stderr)
+        return result.stderr
+
+    def drain_route(self, name, code=0):
+        head, capture, load = re.split(r"(?m)^(?=  \w)", (self.folder / "mirror.yaml").read_text())
+        self.write("one.yaml", head + (capture if name == "capture" else load))
+        return self.command("run", "one.yaml", "--drain", code=code)
+
+    def migrate(self):
+        self.delete_parents(self.source)
+        self.source.sql("ALTER TABLE t ADD COLUMN c INT NOT NULL DEFAULT 7", "ALTER TABLE t RENAME COLUMN a TO b")
+        self.source.sql("INSERT INTO history VALUES (1), (1)", "DELETE FROM history WHERE n = 2", "INSERT INTO t VALUES (3, 3, 3)")
+
+    def assert_equal(self):
+        for query in ("* FROM parent", "* FROM child", "* FROM history", "* FROM unused", "id, b, c FROM t"):
+            self.assertCountEqual(self.target.sql("SELECT " + query), self.source.sql("SELECT " + query), query)
+
+    def test_X04_postgres_ends_equal_and_verify_repairs_the_pair(self):
+        self.prepare_pair(Postgres)
+        self.source.sql("ALTER TABLE history REPLICA IDENTITY FULL")
+        self.drain_route("capture")
+        self.migrate()
+        self.drain_route("capture")
+        self.drain_route(self.name)
+        self.assert_equal()
+        self.target.sql("INSERT INTO history VALUES (-1)", "DELETE FROM t WHERE id = 1")
+        self.command("verify", "mirror.yaml", code=3)
+        self.command("verify", "mirror.yaml", "--repair")
+        self.assert_equal()
+
+    def test_X04_mysql_ends_equal_although_the_capture_repeats_its_changes(self):
+        self.prepare_pair(MySql)
+        self.write("mirror.yaml", self.pair.replace(", key_metadata: cdc.schema", ""))
+        self.assertIn("set key_metadata: cdc.schema", self.drain_route("capture", code=2))
+        self.write("mirror.yaml", self.pair.replace("trust_topic_order: true", ""))
+        self.drain_route("capture")
+        self.assertIn("set trust_topic_order", self.drain_route(self.name, code=1))
+        self.write("mirror.yaml", self.pair)
+        shutil.copytree(self.folder / "state", self.folder / "earlier")
+        self.migrate()
+        self.drain_route("capture")
+        shutil.copytree(self.folder / "earlier", self.folder / "state", dirs_exist_ok=True)
+        self.drain_route("capture")
+        self.drain_route(self.name)
+        self.assert_equal()
+
+
+class KeyedByRow(Case):
+    """Each test reads one partition, and then gets earlier changes from another."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.source = cls.enterClassContext(MySql())
+
+    def capture(self, *tables):
+        source = self.source.capture(tables=tables, consume="capture_all", format="debezium", truncates="event")
+        path = self.write("capture.json", json.dumps({"r": routes.route(source, routes.file("out", format="json"))}))
+        result = self.bridge("run", path, "--drain", "--state-dir", "state")
+        self.assertEqual(result.returncode, 0, result.stderr)
+        return self.lines()
+
+    def publish(self, lines, partition):
+        self.write("records", "".join(line + "\n" for line in lines))
+        self.drain(routes.file("records", format="json"), self.kafka.output(self.name, partition=partition))
+
+    def assert_stops(self, first, second, problem):
+        self.publish(first, 0)
+        target = self.target.table("${metadata:cdc.table}", columns="auto", format="debezium", mirror=True, auto_create_table=True)
+        route = routes.route(self.kafka.input(self.name, source_metadata=True), target, require=["ordered"])
+        path = self.write("load.json", json.dumps({"r": route}))
+        running = self.start("run", path, "--state-dir", "load", "--on-route-failure", "exit")
+        running.state = "load"
+        self.until(lambda: self.status(running).get("received") == len(first))
+        self.publish(second, 1)
+        running.wait_for(problem + ".*key_metadata: cdc.schema")
+        self.assertEqual(running.end(), 1, running.text)
+
+    def test_X04_the_first_row_of_a_table_without_a_key_does_not_remove_the_others(self):
+        self.source.sql("CREATE TABLE history (n INT)", "INSERT INTO history VALUES (1), (2), (3)")
+        lines = self.capture("history")
+        self.assert_stops(lines[1:], lines[:1], "history has no key")
+
+    def test_X04_a_repeated_row_without_a_key_is_not_inserted(self):
+        self.source.sql("CREATE TABLE visits (n INT)")
+        self.capture("visits")
+        self.source.sql("INSERT INTO visits VALUES (1), (2)")
+        lines = self.capture("visits")
+        self.assert_stops(lines, lines, "has repeated a change")
+
+    def test_X04_a_row_does_not_return_after_a_truncate(self):
+        self.source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
+        self.capture("t")
+        self.source.sql("TRUNCATE t")
+        lines = self.capture("t")
+        self.assert_stops(lines[1:], lines[:1], "t was truncated")
+
+    def test_X04_a_child_is_not_applied_after_the_delete_of_its_parent(self):
+        self.source.sql(*FAMILY)
+        self.capture("parent", "child")
+        self.delete_parents(self.source)
+        lines = self.capture("parent", "child")
+        parents = [line for line in lines if json.loads(line)["metadata"]["cdc.table"] == "parent"]
+        self.assert_stops(parents, [line for line in lines if line not in parents], "child takes part in a cascade")
+
+
+if __name__ == "__main__":
+    bridge.main()
