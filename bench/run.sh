@@ -37,5 +37,6 @@ python3 bench/sinks/bench.py build/bench/bin/mqbridge
 python3 bench/databases/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/debezium/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/mirror/bench.py build/bench/bin/mqbridge
+/usr/bin/python3 bench/verify/bench.py build/bench/bin/mqbridge
 /usr/bin/python3 bench/exactly_once/bench.py build/bench/bin/mqbridge
 python3 bench/associations/bench.py build/bench/bin/mqbridge
