@@ -59,6 +59,10 @@ void check_output(const config& with) {
     require_option(inserts + looks_up + with.columns.has_value() <= 1, "only one of columns, insert_query and lookup_query can be set");
     require_option(with.columns || !with.key, "key: needs columns: auto");
     require_option(!with.key || !with.key_columns().empty(), "key: the list is empty");
+    require_option(with.mirror || !with.repair, "repair: needs mirror");
+    require_option(with.repair || !with.drop_columns, "drop_columns: needs mirror and repair");
+    require_option(with.repair || !with.drop_tables, "drop_tables: needs mirror and repair");
+    require_option(with.mirror || with.on_partition_drop == mirror::partition_policy::remove, "on_partition_drop: needs mirror");
     require_option(with.columns || !with.mirror, "mirror: needs columns: auto");
     require_option(with.columns || with.format == changes::format::row, "format: needs columns: auto");
     require_option(with.columns || !with.date_order, "date_order: needs columns: auto");

@@ -1,6 +1,7 @@
-// Parses any bytes as a marker and as a report of tables. What is accepted must survive being written and read.
+// Parses any bytes as a marker, a report of tables and a stored record. What is accepted must survive being written and read.
 #include "mirror/marker.hpp"
 #include "mirror/report.hpp"
+#include "mirror/table_record.hpp"
 
 #include <mqb/sdk/status.hpp>
 
@@ -22,5 +23,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string_view text(reinterpret_cast<const char*>(data), size);
     check_round_trip(text, mqb::mirror::decode_marker, mqb::mirror::encode_marker);
     check_round_trip(text, mqb::mirror::decode_report, mqb::mirror::encode_report);
+    check_round_trip(text, mqb::mirror::decode_record, mqb::mirror::encode_record);
     return 0;
 }

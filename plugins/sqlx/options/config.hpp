@@ -6,6 +6,7 @@
 #include "choices.hpp"
 #include "drivers/server_settings.hpp"
 #include "filter_warning.hpp"
+#include "mirror/output_options.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/pending_first.hpp>
@@ -30,6 +31,7 @@ struct write_policy {
     delete_policy deletes = delete_policy::by_default;
     truncate_policy truncates = truncate_policy::reject;
     bool rejects_unknown_fields = false;
+    bool keeps_extra_rows = false;  // in a repair or comparison
     bool creates_tables = false, adds_columns = false, widens_columns = false;
 };
 
@@ -53,6 +55,9 @@ struct config : server_settings {
     invalid_value_policy on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
     bool trust_topic_order, quote_table, keep_order, stop_at_refusal, lowercase_columns, source_types;
+    bool repair = false, drop_columns = false, drop_tables = false;
+    mqb::mirror::partition_policy on_partition_drop = mqb::mirror::partition_policy::remove;
+    std::optional<sdk::json_value> comparison;
     std::optional<std::string> exactly_once_scope;
     std::optional<std::string> accept_loss_until;
     std::optional<std::string> read_again_until;
@@ -224,6 +229,9 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("Keeps tables equal to their captured source: uses their primary keys, applies truncates, skips redelivered changes, "
                      "and stops at a change that is refused. Requires `columns: auto`."),
+            mqb::mirror::repair_option(&config::repair), mqb::mirror::on_partition_drop_option(&config::on_partition_drop),
+            mqb::mirror::drop_columns_option(&config::drop_columns), mqb::mirror::drop_tables_option(&config::drop_tables),
+            mqb::mirror::output_comparison_option(&config::comparison),
             option("trust_topic_order", &config::trust_topic_order)
                 .by_default(false)
                 .publisher_only()

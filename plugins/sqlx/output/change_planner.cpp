@@ -72,8 +72,8 @@ void change_planner::assign_old_row(const outgoing& item, std::string_view json)
 // The old key is metadata, which a step that renames fields does not change.
 void change_planner::warn_of_renamed_key(field_span old_key) {
     if (has_columns_for(*table_, old_key)) return;
-    warn_once(sdk::join("a key has changed in the source, but ", table_->sql_name,
-                        " lacks a column of that key, so the old row can remain; set split_key_change: true on the capture"));
+    report_difference(sdk::join("a key has changed in the source, but ", table_->sql_name,
+                                " lacks a column of that key, so the old row can remain; set split_key_change: true on the capture"));
 }
 
 std::span<const row_action> change_planner::plan(const outgoing& item) {
@@ -141,7 +141,8 @@ void change_planner::plan_new_row(const outgoing& item) {
     if (!item.metadata("cdc.snapshot_pending").empty()) return;  // the snapshot delivers the row after its parents
     const changes::row_values& decoded = assign_row(item);
     if (policy_.truncates == truncate_policy::apply || config_.mirror) {
-        if (!has_several_sources_ && !item.change.is_snapshot) truncates_.note_change(item.metadata("postgres.lsn"));
+        const bool is_late = !has_several_sources_ && !item.change.is_snapshot && truncates_.note_change(item.metadata("postgres.lsn"));
+        if (is_late) lookup_.note_difference("a change has arrived behind a later truncate");
     }
     // After a separate delete, which may travel in another partition, the old key can already belong to a new row.
     const bool may_move = item.change.action == changes::operation::update && !item.change.is_old_key_deleted;
@@ -164,8 +165,9 @@ void change_planner::plan_new_row(const outgoing& item) {
     const bool may_lack_row = actions_.empty() && (is_from_debezium || !config_.mirror);
     if (may_lack_row && !lookup_.has_stored_row(row_action::find)) {
         host_.count("changes_without_row", 1);
-        warn_once(sdk::join("an update that omits a large value is skipped because ", table_->sql_name,
-                            " lacks its row; unless a later change removes that row, take a snapshot or set REPLICA IDENTITY FULL"));
+        report_difference(
+            sdk::join("an update that omits a large value is skipped because ", table_->sql_name,
+                      " lacks its row; unless a later change removes that row, take a snapshot or set REPLICA IDENTITY FULL"));
     }
     actions_.push_back(row_action::update);
 }
@@ -229,14 +231,18 @@ void change_planner::plan_without_key(const outgoing& item) {
     if (old_row.empty()) throw sdk::rejected("the table ", table_->sql_name, " has no primary key, and the update lacks the old row");
     assign_old_row(item, old_row);
     rows_.require_key(old_row_);
-    if (!is_removal && adds_cells(*table_, row_, old_row_) && !has_columns_for(*table_, json_fields().read_object(old_row)))
-        warn_once(sdk::join("an update can change the wrong row of ", table_->sql_name,
-                            ", which has no primary key and cannot compare a renamed field of the old row; keep the source's names, or "
-                            "give both tables a primary key"));
+    if (!is_removal && adds_cells(*table_, row_, old_row_) && !has_columns_for(*table_, json_fields().read_object(old_row))) {
+        const std::string problem =
+            sdk::join("an update can change the wrong row of ", table_->sql_name,
+                      ", which has no primary key and cannot compare a renamed field of the old row; keep the source's names, or "
+                      "give both tables a primary key");
+        if (config_.mirror && lookup_.has_stored_row(row_action::find_second_equal)) throw sdk::rejected(problem);
+        warn_once(problem);
+    }
     if (lookup_.has_stored_row(row_action::find_equal))
         return actions_.push_back(is_removal ? row_action::remove_equal : row_action::update_equal);
     host_.count("changes_without_row", 1);
-    warn_once(sdk::join(
+    report_difference(sdk::join(
         "an update or delete is skipped because no row of ", table_->sql_name,
         " equals its old row; unless a cascade or the snapshot covers it, the table differs from its source. Give both a primary key"));
 }
@@ -277,6 +283,10 @@ void change_planner::notice_source_table(const outgoing& item) {
     if (config_.mirror) throw sdk::rejected(problem, " that tells them apart, and that names no captured table");
     has_several_sources_ = true;
     host_.warn(problem);
+}
+
+void change_planner::report_difference(std::string_view reason) {
+    if (!lookup_.note_difference(reason)) warn_once(reason);
 }
 
 void change_planner::warn_once(std::string_view text) {

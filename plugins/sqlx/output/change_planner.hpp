@@ -13,7 +13,7 @@ namespace mqb::sqlx {
 // What a plan needs to know beyond the message and the table's definition. A call may wait for the database.
 class table_lookup {
 public:
-    // Runs row_action::find or row_action::find_equal for the planner's rows.
+    // Runs one of the actions that find a row, for the planner's rows.
     virtual bool has_stored_row(row_action search) = 0;
     // Whether a foreign key refers to the table.
     virtual bool has_children(const outgoing& item) = 0;
@@ -21,6 +21,8 @@ public:
     virtual bool has_cascading_key() = 0;
     // Whether the message would have been recognized if it were a repeat.
     virtual bool excludes_repeats() const = 0;
+    // The table may now differ from its source. False: it has no state that says so, and the planner warns.
+    virtual bool note_difference(std::string_view /*reason*/) { return false; }
 
     // These return whether the table has changed, in which case the planner has adopted it.
     // Alters the table so that it holds the fields, if the options allow that. `key` is a JSON object, or empty.
@@ -66,6 +68,7 @@ private:
     void plan_without_key(const outgoing& item);
     void plan_truncate(const outgoing& item);
     void notice_source_table(const outgoing& item);
+    void report_difference(std::string_view reason);
     void warn_once(std::string_view text);
 
     sdk::host_ref host_;

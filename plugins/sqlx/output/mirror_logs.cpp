@@ -1,6 +1,7 @@
 #include "mirror_logs.hpp"
 
 #include "exactly_once/empty_target.hpp"
+#include "sql/source_lineage.hpp"
 
 #include <fstream>
 
@@ -19,10 +20,11 @@ void mirror_logs::open(connection& database) {
     staged_changes_ = 0;
     changes_.clear();
     logs_.clear();
-    if (predates_logs())
+    has_old_loss_ = predates_logs();
+    if (has_old_loss_)
         host_.warning("the table ", mirror_table_name,
                       " lacks changes that this route has committed; if the target was restored or replaced, "
-                      "empty its tables and repeat their snapshots");
+                      "run `mqbridge verify --repair`");
 }
 
 // This is no proof of a loss, because an operator may delete these rows.
@@ -88,9 +90,9 @@ void mirror_logs::add(std::uint64_t ticket, bool is_written) {
 }
 
 bool mirror_logs::continues(const outgoing& item) {
-    if (log_ == nullptr || !item.is_direct()) return false;
+    if ((log_ == nullptr && !item.is_marker) || !item.is_direct()) return false;
     statement known = database_->sql("SELECT 1 FROM ");
-    known << mirror_table_name << " WHERE route IS NULL AND source = " << value{type::text, place_.incarnation} << " LIMIT 1";
+    known << mirror_table_name << " WHERE route IS NULL AND source = " << value{type::text, lineage_of(item.change.source)} << " LIMIT 1";
     return !database_->rows(known).empty();
 }
 
@@ -176,7 +178,7 @@ bool mirror_logs::may_have_data_of(std::span<const sdk::commit_mark> marks, cons
     const auto is_repeatable = [](const sdk::commit_mark& mark) { return mark.incarnation.empty() || mark.log.starts_with(binlog_prefix); };
     if (!obstacle_.empty() || !std::ranges::all_of(marks, is_repeatable)) return false;
     statement positions = database_->sql("SELECT 1 FROM ");
-    positions << mirror_table_name << " WHERE route = " << value{type::text, route_} << " LIMIT 1";
+    positions << mirror_table_name << " WHERE route = " << value{type::text, route_} << " AND target IS NOT NULL LIMIT 1";
     return database_->rows(positions).empty() && !is_target_empty(options, *database_);
 }
 
@@ -203,7 +205,7 @@ std::string mirror_logs::explain(std::string response) const {
     if (!obstacle_.empty()) report->obstacle = obstacle_;
     if (std::ranges::count(report->gaps, snapshot_log, &sdk::position_gap::log) > 0)
         report->obstacle = "the source's log does not have the rows of a snapshot";
-    report->remedy += "; then empty the mirror's tables and run `mqbridge snapshot` on the capture";
+    report->remedy += "; then run `mqbridge verify --repair`";
     return sdk::encode_report(report.value());
 }
 

@@ -35,6 +35,12 @@ public:
     std::vector<std::optional<sdk::mark_loss>> check(std::span<const sdk::commit_mark> marks, const config& options);
     // Adds to the witness's response what is particular to a mirror.
     [[nodiscard]] std::string explain(std::string response) const;
+    // Whether the target seemed, when it was opened, to lack changes that a version without these rows has committed.
+    [[nodiscard]] bool has_old_loss() const noexcept { return has_old_loss_; }
+    // After check(): whether a capture could supply the changes of this lost mark again.
+    [[nodiscard]] bool can_read_again(const sdk::commit_mark& mark) const {
+        return obstacle_.empty() && mark.log.starts_with(binlog_prefix);
+    }
 
 private:
     struct log_state {
@@ -68,6 +74,7 @@ private:
     std::int64_t released_time_ms_ = 0;  // of the newest change that a version without these rows has committed
     connection* database_ = nullptr;
     bool is_distant_ = false;
+    bool has_old_loss_ = false;
     std::map<std::string, log_state> logs_;  // by name and incarnation
     std::deque<added_change> changes_;       // not confirmed yet
     std::vector<log_state*> staged_logs_;

@@ -126,10 +126,9 @@ void mirror_positions::compare_sources(const outgoing& item, const stream& state
                             table_name);
     }
     if (!is_known_source)
-        host_.warning("the table ", state.table,
-                      " was filled by a capture with another server, slot, checkpoint or options; if the position "
-                      "was lost, rows that were deleted meanwhile remain until you empty the table and repeat its snapshot. "
-                      "If another host still runs this route, stop it, because both apply each change");
+        report_doubt(state.table,
+                     "it was filled by a capture with another server, slot, checkpoint or options, so deleted rows can remain (if "
+                     "another host still runs this route, stop it, because both apply each change)");
 }
 
 // The lock waits for a commit that an earlier connection has left in progress.
@@ -182,7 +181,8 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
             "the mirror cannot recognize redelivered changes, so it applies them again; it needs `require: [ordered]`, a concurrency "
             "of 1, and as input a capture, or Kafka with source_metadata");
     if (stream_ == nullptr) return true;
-    if (logs_ != nullptr && !logs_->locate(item, writer)) {
+    const bool has_place = !item.is_marker || stream_->is_partition;
+    if (has_place && logs_ != nullptr && !logs_->locate(item, writer)) {
         host_.count("changes_already_applied", 1);
         return false;
     }
@@ -195,10 +195,11 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
         compare_sources(item, *stream_, writer.drain());
         load(*stream_, writer.drain());
     }
+    if (!has_place) return true;
     const progress& applied = stream_->applied;
     if (is_replay_) {
         if (!is_covered(position_, applied.last_position)) return true;
-        throw sdk::rejected("the table has later changes, which this one could undo; take its snapshot again instead");
+        throw sdk::rejected("the table has later changes, which this one could undo; run `mqbridge verify --repair` instead");
     }
     const bool was_applied = is_applied(*stream_);
     if (was_applied && !(is_first && stream_->is_partition && can_be_reloaded(table, writer.drain()))) {
@@ -208,16 +209,17 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
     }
     if (was_applied || position_ < applied.last_position) reset(*stream_, writer.drain());
     is_late_ = stream_->is_partition && !item.change.position.empty() && is_covered(item.change.position, applied.capture_position);
-    return !is_late_ || admit_late_record();
+    return !is_late_ || item.is_marker || admit_late_record(table);
 }
 
 // The capture has repeated the change, or a later change has overtaken it on the way to Kafka.
-bool mirror_positions::admit_late_record() {
+bool mirror_positions::admit_late_record(const table_description& table) {
     if (trusts_topic_order_ && is_ordered_) {
         report_skip();
         return false;
     }
     host_.count("changes_out_of_order", 1);
+    if (table.unique_keys.empty()) doubt("it has no key, and a change that may be a repeat was applied", doubt_kind::table);
     if (!std::exchange(has_reported_late_, true))
         host_.warning("a change of ", stream_->table,
                       " is behind later ones in its partition, and is applied. If its capture has repeated it, it can violate a unique key "
@@ -238,9 +240,9 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
     constexpr std::int64_t snapshot_time = 1;  // later than an empty target, and earlier than any change
     if (stream_ == nullptr) return;
     progress& applied = stream_->applied;
-    if (is_ordered_ && !is_replay_) {
+    if (is_ordered_ && !is_replay_ && (!item.is_marker || stream_->is_partition)) {
         if (applied.first_position.empty()) applied.first_position = position_;
-        if (stream_->is_partition && !is_late_) applied.capture_position = item.change.position;
+        if (stream_->is_partition && !is_late_ && !item.is_marker) applied.capture_position = item.change.position;
         applied.last_position = position_;
         applied.message_id = message_id_;
         applied.newest_time = std::max(applied.newest_time, time_.value_or(snapshot_time));
@@ -263,17 +265,30 @@ bool mirror_positions::pass(const outgoing& item, batch_writer& writer) {
     return true;
 }
 
-void mirror_positions::forget(const table_id& table, connection& database) {
+bool mirror_positions::forget(const table_id& table, connection& database) {
     const std::string name = table.text();
     statement known = database.sql("SELECT 1 FROM ");
     known << table_name << " WHERE target = " << value{type::text, name};
-    if (!database.rows(known).empty())
-        host_.warning("the table ", name,
-                      " was dropped and has been created again; it lacks its earlier rows until its snapshot is repeated");
+    const bool had_positions = !database.rows(known).empty();
     statement removal = database.sql("DELETE FROM ");
     removal << table_name << " WHERE target = " << value{type::text, name};
     database.query(removal);
     std::erase_if(streams_, [&](const auto& entry) { return entry.second.table == name; });
+    stream_ = nullptr;
+    return had_positions;
+}
+
+// PostgreSQL's position begins with its timeline, which rises when a server is restored to an earlier time.
+bool mirror_positions::is_ahead_of(const outgoing& item) const {
+    if (stream_ == nullptr) return false;
+    const std::size_t timeline_digits = stream_->source.starts_with("postgres/") ? 8 : 0;
+    const std::string_view last = stream_->is_partition ? stream_->applied.capture_position : stream_->applied.last_position;
+    if (std::min(last.size(), item.change.position.size()) <= timeline_digits) return false;
+    return item.change.position.substr(timeline_digits) < last.substr(timeline_digits);
+}
+
+void mirror_positions::report_doubt(std::string_view table, std::string_view reason) const {
+    if (!doubt(reason, doubt_kind::table)) host_.warning("the table ", table, " may differ from its source: ", reason);
 }
 
 }  // namespace mqb::sqlx

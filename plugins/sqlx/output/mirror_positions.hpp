@@ -8,15 +8,20 @@
 
 namespace mqb::sqlx {
 
+// A copy that is under way makes up for a missing row, but not for what has happened to the whole table.
+enum class doubt_kind : std::uint8_t { row, table };
+
 // A stream is the changes that reach one table in order: those of the route's own capture, or those of one Kafka partition.
 // A position is the `cdc.position` in the first case and the offset in the second, because a producer may have reordered the changes.
 // Invariant: every change of a stream between its stored positions is applied, because both are written in one transaction.
 // Before a change behind the last position is applied, the stream is reset, so that the following ones are applied too.
 // A source that was restored or recreated reuses positions. Its changes are newer than any applied one, and are never skipped.
+// The markers of the route's own capture can stand among redelivered changes, so they are never skipped and move no position.
 // A change that belongs to no stream is always applied. Threads: one.
 class mirror_positions {
 public:
     static constexpr std::string_view table_name = mirror_table_name;
+    static constexpr std::string_view recreated_table = "it was dropped and has been created again, so it lacks its earlier rows";
 
     mirror_positions(const sdk::context& context, bool trusts_topic_order);
     // Whether the route lets it follow the logs of its source. With exactly once, the stamps do that.
@@ -34,8 +39,16 @@ public:
     void record(const outgoing& item, bulk& batch);
     // For a change that needs no row. True: its position is committed, so add a skipped row for it.
     bool pass(const outgoing& item, batch_writer& writer);
-    // For a table that was just created.
-    void forget(const table_id& table, connection& database);
+    // For a table that was just created or dropped. Returns whether it had positions.
+    bool forget(const table_id& table, connection& database);
+    // Whether the table has a later change than this marker, which was admitted last.
+    bool is_ahead_of(const outgoing& item) const;
+    bool is_replay() const noexcept { return is_replay_; }
+    // For the table of the current message. It warns if `doubt` does not take it.
+    void report_doubt(std::string_view table, std::string_view reason) const;
+
+    // Puts the table of the current message in doubt. False: the message names no source table.
+    std::function<bool(std::string_view reason, doubt_kind)> doubt = [](std::string_view, doubt_kind) { return false; };
 
 private:
     // How far a stream is applied, as stored.
@@ -58,7 +71,7 @@ private:
     static void reset(stream& state, connection& database);
     bool is_covered(std::string_view position, std::string_view last) const;
     bool is_applied(const stream& state) const;
-    bool admit_late_record();
+    bool admit_late_record(const table_description& table);
     void report_skip();
     std::size_t fingerprint() const;
 

@@ -24,6 +24,7 @@ struct outgoing {
     const changes::change& change;
     changes::reader& reader;                            // which has read the message
     std::shared_ptr<const types::field> row_type = {};  // null without types
+    bool is_marker = false;
 };
 
 }  // namespace mqb::sqlx

@@ -1,7 +1,9 @@
 #include "publisher.hpp"
 
+#include "catalog_actions.hpp"
 #include "target_rules.hpp"
 
+#include "changes/markers.hpp"
 #include "drivers/drivers.hpp"
 #include "sql/query_kind.hpp"
 
@@ -31,11 +33,6 @@ void warn_of_money(sdk::host_ref host, connection& database, const std::string& 
                          "decimal comma; set portable_values: true, or use the type numeric");
 }
 
-changes::event_settings event_settings_of(const config& options) {
-    const changes::guess_policy usual = options.mirror ? changes::guess_policy::reject_suspects : changes::guess_policy::warn;
-    return {.accepts_flattened = options.flattened, .guesses = options.on_unknown_encoding.value_or(usual)};
-}
-
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
@@ -43,7 +40,15 @@ publisher::publisher(const sdk::context& made, const config& with)
       reader_(
           with.format, [this](const std::string& text) { host().warn(text); }, event_settings_of(with)),
       retries_refused_(made.input_promises(MQB_REDELIVERS_REFUSED)) {
+    if (config_.comparison) {
+        comparison_ = std::make_unique<comparison_output>(made, config_, reader_);
+        return;
+    }
     if (config_.mirror) positions_ = std::make_unique<mirror_positions>(made, config_.trust_topic_order);
+    if (positions_ && !positions_->is_replay()) {
+        tables_ = std::make_unique<mirror_tables>(made, config_, mappers_);
+        positions_->doubt = std::bind_front(&mirror_tables::doubt, tables_.get());
+    }
     if (sdk::must_commit_stamps(made))
         scope_ = config_.exactly_once_scope.value_or(std::string(made.route()));
     else if (config_.exactly_once_scope || config_.stall_timeout_ms != config::default_stall_timeout_ms)
@@ -75,6 +80,7 @@ sdk::promises publisher::promise(const config& with) {
 void publisher::open() {
     begin_connection();
     broker::reread_secrets(config_);
+    if (comparison_) return comparison_->open(cancellation_);
     const bool looks_up = !config_.lookup_query.text.empty();
     database_ = connect_to(config_, looks_up ? access::read : config_.auto_create_table ? access::create : access::write, cancellation_);
     if (!looks_up) make_durable();
@@ -84,7 +90,12 @@ void publisher::open() {
         confirmed(row.ticket, row.shape->kind == row_shape::form::skip ? MQB_DISCARDED : MQB_DELIVERED);
     };
     if (mirror_logs_) report.submitting = std::bind_front(&mirror_logs::stage, mirror_logs_.get());
-    report.refused = [this](broker::ticket number, const std::string& reason) { refuse(number, reason); };
+    report.refused = [this](broker::ticket number, const std::string& reason) {
+        const std::optional<sdk::message_view> message = message_of(number);
+        if (tables_ && message && tables_->absorb_refusal(message.value(), reason))
+            throw sdk::disconnected("a table has refused a change, so the changes of the others are sent again");
+        refuse(number, reason);
+    };
     report.duplicate = [this](broker::ticket number) { skip_duplicate(number); };
     report.failed = [this](broker::ticket number, const std::string& reason) {
         put_off(number, reason);
@@ -109,20 +120,32 @@ void publisher::open() {
     }
     if (config_.mirror) database_->language.prepare_mirror_session(*database_, config_.auto_create_table);
     if (positions_) positions_->open(*database_);
+    if (tables_) tables_->open({host(), config_, *database_, *writer_, positions_.get()});
     if (mirror_logs_) witness_->reconnect(std::bind_front(&publisher::check_marks, this));
-    if (!config_.table.has_tokens()) fixed_mapper_ = make_mapper(config_.table);
+    if (!config_.table.has_tokens()) mappers_.get(config_.table);
 }
 
 sdk::status publisher::control(sdk::control_call& call) {
-    if (call.name() != sdk::positions_control || !witness_) return ordered_publisher::control(call);
-    return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
-        if (why_closed() == nullptr) guarded([&] { taken->answer(compare_positions(taken->request())); });
+    const bool is_of_tables = call.name() == mirror::tables_control && (tables_ || comparison_);
+    if (!is_of_tables && (call.name() != sdk::positions_control || !witness_)) return ordered_publisher::control(call);
+    const auto responder = is_of_tables ? &publisher::report_tables : &publisher::compare_positions;
+    return hand_over(call, [this, responder](sdk::operation<sdk::control_call>& taken) {
+        if (why_closed() == nullptr) guarded([&] { taken->answer((this->*responder)(taken->request())); });
         if (why_closed() != nullptr) return taken.complete(*why_closed());
         taken.complete(sdk::status::done);
     });
 }
 
+std::string publisher::report_tables(std::string_view request) {
+    if (comparison_) return mirror::encode_report(comparison_->status());
+    const mirror::report input = mirror::decode_report(request);
+    if (input.action == mirror::report_action::check || input.action == mirror::report_action::cut_over)
+        return mirror::encode_report({.findings = serve_catalog_action(host(), config_, writer_->drain(), input)});
+    return mirror::encode_report(tables_->status(input, mirror_logs_ && mirror_logs_->has_old_loss()));
+}
+
 std::string publisher::compare_positions(std::string_view request) {
+    is_dry_run_ = tables_ && sdk::decode_report(request).value_or(sdk::position_report()).is_dry_run;
     const std::string response = witness_->serve(request, [this](std::span<const sdk::commit_mark> marks) {
         writer_->finish(true);
         return check_marks(marks);
@@ -131,7 +154,24 @@ std::string publisher::compare_positions(std::string_view request) {
 }
 
 std::vector<std::optional<sdk::mark_loss>> publisher::check_marks(std::span<const sdk::commit_mark> marks) {
-    return mirror_logs_ ? mirror_logs_->check(marks, config_) : stamps_->check(marks);
+    if (!mirror_logs_) return stamps_->check(marks);
+    std::vector<std::optional<sdk::mark_loss>> losses = mirror_logs_->check(marks, config_);
+    if (!repairs_losses(marks, losses)) return losses;
+    witness_->forget_if([](const sdk::commit_mark&) { return true; });
+    return std::vector<std::optional<sdk::mark_loss>>(marks.size());
+}
+
+// Reading a log again is cheaper than a repair. Only the marks of the route's own capture have an incarnation.
+bool publisher::repairs_losses(std::span<const sdk::commit_mark> marks, std::span<const std::optional<sdk::mark_loss>> losses) {
+    const std::uint64_t accepted_ms = sdk::accepted_loss_ms(config_.accept_loss_until.value_or(""));
+    bool is_accepted = false;
+    bool needs_capture = false;
+    for (std::size_t i = 0; i < marks.size(); ++i) {
+        if (!losses[i]) continue;
+        if (marks[i].time_ms <= accepted_ms) is_accepted = true;
+        if (!marks[i].incarnation.empty() && !mirror_logs_->can_read_again(marks[i])) needs_capture = true;
+    }
+    return (is_accepted || needs_capture) && tables_->note_loss(is_accepted, needs_capture, is_dry_run_);
 }
 
 void publisher::make_durable() {
@@ -141,7 +181,8 @@ void publisher::make_durable() {
 }
 
 void publisher::close() noexcept {
-    fixed_mapper_.reset();
+    if (comparison_) comparison_->close();
+    if (tables_) tables_->close();
     mappers_.clear();
     writer_.reset();
     stamps_.reset();
@@ -153,19 +194,14 @@ std::unique_ptr<table_mapper> publisher::make_mapper(const std::string& table_na
     return std::make_unique<table_mapper>(output_context{host(), config_, *database_, *writer_, positions_.get()}, table_name);
 }
 
-table_mapper& publisher::mapper_for(const outgoing& item) {
-    if (fixed_mapper_) return *fixed_mapper_;
-    const std::string& name = names_.of(item);
-    return *mappers_.get(name, [&] { return make_mapper(name); });
-}
-
 void publisher::try_permissions() {
+    if (comparison_) return;
     for (const std::string& name : database_->created_tables) report_created(sdk::join("the table '", name, '\''));
     if (stamps_) try_state_permissions(*database_);
     if (query_) {
         database_->check_statement(query_->sql());
-    } else if (fixed_mapper_) {
-        fixed_mapper_->try_permissions();
+    } else if (!config_.table.has_tokens()) {
+        mappers_.get(config_.table).try_permissions();
     } else if (config_.mirror) {
         warn_of_triggers(host(), *database_, {});
         warn_of_missing_privileges(host(), *database_, {});
@@ -191,6 +227,15 @@ values publisher::bind(sdk::message_view message) {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     require_no_gap();
+    if (comparison_) {
+        comparison_->take(message);
+        confirmed(number);
+        return true;
+    }
+    if (!tables_ && changes::is_marker(message)) {
+        confirmed(number, MQB_DISCARDED);
+        return true;
+    }
     if (!config_.lookup_query.text.empty()) return turn_.is_due(tick) ? (hurry(), false) : (look_up(number, message), true);
     if (writer_->is_full()) return false;
     write(number, message);
@@ -208,7 +253,9 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
     const changes::change& change = config_.columns ? reader_.read(message) : plain_record;
     const bool follows_keys = config_.mirror && config_.auto_create_table && config_.format != changes::format::debezium &&
                               change.server == changes::origin::mysql;
-    if ((change.action == changes::operation::none && !follows_keys) || (config_.mirror && change.table.starts_with("mqb_"))) return false;
+    const bool is_marker = changes::is_marker(message) && !change.table.empty();
+    if ((change.action == changes::operation::none && !follows_keys && !is_marker) || (config_.mirror && change.table.starts_with("mqb_")))
+        return false;
     if (stamps_ && (change.table == log_table_name || change.table == id_table_name)) return false;
     if (change.action == changes::operation::remove) expects_tombstones_ = true;
     // Such a tombstone follows a delete event, and may lack what the template of `table` needs.
@@ -217,13 +264,13 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
             host().warn("a tombstone without a delete event was skipped; set on_delete: delete to delete its row");
         return false;
     }
-    outgoing item{number, turns_, message, change, reader_};
+    outgoing item{number, turns_, message, change, reader_, {}, is_marker};
     if (config_.columns && config_.format == changes::format::row) item.row_type = types_.read(message.metadata());
-    if (mapper_for(item).map(item)) return true;
+    const bool has_state = tables_ && !item.source_table().empty();
+    if (has_state ? tables_->map(item) : mappers_.get(mappers_.name_of(item)).map(item)) return true;
     if (!stamps_) return false;
     // The stamp is committed, because a redelivery could find a row to change.
-    static const auto no_write = std::make_shared<const row_shape>(row_shape{row_shape::form::skip, {}});
-    writer_->pending().add(number, no_write, {});
+    add_skipped_row(writer_->pending(), number);
     return true;
 }
 
@@ -292,6 +339,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
 }
 
 void publisher::flush() {
+    if (comparison_) return;
     turn_.restart();
     ++turns_;
     if (const auto wait = writer_->gathering_time(); wait.count() > 0) return hurry(wait);

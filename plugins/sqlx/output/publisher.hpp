@@ -2,13 +2,13 @@
 #pragma once
 
 #include "changes/placeholder.hpp"
+#include "comparison/comparison_output.hpp"
 #include "exactly_once/stamped_transaction.hpp"
+#include "mirror_tables.hpp"
 #include "row_probe.hpp"
 #include "sql/query_template.hpp"
 #include "support/interrupter.hpp"
 #include "support/ordered_publisher.hpp"
-#include "table_mapper.hpp"
-#include "table_names.hpp"
 
 namespace mqb::sqlx {
 
@@ -22,18 +22,20 @@ public:
 private:
     void open() override;
     void close() noexcept override;
-    void serve() override { writer_->finish(false); }
-    pollfd watched() override { return writer_->is_running() ? database_->watched() : pollfd{-1, 0, 0}; }
+    void serve() override {
+        if (writer_) writer_->finish(false);
+    }
+    pollfd watched() override { return writer_ && writer_->is_running() ? database_->watched() : pollfd{-1, 0, 0}; }
     void interrupt() noexcept override {
         cancellation_.interrupt();
         probe_.interrupt();
+        if (tables_) tables_->interrupt();
     }
     void try_permissions() override;
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
     std::unique_ptr<table_mapper> make_mapper(const std::string& table_name);
-    table_mapper& mapper_for(const outgoing& item);
     bool map(broker::ticket number, sdk::message_view message);
     void write(broker::ticket number, sdk::message_view message);
     void refuse(broker::ticket number, const std::string& reason);
@@ -41,6 +43,8 @@ private:
     void skip_duplicate(broker::ticket number);
     std::vector<std::optional<sdk::mark_loss>> check_marks(std::span<const sdk::commit_mark> marks);
     std::string compare_positions(std::string_view request);
+    bool repairs_losses(std::span<const sdk::commit_mark> marks, std::span<const std::optional<sdk::mark_loss>> losses);
+    std::string report_tables(std::string_view request);
     void make_durable();
     void warn_of_zero(values bound);
     values bind(sdk::message_view message);
@@ -65,9 +69,9 @@ private:
     changes::placeholder_watch placeholders_;  // for insert_query
     schema::message_types types_;
     bool retries_refused_;
-    table_names names_{host(), config_};
-    broker::destination_cache<std::unique_ptr<table_mapper>> mappers_{config_.max_destinations};
-    std::unique_ptr<table_mapper> fixed_mapper_;
+    table_mappers mappers_{host(), config_, std::bind_front(&publisher::make_mapper, this)};
+    std::unique_ptr<mirror_tables> tables_;
+    std::unique_ptr<comparison_output> comparison_;  // for `verify`; there is then no writer
     std::uint64_t turns_ = 1;
     row_encoder encoder_{config_.timestamps == timestamp_format::rfc3339};
     broker::pace turn_;
@@ -76,6 +80,7 @@ private:
     bool expects_tombstones_ = false;                 // after a delete event or a warning
     bool has_reported_duplicate_ = false;
     bool has_looked_up_ = false;
+    bool is_dry_run_ = false;  // of the control `positions`
 };
 
 }  // namespace mqb::sqlx

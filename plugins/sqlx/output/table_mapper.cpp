@@ -4,6 +4,11 @@
 
 namespace mqb::sqlx {
 
+changes::event_settings event_settings_of(const config& options) {
+    const changes::guess_policy usual = options.mirror ? changes::guess_policy::reject_suspects : changes::guess_policy::warn;
+    return {.accepts_flattened = options.flattened, .guesses = options.on_unknown_encoding.value_or(usual)};
+}
+
 table_mapper::table_mapper(const output_context& output, std::string name)
     : output_(output), config_(output.options), name_(std::move(name)), planner_(output.host, config_, output.database.language, *this) {
     connection& database = output_.writer.drain();
@@ -17,8 +22,8 @@ table_mapper::table_mapper(const output_context& output, std::string name)
 }
 
 void table_mapper::try_permissions() {
-    if (!statements_) return;
-    output_.writer.drain().execute(statements_->permission_probe());
+    if (!writes_) return;
+    output_.writer.drain().execute(writes_->permission_probe());
     if (config_.mirror) warn_of_missing_privileges(output_.host, output_.database, table_->location);
 }
 
@@ -30,7 +35,7 @@ void table_mapper::adopt(table_description description) {
     table.excludes_heirs = config_.mirror && output_.database.language.can_have_heirs(output_.writer.drain(), table);
     table.prefer_key(identity_);
     table_ = std::make_shared<const target_table>(std::move(table));
-    statements_.emplace(table_, output_.database.language, config_.bulk_copy && !config_.mirror);
+    writes_.emplace(table_, output_.database, output_.writer, planner_, config_.bulk_copy && !config_.mirror);
     planner_.adopt(table_);
     has_cascading_key_.reset();
 }
@@ -73,23 +78,21 @@ bool table_mapper::create_table(const outgoing& item) {
     if (keeps_case) name_ = table_id::parse(name_).text();
     const changes::row_values& decoded = item.reader.values();
     adopt(builder().create({item.message, item.change, planner_.fields_of(item, decoded), decoded.key, item.row_type}));
-    if (output_.positions != nullptr) output_.positions->forget(table_->location, output_.writer.drain());
+    if (output_.positions != nullptr && output_.positions->forget(table_->location, output_.writer.drain()))
+        output_.positions->report_doubt(table_->location.text(), mirror_positions::recreated_table);
     return true;
 }
 
 bool table_mapper::extend(const outgoing& item, field_span fields, std::string_view key) {
     if (!config_.auto_create_table || !builder().extend(*table_, {item.message, item.change, fields, key, item.row_type})) return false;
-    adopt(output_.writer.drain().require_table(name_));
+    reload();
     return true;
 }
 
-bool table_mapper::has_stored_row(row_action search) {
-    const row_shape& shape = *statements_.value().shape(search, planner_.row(), planner_.old_row());
-    const values parameters = parameters_of(shape);
-    statement query = output_.database.sql(shape.head);
-    query.parameters.assign(parameters.begin(), parameters.end());
-    query.has_message_values = true;
-    return !output_.writer.drain().rows(query).empty();
+bool table_mapper::has_stored_row(row_action search) { return writes_.value().finds(search); }
+
+bool table_mapper::note_difference(std::string_view reason) {
+    return output_.positions != nullptr && output_.positions->doubt(reason, doubt_kind::row);
 }
 
 // Another table can get a foreign key at any time.
@@ -113,25 +116,35 @@ bool table_mapper::has_cascading_key() {
 
 bool table_mapper::pass(const outgoing& item) {
     if (output_.positions == nullptr || !output_.positions->pass(item, output_.writer)) return false;
-    add_planned_rows(item.ticket, {});
+    add_skipped_row(output_.writer.pending(), item.ticket);
     return true;
 }
 
-bool table_mapper::map(const outgoing& item) {
-    if (!table_ && !create_table(item)) return pass(item);
+bool table_mapper::prepare(const outgoing& item) {
+    if (!table_ && !create_table(item)) return false;
     if (item.change.action == changes::operation::none) {
         builder().follow_foreign_keys(*table_, {item.message, item.change, {}, {}, item.row_type});
         has_cascading_key_.reset();
-        return pass(item);
+        return false;
     }
     const bool has_source_key = config_.auto_create_table && !config_.key_from && item.change.action != changes::operation::record;
     if (has_source_key && !std::exchange(prefers_own_key_, true)) adopt(static_cast<const table_description&>(*table_));
+    return true;
+}
+
+bool table_mapper::write(const outgoing& item) {
+    const action_span actions = plan_for_current_table(item);
+    writes_.value().add(item.ticket, actions);
+    return !actions.empty();
+}
+
+bool table_mapper::map(const outgoing& item) {
+    if (!prepare(item)) return pass(item);
     mirror_positions* const positions = output_.positions;
-    const bool is_new = positions == nullptr || positions->admit(item, *table_, output_.writer);
-    const action_span actions = is_new ? plan_for_current_table(item) : action_span{};
-    if (actions.empty() && positions == nullptr) return false;
-    add_planned_rows(item.ticket, actions);
-    if (is_new && positions != nullptr) positions->record(item, output_.writer.pending());
+    if (positions == nullptr) return write(item);
+    const bool is_new = positions->admit(item, *table_, output_.writer);
+    if (!is_new || !write(item)) add_skipped_row(output_.writer.pending(), item.ticket);
+    if (is_new) positions->record(item, output_.writer.pending());
     return true;
 }
 
@@ -150,33 +163,6 @@ table_mapper::action_span table_mapper::plan_for_current_table(const outgoing& i
     }
     if (config_.mirror) output_.writer.ignore_foreign_keys(planner_.bypasses_cascades(item));
     return actions;
-}
-
-values table_mapper::parameters_of(const row_shape& shape) {
-    parameters_.clear();
-    std::size_t bytes = 0;
-    for (const auto [index, age] : shape.parameters) {
-        parameters_.push_back((age == row_age::old ? planner_.old_row() : planner_.row()).cells[index]);
-        bytes += parameters_.back().data.size();
-    }
-    const std::size_t max_bytes = output_.database.max_statement_bytes();
-    if (bytes > max_bytes) throw sdk::rejected("the row has ", bytes, " bytes, and the server accepts ", max_bytes);
-    return parameters_;
-}
-
-// A skipped change waits for the commit too, because its first delivery may be in the same batch.
-void table_mapper::add_planned_rows(std::uint64_t ticket, action_span actions) {
-    static const auto skipped = std::make_shared<const row_shape>(row_shape{row_shape::form::skip, {}});
-    bulk& batch = output_.writer.pending();
-    if (actions.empty()) batch.add(ticket, skipped, {});
-    for (const row_action action : actions) {
-        std::size_t key_hash = 0;
-        if (action == row_action::insert)
-            for (const std::size_t index : table_->key)
-                key_hash = (key_hash * 31 + std::hash<std::string_view>{}(planner_.row().cells[index].data)) | 1;
-        const std::shared_ptr<const row_shape>& shape = statements_.value().shape(action, planner_.row(), planner_.old_row());
-        batch.add(ticket, shape, parameters_of(*shape), key_hash);
-    }
 }
 
 }  // namespace mqb::sqlx

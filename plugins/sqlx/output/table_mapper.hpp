@@ -3,6 +3,7 @@
 
 #include "change_planner.hpp"
 #include "mirror_positions.hpp"
+#include "planned_writes.hpp"
 #include "schema/table_builder.hpp"
 
 namespace mqb::sqlx {
@@ -16,6 +17,8 @@ struct output_context {
     mirror_positions* positions;  // only for a mirror
 };
 
+changes::event_settings event_settings_of(const config& options);
+
 // A message is mapped in two steps. The first may query and alter the table, and plans the actions. The second adds them to the
 // pending batch, so that they share a transaction.
 // Threads: one. Errors: bad_config if the table does not suit the configuration, rejected for a message that does not suit the table.
@@ -27,6 +30,19 @@ public:
     bool map(const outgoing& item);
     void try_permissions();
 
+    // The steps of map(), for a caller that keeps the positions itself.
+    // False: the message changes no row, so pass() it. Otherwise the table exists.
+    bool prepare(const outgoing& item);
+    bool pass(const outgoing& item);
+    // False: it has added no rows.
+    bool write(const outgoing& item);
+
+    // After the table was altered.
+    void reload() { adopt(output_.writer.drain().require_table(name_)); }
+    const target_table* table() const noexcept { return table_.get(); }
+    table_lookup& lookup() noexcept { return *this; }
+    field_span fields_of(const outgoing& item) { return planner_.fields_of(item, planner_.decode(item)); }
+
 private:
     using action_span = std::span<const row_action>;
 
@@ -36,26 +52,23 @@ private:
     bool excludes_repeats() const override { return output_.positions != nullptr && output_.positions->excludes_repeats(); }
     bool extend(const outgoing& item, field_span fields, std::string_view key) override;
     bool refresh(const outgoing& item) override;
+    bool note_difference(std::string_view reason) override;
 
     void adopt(table_description description);
     void adopt_replica_identity(const outgoing& item);
     bool create_table(const outgoing& item);
-    bool pass(const outgoing& item);
     schema::table_builder& builder();
     action_span plan_for_current_table(const outgoing& item);
-    values parameters_of(const row_shape& shape);
-    void add_planned_rows(std::uint64_t ticket, action_span actions);
 
     const output_context output_;
     const config& config_;
     std::string name_;
     std::shared_ptr<const target_table> table_;  // null until auto_create_table has seen a row
-    std::optional<table_statements> statements_;
+    std::optional<planned_writes> writes_;
     std::optional<schema::table_builder> builder_;
     change_planner planner_;
     std::vector<std::string> identity_;  // the unique key by which the source identifies rows, if known
     std::uint64_t described_turn_ = 0, children_turn_ = 0;
-    std::vector<value> parameters_;  // scratch
 
     std::optional<bool> has_cascading_key_;  // read when it is needed
     bool prefers_own_key_ = config_.mirror || (config_.format == changes::format::debezium && !config_.key_from);

@@ -22,12 +22,14 @@ public:
         has_warned_ = false;
     }
 
-    void note_change(std::string_view text) {
+    // True: it is the first one that has arrived behind a later truncate.
+    bool note_change(std::string_view text) {
         const std::uint64_t position = parse(text);
         newest_change_ = std::max(newest_change_, position);
-        if (position == 0 || position >= truncated_at_ || std::exchange(has_warned_, true)) return;
+        if (position == 0 || position >= truncated_at_ || std::exchange(has_warned_, true)) return false;
         host_.warn(sdk::join("the change at ", text,
                              " arrived behind a later truncate, so a deleted row returns unless the truncate is repeated too", advice));
+        return true;
     }
 
 private:

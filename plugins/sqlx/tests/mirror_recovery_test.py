@@ -91,7 +91,7 @@ class Mirror(routes.Case):
         before = self.mirrored()
         self.insert(1)
         log = self.catch_up(code=1)
-        self.assertRegex(log, rf"lacks \S+ after position \S+ up to .*cannot be read again: .*{reason}.*mqbridge snapshot")
+        self.assertRegex(log, rf"lacks \S+ after position \S+ up to .*cannot be read again: .*{reason}.*mqbridge verify --repair")
         self.assertEqual(self.mirrored(), before)
         self.output_options["accept_loss_until"] = re.search(r'accept_loss_until: "(.*?)"', log)[1]
         self.catch_up()

@@ -5,3 +5,7 @@ target_include_directories(mqb_mirror PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_compile_features(mqb_mirror PUBLIC cxx_std_20)
 target_link_libraries(mqb_mirror PUBLIC mqb::sdk)
 set_target_properties(mqb_mirror PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
+
+if(COMMAND mqb_add_test)
+    mqb_add_test(mirror_follower SINGLE_THREADED LABEL unit SOURCES follower_test.cpp LIBS mqb_mirror)
+endif()

@@ -1,17 +1,12 @@
 #include "mirror/marker.hpp"
 
-#include "mirror/json_form.hpp"
+#include "mirror/pass_forms.hpp"
 
 namespace mqb::mirror {
 
 template <>
 struct json_form<marker_kind> {
     static constexpr std::array names{"define", "begin", "end", "drop", "set_aside", "doubt", "digest", "finish"};
-};
-
-template <>
-struct json_form<pass_purpose> {
-    static constexpr std::array names{"copy", "compare", "repair"};
 };
 
 template <>

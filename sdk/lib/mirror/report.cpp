@@ -1,48 +1,12 @@
 #include "mirror/report.hpp"
 
-#include "mirror/json_form.hpp"
+#include "mirror/pass_forms.hpp"
 
 namespace mqb::mirror {
 
 template <>
 struct json_form<table_state> {
     static constexpr std::array names{"in_step", "in_doubt", "copying", "set_aside"};
-};
-
-template <>
-struct json_form<verdict> {
-    static constexpr std::array names{"equal", "repaired", "different", "unknown"};
-};
-
-template <>
-struct json_form<row_difference::kind> {
-    static constexpr std::array names{"missing", "extra", "different"};
-};
-
-template <>
-struct json_form<row_difference> {
-    static void members(auto& value, const auto& visit) {
-        visit("what", value.what);
-        visit("key", value.key);
-        visit("columns", value.columns);
-    }
-};
-
-template <>
-struct json_form<pass_result> {
-    static void members(auto& value, const auto& visit) {
-        visit("pass", value.pass);
-        visit("outcome", value.outcome);
-        visit("reason", value.reason);
-        visit("rows", value.rows);
-        visit("missing", value.missing);
-        visit("extra", value.extra);
-        visit("different", value.different);
-        visit("in_flight", value.in_flight);
-        visit("kept", value.kept);
-        visit("time_ms", value.time_ms);
-        visit("listed", value.listed);
-    }
 };
 
 template <>
@@ -90,6 +54,7 @@ struct json_form<report> {
         visit("tables", value.tables);
         visit("findings", value.findings);
         visit("allows_mass_delete", value.allows_mass_delete);
+        visit("has_steps", value.has_steps);
     }
 };
 

@@ -1,0 +1,41 @@
+// Stores the states of a mirror's tables beside its positions.
+#pragma once
+
+#include "mirror/guards.hpp"
+#include "sql/connection.hpp"
+
+#include <mqb/sdk/context.hpp>
+
+namespace mqb::sqlx {
+
+class batch_writer;
+
+// Its rows have a `route` and no `target`. `source` has the kind of the entry and the output's path, and `source_table` the entry.
+// Threads: one. Errors: as for connection.
+class mirror_records final : public mirror::record_store {
+public:
+    explicit mirror_records(const sdk::context& context) : route_(context.route()), path_(context.path()) {}
+
+    // Both must live until the next call. The writer is drained before each statement. Without the table, nothing is stored.
+    void open(connection& database, batch_writer* writer = nullptr);
+
+    std::vector<std::string> load(mirror::entry_kind kind) override;
+    void save(mirror::entry_kind kind, const std::string& key, const std::string& json) override;
+    void erase(mirror::entry_kind kind, const std::string& key) override;
+
+    // What the positions of all routes say about the writers of a table. The arguments are `cdc.source` and SCHEMA.TABLE.
+    mirror::table_survey survey(const table_description& table, std::string_view source, std::string_view source_table);
+    [[nodiscard]] std::string reset_advice() const;
+
+private:
+    connection& idle_database();
+    [[nodiscard]] std::string label_of(mirror::entry_kind kind) const;
+    [[nodiscard]] std::string row_id(mirror::entry_kind kind, const std::string& key) const;
+
+    std::string route_, path_;
+    connection* database_ = nullptr;
+    batch_writer* writer_ = nullptr;
+    bool has_table_ = false;
+};
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,192 @@
+"""The states of a mirror's tables, and what a repair refuses to do."""
+
+import contextlib
+import json
+import shutil
+
+import bridge
+import databases
+import mirror_test
+import routes
+from mirror_verify_test import Database, rows
+
+TEN = list(range(1, 11))
+
+
+class Mirror(routes.Case):
+    """The source has ten rows in each of the tables `a` and `b`."""
+
+    source_type = mirror_test.Postgres
+    target_type = mirror_test.Postgres
+
+    def setUp(self):
+        super().setUp()
+        self.source = self.new_source(self.name)
+        if self.target_type is databases.Sqlite:
+            self.target = self.enterContext(databases.Sqlite())
+        else:
+            self.target = Database(self.target_type, f"{self.name}_copy", is_target=True)
+        self.drop_slots()
+        self.options = {}
+        self.route_name = "r"
+
+    def new_source(self, name):
+        source = Database(self.source_type, name, is_target=False)
+        for table in "ab":
+            source.sql(f"CREATE TABLE {table} (id INT PRIMARY KEY, n INT)", f"INSERT INTO {table} VALUES {rows(10, '({}, 0)')}")
+        return source
+
+    def drop_slots(self):
+        if self.source.is_postgres:
+            self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
+            self.source.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots")
+
+    def lose_position(self):
+        self.drop_slots()
+        shutil.rmtree(self.folder / "state")
+
+    def arguments(self):
+        url = self.source.url()
+        source = {"postgres_cdc": {"url": url, "tables": []}} if self.source.is_postgres else {"mysql_cdc": {"url": url}}
+        target = {"url": self.target.url(), "table": "${metadata:cdc.table}", "mirror": True, "create": True} | self.options
+        route = {"input": source, "output": {"sqlx": target}, "reconnect_interval": "100ms"}
+        return [self.write("r.json", json.dumps({"edition": 2, "routes": {self.route_name: route}})), "--state-dir", "state"]
+
+    def command(self, code, name, *options):
+        done = self.bridge(name, *self.arguments(), *options)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def catch_up(self, code=0):
+        return self.command(code, "run", "--drain")
+
+    def running(self):
+        return contextlib.closing(self.start("run", *self.arguments()))
+
+    def await_states(self, **expected):
+        def states():
+            listed = json.loads(self.bridge("status", "--state-dir", "state", "--json").stdout or "{}").get("routes", [])
+            return {table["table"]: table["state"] for route in listed for table in route.get("tables", [])}
+
+        self.until(lambda: states() == expected)
+
+    def ids(self, table="a"):
+        return [number for (number,) in self.target.sql(f"SELECT id FROM {table} ORDER BY id")]
+
+
+class States(Mirror):
+    def test_X03_a_refusing_table_is_set_aside_while_the_others_continue(self):
+        self.catch_up()
+        self.target.sql("ALTER TABLE a ADD CONSTRAINT small CHECK (n < 5)")
+        self.source.sql("INSERT INTO a VALUES (11, 9)", "INSERT INTO b VALUES (11, 9)", "DELETE FROM a WHERE id < 9")
+        self.assertIn("set aside", self.catch_up(code=1))
+        self.assertEqual((self.ids(), self.ids("b")), (TEN, [*TEN, 11]))
+        with self.running():
+            self.await_states(a="set_aside", b="in_step")
+            self.target.sql("ALTER TABLE a DROP CONSTRAINT small")
+            self.await_states(a="in_step", b="in_step")
+        self.assertEqual(self.ids(), [9, 10, 11])
+
+    def test_X02_a_lost_position_is_repaired_without_emptying_a_table(self):
+        self.source.sql("CREATE TABLE c AS SELECT id FROM a")
+        if self.source.is_postgres:
+            self.source.sql("ALTER TABLE c REPLICA IDENTITY FULL")
+        self.catch_up()
+        self.target.sql("ALTER TABLE c ADD own INT", "UPDATE c SET own = 1")
+        self.lose_position()
+        self.source.sql("DELETE FROM a WHERE id = 1", "DELETE FROM c WHERE id = 1")
+        self.catch_up()
+        self.assertEqual((self.ids(), self.ids("c"), self.ids("c WHERE own = 1")), (TEN[1:],) * 3)
+
+    def test_X02_another_source_is_refused(self):
+        self.catch_up()
+        self.source = self.new_source(f"{self.name}_other")
+        self.source.sql("UPDATE a SET id = 11 WHERE id = 1")
+        self.lose_position()
+        self.assertIn("another source", self.catch_up(code=1))
+        self.command(1, "verify", "--repair", "--allow-mass-delete")
+        self.assertEqual(self.ids(), TEN)
+
+
+class StatesOfMySql(States):
+    source_type = mirror_test.MySql
+    target_type = mirror_test.MySql
+
+    def test_X03_a_child_gets_the_cascades_that_its_parent_has_missed(self):
+        self.source.sql("ALTER TABLE b ADD FOREIGN KEY (id) REFERENCES a (id) ON DELETE CASCADE")
+        self.catch_up()
+        self.target.sql("ALTER TABLE a ADD CONSTRAINT small CHECK (n < 5)")
+        self.source.sql("INSERT INTO a VALUES (11, 9)", "INSERT INTO b VALUES (11, 9)", "DELETE FROM a WHERE id > 2")
+        self.catch_up()
+        self.assertEqual((self.ids(), self.ids("b")), ([1, 2], [1, 2]))
+
+
+class Guards(Mirror):
+    target_type = databases.Sqlite
+
+    def test_X02_a_doubt_lasts_until_a_comparison_clears_it(self):
+        self.options["repair"] = False
+        self.catch_up()
+        self.target.sql("DELETE FROM a WHERE id = 1")
+        self.command(3, "verify")
+        with self.running():
+            self.await_states(a="in_doubt", b="in_step")
+        with self.running():
+            self.await_states(a="in_doubt", b="in_step")
+            self.target.sql("INSERT INTO a VALUES (1, 0)")
+            self.command(0, "verify")
+            self.await_states(a="in_step", b="in_step")
+
+    def test_X02_a_dropped_table_and_a_missing_row_are_repaired(self):
+        self.source.sql("CREATE TABLE c AS SELECT id FROM a", "ALTER TABLE c REPLICA IDENTITY FULL")
+        self.catch_up()
+        self.target.sql("DROP TABLE a", "DELETE FROM c WHERE id < 3")
+        self.source.sql("UPDATE a SET n = 1 WHERE id = 1", "DELETE FROM c WHERE id = 1")
+        self.catch_up()
+        self.assertEqual((self.ids(), self.ids("c")), (TEN, TEN[1:]))
+        self.assertFalse(self.target.sql("SELECT name FROM sqlite_master WHERE name LIKE 'mqb_work%'"))
+
+    def test_X01_a_restored_target_is_repaired_once(self):
+        self.catch_up()
+        with databases.Sqlite() as backup, contextlib.closing(backup.session()) as copy, contextlib.closing(self.target.session()) as live:
+            live.backup(copy)
+            self.source.sql("DELETE FROM a WHERE id = 1", "CREATE TABLE c (id INT PRIMARY KEY)", "INSERT INTO c VALUES (1)")
+            self.catch_up()
+            copy.backup(live)
+        self.assertIn("lost commits", self.catch_up())
+        self.assertEqual((self.ids(), self.ids("c")), (TEN[1:], [1]))
+        self.assertNotIn("lost commits", self.catch_up())
+
+    def test_X02_only_an_operator_deletes_rows_from_before_the_mirror(self):
+        self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT)", f"INSERT INTO a VALUES {rows(21, '({}, 0)')}")
+        self.assertIn("held rows before", self.catch_up())
+        self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT USING n + 1")
+        self.catch_up()
+        self.assertEqual(self.ids("a WHERE n = 1"), TEN)
+        self.assertIn("--allow-mass-delete", self.command(3, "verify", "--repair"))
+        self.assertEqual(len(self.ids()), 21)
+        self.command(0, "verify", "--repair", "--allow-mass-delete")
+        self.assertEqual(self.ids(), TEN)
+
+    def test_X02_a_table_of_several_sources_is_not_repaired(self):
+        self.catch_up()
+        first = self.source
+        self.source, self.route_name = self.new_source(f"{self.name}_other"), "other"
+        self.source.sql("INSERT INTO a VALUES (11, 0)")
+        self.catch_up()
+        self.source, self.route_name = first, "r"
+        self.assertIn("several sources", self.command(1, "verify", "--repair", "--allow-mass-delete"))
+        self.assertEqual(self.ids(), [*TEN, 11])
+
+    def test_X05_a_repair_keeps_the_rows_that_an_option_keeps(self):
+        self.catch_up()
+        self.target.sql("INSERT INTO a VALUES (11, 0)")
+        for options in ({"on_delete": "ignore"}, {"on_truncate": "ignore"}, {"on_partition_drop": "keep"}):
+            self.options = options
+            self.target.sql("DELETE FROM a WHERE id = 1")
+            self.command(0, "verify", "--repair")
+            self.assertEqual(self.ids(), [*TEN, 11])
+
+
+if __name__ == "__main__":
+    bridge.main()

@@ -1,0 +1,573 @@
+#include "mirror/follower.hpp"
+
+#include <mqb/sdk/json.hpp>
+#include <mqb/sdk/uuid.hpp>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace mqb::mirror {
+
+namespace {
+
+std::string title_of(const table_record& record) {
+    return sdk::join("the table ", record.schema, record.schema.empty() ? "" : ".", record.table);
+}
+
+// A server's error can quote a value of any size and encoding. The result is never empty.
+std::string storable_reason(std::string_view reason) {
+    constexpr std::size_t max_bytes = 1500;
+    std::string text(reason.empty() ? "its capture has given no reason" : reason.substr(0, max_bytes));
+    const auto is_beyond_ascii = [](char byte) { return static_cast<unsigned char>(byte) > 127; };
+    if (!sdk::is_utf8(text)) std::ranges::replace_if(text, is_beyond_ascii, '?');
+    return text;
+}
+
+void clear_doubt(table_record& record) {
+    record.doubt.clear();
+    record.wants_pass = false;
+    record.is_rewound = false;
+}
+
+void resume_changes(table_record& record) {
+    record.obstacle.clear();
+    record.is_replaced = false;
+}
+
+void clear_removals(table_record& record) {
+    record.has_seen_removal = false;
+    record.skipped_deletes = 0;
+}
+
+void note_provenance(table_record& record, const table_survey& survey) {
+    if (record.rows != provenance::unknown) return;
+    record.is_fresh = !survey.has_rows;
+    if (survey.has_rows)
+        record.rows = survey.was_mirrored ? provenance::unproven : provenance::foreign;
+    else
+        record.rows = provenance::mirror;
+}
+
+void note_causes(table_record& record, const marker& notice) {
+    if (has_cause(notice, pass_cause::rewound_source)) record.is_rewound = true;
+    if (has_cause(notice, pass_cause::replaced_table) || has_cause(notice, pass_cause::removed_partition)) record.has_seen_removal = true;
+}
+
+// A capture without `repair` sends only the passes that were requested or scheduled.
+bool is_unrequested(const marker& notice) {
+    if (notice.kind == marker_kind::define) return true;
+    return notice.kind == marker_kind::begin && notice.purpose != pass_purpose::compare && !has_cause(notice, pass_cause::request);
+}
+
+bool is_repeated_pass(const table_record& record, const marker& notice) {
+    return notice.kind == marker_kind::begin && (notice.pass == record.pass || notice.pass == record.last_pass);
+}
+
+// An operator who asks for a snapshot has not asked for deletes.
+marker as_repair(marker copy) {
+    copy.purpose = pass_purpose::repair;
+    std::erase(copy.causes, pass_cause::request);
+    return copy;
+}
+
+}  // namespace
+
+follower::follower(repair_policy policy, record_store& store, environment surroundings)
+    : policy_(std::move(policy)), store_(store), environment_(std::move(surroundings)) {}
+
+void follower::open() {
+    const std::vector<std::string> entries = store_.load(entry_kind::record);
+    for (auto& [name, subject] : tables_) {
+        subject.record = {.schema = subject.record.schema, .table = subject.record.table};
+        subject.stored.clear();
+    }
+    for (const std::string& json : entries) {
+        try {
+            const table_record record = decode_record(json);
+            table& subject = at(record.schema, record.table);
+            subject.record = record;
+            subject.stored = json;
+        } catch (const sdk::failure& failure) { throw sdk::bad_config(failure.what(), "; ", policy_.reset_advice); }
+    }
+}
+
+follower::table* follower::find(std::string_view schema, std::string_view name) {
+    if (last_ != nullptr && last_->record.table == name && last_->record.schema == schema) return last_;
+    name_.assign(schema).append(1, '\0').append(name);
+    const auto found = tables_.find(name_);
+    last_ = found == tables_.end() ? nullptr : &found->second;
+    return last_;
+}
+
+follower::table& follower::at(std::string_view schema, std::string_view name) {
+    constexpr std::size_t max_tables = 100'000, max_name_bytes = 1024;
+    if (table* const known = find(schema, name)) return *known;
+    if (tables_.size() >= max_tables) throw sdk::rejected("the changes come from more than ", max_tables, " tables");
+    if (name_.size() > max_name_bytes || !sdk::is_utf8(name_))
+        throw sdk::rejected("the name of the source table is too long, or not UTF-8");
+    table& subject = tables_[name_];
+    subject.record.schema = schema;
+    subject.record.table = name;
+    return subject;
+}
+
+void follower::for_each(const std::function<void(table&)>& visit) {
+    for (auto& [name, subject] : tables_)
+        if (!subject.record.table.empty() && !subject.record.is_dropped) visit(subject);
+}
+
+void follower::save(table& subject) {
+    std::string json = encode_record(subject.record);
+    subject.has_unsaved_counts = false;
+    if (json == subject.stored) return;
+    store_.save(entry_kind::record, key_of(subject.record.schema, subject.record.table), json);
+    subject.stored = std::move(json);
+}
+
+follower::table& follower::enter(std::string_view schema, std::string_view name, std::string_view target_name, target_table& target) {
+    table& subject = at(schema, name);
+    table_record& record = subject.record;
+    if (target_name.empty()) return subject;
+    const bool was_entered = std::exchange(subject.is_entered, true);
+    if (record.target == target_name) return subject;
+    if (!record.target.empty()) {
+        subject.has_several_targets = was_entered;
+        if (was_entered) return subject;
+        record = {.schema = record.schema, .table = record.table, .revision = record.revision + 1};
+    }
+    record.target = target_name;
+    if (!policy_.repairs) return subject;
+    note_provenance(record, target.survey());
+    save(subject);
+    return subject;
+}
+
+destinations follower::destinations_of(const table& subject, const row_message& message) noexcept {
+    const table_record& record = subject.record;
+    if (!message.pass.empty() && message.pass != record.pass) return {};
+    const bool is_copied = message.what == row_message::kind::snapshot_row && record.purpose == pass_purpose::copy;
+    if (record.has_work_table && (is_copied || !message.pass.empty())) return {.work_table = true};
+    return {.table = record.obstacle.empty() && !record.is_replaced, .work_table = record.has_work_table};
+}
+
+destinations follower::route(table& subject, const row_message& message) {
+    const destinations places = destinations_of(subject, message);
+    if (places.table) return places;
+    if (message.what == row_message::kind::removal) {
+        ++subject.record.skipped_deletes;
+        subject.has_unsaved_counts = true;
+    }
+    if (message.what == row_message::kind::truncate) {
+        subject.record.has_seen_removal = true;
+        save(subject);
+    }
+    return places;
+}
+
+bool follower::expects_passes() const noexcept {
+    return policy_.repairs && std::ranges::any_of(tables_, [](const auto& entry) { return entry.second.record.is_announced; });
+}
+
+bool follower::can_set_aside(const table& subject) const noexcept {
+    return subject.record.refusal.empty() && !subject.has_several_targets && expects_passes();
+}
+
+bool follower::refuse(table& subject, const row_message& message, std::string_view reason) {
+    const destinations places = destinations_of(subject, message);
+    if (places.table && can_set_aside(subject))
+        set_aside(subject, reason, true);
+    else if (places.work_table)
+        fail_pass(subject, reason, true);
+    else
+        return false;
+    save(subject);
+    return true;
+}
+
+void follower::add_doubt(table& subject, std::string_view reason, bool wants_pass) {
+    table_record& record = subject.record;
+    record.is_fresh = false;
+    record.wants_pass = record.wants_pass || wants_pass;
+    ++record.revision;
+    const std::string text = storable_reason(reason);
+    if (std::exchange(record.doubt, text) == text || record.obstacle == text) return;
+    std::string_view advice = "; run `mqbridge verify --repair`";
+    if (wants_pass && can_set_aside(subject)) advice = "; the mirror asks its capture for a repair, as `mqbridge verify --repair` does";
+    if (text == record.refusal || text.find("`mqbridge verify") != std::string::npos) advice = {};
+    environment_.warn(sdk::join(title_of(record), " is in doubt: ", text, advice));
+}
+
+void follower::set_aside(table& subject, std::string_view reason, bool wants_pass) {
+    table_record& record = subject.record;
+    record.is_fresh = false;
+    record.wants_pass = wants_pass;
+    ++record.revision;
+    const std::string text = storable_reason(reason);
+    if (std::exchange(record.obstacle, text) == text) return;
+    environment_.warn(sdk::join(title_of(record), " is set aside, and gets no changes until it is repaired: ", text));
+}
+
+void follower::doubt(table& subject, std::string_view reason) {
+    table_record& record = subject.record;
+    if (record.wants_pass && !record.doubt.empty() && record.has_late_doubt == record.has_work_table) {
+        ++record.revision;
+        subject.has_unsaved_counts = true;
+        return;
+    }
+    record.has_late_doubt = record.has_work_table;
+    add_doubt(subject, reason, true);
+    save(subject);
+}
+
+void follower::miss_removal(table& subject, std::string_view reason) {
+    if (!std::exchange(subject.record.has_seen_removal, true)) save(subject);
+    doubt(subject, reason);
+}
+
+void follower::doubt_all(std::string_view reason) {
+    table& others = at({}, {});
+    others.record.doubt = storable_reason(reason);
+    save(others);
+    for_each([&](table& subject) {
+        if (!subject.record.pass.empty()) fail_pass(subject, reason, true);
+        doubt(subject, reason);
+    });
+}
+
+void follower::note_reload(table& subject) {
+    if (subject.record.doubt.empty() || !subject.record.obstacle.empty()) return;
+    clear_doubt(subject.record);
+    save(subject);
+}
+
+void follower::follow(table& subject, const marker& notice, target_table& target) {
+    const bool is_pass_marker = notice.kind == marker_kind::begin || notice.kind == marker_kind::end;
+    if (is_pass_marker && notice.pass.empty()) throw sdk::rejected("the marker of a pass has no id");
+    if (is_repeated_pass(subject.record, notice)) return;
+    if (is_unrequested(notice)) subject.record.is_announced = true;
+    bool is_source_at_fault = false;
+    try {
+        const table_survey survey = target.survey();
+        is_source_at_fault = true;
+        check_source(subject, notice, survey);
+        is_source_at_fault = false;
+        note_causes(subject.record, notice);
+        dispatch(subject, notice, target, survey);
+    } catch (const sdk::failure& failure) {
+        if (is_source_at_fault || !absorb(subject, notice, failure)) throw;
+    }
+    save(subject);
+    const bool may_leave_work_table =
+        notice.kind == marker_kind::end || notice.kind == marker_kind::drop || notice.kind == marker_kind::set_aside;
+    if (may_leave_work_table && !subject.record.has_work_table) target.drop_work_table();
+}
+
+// False: the failure of the marker concerns the whole route.
+bool follower::absorb(table& subject, const marker& notice, const sdk::failure& failure) {
+    if (failure.answer != sdk::status::rejected && failure.answer != sdk::status::bad_config) return false;
+    table_record& record = subject.record;
+    const bool is_of_pass = notice.kind == marker_kind::begin || notice.kind == marker_kind::end;
+    if (!is_of_pass || notice.purpose == pass_purpose::copy) {
+        if (!can_set_aside(subject)) return false;
+        set_aside(subject, failure.what(), true);
+    }
+    note_causes(record, notice);
+    if (is_of_pass) record.pass = notice.pass;
+    if (!record.pass.empty()) fail_pass(subject, failure.what(), true);
+    return true;
+}
+
+// With `repair`, another origin stops the route before its copy can overwrite the table.
+void follower::check_source(table& subject, const marker& notice, const table_survey& survey) {
+    table_record& record = subject.record;
+    std::string refusal = source_refusal(policy_, record, survey, notice.origin);
+    if (is_foreign(record, notice.origin) && survey.has_rows && survey.disorder.empty()) {
+        if (policy_.repairs) throw sdk::bad_config(title_of(record), " is not written, because ", refusal);
+        if (is_unrequested(notice)) record.is_shared = true;
+    }
+    if (subject.has_several_targets) refusal = "its rows go to several tables, so it cannot be repaired";
+    record.refusal = refusal.empty() ? "" : storable_reason(refusal);
+    if (!refusal.empty()) return;
+    note_provenance(record, survey);
+    if (!notice.origin.empty()) record.origin = notice.origin;
+}
+
+void follower::dispatch(table& subject, const marker& notice, target_table& target, const table_survey& survey) {
+    table_record& record = subject.record;
+    switch (notice.kind) {
+        case marker_kind::define:
+        case marker_kind::drop: migrate(subject, notice, target, survey); break;
+        case marker_kind::begin: begin(subject, notice, target, survey); break;
+        case marker_kind::end: end(subject, notice, target, survey); break;
+        case marker_kind::set_aside:
+            record.is_dropped = false;
+            if (policy_.repairs || record.is_announced) set_aside(subject, notice.reason, false);
+            if (!notice.pass.empty()) record.pass = notice.pass;
+            if (!record.pass.empty()) fail_pass(subject, notice.reason, false);
+            add_doubt(subject, notice.reason, false);
+            break;
+        case marker_kind::doubt:
+            if (!notice.pass.empty() && notice.pass == record.pass) fail_pass(subject, notice.reason, record.wants_pass);
+            add_doubt(subject, notice.reason, false);
+            break;
+        case marker_kind::digest:
+        case marker_kind::finish: break;
+    }
+}
+
+// A migration that is redelivered would undo the changes after it, which are skipped. One that only looks so is left to a pass.
+void follower::migrate(table& subject, const marker& notice, target_table& target, const table_survey& survey) {
+    constexpr std::size_t max_remembered = 64;
+    table_record& record = subject.record;
+    const bool is_drop = notice.kind == marker_kind::drop;
+    const std::string hash = key_of({}, encode_marker({.kind = notice.kind, .edits = notice.edits}));
+    std::vector<std::string> migrations = record.migrations;
+    const bool is_known = std::ranges::count(migrations, hash) != 0;
+    if (record.has_work_table && !notice.edits.empty()) fail_pass(subject, "its columns have changed during a pass", true);
+    if (!is_known || !survey.is_ahead) {
+        if (is_drop)
+            drop(subject, notice, target);
+        else if (define(subject, notice, target).has_other_key && !record.is_replaced && can_set_aside(subject))
+            set_aside(subject, "its key has changed", true);
+    }
+    if (is_known && !record.is_dropped) add_doubt(subject, "a migration has arrived for a second time", true);
+    if (!is_known && (is_drop || !notice.edits.empty())) migrations.push_back(hash);
+    if (migrations.size() > max_remembered) migrations.erase(migrations.begin());
+    record.migrations = std::move(migrations);
+}
+
+definition_outcome follower::define(table& subject, const marker& notice, target_table& target) {
+    table_record& record = subject.record;
+    if (std::exchange(record.is_dropped, false) && notice.kind == marker_kind::define)
+        add_doubt(subject, "the source has created it again", true);
+    if (!record.refusal.empty()) {
+        if (!notice.edits.empty()) add_doubt(subject, record.refusal, false);
+        return {};
+    }
+    definition_outcome outcome = target.define(notice);
+    if (!outcome.pass_reason.empty() && notice.kind == marker_kind::define) add_doubt(subject, outcome.pass_reason, true);
+    if (outcome.has_other_key) record.has_seen_removal = true;
+    return outcome;
+}
+
+void follower::drop(table& subject, const marker& notice, target_table& target) {
+    table_record& record = subject.record;
+    if (record.is_dropped) return;
+    if (!notice.pass.empty()) record.pass = notice.pass;
+    if (!record.pass.empty()) close_pass(subject, {.reason = "the source has dropped the table"});
+    const std::string refusal(record.refusal.empty() ? deletion_refusal(policy_, record) : record.refusal);
+    if (policy_.drops_tables && refusal.empty()) {
+        target.drop_work_table();
+        target.drop();
+        record = {.schema = record.schema, .table = record.table, .is_announced = record.is_announced, .revision = record.revision + 1};
+    } else {
+        record.has_seen_removal = true;
+        record.is_fresh = false;
+        environment_.warn(sdk::join("the source has dropped ", title_of(record), ", whose copy stays, because ",
+                                    policy_.drops_tables ? refusal : "drop_tables is not set"));
+    }
+    record.is_dropped = true;
+}
+
+void follower::begin(table& subject, const marker& notice, target_table& target, const table_survey& survey) {
+    table_record& record = subject.record;
+    const bool abandons_repair = !record.pass.empty() && record.purpose != pass_purpose::compare && notice.purpose == pass_purpose::compare;
+    if (abandons_repair) fail_pass(subject, "its last pass was abandoned", true);
+    const bool had_work_table = std::exchange(record.has_work_table, false);
+    if (had_work_table) {
+        // A crash must not leave the earlier pass open over the new work table.
+        record.pass.clear();
+        save(subject);
+        target.drop_work_table();
+    }
+    record.pass = notice.pass;
+    record.purpose = notice.purpose;
+    record.lane = survey.lane;
+    record.has_late_doubt = false;
+    if (notice.purpose == pass_purpose::copy) return begin_copy(subject, notice, target, survey);
+    if (!record.refusal.empty()) return fail_pass(subject, record.refusal, false);
+    if (!notice.spans.empty()) return fail_pass(subject, "a pass covers only a part of it", false);
+    if (notice.purpose == pass_purpose::repair) {
+        if (has_cause(notice, pass_cause::replaced_table)) record.is_replaced = true;
+        const definition_outcome outcome = define(subject, notice, target);
+        if (outcome.is_missing) return begin_copy(subject, notice, target, survey);
+        if (outcome.has_other_key) record.is_replaced = true;
+    }
+    target.create_work_table(notice);
+    record.has_work_table = true;
+}
+
+void follower::begin_copy(table& subject, const marker& notice, target_table& target, const table_survey& survey) {
+    table_record& record = subject.record;
+    record.purpose = pass_purpose::copy;
+    const bool has_other_key = define(subject, notice, target).has_other_key;
+    if (!survey.has_rows) {
+        clear_doubt(record);
+        resume_changes(record);
+        clear_removals(record);
+        record.rows = provenance::mirror;
+        record.is_fresh = true;
+        record.is_shared = false;
+    }
+    if (record.is_fresh && !has_other_key) return;
+    if (survey.is_ahead) record.is_rewound = true;
+    if (!record.refusal.empty()) return add_doubt(subject, record.refusal, false);
+    if (has_other_key) record.is_replaced = true;
+    const bool needs_work_table = record.is_replaced || !record.obstacle.empty() || (policy_.repairs && !survey.has_key);
+    if (needs_work_table) {
+        target.create_work_table(as_repair(notice));
+        record.has_work_table = true;
+    } else if (record.rows == provenance::foreign) {
+        add_doubt(subject, "it held rows before the mirror, which its source may lack", false);
+    } else {
+        add_doubt(subject, "a new copy does not remove the rows that its source has deleted since the last one", true);
+    }
+}
+
+void follower::end(table& subject, const marker& notice, target_table& target, const table_survey& survey) {
+    table_record& record = subject.record;
+    if (notice.pass == record.last_pass) return;
+    if (notice.pass != record.pass) {
+        // A copy that an earlier version has begun has no `begin`, and loses nothing by that.
+        if (notice.purpose == pass_purpose::copy && record.pass.empty() && record.revision == 0) return;
+        record.pass = notice.pass;
+        return fail_pass(subject, "the beginning of a pass has not arrived", true);
+    }
+    record.is_fresh = false;
+    if (record.has_work_table) {
+        if (!record.refusal.empty()) return fail_pass(subject, record.refusal, false);
+        if (record.lane != survey.lane) return fail_pass(subject, "a pass has come through several partitions", true);
+        return conclude(subject, record.purpose == pass_purpose::copy ? as_repair(notice) : notice, target);
+    }
+    const std::string& problem = record.obstacle.empty() ? record.doubt : record.obstacle;
+    close_pass(subject, {.outcome = problem.empty() ? verdict::repaired : verdict::unknown, .reason = problem});
+    if (notice.purpose == pass_purpose::copy && !has_cause(notice, pass_cause::request)) record.result.reset();
+}
+
+void follower::conclude(table& subject, const marker& notice, target_table& target) {
+    table_record& record = subject.record;
+    const difference_counts counts = target.compare(notice);
+    const repair_decision decision = decide_repair(policy_, record, notice, counts);
+    pass_result result{.reason = decision.reason, .rows = counts.source_rows, .missing = counts.missing, .different = counts.different};
+    (policy_.keeps_extra_rows ? result.kept : result.extra) = counts.extra;
+    const bool was_equal = result.missing + result.extra + result.different == 0;
+    if (decision.scope != repair_scope::nothing) {
+        target.repair(notice, decision.scope == repair_scope::everything);
+        resume_changes(record);
+    } else if (result.reason.empty() && !was_equal) {
+        result.reason = "a comparison has found " + counts_text(result);
+    }
+    if (result.reason.empty()) {
+        result.outcome = was_equal ? verdict::equal : verdict::repaired;
+        if (record.obstacle.empty() && !record.has_late_doubt) {
+            clear_doubt(record);
+            clear_removals(record);
+        }
+        if (result.kept == 0) record.rows = provenance::mirror;
+        if (!was_equal) environment_.inform(sdk::join(title_of(record), " was repaired: it had ", counts_text(result)));
+    } else {
+        result.outcome = verdict::different;
+        if (notice.purpose == pass_purpose::repair) {
+            record.wants_pass = false;
+            if (record.is_replaced || !record.obstacle.empty()) set_aside(subject, result.reason, false);
+        }
+        add_doubt(subject, result.reason, false);
+    }
+    close_pass(subject, std::move(result));
+}
+
+void follower::close_pass(table& subject, pass_result result) {
+    table_record& record = subject.record;
+    record.last_pass = std::exchange(record.pass, {});
+    record.has_work_table = false;
+    record.has_late_doubt = false;
+    result.pass = record.last_pass;
+    result.time_ms = static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1));
+    record.result = std::move(result);
+    ++record.revision;
+    subject.wanted_pass.clear();
+    subject.last_pass_end = environment_.now();
+}
+
+// The remaining rows of a copy name no pass, so only an obstacle keeps them from the table.
+void follower::fail_pass(table& subject, std::string_view reason, bool is_retried) {
+    table_record& record = subject.record;
+    const bool diverts_copy = record.has_work_table && record.purpose == pass_purpose::copy;
+    if (record.is_replaced || diverts_copy || !record.obstacle.empty()) set_aside(subject, reason, is_retried);
+    add_doubt(subject, reason, is_retried);
+    record.wants_pass = is_retried;
+    close_pass(subject, {.reason = storable_reason(reason)});
+}
+
+// A result counts only if nothing has happened to the table since its comparison began.
+void follower::read_verdicts() {
+    for (const std::string& json : store_.load(entry_kind::verdict)) {
+        const table_verdict entry = decode_verdict(json);
+        table& subject = at(entry.schema, entry.table);
+        table_record& record = subject.record;
+        if (entry.revision == record.revision && record.pass.empty() && record.obstacle.empty()) {
+            if (entry.difference.empty()) {
+                clear_doubt(record);
+                clear_removals(record);
+                if (!entry.has_kept_rows) record.rows = provenance::mirror;
+            } else {
+                add_doubt(subject, entry.difference, false);
+                record.revision = entry.revision;  // the next comparison may have begun already
+            }
+            save(subject);
+        }
+        store_.erase(entry_kind::verdict, key_of(entry.schema, entry.table));
+    }
+}
+
+// A table whose passes fail, or do not help for long, must not keep its source busy.
+void follower::request_pass(table& subject) {
+    constexpr unsigned free_requests = 5, max_doublings = 12;
+    constexpr std::chrono::hours quiet_period{2};
+    const table_record& record = subject.record;
+    if (!record.wants_pass || !record.pass.empty() || !can_set_aside(subject)) return subject.wanted_pass.clear();
+    if (!subject.wanted_pass.empty()) return;
+    const clock::duration pause = environment_.now() - subject.last_pass_end;
+    if (pause > quiet_period) subject.recent_requests = 0;
+    const bool has_failed = record.result && record.result->outcome == verdict::unknown;
+    const unsigned doublings = subject.recent_requests - std::min(subject.recent_requests, has_failed ? 0 : free_requests);
+    if (doublings != 0 && pause < std::chrono::seconds(1U << std::min(doublings, max_doublings))) return;
+    ++subject.recent_requests;
+    sdk::message_id id;
+    sdk::make_uuid(id.data());
+    subject.wanted_pass = sdk::uuid_text(id.data());
+}
+
+report follower::status(const report& input) {
+    table* const others = find({}, {});
+    if (others != nullptr && !others->record.doubt.empty() && !input.tables.empty()) {
+        for (const table_report& listed : input.tables) {
+            table& subject = at(listed.schema, listed.table);
+            if (subject.record.revision == 0) doubt(subject, others->record.doubt);
+        }
+        others->record.doubt.clear();
+        save(*others);
+    }
+    // A table that the capture no longer selects can get no pass.
+    std::set<const table*> captured;
+    for (const table_report& listed : input.tables) captured.insert(find(listed.schema, listed.table));
+    report response;
+    for_each([&](table& subject) {
+        if (!captured.empty() && !captured.contains(&subject) && !subject.is_entered) return;
+        if (subject.has_unsaved_counts) save(subject);
+        request_pass(subject);
+        const table_record& record = subject.record;
+        table_report& entry = response.tables.emplace_back();
+        entry.schema = record.schema;
+        entry.table = record.table;
+        entry.state = record.state();
+        entry.reason = record.obstacle.empty() ? record.doubt : record.obstacle;
+        entry.target = record.target;
+        entry.wanted_pass = subject.wanted_pass;
+        entry.result = record.result;
+    });
+    return response;
+}
+
+}  // namespace mqb::mirror

@@ -1,0 +1,148 @@
+// Follows the state of each table of a mirror, and decides where its messages go. It knows no SQL.
+#pragma once
+
+#include "mirror/guards.hpp"
+
+#include <mqb/sdk/status.hpp>
+
+#include <chrono>
+#include <functional>
+
+namespace mqb::mirror {
+
+struct definition_outcome {
+    std::string pass_reason = {};  // why the table's rows now need a pass; empty if they do not
+    bool has_other_key = false;    // changes cannot find their rows until a pass has ended
+    bool is_missing = false;       // only a row can create it
+};
+
+// The table of the message that is being handled. Each call first writes the earlier messages, and may be repeated after a crash.
+// Errors: rejected or bad_config if the table is at fault. Any other passes through the follower, which must then be opened again.
+class target_table {
+public:
+    virtual table_survey survey() = 0;
+    // Creates or alters the table as far as the options allow, for `define` and `begin`.
+    virtual definition_outcome define(const marker& notice) = 0;
+    virtual void drop() = 0;
+
+    // Replaces any earlier one with an empty one.
+    virtual void create_work_table(const marker& begin) = 0;
+    // If there is one.
+    virtual void drop_work_table() = 0;
+    // Throws rejected if the work table is gone.
+    virtual difference_counts compare(const marker& end) = 0;
+    // Follows compare(), also if no row differs. Changes the rows that differ.
+    virtual void repair(const marker& end, bool deletes) = 0;
+
+protected:
+    ~target_table() = default;
+};
+
+// With neither, the message is skipped.
+struct destinations {
+    bool table = false;
+    bool work_table = false;
+};
+
+// A message that is not a marker.
+struct row_message {
+    enum class kind : std::uint8_t { change, snapshot_row, removal, truncate };
+
+    kind what = kind::change;
+    std::string_view pass = {};  // its `cdc.pass`
+};
+
+// Invariants:
+// - A record is stored before any message is skipped or written because of it.
+// - The work table of an open pass has had every message since `begin`. Whatever breaks that closes the pass, and its `end` changes nothing.
+// - Only a comparison of the whole table ends a doubt, and only a repair brings back a table that is set aside.
+// - Any marker can be repeated, as can the rows of a pass. The output skips repeated changes by their positions.
+// Threads: one. Errors: those of the store.
+class follower {
+public:
+    using clock = std::chrono::steady_clock;
+
+    struct environment {
+        std::function<void(const std::string&)> warn;
+        std::function<void(const std::string&)> inform;
+        std::function<clock::time_point()> now = clock::now;
+    };
+
+    // Only the follower changes it. It lives as long as the follower.
+    struct table {
+        table_record record;
+        std::string stored;  // the record as the store has it
+        std::string wanted_pass;
+        clock::time_point last_pass_end;
+        unsigned recent_requests = 0;
+        bool has_unsaved_counts = false;
+        bool is_entered = false;
+        bool has_several_targets = false;
+    };
+
+    // `store` must outlive it.
+    follower(repair_policy policy, record_store& store, environment surroundings);
+
+    // For each new connection.
+    void open();
+    // For each message, before anything is written for it. It uses `target` only for a table that is new to it.
+    // `target_name` is empty for a marker from which no name can be derived.
+    table& enter(std::string_view schema, std::string_view name, std::string_view target_name, target_table& target);
+    // Null if the table is unknown.
+    table* find(std::string_view schema, std::string_view name);
+
+    [[nodiscard]] static destinations destinations_of(const table& subject, const row_message& message) noexcept;
+    // The same, for a message that is no repeat. It notes the removals that the table misses.
+    destinations route(table& subject, const row_message& message);
+    // Throws the target's error only if the route must stop.
+    void follow(table& subject, const marker& notice, target_table& target);
+
+    // The target has refused a message. True: route it again, which gives fewer destinations. False: the route must stop.
+    bool refuse(table& subject, const row_message& message, std::string_view reason);
+    // The table may differ from its source. With `repair`, it wants a pass, which must begin later. A repeat is cheap.
+    void doubt(table& subject, std::string_view reason);
+    // Likewise, for a statement whose removal of rows the table has missed.
+    void miss_removal(table& subject, std::string_view reason);
+    // Likewise for all tables and work tables, including those that only the input knows.
+    void doubt_all(std::string_view reason);
+    // The table was emptied for a snapshot that has no markers.
+    void note_reload(table& subject);
+    // The tables that the route has a record of.
+    void for_each(const std::function<void(table&)>& visit);
+    // Whether a table that wants a pass can get one.
+    [[nodiscard]] bool expects_passes() const noexcept;
+
+    // Takes over what `verify` has found. Call it before status(), at least every few seconds.
+    void read_verdicts();
+    // The response to the action `status`.
+    report status(const report& input);
+
+private:
+    table& at(std::string_view schema, std::string_view name);
+    void save(table& subject);
+    void dispatch(table& subject, const marker& notice, target_table& target, const table_survey& survey);
+    void migrate(table& subject, const marker& notice, target_table& target, const table_survey& survey);
+    bool absorb(table& subject, const marker& notice, const sdk::failure& failure);
+    [[nodiscard]] bool can_set_aside(const table& subject) const noexcept;
+    void check_source(table& subject, const marker& notice, const table_survey& survey);
+    definition_outcome define(table& subject, const marker& notice, target_table& target);
+    void drop(table& subject, const marker& notice, target_table& target);
+    void begin(table& subject, const marker& notice, target_table& target, const table_survey& survey);
+    void begin_copy(table& subject, const marker& notice, target_table& target, const table_survey& survey);
+    void end(table& subject, const marker& notice, target_table& target, const table_survey& survey);
+    void conclude(table& subject, const marker& notice, target_table& target);
+    void close_pass(table& subject, pass_result result);
+    void fail_pass(table& subject, std::string_view reason, bool is_retried);
+    void add_doubt(table& subject, std::string_view reason, bool wants_pass);
+    void set_aside(table& subject, std::string_view reason, bool wants_pass);
+    void request_pass(table& subject);
+
+    const repair_policy policy_;
+    record_store& store_;
+    const environment environment_;
+    std::map<std::string, table> tables_;  // the one without a name has the doubt of tables that have no record yet
+    table* last_ = nullptr;
+    std::string name_;  // scratch
+};
+
+}  // namespace mqb::mirror

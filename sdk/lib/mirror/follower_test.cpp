@@ -1,0 +1,260 @@
+#include "mirror/follower.hpp"
+
+#include <doctest/doctest.h>
+
+#include <ostream>
+
+namespace {
+
+using namespace mqb;
+using namespace mqb::mirror;
+
+class memory_store final : public record_store {
+public:
+    std::vector<std::string> load(entry_kind kind) override {
+        std::vector<std::string> found;
+        for (const auto& [key, json] : entries_[kind]) found.push_back(json);
+        return found;
+    }
+    void save(entry_kind kind, const std::string& key, const std::string& json) override { entries_[kind][key] = json; }
+    void erase(entry_kind kind, const std::string& key) override { entries_[kind].erase(key); }
+
+private:
+    std::map<entry_kind, std::map<std::string, std::string>> entries_;
+};
+
+struct scripted_table final : target_table {
+    table_survey survey() override { return facts; }
+    definition_outcome define(const marker& notice) override {
+        if (!notice.edits.empty()) effects += "alter";
+        return {};
+    }
+    void drop() override { effects += "drop"; }
+    void create_work_table(const marker& /*begin*/) override {}
+    void drop_work_table() override {}
+    difference_counts compare(const marker& /*end*/) override { return counts; }
+    void repair(const marker& /*end*/, bool deletes) override {
+        if (repair_error) throw sdk::failure(repair_error.value(), "no room");
+        effects += deletes ? "delete" : "upsert";
+    }
+
+    table_survey facts;
+    difference_counts counts{.source_rows = 5, .target_rows = 10, .extra = 5};
+    std::optional<sdk::status> repair_error;
+    std::string effects;
+};
+
+// The route restarts before each marker, so every decision rests on the stored record.
+struct follower_fixture {
+    void restart() {
+        const auto ignore = [](const std::string&) {};
+        route.emplace(policy, store, follower::environment{ignore, ignore, [this] { return now; }});
+        route->open();
+    }
+    follower::table& table() { return route->enter("shop", "orders", "orders", target); }
+    table_report status() { return route->status({}).tables.at(0); }
+
+    // Returns what has happened to the table.
+    std::string send(marker_kind kind) {
+        if (restarts) restart();
+        notice.kind = kind;
+        route->follow(table(), notice, target);
+        return std::exchange(target.effects, {});
+    }
+    void begin(pass_cause cause, pass_purpose purpose = pass_purpose::repair) {
+        notice.pass += '1';
+        notice.purpose = purpose;
+        notice.causes = {cause};
+        send(marker_kind::begin);
+    }
+    std::string pass(pass_cause cause = pass_cause::schedule, pass_purpose purpose = pass_purpose::repair) {
+        begin(cause, purpose);
+        return send(marker_kind::end);
+    }
+    void copy() {
+        pass(pass_cause::schedule, pass_purpose::copy);
+        target.facts.has_rows = true;
+    }
+
+    repair_policy policy{.repairs = true};
+    memory_store store;
+    scripted_table target;
+    marker notice{.origin = "first"};
+    follower::clock::time_point now;
+    std::optional<follower> route;
+    bool restarts = true;
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(follower_fixture, "a pass goes to the work table, changes go to both, and its repeat does nothing") {
+    copy();
+    CHECK(status().state == table_state::in_step);
+    begin(pass_cause::schedule);
+    const row_message row{row_message::kind::snapshot_row, notice.pass};
+    CHECK(status().state == table_state::copying);
+    CHECK_FALSE(route->route(table(), row).table);
+    CHECK(route->route(table(), row).work_table);
+    CHECK(route->route(table(), {}).table);
+    CHECK(route->route(table(), {}).work_table);
+    CHECK(send(marker_kind::end) == "delete");
+    send(marker_kind::begin);
+    CHECK_FALSE(route->route(table(), row).table);
+    CHECK_FALSE(route->route(table(), row).work_table);
+    CHECK(send(marker_kind::end).empty());
+    CHECK(status().result->outcome == verdict::repaired);
+    CHECK(status().state == table_state::in_step);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "an incomplete pass changes nothing, and another is wanted") {
+    copy();
+    begin(pass_cause::request);
+    SUBCASE("unknown") { notice.pass = "other"; }
+    SUBCASE("a refused row") { CHECK(route->refuse(table(), {.pass = notice.pass}, "bad \xff value")); }
+    SUBCASE("a restored target") { route->doubt_all("restored"); }
+    SUBCASE("another partition") { target.facts.lane = "2"; }
+    CHECK(send(marker_kind::end).empty());
+    CHECK(status().state == table_state::in_doubt);
+    CHECK_FALSE(status().wanted_pass.empty());
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a pass whose source hides rows changes nothing") {
+    copy();
+    begin(pass_cause::request);
+    send(marker_kind::set_aside);
+    CHECK(send(marker_kind::end).empty());
+    CHECK(status().state == table_state::set_aside);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "an interrupted repair is repeated") {
+    copy();
+    target.repair_error = sdk::status::disconnected;
+    CHECK_THROWS(pass());
+    target.repair_error.reset();
+    CHECK(send(marker_kind::end) == "delete");
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "not even an operator repairs from another source, or one of several") {
+    policy.repairs = false;
+    copy();
+    notice.allows_mass_delete = true;
+    SUBCASE("another origin") { notice.origin = "second"; }
+    SUBCASE("another route") { target.facts.rival = "several"; }
+    SUBCASE("no order") { target.facts.disorder = "concurrent"; }
+    SUBCASE("two origins in one route") {
+        notice.origin = "second";
+        copy();
+        notice.origin = "first";
+    }
+    CHECK(pass(pass_cause::request).empty());
+    CHECK(status().result->outcome == verdict::unknown);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "another source stops a repairing route, unless the table is empty") {
+    copy();
+    notice.origin = "second";
+    CHECK_THROWS(copy());
+    target.facts.has_rows = false;
+    copy();
+    CHECK(pass() == "delete");
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "only an operator deletes rows that may be the last copy") {
+    policy.drops_tables = true;
+    SUBCASE("held before") { target.facts = {.has_rows = true}; }
+    SUBCASE("a released mirror") { target.facts = {.has_rows = true, .was_mirrored = true}; }
+    SUBCASE("without the option") { policy.repairs = false; }
+    SUBCASE("a rewound source") {
+        copy();
+        begin(pass_cause::rewound_source);
+    }
+    SUBCASE("a copy from an earlier place") {
+        copy();
+        target.facts.is_ahead = true;
+    }
+    copy();
+    CHECK(send(marker_kind::drop).empty());
+    CHECK(pass(pass_cause::replaced_table) == "upsert");
+    CHECK(pass() == "upsert");
+    CHECK(status().state == table_state::in_doubt);
+    CHECK(status().wanted_pass.empty());
+    CHECK(pass(pass_cause::request) == "delete");
+    CHECK(status().state == table_state::in_step);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "an archive keeps its rows, and is in step") {
+    policy.keeps_extra_rows = true;
+    copy();
+    CHECK(pass(pass_cause::removed_partition) == "upsert");
+    CHECK(pass(pass_cause::request) == "upsert");
+    CHECK(status().result->kept == 5);
+    CHECK(status().state == table_state::in_step);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "deleting more than half needs a confirmation or a seen statement, each time") {
+    copy();
+    target.counts.extra = 6;
+    CHECK(pass(pass_cause::request).empty());
+    CHECK(pass(pass_cause::changed_rows).empty());
+    SUBCASE("confirmed") { notice.allows_mass_delete = true; }
+    SUBCASE("a partition") { begin(pass_cause::removed_partition); }
+    SUBCASE("a skipped truncate") {
+        CHECK(route->refuse(table(), {}, "denied"));
+        route->route(table(), {row_message::kind::truncate});
+    }
+    CHECK(pass() == "delete");
+    notice.allows_mass_delete = false;
+    CHECK(pass().empty());
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a table is set aside only if a pass can come, and failed passes back off") {
+    restart();
+    CHECK_FALSE(route->refuse(table(), {}, "denied"));
+    copy();
+    restarts = false;
+    CHECK(route->refuse(table(), {}, "denied"));
+    CHECK_FALSE(route->route(table(), {}).table);
+    const std::string first = status().wanted_pass;
+    CHECK(status().wanted_pass == first);
+    target.repair_error = sdk::status::rejected;
+    pass();
+    CHECK(status().state == table_state::set_aside);
+    CHECK(status().wanted_pass.empty());
+    now += std::chrono::seconds(2);
+    CHECK_FALSE(status().wanted_pass.empty());
+    CHECK(status().wanted_pass != first);
+    target.repair_error.reset();
+    pass();
+    CHECK(route->route(table(), {}).table);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a second copy does not empty a table without a key") {
+    target.facts.has_key = false;
+    copy();
+    begin(pass_cause::schedule, pass_purpose::copy);
+    CHECK_FALSE(route->route(table(), {row_message::kind::snapshot_row}).table);
+    CHECK(send(marker_kind::end) == "delete");
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a redelivered migration does not undo later changes") {
+    copy();
+    notice.edits = {{column_edit::kind::drop, "note"}};
+    CHECK(send(marker_kind::define) == "alter");
+    target.facts.is_ahead = true;
+    CHECK(send(marker_kind::define).empty());
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a comparison starts no repair, and clears only the doubts from before it") {
+    copy();
+    CHECK(pass(pass_cause::schedule, pass_purpose::compare).empty());
+    CHECK(status().state == table_state::in_doubt);
+    CHECK(status().wanted_pass.empty());
+    const verdict_writer early(store);
+    route->doubt(table(), "a row is missing");
+    early.write(store, "shop", "orders", {.outcome = verdict::equal});
+    route->read_verdicts();
+    CHECK(status().state == table_state::in_doubt);
+    verdict_writer(store).write(store, "shop", "orders", {.outcome = verdict::equal});
+    route->read_verdicts();
+    CHECK(status().state == table_state::in_step);
+}

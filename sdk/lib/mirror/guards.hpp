@@ -1,0 +1,53 @@
+// Decides what a repair may do to a table.
+#pragma once
+
+#include "mirror/table_record.hpp"
+
+namespace mqb::mirror {
+
+// From the output's options.
+struct repair_policy {
+    bool repairs = false;
+    // Deletes or truncates are ignored, or partitions are kept. Such rows cannot be told from other extra rows, so all count as `kept`.
+    bool keeps_extra_rows = false;
+    bool drops_tables = false;
+    std::string reset_advice = {};  // how an operator makes the mirror forget a table's source, as an imperative
+};
+
+// What the target knows about a table, apart from its record.
+struct table_survey {
+    bool has_rows = false;      // false also if it does not exist
+    bool has_key = true;        // otherwise a copy would have to empty it
+    bool was_mirrored = false;  // this route has written to it
+    bool is_ahead = false;      // it has changes from a later place in the same log than the marker
+    std::string lane = {};      // the partition of the marker, if it has come through a broker
+    std::string rival = {};     // another source database or table that has written to it, with the fix
+    std::string disorder = {};  // why its messages may arrive out of order, with the fix
+};
+
+// Between a table and its work table.
+struct difference_counts {
+    std::uint64_t source_rows = 0;
+    std::uint64_t target_rows = 0;
+    std::uint64_t missing = 0;
+    std::uint64_t extra = 0;
+    std::uint64_t different = 0;
+};
+
+enum class repair_scope : std::uint8_t { nothing, without_deletes, everything };
+
+struct repair_decision {
+    repair_scope scope = repair_scope::nothing;
+    std::string reason = {};  // why the table stays different, and the fix
+};
+
+bool has_cause(const marker& pass, pass_cause cause);
+bool is_foreign(const table_record& record, std::string_view origin);
+// Why a source with this origin must not repair, alter or drop the table. Empty if it may.
+std::string source_refusal(const repair_policy& policy, const table_record& record, const table_survey& survey, std::string_view origin);
+// Why only an operator may delete the table's rows. Empty if the route may.
+std::string_view deletion_refusal(const repair_policy& policy, const table_record& record);
+// For a complete pass from a source that is not refused.
+repair_decision decide_repair(const repair_policy& policy, const table_record& record, const marker& end, const difference_counts& counts);
+
+}  // namespace mqb::mirror

@@ -1,0 +1,56 @@
+// The options that all mirror outputs share.
+#pragma once
+
+#include <mqb/sdk/option.hpp>
+
+namespace mqb::mirror {
+
+enum class partition_policy : std::uint8_t { remove, keep };
+
+// For a bool.
+constexpr auto repair_option(auto member) {
+    return sdk::option("repair", member)
+        .by_default(false)
+        .publisher_only()
+        .doc(
+            "Lets a mirror repair a table that may differ from its source, which can delete rows. A table that refuses a change is set "
+            "aside until it is repaired, while the others continue.");
+}
+
+// For a partition_policy.
+constexpr auto on_partition_drop_option(auto member) {
+    return sdk::option("on_partition_drop", member)
+        .by_default("delete")
+        .value("delete", partition_policy::remove)
+        .value("keep", partition_policy::keep)
+        .publisher_only()
+        .doc(
+            "What a repair does with the rows of a partition that the source has dropped or detached. With `keep`, the mirror is an "
+            "archive, and no repair deletes rows.");
+}
+
+// For a bool.
+constexpr auto drop_columns_option(auto member) {
+    return sdk::option("drop_columns", member)
+        .by_default(false)
+        .publisher_only()
+        .doc("Drops a column of a mirror when its source drops it. Requires `repair`.");
+}
+
+// For a bool.
+constexpr auto drop_tables_option(auto member) {
+    return sdk::option("drop_tables", member)
+        .by_default(false)
+        .publisher_only()
+        .doc("Drops a table of a mirror when its source drops it. Requires `repair`.");
+}
+
+// For a std::optional<sdk::json_value>.
+constexpr auto output_comparison_option(auto member) {
+    return sdk::option("comparison", member)
+        .schema(R"("type":"object")")
+        .publisher_only()
+        .doc("Set by `mqbridge verify`. A route file may not contain it.");
+}
+
+}  // namespace mqb::mirror

@@ -1,0 +1,51 @@
+// The JSON forms that a stored record shares with markers and reports.
+#pragma once
+
+#include "mirror/json_form.hpp"
+#include "mirror/marker.hpp"
+#include "mirror/report.hpp"
+
+namespace mqb::mirror {
+
+template <>
+struct json_form<pass_purpose> {
+    static constexpr std::array names{"copy", "compare", "repair"};
+};
+
+template <>
+struct json_form<verdict> {
+    static constexpr std::array names{"equal", "repaired", "different", "unknown"};
+};
+
+template <>
+struct json_form<row_difference::kind> {
+    static constexpr std::array names{"missing", "extra", "different"};
+};
+
+template <>
+struct json_form<row_difference> {
+    static void members(auto& value, const auto& visit) {
+        visit("what", value.what);
+        visit("key", value.key);
+        visit("columns", value.columns);
+    }
+};
+
+template <>
+struct json_form<pass_result> {
+    static void members(auto& value, const auto& visit) {
+        visit("pass", value.pass);
+        visit("outcome", value.outcome);
+        visit("reason", value.reason);
+        visit("rows", value.rows);
+        visit("missing", value.missing);
+        visit("extra", value.extra);
+        visit("different", value.different);
+        visit("in_flight", value.in_flight);
+        visit("kept", value.kept);
+        visit("time_ms", value.time_ms);
+        visit("listed", value.listed);
+    }
+};
+
+}  // namespace mqb::mirror
