@@ -88,7 +88,12 @@ void assembler::add_rows(const event& source) {
     const auto table = tables_.find(table_id(source.body));
     require_valid(table != tables_.end(), "table id");
     if (!table->second) return;
-    require_full_rows(source, *table->second);
+    try {
+        require_full_rows(source, *table->second);
+    } catch (const unreadable&) {
+        if (!scope_.repairs()) throw;
+        return add_unknown_rows(*table->second);
+    }
     open_transaction().rows.append(source);
 }
 
@@ -106,7 +111,7 @@ void assembler::add_query(const event& source) {
         case statement_kind::xa_end: open.xa_id = parsed.name; break;
         case statement_kind::xa_commit: open.xa_id = parsed.name; return finish(outcome::xa_committed);
         case statement_kind::xa_rollback: open.xa_id = parsed.name; return finish(outcome::xa_rolled_back);
-        case statement_kind::data: require_other_database(parsed); break;
+        case statement_kind::data: add_statement(parsed); break;
         case statement_kind::definition:
             for (const table_effect& change : parsed.effects)
                 if (scope_.selects(change.name)) open.effects.push_back(change);
@@ -122,10 +127,17 @@ void assembler::roll_back_to(const std::string& savepoint) {
     std::erase_if(savepoints_, [&](const auto& later) { return later.second > size; });
 }
 
+void assembler::add_unknown_rows(const table_name& name) {
+    std::vector<table_effect>& effects = open_transaction().effects;
+    const auto is_same = [&](const table_effect& known) { return known.what == effect::written && known.name == name; };
+    if (std::ranges::none_of(effects, is_same)) effects.push_back({name, effect::written});
+}
+
 // Hosting services and checksum tools log statements on their own databases. In a captured one, a view or trigger may reach any table.
 // The statement is not quoted, because it holds values.
-void assembler::require_other_database(const logged_statement& write) const {
+void assembler::add_statement(const logged_statement& write) {
     if (!write.effects.empty() && !scope_.selects({write.effects[0].name.database, {}})) return;
+    if (scope_.repairs()) return add_unknown_rows({});
     const std::string subject = write.effects.empty() ? "a change" : "a change of " + write.effects[0].name.text();
     throw unreadable(subject + " was logged as a statement, without its rows; set binlog_format = ROW for all sessions");
 }

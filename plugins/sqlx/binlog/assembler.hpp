@@ -24,6 +24,8 @@ public:
     // For a name without a table: whether any table of the database is selected.
     virtual bool selects(const table_name& name) const = 0;
     virtual void convert_to_utf8(query_event& query) = 0;
+    // Whether a change without its whole rows becomes the effect `written` instead of an error.
+    virtual bool repairs() const { return false; }
 };
 
 // States: between transactions; after a GTID, where one statement is the whole transaction; after BEGIN, until a commit, rollback or
@@ -45,7 +47,8 @@ private:
     void add_rows(const event& source);
     void add_query(const event& source);
     void roll_back_to(const std::string& savepoint);
-    void require_other_database(const logged_statement& write) const;
+    void add_statement(const logged_statement& write);
+    void add_unknown_rows(const table_name& name);
 
     capture_scope& scope_;
     std::string spool_directory_;

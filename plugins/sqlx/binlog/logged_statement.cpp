@@ -9,9 +9,36 @@ namespace mqb::sqlx::binlog {
 
 namespace {
 
+// Otherwise the value of a string depends on escapes, a character set or MariaDB's EMPTY_STRING_IS_NULL.
+bool has_plain_strings(const query_event& query) {
+    constexpr std::uint64_t empty_string_is_null = std::uint64_t{1} << 32;
+    const auto is_plain = [](unsigned char character) { return character < 0x80 && character != '\\'; };
+    return (query.sql_mode & empty_string_is_null) == 0 && std::ranges::all_of(query.text, is_plain);
+}
+
+// Nothing if the tokens begin any other expression.
+std::optional<std::string> read_literal(sql_tokens tokens, bool allows_strings) {
+    std::string literal;
+    if (tokens.is_string()) {
+        if (!allows_strings) return {};
+        literal = tokens.take();
+    } else if (tokens.is({"TRUE", "FALSE"})) {
+        literal = tokens.is({"TRUE"}) ? "1" : "0";
+        tokens.take();
+    } else {
+        if (tokens.accept({"-"})) literal = "-";
+        const std::string digits = tokens.take();
+        literal += digits;
+        if (digits.find_first_not_of("0123456789") != std::string::npos || (digits.starts_with('0') && literal != "0")) return {};
+    }
+    if (!tokens.at_end() && !tokens.is({",", "NOT", "NULL", "COMMENT", "AFTER", "FIRST", "COLLATE", "CHECK"})) return {};
+    return literal;
+}
+
 class statement_parser {
 public:
-    explicit statement_parser(const query_event& query) : tokens_(query.text, query.sql_mode), database_(query.database) {}
+    explicit statement_parser(const query_event& query)
+        : tokens_(query.text, query.sql_mode), database_(query.database), has_plain_strings_(has_plain_strings(query)) {}
 
     logged_statement parse() {
         result_.kind = read_statement();
@@ -114,7 +141,7 @@ private:
             strongest = std::max(strongest, read_alteration());
             while (!at_clause_end()) tokens_.take();
         } while (tokens_.accept({","}));
-        result_.effects.push_back({table, strongest, former_columns_, added_columns_});
+        result_.effects.push_back({table, strongest, columns_, has_unknown_values_});
         if (changes_constraints) add(table, effect::constraints_changed);
         return statement_kind::definition;
     }
@@ -122,34 +149,51 @@ private:
     effect read_alteration() {
         if (tokens_.accept({"ADD"})) return read_addition();
         if (tokens_.accept({"DROP"})) {
-            if (tokens_.is({"PARTITION"})) return effect::rows_removed;
+            if (tokens_.is({"PARTITION"})) return effect::partition_removed;
             if (tokens_.is({"PRIMARY"})) return effect::key_changed;
-            return is_at_constraint() ? effect::altered : read_former_column(effect::column_dropped);
+            return is_at_constraint() ? effect::altered : read_dropped_column();
         }
         if (tokens_.accept({"RENAME"})) {
             if (is_at_constraint()) return effect::altered;
-            if (tokens_.is({"COLUMN"})) return read_former_column(effect::rewritten);
+            if (tokens_.is({"COLUMN"})) return read_renamed_column();
             tokens_.accept({"TO", "AS", "="});
             add(read_table(), effect::moved_in);
             return effect::dropped;
         }
         if (tokens_.accept({"EXCHANGE", "CONVERT"})) {
-            if (tokens_.is({"TO"})) return effect::rewritten;
+            if (tokens_.is({"TO"})) return rewrite_values();
             if (tokens_.skip_past({"TABLE"})) add(read_table(), effect::rows_removed);
-            return effect::rows_removed;
+            return effect::partition_removed;
         }
-        if (tokens_.is({"TRUNCATE", "DISCARD", "IMPORT"})) return effect::rows_removed;
-        if (tokens_.accept({"CHANGE"})) return read_former_column(effect::rewritten);
-        return tokens_.is({"MODIFY"}) ? effect::rewritten : effect::altered;
+        if (tokens_.is({"TRUNCATE"})) return effect::partition_removed;
+        if (tokens_.is({"DISCARD", "IMPORT"})) return effect::rows_removed;
+        if (!tokens_.is({"CHANGE", "MODIFY"})) return effect::altered;
+        if (tokens_.accept({"CHANGE"})) read_renamed_column();
+        return rewrite_values();
     }
 
-    effect read_former_column(effect result) {
+    effect rewrite_values() {
+        has_unknown_values_ = true;
+        return effect::rewritten;
+    }
+
+    std::string read_column_name() {
         tokens_.accept({"COLUMN"});
         skip_condition();
+        return tokens_.take();
+    }
+
+    effect read_dropped_column() {
+        columns_.push_back({{}, read_column_name()});
+        return effect::column_dropped;
+    }
+
+    effect read_renamed_column() {
+        const std::string former_name = read_column_name();
+        tokens_.accept({"TO"});
         const std::string name = tokens_.take();
-        const bool keeps_name = !at_clause_end() && sql_tokens(tokens_).take() == name;  // CHANGE a a TYPE
-        if (!keeps_name) former_columns_.push_back(name);
-        return result;
+        if (name != former_name) columns_.push_back({name, former_name});
+        return effect::rewritten;
     }
 
     effect read_addition() {
@@ -157,20 +201,26 @@ private:
         skip_condition();
         const bool is_column = !is_at_constraint() && !tokens_.is({"PARTITION"});
         bool has_value = false;
+        std::optional<std::string> literal;
         const bool is_list = tokens_.accept({"("});
         bool is_at_name = is_column;
         while (!at_clause_end()) {
             if (tokens_.is({"PRIMARY"})) return effect::key_changed;
-            if (is_at_name) added_columns_.push_back(sql_tokens(tokens_).take());
+            if (is_at_name) columns_.push_back({sql_tokens(tokens_).take()});
             is_at_name = is_list && tokens_.depth() == 1 && tokens_.is({","});
+            const bool is_default = tokens_.is({"DEFAULT"});
             if (tokens_.accept({"DEFAULT", "TIMESTAMP"})) {  // a TIMESTAMP can have an implicit default
+                if (is_default) literal = read_literal(tokens_, has_plain_strings_);
                 has_value |= !tokens_.is({"NULL"});
                 continue;
             }
             has_value |= tokens_.is({"NOT", "AS", "AUTO_INCREMENT", "SERIAL"});
             tokens_.take();
         }
-        return is_column && has_value ? effect::rewritten : effect::altered;
+        if (!is_column || !has_value) return effect::altered;
+        if (is_list || !literal) return rewrite_values();
+        columns_.back().literal = std::move(literal);
+        return effect::rewritten;
     }
 
     bool is_at_constraint() const {
@@ -187,7 +237,9 @@ private:
     sql_tokens tokens_;
     const std::string& database_;
     logged_statement result_;
-    std::vector<std::string> former_columns_, added_columns_;
+    std::vector<column_change> columns_;
+    const bool has_plain_strings_;
+    bool has_unknown_values_ = false;
 };
 
 }  // namespace

@@ -5,6 +5,8 @@
 #include "sql_tokens.hpp"
 #include "table_map.hpp"
 
+#include <optional>
+
 namespace mqb::sqlx::binlog {
 
 enum class statement_kind : std::uint8_t {
@@ -26,6 +28,7 @@ enum class effect : std::uint8_t {
     column_dropped,
     rewritten,
     key_changed,
+    partition_removed,
     rows_removed,
     truncated,
     created,
@@ -36,11 +39,17 @@ enum class effect : std::uint8_t {
     constraints_changed  // in addition to another effect
 };
 
+struct column_change {
+    std::string name;                         // empty for a dropped column
+    std::string former_name = {};             // empty for an added column
+    std::optional<std::string> literal = {};  // the default of an added column, if it is an integer or a plain string
+};
+
 struct table_effect {
     table_name name;  // no table: the whole database
     effect what;
-    std::vector<std::string> former_columns = {};  // dropped or renamed
-    std::vector<std::string> added_columns = {};
+    std::vector<column_change> columns = {};
+    bool has_unknown_values = false;  // existing rows may have changed in a way that `columns` does not describe
 };
 
 // A statement that is not recognised counts as `data`. If a `data` statement has no effects, it may have written to any table.

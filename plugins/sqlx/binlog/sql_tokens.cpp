@@ -47,6 +47,7 @@ std::string sql_tokens::take() {
     keyword_.clear();
     skip_blanks();
     is_at_end_ = rest_.empty();
+    is_string_ = rest_.starts_with('\'');
     if (is_at_end_) return taken;
     if (rest_[0] == '`' || rest_[0] == '"' || rest_[0] == '\'') {
         read_quoted();

@@ -17,6 +17,7 @@ public:
     sql_tokens(std::string_view text, std::uint64_t sql_mode);
 
     bool at_end() const noexcept { return is_at_end_; }
+    bool is_string() const noexcept { return is_string_; }
     bool is(keywords alternatives) const noexcept;
     // Advances if the current token is one of these.
     bool accept(keywords alternatives);
@@ -36,7 +37,7 @@ private:
     std::string token_, keyword_;
     std::uint64_t sql_mode_;
     int depth_ = 0;
-    bool is_at_end_ = false;
+    bool is_at_end_ = false, is_string_ = false;
 };
 
 }  // namespace mqb::sqlx::binlog

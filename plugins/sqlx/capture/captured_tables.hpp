@@ -19,6 +19,7 @@ public:
     std::vector<snapshots::listed_table> list_tables() override;
     bool shows_listed_tables(connection& database) override;
     std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override;
+    std::uint64_t estimate_rows(connection& database, const table_id& table) override;
     std::string load_progress() override;
     void save_progress(const std::string& text) override { progress_.save(text); }
 
@@ -26,8 +27,19 @@ public:
     void check_if_due(snapshots::engine& engine, omission_report& omissions);
     // For a table that the stream has described, before its next change is delivered.
     void check(const relation& table, snapshots::engine& engine);
+    // For each change.
+    void end_descriptions() noexcept { described_.oid = 0; }
+    // Call it between transactions, before the engine advances.
+    void reach(lsn position, snapshots::engine& engine);
+    // Whether a statement that the catalog has shown is still ahead of the stream.
+    bool awaits_stream() const noexcept { return layouts_ && layouts_->is_waiting(); }
+    void repair_all(mirror::pass_cause cause, const std::string& reason, snapshots::engine& engine);
 
 private:
+    void check_all(std::span<const published_table> tables, snapshots::engine& engine);
+    void check_present_name(const relation& table, snapshots::engine& engine);
+    void check_former_name(const text_rows& present_name, snapshots::engine& engine);
+
     sdk::host_ref host_;
     const capture_config& settings_;
     const std::string url_;
@@ -35,7 +47,9 @@ private:
     table_selection& selection_;
     capture_record& progress_;
     publication_watch publication_;
+    std::unique_ptr<layout_watch> layouts_;  // with `repair`
     schema_watch schema_;
+    published_table described_;  // the last one, unless a change has followed
     broker::clock::time_point next_check_;
 };
 

@@ -13,12 +13,12 @@ std::uint32_t parse_oid(const std::string& text) { return broker::number_in<std:
 
 // An index that was chosen as the replica identity takes precedence, as it does in the stream. Empty if a column is not published.
 std::vector<std::size_t> catalog_key(connection& database, const relation& table) {
-    const std::string name = qualified_name(table);
     const std::string oid = std::to_string(table.oid);
     statement query = database.sql(
         "SELECT attname FROM (SELECT * FROM pg_index WHERE (indisprimary OR indisreplident) "
         "AND indrelid = coalesce((SELECT oid FROM pg_class WHERE oid = ");
-    query << value{type::integer, oid} << "), to_regclass(" << value{type::text, name}
+    query << value{type::integer, oid} << "), (SELECT c.oid FROM pg_class c JOIN pg_namespace s ON s.oid = relnamespace WHERE nspname = "
+          << value{type::text, table.schema} << " AND relname = " << value{type::text, table.name}
           << ")) ORDER BY indisreplident DESC LIMIT 1) i CROSS JOIN unnest(indkey) WITH ORDINALITY k(number, place) "
              "JOIN pg_attribute ON attrelid = indrelid AND attnum = number WHERE place <= indnkeyatts ORDER BY place";
     std::vector<std::size_t> key;
@@ -125,11 +125,22 @@ int major_version(connection& database) {
     return broker::number_in<int>(rows.at(0).at(0)).value_or(0);
 }
 
+lsn flushed_position(connection& database) {
+    return parse_lsn(database.rows(database.sql("SELECT pg_current_wal_flush_lsn()")).at(0).at(0)).value_or(0);
+}
+
+bool is_excluded(const capture_config& settings, const table_id& table) {
+    if (table.name.empty()) return false;
+    const bool is_work_table = table.schema == "repack" && (table.name.starts_with("table_") || table.name.starts_with("log_"));
+    return (settings.repair && is_work_table) || settings.excludes(table.schema, table.name);
+}
+
 bool has_sqlstate(const std::exception& error, std::string_view code) {
     return std::string_view(error.what()).find(sdk::join("SQLSTATE ", code)) != std::string_view::npos;
 }
 
 // A `cause` is the catalog row that publishes a table. An ALTER TABLE gives some, but not all, of a table's catalog rows a new xmin.
+// Within the creating transaction, a new name or schema shows in the command id of the row type.
 std::vector<published_table> published_tables(connection& database, const std::string& publication) {
     statement query = database.sql("WITH RECURSIVE p AS (SELECT *, age(xmin) FROM pg_publication WHERE pubname = ");
     query << value{type::text, publication}
@@ -141,16 +152,27 @@ std::vector<published_table> published_tables(connection& database, const std::s
     query << "UNION SELECT inhrelid, cause, cause_age FROM family JOIN pg_inherits ON inhparent = member "
              "JOIN pg_class c ON c.oid = inhrelid WHERE relispartition) "
              "SELECT nspname, relname, c.oid, cause, cause < c.oid AND cause_age > age(c.xmin) AND relfilenode = c.oid AND NOT EXISTS "
-             "(SELECT FROM pg_attribute a WHERE attrelid = c.oid AND (atthasmissing OR NOT a.xmin = c.xmin)), "
-             "has_schema_privilege(s.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid) "
+             "(SELECT FROM pg_attribute a WHERE attrelid = c.oid AND (atthasmissing OR NOT a.xmin = c.xmin)) "
+             "AND EXISTS (SELECT FROM pg_type t, pg_attribute a WHERE t.oid = reltype AND attrelid = c.oid AND attnum = -1 AND t.cmin = "
+             "a.cmin), "
+             "has_schema_privilege(s.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid), "
+             "has_table_privilege(c.oid, 'SELECT'), root_schema, root_name "
              "FROM p, (SELECT member, min(cause) AS cause, max(cause_age) AS cause_age FROM family GROUP BY 1) f "
              "JOIN pg_class c ON c.oid = member JOIN pg_namespace s ON s.oid = relnamespace "
+             "LEFT JOIN LATERAL (SELECT n.nspname, t.relname FROM pg_class t JOIN pg_namespace n ON n.oid = t.relnamespace "
+             "WHERE c.relispartition AND t.oid = pg_partition_root(c.oid) LIMIT 1) root(root_schema, root_name) ON true "
              "WHERE relkind IN ('r', 'p') AND relpersistence = 'p' AND CASE WHEN pubviaroot THEN NOT relispartition "
              "OR c.oid NOT IN (SELECT inhrelid FROM pg_inherits JOIN family ON inhparent = member) ELSE relkind = 'r' END AND c.oid >= "
           << std::to_string(first_user_oid) << " ORDER BY c.oid";
     std::vector<published_table> tables;
     for (const auto& row : database.rows(query))
-        tables.push_back({{row[0], row[1]}, parse_oid(row[2]), row[3], row[4] == "true", row[5] == "true"});
+        tables.push_back({{row[0], row[1]},
+                          parse_oid(row[2]),
+                          row[3],
+                          row[4] == "true",
+                          row[5] == "true",
+                          row[5] == "true" && row[6] == "true",
+                          {row[7], row[8]}});
     return tables;
 }
 
@@ -191,9 +213,10 @@ std::optional<snapshots::table_query> published_query(connection& database, cons
     const std::string name = table.text();
     statement query = database.sql(
         "SELECT c.oid, relkind = 'p', relreplident = 'f', to_jsonb(p) ->> 'rowfilter', attname, atttypid, atttypmod "
-        "FROM pg_publication_tables p JOIN pg_class c ON c.oid = to_regclass(");
-    query << value{type::text, name}
-          << ") LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped "
+        "FROM pg_publication_tables p JOIN pg_class c ON relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = schemaname) AND "
+        "relname = ");
+    query << value{type::text, table.name}
+          << " LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped "
              "AND (attgenerated = '' OR current_setting('server_version_num')::int >= 180000) "
              "AND coalesce(to_jsonb(p) -> 'attnames' ? attname::text, true) WHERE tablename = relname AND schemaname = "
           << value{type::text, table.schema} << " AND pubname = " << value{type::text, settings.publication} << " ORDER BY attnum";

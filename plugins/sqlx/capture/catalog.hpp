@@ -12,6 +12,7 @@ inline std::string qualified_name(const relation& table) { return table_id{table
 
 // Such as 15.
 int major_version(connection& database);
+lsn flushed_position(connection& database);
 bool has_sqlstate(const std::exception& error, std::string_view code);
 
 struct published_table {
@@ -19,8 +20,18 @@ struct published_table {
     std::uint32_t oid = 0;
     std::string membership = {};  // changes when the table joins the publication again, or gets another column list or row filter
     bool is_pristine = false;     // it was published from its creation, and has not been altered since
-    bool is_readable = true;
+    bool is_readable = true;      // at least one column
+    bool is_fully_readable = true;
+    table_id root = {};  // of a partition
 };
+
+// Whether changes have the column of a pg_attribute row, given the pg_publication `p` and the table's pg_publication_rel `r`.
+inline constexpr std::string_view is_sent_sql =
+    "coalesce(nullif(to_jsonb(r) -> 'prattrs', 'null') @> to_jsonb(attnum), "
+    "attgenerated = '' OR attgenerated::text = to_jsonb(p) ->> 'pubgencols', false)";
+
+// By `exclude_tables`, or as a work table of pg_repack.
+bool is_excluded(const capture_config& settings, const table_id& table);
 
 // Takes no table lock, unlike the view pg_publication_tables, so it does not wait for a migration.
 std::vector<published_table> published_tables(connection& database, const std::string& publication);

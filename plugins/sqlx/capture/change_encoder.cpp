@@ -4,6 +4,19 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+bool has_unknown_label(const events::table_definition& table, std::span<const tuple_cell> row) {
+    for (std::size_t i = 0; i < row.size(); ++i) {
+        const events::column_definition& column = table.columns[i];
+        if (column.base_type != "enum" || row[i].kind != tuple_cell::form::text) continue;
+        if (std::ranges::find(column.labels, row[i].text) == column.labels.end()) return true;
+    }
+    return false;
+}
+
+}  // namespace
+
 void change_encoder::convert(const relation& table, std::span<const tuple_cell> cells, std::vector<value>& to,
                              std::span<std::string> scratch) {
     to.clear();
@@ -12,14 +25,31 @@ void change_encoder::convert(const relation& table, std::span<const tuple_cell> 
 }
 
 void change_encoder::define(const relation& table) {
-    if (!table.is_selected) return;
     tables_.check(table, engine_);
+    if (!table.is_selected) return;
     events::table_definition definition = define_table(database_, table, config_);
+    const bool has_enum = std::ranges::any_of(definition.columns, [](const auto& column) { return !column.labels.empty(); });
+    if (config_.repair && has_enum) labels_read_.try_emplace(table.oid);
     std::shared_ptr<events::table_encoder>& encoder = encoders_[table.oid];
     if (!encoder || encoder->table() != definition) encoder = format_.prepare(std::move(definition));
 }
 
+// The stream does not describe a table again after ALTER TYPE.
+void change_encoder::refresh_labels(const replication_event& event) {
+    const relation& table = *event.tables.front();
+    const auto reading = labels_read_.find(table.oid);
+    if (reading == labels_read_.end() || reading->second == event.commit) return;
+    std::shared_ptr<events::table_encoder>& encoder = encoders_.at(table.oid);
+    if (!has_unknown_label(encoder->table(), event.new_row)) return;
+    reading->second = event.commit;
+    events::table_definition definition = define_table(database_, table, config_);
+    if (definition == encoder->table()) return;
+    engine_.announce(definition, {});
+    encoder = format_.prepare(std::move(definition));
+}
+
 void change_encoder::begin_transaction(lsn commit) {
+    tables_.end_descriptions();
     format_.begin_transaction();
     order_.begin_transaction(commit);
 }
@@ -50,7 +80,9 @@ void change_encoder::add_truncate(const replication_event& event) {
 
 void change_encoder::add_change(const replication_event& event) {
     using kind = replication_event::kind;
+    tables_.end_descriptions();
     if (event.what == kind::truncate) return add_truncate(event);
+    if (!labels_read_.empty()) refresh_labels(event);
     const relation& table = *event.tables.front();
     events::table_encoder& encoder = *encoders_.at(table.oid);
     scratch_.resize(2 * table.columns.size());
@@ -112,6 +144,12 @@ void change_encoder::fetch_unchanged(const events::table_definition& table) {
         });
     } catch (const sql_error& error) {
         const std::string_view text = error.what();
+        if (config_.repair && has_sqlstate(error, "42501")) {
+            const auto [last, is_first] = refusals_.try_emplace(name);
+            if (is_first || last->second.is_due(milliseconds(1000)))
+                engine_.set_aside({table.schema, table.name}, sdk::join("cannot fetch unchanged values: ", text));
+            return;
+        }
         if (text.find("SQLSTATE 42501") != std::string_view::npos)
             throw sdk::bad_config("cannot fetch unchanged values: ", text,
                                   "; grant SELECT, set REPLICA IDENTITY FULL, or set unchanged_values: omit");

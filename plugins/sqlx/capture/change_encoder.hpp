@@ -24,6 +24,7 @@ public:
 
 private:
     void convert(const relation& table, std::span<const tuple_cell> cells, std::vector<value>& to, std::span<std::string> scratch);
+    void refresh_labels(const replication_event& event);
     void add_truncate(const replication_event& event);
     void complete_new_row(const replication_event& event, const events::table_definition& table, events::change& change);
     void fetch_unchanged(const events::table_definition& table);
@@ -38,6 +39,8 @@ private:
     snapshots::engine& engine_;
     stream_order& order_;
     std::unordered_map<std::uint32_t, std::shared_ptr<events::table_encoder>> encoders_;  // by OID
+    std::unordered_map<std::uint32_t, lsn> labels_read_;  // with `repair`, for tables with enums: the commit at the last reading
+    std::map<std::string, broker::pace> refusals_;        // of fetches, by table
     std::vector<value> old_, new_;
     std::vector<std::size_t> unchanged_;  // indexes of columns without a value in `new_`
     std::vector<std::string> scratch_;

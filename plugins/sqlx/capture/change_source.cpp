@@ -1,5 +1,6 @@
 #include "change_source.hpp"
 
+#include "catalog_report.hpp"
 #include "session.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -61,6 +62,7 @@ void change_source::open() {
     start_engine(slot);
     if (is_finite()) return;
     order_.emplace(*replication_, slot.timeline_number);  // only now, because any command ends the export of a snapshot
+    if (config_.repair && rewinds_.may_be_rewound(*database_, slot, *order_)) gap_ = mirror::pass_cause::rewound_source;
     if (incarnations_) incarnations_->open(slot, *order_);
     encoder_.emplace(config_, *database_, tables_.value(), format_.value(), *engine_, *order_);
 }
@@ -86,7 +88,7 @@ replication_slot::state change_source::open_slot() {
 void change_source::check_tables(bool needs_snapshot) {
     const std::vector<published_table> tables = selection_.value().tables();
     try {
-        if (needs_snapshot) omissions_.require_readable(*database_, tables);
+        if (needs_snapshot && !config_.repair) omissions_.require_readable(*database_, tables);
     } catch (const sdk::failure& error) {
         if (error.answer == sdk::status::bad_config) undo_creation();
         throw;
@@ -110,6 +112,10 @@ void change_source::start_engine(const replication_slot::state& slot) {
     options.precedes_changes = is_finite() || config_.initial_snapshot == snapshot_timing::before_changes;
     options.start = lsn_text(slot.position);
     options.exported_snapshot = slot.exported_snapshot;
+    options.mirroring = static_cast<const snapshots::mirror_settings&>(config_);
+    if (!is_finite()) options.origin = "postgres/" + slot.place.substr(0, slot.place.rfind('/'));
+    if (config_.repair && rewinds_.has_lost_slot(slot) && records_.snapshot.load().empty())
+        options.restart_cause = mirror::pass_cause::lost_changes;
     engine_ = snapshots::start_engine(host_, std::move(options), *tables_, *format_, backlog_, snapshot_cancellation_);
 }
 
@@ -117,11 +123,24 @@ void change_source::start_engine(const replication_slot::state& slot) {
 void change_source::report_moved_slot(const replication_slot::state& slot) {
     const std::optional<lsn> stop = parse_lsn(records_.stop.load());
     if (!slot.is_resumed || !stop || slot.position <= *stop) return;
+    if (config_.repair) gap_ = mirror::pass_cause::lost_changes;
     broker::report_gap(
         host_,
         sdk::join("the replication slot ", broker::quoted(config_.slot_name), " is at ", lsn_text(slot.position),
                   ", but the route left it at ", lsn_text(*stop),
                   "; the changes in between are missing, unless the route ran on another host that does not share its checkpoint_store"));
+}
+
+void change_source::repair_gap() {
+    if (!gap_) return;
+    const bool is_rewound = gap_ == mirror::pass_cause::rewound_source;
+    tables_.value().repair_all(*gap_, is_rewound ? "the source may have gone back in time" : "changes are missing from the log", *engine_);
+    gap_.reset();
+    rewinds_.clear();
+}
+
+void change_source::save_reached() {
+    if (config_.repair && !has_pending_name_ && !gap_) rewinds_.save(stream_ ? stream_->received() : slot_position_, order_.value());
 }
 
 void change_source::start_stream() {
@@ -143,6 +162,7 @@ void change_source::close() noexcept {
     try {
         if (may_save && stream_) {  // the host may have closed its store already
             save_partial();
+            save_reached();
             records_.stop.save(lsn_text(stream_->history().end));
         }
         if (may_save) engine_->save();
@@ -173,7 +193,16 @@ void change_source::save_partial() {
 
 void change_source::try_permissions() {
     omissions_.warn_of_unpublished(*database_, selection_.value().tables());
+    if (has_created_publication_ && config_.column_types) checked_catalog_ = report_catalog(*database_, selection_->tables(), config_);
     undo_creation();
+}
+
+std::optional<mirror::report> change_source::exchange_tables(const mirror::report& request) {
+    if (!events::asks_for_catalog(request)) return {};
+    mirror::report response{.action = request.action};
+    response.tables = checked_catalog_ ? *checked_catalog_ : report_catalog(*database_, selection_.value().tables(), config_);
+    if (request.action == mirror::report_action::check && !is_finite()) response.findings.push_back(wal_retention(*database_, config_));
+    return response;
 }
 
 void change_source::undo_creation() {
@@ -209,8 +238,10 @@ void change_source::report_warnings() {
         } else if (std::exchange(gap_at_, backlog_.end()) != backlog_.end()) {
             broker::report_gap(host_, sdk::join("the changes that were made while the publication ", broker::quoted(config_.publication),
                                                 " did not exist are missing; the server warns: ", warning.text));
+            if (config_.repair) gap_ = mirror::pass_cause::lost_changes;
         }
     }
+    repair_gap();
 }
 
 bool change_source::read_stream(const sdk::receive_call& call) {
@@ -251,6 +282,7 @@ milliseconds change_source::fill(const sdk::receive_call& call) {
     }
     if (!has_new_slot_) start_stream();
     is_reading_ = true;
+    repair_gap();
     records_.stop.save({});
     if (config_.snapshot_at_start && !has_start_snapshot_) {
         engine_->request({});
@@ -266,6 +298,7 @@ milliseconds change_source::fill(const sdk::receive_call& call) {
 
 bool change_source::advance_snapshot() {
     const lsn position = stream_ ? stream_->received() : slot_position_;
+    tables_.value().reach(position, *engine_);
     return engine_->advance({.offset = position, .text = lsn_text(position), .order = order_.value().before(position)});
 }
 
@@ -273,7 +306,7 @@ milliseconds change_source::fill_from_stream(const sdk::receive_call& call) {
     // The server sends each change in a packet of its own. Letting a few accumulate saves most of the system calls.
     constexpr milliseconds gathering{2}, position_poll{10}, idle{100};
     if (const auto now = broker::clock::now(); now < next_read_) return std::chrono::ceil<milliseconds>(next_read_ - now);
-    if (call.drains() && !drain_end_) drain_end_ = server_position();
+    if (call.drains() && !drain_end_) drain_end_ = flushed_position(*database_);
     const bool had_begun = stream_->has_begun_transaction(), has_more = read_stream(call);
     if (!had_begun) save_partial();  // a record that does not apply must be gone before anything is delivered
     if (has_more) return {};
@@ -281,7 +314,7 @@ milliseconds change_source::fill_from_stream(const sdk::receive_call& call) {
         next_read_ = broker::clock::now() + gathering;
         return gathering;
     }
-    const bool awaits_position = call.drains() || !engine_->is_read();
+    const bool awaits_position = call.drains() || !engine_->is_read() || tables_.value().awaits_stream();
     if (awaits_position && asked_.is_due(position_poll)) stream_->request_position();
     stream_->report();
     return awaits_position ? position_poll : idle;
@@ -301,14 +334,11 @@ void change_source::finish_settled_snapshot() {
     }
     slot_.finish_snapshot(*database_, *replication_);
     has_pending_name_ = false;
-}
-
-lsn change_source::server_position() {
-    return parse_lsn(database_->rows(database_->sql("SELECT pg_current_wal_flush_lsn()")).at(0).at(0)).value_or(0);
+    save_reached();
 }
 
 bool change_source::is_drained() {
-    if (!engine_->is_read() || has_pending_name_) return false;
+    if (!engine_->is_read() || has_pending_name_ || tables_.value().awaits_stream()) return false;
     if (is_finite()) return true;
     return stream_ && drain_end_ && stream_->received() >= *drain_end_;
 }
@@ -331,6 +361,7 @@ void change_source::flush() {
     if (stream_) {
         stream_->settled(settled_end_);
         if (support::is_host_store(config_.checkpoint_store) || saved_.is_due(milliseconds(250))) save_partial();
+        if (config_.repair && reached_.is_due(milliseconds(1000))) save_reached();
         stream_->report();
     }
     finish_settled_snapshot();
@@ -339,7 +370,7 @@ void change_source::flush() {
 std::optional<std::string> change_source::lag() {
     if (is_finite() || has_pending_name_) return {};
     const lsn read = stream_ ? stream_->received() : slot_position_;
-    return sdk::join("{\"bytes\":", std::max(server_position(), read) - read, '}');
+    return sdk::join("{\"bytes\":", std::max(flushed_position(*database_), read) - read, '}');
 }
 
 }  // namespace mqb::sqlx

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replication_stream.hpp"
-#include "slot.hpp"
+#include "rewind_watch.hpp"
 
 namespace mqb::sqlx {
 
@@ -33,6 +33,7 @@ public:
     std::string go_back(std::span<const sdk::position_gap> /*gaps*/) override { return "a replication slot cannot go back"; }
     sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override { return records_.handle(request); }
     snapshots::engine* snapshot_engine() override { return is_finite() ? nullptr : engine_.get(); }
+    std::optional<mirror::report> exchange_tables(const mirror::report& request) override;
 
 private:
     void connect();
@@ -48,7 +49,8 @@ private:
     milliseconds fill_from_stream(const sdk::receive_call& call);
     milliseconds fill(const sdk::receive_call& call);
     void finish_settled_snapshot();
-    lsn server_position();
+    void repair_gap();
+    void save_reached();
     void report_moved_slot(const replication_slot::state& slot);
     void report_warnings();
     bool read_stream(const sdk::receive_call& call);
@@ -59,6 +61,9 @@ private:
     capture_config config_;
     capture_records records_;
     replication_slot slot_;
+    rewind_watch rewinds_{records_.reached};
+    std::optional<mirror::pass_cause> gap_;                             // until its repairs are scheduled
+    std::optional<std::vector<mirror::table_report>> checked_catalog_;  // of a publication that a check has removed again
     support::interrupter database_cancellation_, replication_cancellation_, snapshot_cancellation_;
     std::unique_ptr<postgres> database_, replication_;
     backlog backlog_;
@@ -84,7 +89,7 @@ private:
     bool has_pending_name_ = false, has_new_slot_ = false, is_reading_ = false;
     bool has_start_snapshot_ = false;  // this run has scheduled a snapshot of all tables
     broker::clock::time_point next_read_;
-    broker::pace asked_, saved_;
+    broker::pace asked_, saved_, reached_;
 };
 
 }  // namespace mqb::sqlx

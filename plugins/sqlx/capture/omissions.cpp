@@ -20,6 +20,7 @@ struct omission {
     std::string_view problem;
     std::string_view advice = {};
     bool affects_snapshot = false;
+    bool is_repaired = false;
 };
 
 constexpr omission unreadable_tables{
@@ -34,6 +35,13 @@ constexpr omission unpublished_tables{
     "AND c.oid >= 16384 AND CASE WHEN pubviaroot THEN NOT relispartition ELSE relkind = 'r' END AND c.oid NOT IN (TABLE captured)",
     "the publication leaves out the tables ",
     "; add them with ALTER PUBLICATION, or name the wanted tables with create_publication and publication_tables"};
+constexpr omission unidentified_tables{
+    "SELECT t.oid::regclass::text FROM p, pg_class t WHERE (pubupdate OR pubdelete) AND relkind = 'r' AND relpersistence = 'p' "
+    "AND (t.oid IN (TABLE captured) OR relispartition AND pg_partition_root(t.oid) IN (TABLE captured)) "
+    "AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE "
+    "indrelid = t.oid AND indimmediate AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)",
+    "the server refuses UPDATE and DELETE on a published table without a replica identity: ",
+    "; give it a primary key or REPLICA IDENTITY FULL"};
 
 constexpr omission known_omissions[] = {
     unreadable_tables,
@@ -48,19 +56,14 @@ constexpr omission known_omissions[] = {
     {"SELECT c.oid::regclass::text FROM p, pg_class c WHERE (relkind IN ('f', 'm') OR relkind = 'r' AND relpersistence = 'u') "
      "AND (puballtables OR pg_partition_root(c.oid) IN (SELECT pg_partition_root(oid) FROM captured))",
      "PostgreSQL publishes no unlogged table, foreign table or materialized view, which leaves out ", "", true},
-    {"SELECT name FROM tables WHERE relkind = 'p'",
-     "the publication leaves out the truncate, drop or detachment of a single partition of "},
+    {"SELECT name FROM tables WHERE relkind = 'p'", "the publication leaves out the truncate, drop or detachment of a single partition of ",
+     "", false, true},
     {"SELECT name FROM tables WHERE NOT has_key", "messages have no key, and an interrupted snapshot starts again, for ",
      "; add a primary key"},
     {"SELECT name FROM p, tables WHERE (pubupdate OR pubdelete) AND relkind = 'p' AND relreplident <> 'f' AND NOT has_key",
      "updates and deletes identify no row, even if the partitions have keys, for ",
      "; give the partitioned table a primary key, or use a publication without publish_via_partition_root"},
-    {"SELECT t.oid::regclass::text FROM p, pg_class t WHERE (pubupdate OR pubdelete) AND relkind = 'r' AND relpersistence = 'p' "
-     "AND (t.oid IN (TABLE captured) OR relispartition AND pg_partition_root(t.oid) IN (TABLE captured)) "
-     "AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE "
-     "indrelid = t.oid AND indimmediate AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)",
-     "the server refuses UPDATE and DELETE on a published table without a replica identity: ",
-     "; give it a primary key or REPLICA IDENTITY FULL"},
+    unidentified_tables,
     {"SELECT name FROM tables JOIN pg_index ON indrelid = oid WHERE indisprimary AND NOT indimmediate", "the primary key of ",
      " is deferrable, so two rows can have the same key within a transaction, and an upsert would lose one"},
 };
@@ -72,24 +75,32 @@ std::string describe_omission(const omission& kind, std::span<const std::string>
     return sdk::join(kind.problem, names, kind.advice);
 }
 
-}  // namespace
-
-std::vector<std::string> omission_report::find(connection& database, std::span<const published_table> captured,
-                                               std::string_view query) const {
+std::vector<std::string> find_subjects(connection& database, const capture_config& settings, std::span<const published_table> captured,
+                                       std::string_view query) {
     const std::string oids = oid_array(captured);
     statement whole = database.sql("WITH p AS (SELECT * FROM pg_publication WHERE pubname = ");
-    whole << value{type::text, settings_.publication} << "), captured(oid) AS (SELECT unnest(" << value{type::text, oids} << "::oid[])), "
+    whole << value{type::text, settings.publication} << "), captured(oid) AS (SELECT unnest(" << value{type::text, oids} << "::oid[])), "
           << omission_views << query << " ORDER BY 1";
     std::vector<std::string> subjects;
     database.query(whole, [&](columns, values row) { subjects.emplace_back(row[0].data); });
     return subjects;
 }
 
+}  // namespace
+
+void require_replica_identities(connection& database, const capture_config& settings, std::span<const published_table> published) {
+    const std::vector<std::string> tables = find_subjects(database, settings, published, unidentified_tables.query);
+    if (tables.empty()) return;
+    throw sdk::bad_config("the publication is not created, because ", describe_omission(unidentified_tables, tables),
+                          ", name the other tables in the route, or set publish_keyless_tables: true");
+}
+
 void omission_report::update(connection& database, std::span<const published_table> captured) {
     decltype(reported_) present;
     for (const omission& kind : known_omissions) {
         if (settings_.consume == capture_mode::snapshot && !kind.affects_snapshot) continue;
-        std::vector<std::string> subjects = find(database, captured, kind.query);
+        if (settings_.repair && kind.is_repaired) continue;
+        std::vector<std::string> subjects = find_subjects(database, settings_, captured, kind.query);
         for (const std::string& subject : subjects) present.emplace(kind.problem, subject);
         std::erase_if(subjects, [&](const std::string& subject) { return reported_.contains({kind.problem, subject}); });
         if (!subjects.empty()) host_.warning(describe_omission(kind, subjects));
@@ -99,13 +110,13 @@ void omission_report::update(connection& database, std::span<const published_tab
 
 void omission_report::warn_of_unpublished(connection& database, std::span<const published_table> captured) const {
     if (settings_.names_tables()) return;
-    const std::vector<std::string> tables = find(database, captured, unpublished_tables.query);
+    const std::vector<std::string> tables = find_subjects(database, settings_, captured, unpublished_tables.query);
     if (!tables.empty()) host_.warning(describe_omission(unpublished_tables, tables));
 }
 
 void omission_report::require_readable(connection& database, std::span<const published_table> captured) const {
     for (const omission& kind : {unreadable_tables, secured_tables}) {
-        const std::vector<std::string> tables = find(database, captured, kind.query);
+        const std::vector<std::string> tables = find_subjects(database, settings_, captured, kind.query);
         if (!tables.empty()) throw sdk::bad_config(describe_omission(kind, tables));
     }
 }

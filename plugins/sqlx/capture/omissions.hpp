@@ -7,6 +7,9 @@
 
 namespace mqb::sqlx {
 
+// Throws bad_config if the publication makes the server refuse the updates and deletes of a table.
+void require_replica_identities(connection& database, const capture_config& settings, std::span<const published_table> published);
+
 // Outlives connections, and takes no table locks. Threads: one. Errors: as for connection.
 class omission_report {
 public:
@@ -21,8 +24,6 @@ public:
     void require_readable(connection& database, std::span<const published_table> captured) const;
 
 private:
-    std::vector<std::string> find(connection& database, std::span<const published_table> captured, std::string_view query) const;
-
     sdk::host_ref host_;
     const capture_config& settings_;
     std::set<std::pair<std::string_view, std::string>> reported_;  // the warning and its subject

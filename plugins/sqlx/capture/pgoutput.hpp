@@ -30,6 +30,7 @@ struct relation {
     // For the caller to fill.
     std::string root_schema = {}, root_name = {};  // empty unless it is a partition
     bool is_selected = true;
+    bool is_excluded = false;
 };
 
 struct tuple_cell {

@@ -28,6 +28,10 @@ void validate_tables_record(const std::string& text) {
     if (!sdk::parse_json(text, {.bytes = text.size()}).is(sdk::json_kind::object)) throw std::runtime_error("it is not a JSON object");
 }
 
+void validate_layouts_record(const std::string& text) {
+    if (!sdk::parse_json(text, {.bytes = text.size()}).is(sdk::json_kind::array)) throw std::runtime_error("it is not a JSON array");
+}
+
 }  // namespace
 
 capture_record::capture_record(const support::checkpoint_context& context, const capture_config& settings, std::string_view prefix,
@@ -56,7 +60,9 @@ capture_records::capture_records(const support::checkpoint_context& context, con
       stop(context, settings, "postgres_cdc_stop:", validate_stop_record),
       tables(context, settings, "postgres_cdc_tables:", validate_tables_record),
       snapshot(context, settings, "postgres_cdc_snapshot:", snapshots::validate_progress, "snapshots.json"),
-      schema(context, settings, "postgres_cdc_schema:", validate_tables_record, "schemas.json") {}
+      schema(context, settings, "postgres_cdc_schema:", validate_tables_record, "schemas.json"),
+      layouts(context, settings, "postgres_cdc_layouts:", validate_layouts_record, "layouts.json"),
+      reached(context, settings, "postgres_cdc_reached:", validate_transaction_record) {}
 
 sdk::checkpoint_reports capture_records::handle(const sdk::checkpoint_request& request) const {
     if (request.action == sdk::checkpoint_action::set)
@@ -64,6 +70,11 @@ sdk::checkpoint_reports capture_records::handle(const sdk::checkpoint_request& r
     sdk::checkpoint_reports reports;
     for (const capture_record* const record : {&slot, &transaction, &stop, &tables, &snapshot, &schema})
         if (record->checkpoint()) reports.push_back(record->checkpoint()->handle(request));
+    for (const capture_record* const record : {&layouts, &reached}) {
+        if (!record->checkpoint()) continue;
+        sdk::checkpoint_report report = record->checkpoint()->handle(request);
+        if (!report.problem.empty()) reports.push_back(std::move(report));
+    }
     return reports;
 }
 

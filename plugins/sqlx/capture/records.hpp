@@ -34,6 +34,8 @@ struct capture_records {
     capture_record tables;       // a JSON object with the members of the publication
     capture_record snapshot;     // the progress of the snapshot engine
     capture_record schema;       // a JSON object with the shapes of the tables
+    capture_record layouts;      // with `repair`: a JSON array with the tables and columns that the mirror has
+    capture_record reached;      // with `repair`: a timeline and an LSN that the route has read, and when that server started
 };
 
 }  // namespace mqb::sqlx

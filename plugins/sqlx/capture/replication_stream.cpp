@@ -93,7 +93,7 @@ void replication_stream::update_floor() {
 partial_transaction replication_stream::partial() const noexcept {
     if (unconfirmed_.empty()) return resumed_.value_or(partial_transaction{});
     partial_transaction oldest = unconfirmed_.front().second;
-    oldest.settled += settled_end_ - std::min(settled_end_, unconfirmed_.front().first);
+    oldest.settled += backlog_.count_changes(unconfirmed_.front().first, settled_end_);
     return oldest.settled > 0 ? oldest : partial_transaction{};
 }
 
@@ -109,6 +109,7 @@ void replication_stream::settled(std::uint64_t end) {
     settled_end_ = end;
     for (; !boundaries_.empty() && boundaries_.front().first <= end; boundaries_.pop_front()) confirmed_ = boundaries_.front().second;
     while (!unconfirmed_.empty() && unconfirmed_.front().second.commit < confirmed_) unconfirmed_.pop_front();
+    backlog_.forget_before(unconfirmed_.empty() ? end : unconfirmed_.front().first);
     update_floor();
 }
 

@@ -11,6 +11,7 @@ namespace mqb::sqlx {
 void capture_config::check(std::uint32_t /*side*/) const {
     require_option(dialect_of(url) == postgres_dialect(), "url: change capture requires PostgreSQL");
     check_server();
+    check_mirror_options(consume, *this, on_schema_change);
     require_option(!slot_name.empty() && slot_name.size() <= 54 &&
                        slot_name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos,
                    "slot_name: must have 1 to 54 lower-case letters, digits and _");

@@ -4,13 +4,14 @@
 #include "drivers/drivers.hpp"
 #include "events/options.hpp"
 #include "options/choices.hpp"
+#include "snapshot/options.hpp"
 
 namespace mqb::sqlx {
 
 enum class unchanged_value_policy : std::uint8_t { fetch, omit };
-enum class lost_slot_action : std::uint8_t { fail, recreate };
+enum class lost_slot_action : std::uint8_t { fail, recreate, repair };
 
-struct capture_config : server_settings, events::format_settings {
+struct capture_config : server_settings, events::format_settings, snapshots::mirror_settings {
     std::string publication, slot_name;
     snapshot_timing initial_snapshot = snapshot_timing::before_changes;
     unchanged_value_policy unchanged_values = unchanged_value_policy::fetch;
@@ -18,6 +19,7 @@ struct capture_config : server_settings, events::format_settings {
     capture_mode consume = capture_mode::capture_new;
     bool create_slot = true, temporary_slot = false, create_publication = false, failover_slot = true, logical_messages = false;
     bool snapshot_at_start = false;
+    bool publish_keyless_tables = true;
     std::vector<std::string> publication_tables;
     std::optional<std::string> cursor_id;
     std::optional<schema_change_action> on_schema_change;
@@ -63,8 +65,9 @@ struct capture_config : server_settings, events::format_settings {
                        .by_default("fail")
                        .value("fail", lost_slot_action::fail)
                        .value("recreate", lost_slot_action::recreate)
+                       .value("repair", lost_slot_action::repair)
                        .doc("What happens if a slot that the route has used was dropped or invalidated, or the server was replaced. "
-                            "`recreate` accepts the gap."),
+                            "`recreate` accepts the gap. `repair` does so only with the option `repair`, and only in the same database."),
                    option("create_publication", &self::create_publication)
                        .by_default(false)
                        .doc("Creates the publication if it does not exist."),
@@ -73,6 +76,10 @@ struct capture_config : server_settings, events::format_settings {
                        .warns(R"([{"without":["create_publication"],"text":"has no effect without create_publication"}])")
                        .doc("With `create_publication`, the tables to capture. Other tables of an existing publication are skipped. The "
                             "default is all tables."),
+                   option("publish_keyless_tables", &self::publish_keyless_tables)
+                       .by_default(true)
+                       .doc("Lets `create_publication` publish a table without a replica identity, whose updates and deletes the server "
+                            "then refuses."),
                    option("cursor_id", &self::cursor_id)
                        .not_empty()
                        .doc("The name of the entries in `checkpoint_store`. The default is `slot_name`."),
@@ -101,7 +108,7 @@ struct capture_config : server_settings, events::format_settings {
                        .value("fail", schema_change_action::fail)
                        .doc("What happens when `ALTER TABLE` changes existing rows, which the server does not log. `snapshot` reads the "
                             "table again, and is the default with `capture_all` and `column_types`. Otherwise the default is `warn`.")) +
-               postgres_format_options() + server_options() + source_options();
+               postgres_format_options() + mirror_options() + server_options() + source_options();
     }
     // Throws bad_config.
     void check(std::uint32_t side) const;

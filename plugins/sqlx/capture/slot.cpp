@@ -1,6 +1,6 @@
 #include "slot.hpp"
 
-#include "catalog.hpp"
+#include "omissions.hpp"
 #include "snapshot/progress.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -38,7 +38,10 @@ void create_publication(const capture_config& with, postgres& database) {
                                           tables.empty() ? "ALL TABLES" : "TABLE " + joined(tables), " WITH (publish_via_partition_root",
                                           has_generated_columns ? ", publish_generated_columns = stored)" : ")");
     try {
-        database.execute(command);
+        database.transaction([&] {
+            database.execute(command);
+            if (!with.publish_keyless_tables) require_replica_identities(database, with, published_tables(database, with.publication));
+        });
     } catch (const sql_error& error) {
         if (!has_sqlstate(error, "42501") && !has_sqlstate(error, "25006")) throw;
         throw sdk::bad_config("create_publication: ", error.what(), "; let an administrator run ", command);
@@ -116,7 +119,10 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     used_in_ = records_.slot.load();
     const std::string loss = describe_loss(found, place);
     const bool is_invalidated = found && found->is_invalidated;
-    if (!loss.empty() && config_.on_slot_lost == lost_slot_action::fail) {
+    out.follows_loss = !loss.empty();
+    out.was_invalidated = is_invalidated;
+    const bool can_repair = config_.on_slot_lost == lost_slot_action::repair && config_.repair && used_in_ == place;
+    if (!loss.empty() && config_.on_slot_lost != lost_slot_action::recreate && !can_repair) {
         out.loss = sdk::join(loss, "; set on_slot_lost: recreate to continue with a new slot, or accept this once: ",
                              is_invalidated ? "drop the slot and " : "", "run `mqbridge checkpoint reset ", route_, " ROUTE_FILE`");
         return out;

@@ -23,7 +23,9 @@ public:
         lsn position = 0;
         bool needs_snapshot = false;
         bool is_created = false;
-        bool is_resumed = false;  // the route has used this slot before
+        bool is_resumed = false;    // the route has used this slot before
+        bool follows_loss = false;  // of the slot that the route had used
+        bool was_invalidated = false;
         std::uint32_t timeline_number = 0;
         std::string place;              // SYSTEM/DATABASE/SLOT
         std::string exported_snapshot;  // of a slot that was just created

@@ -33,6 +33,8 @@ std::set<std::string> table_selection::published_oids() {
 
 std::vector<published_table> table_selection::tables() {
     std::vector<published_table> selected = published_tables(database_, settings_.publication);
+    std::erase_if(selected,
+                  [&](const published_table& table) { return is_excluded(settings_, table.id) || is_excluded(settings_, table.root); });
     if (listed_.empty()) return selected;
     add_listed_tables();
     std::erase_if(selected, [&](const published_table& table) { return !oids_.contains(std::to_string(table.oid)); });
@@ -60,9 +62,19 @@ text_rows table_selection::add_listed_tables() {
     return family;
 }
 
+std::string table_selection::signature() const {
+    std::string text = has_others_ ? ' ' + listed_ : "";
+    if (!settings_.exclude_tables.empty()) text += " without " + joined(settings_.exclude_tables, ",");
+    if (settings_.repair) text += " repair";
+    return text;
+}
+
 void table_selection::classify(relation& table) {
     const std::string oid = std::to_string(table.oid);
     const bool exists = find_root(database_, table);
+    table.is_excluded = is_excluded(settings_, {table.schema, table.name}) || is_excluded(settings_, {table.root_schema, table.root_name});
+    table.is_selected = false;
+    if (table.is_excluded) return;
     const auto matches = [&] { return has_name(table) || oids_.contains(oid); };
     if (!matches()) add_listed_tables();
     table.is_selected = matches();
@@ -76,6 +88,7 @@ void table_selection::classify(relation& table) {
 
 bool table_selection::admits(const relation& table) {
     if (table.is_selected) return true;
+    if (table.is_excluded) return false;
     if (undecidable_.erase(table.oid) != 0)
         broker::report_gap(
             host_, sdk::join("the changes of the table ", table.schema, '.', table.name, " are skipped, although it may have been part of ",

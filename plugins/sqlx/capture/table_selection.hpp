@@ -22,7 +22,7 @@ public:
     bool admits(const relation& table);
     bool has_name(const relation& table) const { return listed_.empty() || names_.contains({table.schema, table.name}); }
     // Identifies the selection. Empty if it is the whole publication.
-    std::string signature() const { return has_others_ ? ' ' + listed_ : ""; }
+    std::string signature() const;
 
 private:
     text_rows add_listed_tables();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "catalog.hpp"
+#include "mirror/marker.hpp"
 
 #include <map>
 
@@ -13,15 +14,36 @@ namespace mqb::sqlx {
 //   dropped NAME     a former column; without a name, one that came and went between two checks
 //   unused NUMBER    the number of a former column
 //   file OID         the file of the table or a partition, which a rewrite replaces
-//   attached OID     a partition that has been a table of its own
+//   attached OID     a partition that has been a table of its own, and the transaction that attached it
+//   loaded OID       likewise, but only within the transaction that created it
+//   key              the numbers of the columns that identify a row
+//   unsent NUMBER    a column that the publication leaves out
 //   label OID        the text of an enum value
 using table_shape = std::map<std::string, std::string>;
 
 // By OID. Takes no table locks. Errors: as for connection.
-std::map<std::uint32_t, table_shape> read_shapes(connection& database, std::span<const published_table> tables);
+std::map<std::uint32_t, table_shape> read_shapes(connection& database, std::span<const published_table> tables,
+                                                 const std::string& publication);
+// 0 for an empty shape.
+std::uint32_t oid_of(const table_shape& shape);
+// Whether a partition may have had rows before it became one. It waits briefly for a table lock.
+bool has_attached_rows(connection& database, const table_shape& before, const table_shape& after);
+
+struct numbered_column {
+    std::uint64_t number = 0;
+    std::string name;
+    bool operator==(const numbered_column&) const = default;
+};
+// The columns that changes have, in their order.
+using column_layout = std::vector<numbered_column>;
+
+// Without the columns that are unsent in `present`.
+column_layout layout_of(const table_shape& shape, const table_shape& present);
+const numbered_column* find_name(const column_layout& layout, std::string_view name);
 
 struct schema_change {
     enum class effect {
+        none,          // without `repair`
         unknown,       // the table has a new file, which is harmless unless it was unlogged for a while
         leftover,      // a copy keeps something that the source has removed
         stale_values,  // a snapshot corrects the copy
@@ -29,6 +51,7 @@ struct schema_change {
     };
     effect result;
     std::string description;
+    std::optional<mirror::pass_cause> cause = mirror::pass_cause::changed_rows;  // nothing if an edit of the mirror's column is enough
 };
 
 // Also adds the former columns to `after`.

@@ -6,7 +6,8 @@ wal_incarnations::wal_incarnations(const sdk::context& context, const capture_co
     : host_(context.host()),
       record_(support::checkpoint_context(context), settings, "postgres_cdc_stamps:", wal_history::parse, "stamps.json"),
       options_(numbering_signature(sdk::join(settings.publication, ' ', settings.message_count_signature(), ' ', settings.logical_messages,
-                                             ' ', settings.names_tables() ? joined(settings.listed_tables(), ",") : ""))) {}
+                                             ' ', settings.names_tables() ? joined(settings.listed_tables(), ",") : "",
+                                             joined(settings.exclude_tables, ",")))) {}
 
 void wal_incarnations::open(const replication_slot::state& slot, const stream_order& order) {
     const std::size_t system_size = slot.place.find('/');

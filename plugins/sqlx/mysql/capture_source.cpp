@@ -1,5 +1,8 @@
 #include "capture_source.hpp"
 
+#include "access.hpp"
+#include "captured_tables.hpp"
+#include "catalog_report.hpp"
 #include "change_stream.hpp"
 #include "snapshot/progress.hpp"
 #include "sql/source_lineage.hpp"
@@ -7,8 +10,6 @@
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
-
-#include "mysql_view.hpp"
 
 #include <random>
 
@@ -20,7 +21,7 @@ namespace {
 // never behind the checkpoint. A first position is saved when connecting, and later ones only after the first receive, so that
 // `check --connect` cannot overwrite those of a running route.
 // While it is open, it has a stream and a snapshot engine; or only the engine, with `consume: snapshot`; or only a `loss_`.
-class capture_source final : public source, private snapshots::capture {
+class capture_source final : public source {
 public:
     capture_source(const sdk::context& context, capture_settings settings)
         : host_(context.host()), settings_(std::move(settings)), context_(context), guarantee_(context),
@@ -140,6 +141,11 @@ public:
 
     snapshots::engine* snapshot_engine() override { return stream_ ? snapshot_.get() : nullptr; }
 
+    std::optional<mirror::report> exchange_tables(const mirror::report& request) override {
+        if (!events::asks_for_catalog(request)) return {};
+        return report_catalog(*session_, settings_, request.action);
+    }
+
     // It reads whole transactions again, and the outputs skip what they have.
     std::string go_back(std::span<const sdk::position_gap> gaps) override {
         if (!stream_) return is_finite() ? "the input reads only a snapshot" : loss_;
@@ -174,38 +180,6 @@ public:
     }
 
 private:
-    std::unique_ptr<connection> connect_for_snapshot(support::interrupter& cancellation) override {
-        return session_->connect(cancellation);
-    }
-
-    events::server_kind server_kind() const {
-        return session_->origin.is_mariadb() ? events::server_kind::mariadb : events::server_kind::mysql;
-    }
-
-    std::unique_ptr<snapshots::read_view> make_view(std::unique_ptr<connection> database, const std::string& /*exported*/) override {
-        return snapshots::make_mysql_view(std::move(database), server_kind());
-    }
-
-    std::string exclude_writers(connection& database, const std::set<std::string>& tables) override {
-        return snapshots::exclude_mysql_writers(database, tables);
-    }
-
-    std::vector<snapshots::listed_table> list_tables() override {
-        std::vector<snapshots::listed_table> tables;
-        for (const table_name& name : session_->tables.list()) tables.push_back({{name.database, name.table}});
-        return tables;
-    }
-
-    std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override {
-        std::optional<catalog_table> current = session_->tables.inspect(database, {table.schema, table.name});
-        if (!current || !current->can_be_captured()) return {};
-        return snapshots::table_query{.definition = current->definition, .adjust = snapshot_numbers(current->definition)};
-    }
-
-    std::string load_progress() override { return saved_progress_.load(); }
-
-    void save_progress(const std::string& text) override { saved_progress_.save(text); }
-
     // `check --connect` has no state directory, so its absence counts only now.
     void begin_receiving() {
         if (!is_finite() && !saved_position_.checkpoint())
@@ -228,7 +202,9 @@ private:
     void open_stream() {
         if (!was_open_) load_position();
         try {
+            loss_cause_ = mirror::pass_cause::rewound_source;
             session_->require_history(position_, log_cancellation_);
+            if (is_on_last_server()) loss_cause_ = mirror::pass_cause::lost_changes;
             if (position_.context->id.empty()) is_new_stream_ = true;
             renew_context();
             if (incarnation_) incarnation_->open(*session_, position_, is_new_stream_, log_cancellation_);
@@ -239,6 +215,7 @@ private:
             if (!was_open_) require_acceptable_loss();
             return;
         }
+        record_origin();
         session_->announce(position_.context->id);
         if (is_fresh_) saved_progress_.save(skips_existing_rows() ? snapshots::progress_text({}) : "");
         if (is_fresh_ || is_receiving_) save(position_);
@@ -248,6 +225,15 @@ private:
         start_snapshots(position_.has_rows ? finished : past);
         stream_ = std::make_unique<change_stream>(host_, settings_, *session_, *reader_, encoder_.value(), *snapshot_, backlog_, position_,
                                                   incarnation_.get());
+    }
+
+    bool is_on_last_server() const { return position_.context->last_origin == origin_of(session_->origin); }
+
+    void record_origin() {
+        auto context = std::make_shared<stream_context>(*position_.context);
+        context->origin = origin_of(session_->origin, position_);
+        context->last_origin = origin_of(session_->origin);
+        position_.context = std::move(context);
     }
 
     bool skips_existing_rows() const noexcept { return settings_.consume == capture_mode::capture_new && !position_.has_rows; }
@@ -278,12 +264,17 @@ private:
     void renew_context() {
         const std::string server_id = session_->origin.identity();
         const std::string options =
-            sdk::join(settings_.message_count_signature(), ' ', session_->origin.default_database(), ' ', joined(settings_.tables, ","));
+            sdk::join(settings_.message_count_signature(), ' ', session_->origin.default_database(), ' ', joined(settings_.tables, ","),
+                      settings_.exclude_tables.empty() ? "" : " without ", joined(settings_.exclude_tables, ","));
         if (position_.context->server == server_id && position_.context->options == options) return;
         if (position_.context->server != server_id) position_.mark = {};
         const bool continues = position_.context->options == options;
         const std::string id = continues ? position_.context->id : sdk::join(server_id, '/', session_->origin.default_database(), '/');
-        name_stream({id, server_id, options, position_.context->dropped}, continues);
+        stream_context renewed = *position_.context;
+        renewed.id = id;
+        renewed.server = server_id;
+        renewed.options = options;
+        name_stream(std::move(renewed), continues);
     }
 
     // Completes the context's id, and makes it the current one.
@@ -296,29 +287,38 @@ private:
 
     void start_snapshots(snapshots::history past) {
         const std::string& database = session_->origin.default_database();
-        const events::stream_identity stream{.server = server_kind(),
+        captured_tables& tables = tables_.emplace(settings_, *session_, saved_progress_);
+        const events::stream_identity stream{.server = tables.server_kind(),
                                              .database = database,
                                              .source = is_finite() ? database : position_.context->id,
                                              .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source()};
-        const snapshots::settings options{.logs_cascades = false,
-                                          .has_exact_views = false,
-                                          .past = past,
-                                          .copies_all = settings_.consume != capture_mode::capture_new,
-                                          .precedes_changes = is_finite() || settings_.initial_snapshot == snapshot_timing::before_changes,
-                                          .start = position_.gtids.text()};
+        const snapshots::settings options{
+            .logs_cascades = false,
+            .has_exact_views = false,
+            .past = past,
+            .copies_all = settings_.consume != capture_mode::capture_new,
+            .precedes_changes = is_finite() || settings_.initial_snapshot == snapshot_timing::before_changes,
+            .start = position_.gtids.text(),
+            .mirroring = static_cast<const snapshots::mirror_settings&>(settings_),
+            .origin = origin_of(session_->origin, position_),
+            .restart_cause = saved_progress_.load().empty() ? position_.context->restart_cause : std::nullopt};
         const events::encoder& encoder = encoder_.emplace(host_, settings_, stream, backlog_);
-        snapshot_ = snapshots::start_engine(host_, options, *this, encoder, backlog_, snapshot_cancellation_);
+        snapshot_ = snapshots::start_engine(host_, options, tables, encoder, backlog_, snapshot_cancellation_);
     }
 
     void require_acceptable_loss() const {
-        if (settings_.on_history_lost != lost_history_action::fail) return;
+        if (settings_.on_history_lost == lost_history_action::start_from_now) return;
+        if (settings_.on_history_lost == lost_history_action::repair && settings_.repair && is_on_last_server()) return;
         throw sdk::bad_config(loss_, "; to accept the gap, set on_history_lost: start_from_now, or run `mqbridge checkpoint reset ",
                               context_.route, " ROUTE_FILE`");
     }
 
     void accept_loss() {
         require_acceptable_loss();
-        position_ = {session_->origin.executed()};
+        auto context = std::make_shared<stream_context>();
+        if (is_on_last_server()) context->origin = position_.context->origin;
+        if (settings_.repair) context->restart_cause = loss_cause_;
+        position_ = {.gtids = session_->origin.executed(), .context = std::move(context)};
         is_fresh_ = true;
         broker::report_gap(host_, loss_);
         reopen();
@@ -377,10 +377,12 @@ private:
     std::unique_ptr<session> session_;
     std::unique_ptr<transaction_reader> reader_;
     std::optional<events::encoder> encoder_;
+    std::optional<captured_tables> tables_;
     std::unique_ptr<snapshots::engine> snapshot_;
     std::unique_ptr<log_incarnation> incarnation_;
     std::unique_ptr<change_stream> stream_;
     std::string loss_;
+    mirror::pass_cause loss_cause_ = mirror::pass_cause::lost_changes;
     std::optional<log_coordinates> drain_end_;
     std::uint64_t settled_end_ = 0;
     broker::pace saved_, checked_;

@@ -11,12 +11,6 @@ namespace {
 
 using binlog::sql_tokens;
 
-statement about_table(connection& database, const table_name& name, std::string_view select) {
-    statement query = database.sql(select);
-    query << " WHERE table_schema = " << value{type::text, name.database} << " AND table_name = " << value{type::text, name.table};
-    return query;
-}
-
 std::vector<std::string> take_parenthesized_list(sql_tokens& tokens) {
     std::vector<std::string> items;
     while (tokens.accept({"(", ","})) items.push_back(tokens.take());
@@ -114,6 +108,12 @@ void read_constraints(connection& database, const table_name& name, events::tabl
 }
 
 }  // namespace
+
+statement about_table(connection& database, const table_name& name, std::string_view select) {
+    statement query = database.sql(select);
+    query << " WHERE table_schema = " << value{type::text, name.database} << " AND table_name = " << value{type::text, name.table};
+    return query;
+}
 
 std::string sql_name(const table_name& name) { return mariadb_dialect().quote(name.database) + '.' + mariadb_dialect().quote(name.table); }
 

@@ -20,6 +20,8 @@ struct catalog_table {
 // Nothing if the user sees no such table. Its queries do not queue behind a waiting ALTER TABLE.
 std::optional<catalog_table> read_catalog(connection& database, bool is_mariadb, const table_name& name);
 
+// Limits a query of information_schema to one table.
+statement about_table(connection& database, const table_name& name, std::string_view select);
 std::string sql_name(const table_name& name);
 std::string sql_string(std::string_view text);
 

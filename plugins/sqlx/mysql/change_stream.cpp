@@ -18,7 +18,7 @@ change_stream::change_stream(sdk::host_ref host, const capture_settings& setting
                              events::encoder& encoder, snapshots::engine& snapshot, backlog& messages, const position& start,
                              log_incarnation* incarnation)
     : host_(host), session_(link), reader_(reader), encoder_(encoder), snapshot_(snapshot), backlog_(messages), incarnation_(incarnation),
-      schema_changes_(host, settings, snapshot), reached_(start), ledger_(start, messages.end()) {}
+      schema_changes_(host, settings, link, snapshot), reached_(start), ledger_(start, messages) {}
 
 snapshots::stream_point change_stream::point() const {
     snapshots::stream_point here{reader_.place().offset, reader_.place().file, reached_.gtids.text(), gtid_};
@@ -88,7 +88,7 @@ void change_stream::begin_transaction(const binlog::transaction& current) {
     update_floor();
     encoder_.begin_transaction();
     if (!current.effects.empty()) follow_definitions(current);
-    if (current.result == binlog::outcome::xa_committed)
+    if (current.result == binlog::outcome::xa_committed && !schema_changes_.repair({}, "the rows of an XA transaction are missing"))
         broker::report_gap(host_, sdk::join("the XA transaction that ", gtid_, " commits was prepared before the capture began, so its ",
                                             "changes are missing; `mqbridge snapshot` reads the current rows"));
 }
@@ -104,7 +104,7 @@ void change_stream::follow_definitions(const binlog::transaction& current) {
         if (change.what == binlog::effect::truncated) encode_truncate(name);
         if (change.what == binlog::effect::constraints_changed && schema_changes_.announces_keys()) encode_foreign_keys(name);
         if (change.what == binlog::effect::altered) session_.tables.inspect(*session_.database, name);  // it may have a new cascade
-        schema_changes_.follow({name, change.what, change.former_columns, change.added_columns}, *context);
+        schema_changes_.follow({name, change.what, change.columns, change.has_unknown_values}, *context);
     }
     if (!renamed.empty() && schema_changes_.announces_keys()) follow_renamed_parents(renamed);
     reached_.context = std::move(context);
@@ -188,6 +188,7 @@ void change_stream::follow_renamed_parents(const std::set<table_name>& parents) 
         if (!child || std::ranges::none_of(child->definition.foreign_keys, is_redirected)) continue;
         tables_.erase(name);
         encode_foreign_keys(name);
+        if (schema_changes_.repair(name, "a parent was renamed")) continue;
         host_.warning("a parent of " + name.text() +
                       " was renamed; a mirror misses its cascades until it has that table's snapshot, so compare the child's rows");
     }
@@ -196,6 +197,7 @@ void change_stream::follow_renamed_parents(const std::set<table_name>& parents) 
 // If the catalog had this statement at the previous reading, the keys between the two were never announced.
 // The readings of an earlier connection are unknown.
 void change_stream::report_missed_keys(const table_name& name) {
+    if (schema_changes_.repair(name, "its constraints have changed")) return;
     std::erase_if(key_readings_, [&](const auto& entry) { return entry.second.log_end < reader_.place(); });
     const auto previous = key_readings_.find(name);
     if (previous != key_readings_.end() && previous->second.updates_and_deletes != updates_and_deletes_)

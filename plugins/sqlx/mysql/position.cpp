@@ -28,6 +28,12 @@ position position::parse(const std::string& text) {
     saved.has_rows = member("has_rows", sdk::json_kind::boolean).boolean;
     stream_context stream{member("stream").text, member("server").text, member("options").text, {}};
     for (const sdk::json_value& name : member("dropped", sdk::json_kind::array).items) stream.dropped.push_back(name.text);
+    if (json.find("origin") != nullptr) {
+        stream.origin = member("origin").text;
+        stream.last_origin = member("last_origin").text;
+    }
+    if (json.find("after") != nullptr)
+        stream.restart_cause = member("after").text == "gap" ? mirror::pass_cause::lost_changes : mirror::pass_cause::rewound_source;
     saved.context = std::make_shared<stream_context>(std::move(stream));
     return saved;
 }
@@ -53,6 +59,11 @@ std::string position::text() const {
     add("stream", json_string(context->id));
     add("server", json_string(context->server));
     add("options", json_string(context->options));
+    if (!context->origin.empty()) {
+        add("origin", json_string(context->origin));
+        add("last_origin", json_string(context->last_origin));
+    }
+    if (context->restart_cause) add("after", json_string(context->restart_cause == mirror::pass_cause::lost_changes ? "gap" : "rewind"));
     add("dropped", '[');
     for (const std::string& name : context->dropped) {
         events::separate(json);
@@ -83,12 +94,13 @@ void position_ledger::add(const position& reached, std::uint64_t next_message, b
 void position_ledger::settle(std::uint64_t end) {
     settled_end_ = end;
     while (entries_.size() > 1 && entries_[1].next_message <= end) entries_.pop_front();
+    backlog_.forget_before(entries_.front().next_message);
 }
 
 position position_ledger::settled() const {
     const entry& first = entries_.front();
     position result = first.reached;
-    if (first.is_inside_transaction) result.partial_messages += settled_end_ - first.next_message;
+    if (first.is_inside_transaction) result.partial_messages += backlog_.count_changes(first.next_message, settled_end_);
     return result;
 }
 

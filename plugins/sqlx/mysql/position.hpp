@@ -1,8 +1,10 @@
 // How far a capture has come, and the checkpoints that record it.
 #pragma once
 
+#include "mirror/marker.hpp"
 #include "server.hpp"
 #include "settings.hpp"
+#include "source/backlog.hpp"
 #include "support/checkpoint.hpp"
 
 #include <mqb/sdk/stamp.hpp>
@@ -19,9 +21,11 @@ struct log_mark {
 
 // The part of a position that rarely changes.
 struct stream_context {
-    std::string id;                    // `cdc.source`; renewed whenever transactions or their messages may be numbered differently
-    std::string server, options;       // what that numbering depends on
-    std::vector<std::string> dropped;  // the latest DATABASE., DATABASE.TABLE or DATABASE.TABLE.COLUMN that a copy still has
+    std::string id;                             // `cdc.source`; renewed whenever transactions or their messages may be numbered differently
+    std::string server, options;                // what that numbering depends on
+    std::vector<std::string> dropped;           // the latest DATABASE., DATABASE.TABLE or DATABASE.TABLE.COLUMN that a copy still has
+    std::string origin = {}, last_origin = {};  // of the first server and of the latest one
+    std::optional<mirror::pass_cause> restart_cause = {};  // why the previous stream could not be continued
 };
 
 struct position {
@@ -44,8 +48,8 @@ struct position {
 // Finds the position that corresponds to the settled messages. It holds at most one entry for each unsettled message, and one more.
 class position_ledger {
 public:
-    position_ledger(const position& start, std::uint64_t next_message)
-        : entries_{{start, next_message, false}}, settled_end_(next_message) {}
+    position_ledger(const position& start, backlog& messages)
+        : backlog_(messages), entries_{{start, messages.end(), false}}, settled_end_(messages.end()) {}
 
     // The stream is at `reached` before the message with this number. Inside a transaction, each further message advances it.
     void add(const position& reached, std::uint64_t next_message, bool is_inside_transaction);
@@ -62,6 +66,7 @@ private:
         bool is_inside_transaction;
     };
 
+    backlog& backlog_;
     std::deque<entry> entries_;  // the first one is settled
     std::uint64_t settled_end_;
 };

@@ -1,6 +1,6 @@
 #include "selection.hpp"
 
-#include <mysqld_error.h>
+#include "access.hpp"
 
 namespace mqb::sqlx::mysql {
 
@@ -13,6 +13,12 @@ bool is_same_name(const capture_settings& settings, std::string_view left, std::
 
 bool is_match(const capture_settings& settings, const table_name& pattern, const table_name& name) {
     return is_same_name(settings, pattern.table, name.table) && is_same_name(settings, pattern.database, name.database);
+}
+
+// Of gh-ost and pt-online-schema-change.
+bool is_work_table(std::string_view name) {
+    constexpr std::string_view endings[] = {"_gho", "_ghc", "_ghk", "_del", "_new", "_old"};
+    return name.starts_with('_') && std::ranges::any_of(endings, [&](std::string_view ending) { return name.ends_with(ending); });
 }
 
 }  // namespace
@@ -61,8 +67,13 @@ bool selection::selects(const table_name& name) const {
         const auto matches = [&](const table_name& pattern) { return is_match(settings_, pattern, entry); };
         return patterns_.contains(entry) || (settings_.is_debezium() && std::ranges::any_of(patterns_, matches));
     };
+    if (settings_.excludes(stored.database, stored.table)) return false;
     if (is_listed(stored)) return true;
-    return (is_whole || is_listed({stored.database, "*"})) && !stored.table.starts_with("mqb_checkpoints_");
+    if (!is_whole && !is_listed({stored.database, "*"})) return false;
+    if (!settings_.repair || !is_work_table(stored.table)) return !stored.table.starts_with("mqb_checkpoints_");
+    const std::string note = stored.text() + " is left out as the work table of a migration; to capture it, name it in `tables`";
+    if (is_first_mention(note)) host_.info(note);
+    return false;
 }
 
 std::vector<table_name> selection::list_where(std::string_view condition) const {
@@ -75,16 +86,21 @@ std::vector<table_name> selection::list_where(std::string_view condition) const 
     return tables;
 }
 
-// The catalog omits tables that the user may not read. The server checks privileges before it looks for a table, so the name * tests
-// those on the whole database.
-void selection::require_readable(const table_name& pattern) const {
-    try {
-        database_.rows(database_.sql(sdk::join("SELECT * FROM ", sql_name(pattern), " LIMIT 0")));
-    } catch (const sql_error& error) {
-        if (has_code(error, ER_TABLEACCESS_DENIED_ERROR) || has_code(error, ER_COLUMNACCESS_DENIED_ERROR))
-            throw sdk::bad_config("the user may not read all captured tables; grant SELECT ON ", pattern.text(), ", or change `tables`");
-        if (!has_code(error, ER_NO_SUCH_TABLE) && !has_code(error, ER_BAD_DB_ERROR)) throw;
+void selection::require_readable(const table_name& pattern) {
+    if (read_obstacle(database_, pattern).empty()) return;
+    const std::string problem = "the user may not read all captured tables; grant SELECT ON " + pattern.text() + ", or change `tables`";
+    if (!settings_.repair || pattern.table == "*") throw sdk::bad_config(problem);
+    warn_once(problem);
+}
+
+std::map<table_name, std::string> selection::hidden_tables(std::span<const table_name> visible) const {
+    std::map<table_name, std::string> hidden;
+    for (const table_name& name : patterns_) {
+        if (name.table == "*" || !selects(name) || std::ranges::count(visible, name) > 0) continue;
+        std::string obstacle = read_obstacle(database_, name);
+        if (!obstacle.empty()) hidden.emplace(name, std::move(obstacle));
     }
+    return hidden;
 }
 
 void selection::check() {
@@ -103,7 +119,13 @@ void selection::check() {
 }
 
 std::optional<catalog_table> selection::inspect(connection& session, const table_name& name) {
-    std::optional<catalog_table> table = read_catalog(session, is_mariadb_, name);
+    std::optional<catalog_table> table;
+    try {
+        table = read_catalog(session, is_mariadb_, name);
+    } catch (const sql_error& error) {
+        const bool is_for_snapshot = &session != &database_;
+        if (!settings_.repair || is_for_snapshot || !is_access_denied(error)) throw;
+    }
     if (table) warn_of_limits(name, *table);
     return table;
 }
@@ -122,10 +144,14 @@ void selection::warn_of_limits(const table_name& name, const catalog_table& tabl
                             "); a mirror needs both tables and the same foreign key"));
 }
 
-void selection::warn_once(const std::string& text) {
+bool selection::is_first_mention(const std::string& text) const {
     constexpr std::size_t max_remembered = 10'000;
     if (warnings_.size() == max_remembered) warnings_.clear();
-    if (warnings_.insert(text).second) host_.warning(text);
+    return warnings_.insert(text).second;
+}
+
+void selection::warn_once(const std::string& text) {
+    if (is_first_mention(text)) host_.warning(text);
 }
 
 }  // namespace mqb::sqlx::mysql

@@ -21,6 +21,8 @@ public:
     std::vector<std::string> databases() const;
     // The existing tables that can be captured.
     std::vector<table_name> list() const { return list_where("table_type = 'BASE TABLE'"); }
+    // The tables that the route names but the user may not see, each with its read_obstacle().
+    std::map<table_name, std::string> hidden_tables(std::span<const table_name> visible) const;
 
     // Throws bad_config for a missing privilege, and warns of everything that the capture leaves out.
     void check();
@@ -31,7 +33,8 @@ public:
 private:
     std::vector<table_name> list_where(std::string_view condition) const;
     bool is_in_all_databases(std::string_view database) const;
-    void require_readable(const table_name& pattern) const;
+    void require_readable(const table_name& pattern);
+    bool is_first_mention(const std::string& text) const;
     void warn_of_limits(const table_name& name, const catalog_table& table);
 
     sdk::host_ref host_;
@@ -39,7 +42,7 @@ private:
     connection& database_;
     std::set<table_name> patterns_;  // the table may be *, and then the database too
     std::vector<std::string> databases_;
-    std::set<std::string> warnings_;
+    mutable std::set<std::string> warnings_;
     bool is_mariadb_, folds_names_;
     bool has_all_databases_ = false;
 };

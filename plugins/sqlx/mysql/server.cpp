@@ -21,7 +21,8 @@ server::server(connection& database)
     const statement query = database.sql(
         "SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'lower_case_table_names', 'server_id', 'server_uuid', 'log_bin', "
         "'binlog_format', 'binlog_row_image', 'binlog_row_metadata', 'binlog_row_value_options', 'gtid_mode', 'sync_binlog', "
-        "'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos')");
+        "'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos', 'hostname', 'port', 'basedir', 'expire_logs_days', "
+        "'binlog_expire_logs_seconds', 'binlog_expire_logs_auto_purge')");
     for (const auto& row : database.rows(query)) variables_[row.at(0)] = row.at(1);
 }
 

@@ -23,6 +23,8 @@ public:
     // The connection must outlive it.
     explicit server(connection& database);
 
+    // Of those that the constructor reads. Empty if the server has no such variable.
+    std::string variable(const std::string& name) const;
     bool is_mariadb() const { return variable("version").find("MariaDB") != std::string::npos; }
     bool folds_table_names() const { return variable("lower_case_table_names") != "0"; }
     std::string identity() const { return variable(is_mariadb() ? "server_id" : "server_uuid"); }
@@ -39,8 +41,6 @@ public:
     std::uint64_t bytes_after(const log_coordinates& place) const;
 
 private:
-    // Empty if the server has no such variable.
-    std::string variable(const std::string& name) const;
     std::vector<std::string> log_status() const;
 
     connection& database_;

@@ -23,6 +23,7 @@ public:
 
     bool selects(const table_name& name) const override { return tables.selects(name); }
     void convert_to_utf8(binlog::query_event& query) override;
+    bool repairs() const override { return settings_.repair; }
 
     const std::unique_ptr<connection> database;
     const server origin{*database};

@@ -4,12 +4,13 @@
 #include "drivers/drivers.hpp"
 #include "events/options.hpp"
 #include "options/choices.hpp"
+#include "snapshot/options.hpp"
 
 namespace mqb::sqlx::mysql {
 
-enum class lost_history_action : std::uint8_t { fail, start_from_now };
+enum class lost_history_action : std::uint8_t { fail, start_from_now, repair };
 
-struct capture_settings : server_settings, events::format_settings {
+struct capture_settings : server_settings, events::format_settings, snapshots::mirror_settings {
     std::vector<std::string> tables;
     snapshot_timing initial_snapshot = snapshot_timing::beside_changes;
     lost_history_action on_history_lost = lost_history_action::fail;
@@ -56,8 +57,10 @@ struct capture_settings : server_settings, events::format_settings {
                        .by_default("fail")
                        .value("fail", lost_history_action::fail)
                        .value("start_from_now", lost_history_action::start_from_now)
+                       .value("repair", lost_history_action::repair)
                        .warns(needs_log)
-                       .doc("What happens if the binary log no longer continues the saved position. `start_from_now` accepts the gap."),
+                       .doc("What happens if the binary log no longer continues the saved position. `start_from_now` accepts the gap. "
+                            "`repair` does so only with the option `repair`, and only on the same server."),
                    option("on_schema_change", &self::on_schema_change)
                        .value("snapshot", schema_change_action::snapshot)
                        .value("warn", schema_change_action::warn)
@@ -78,7 +81,7 @@ struct capture_settings : server_settings, events::format_settings {
                               R"({"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
                        .doc("The file or store that holds the position and the progress of snapshots. The default is in the state "
                             "directory.")) +
-               mysql_format_options() + server_options() + source_options();
+               mysql_format_options() + mirror_options() + server_options() + source_options();
     }
 
     // Throws bad_config.

@@ -44,12 +44,16 @@ void transaction_reader::follow_place(const binlog::event& source) {
 void transaction_reader::resolve_xa(binlog::transaction& completed) {
     if (completed.result == binlog::outcome::committed) return;
     if (completed.result == binlog::outcome::xa_prepared) {
-        prepared_.push_back({completed.xa_id, seen_.text(), std::exchange(completed.rows, binlog::spool())});
+        prepared_.push_back(
+            {completed.xa_id, seen_.text(), std::exchange(completed.rows, binlog::spool()), std::exchange(completed.effects, {})});
         return;
     }
     const auto found = std::ranges::find(prepared_, completed.xa_id, &prepared_transaction::xa_id);
     if (found == prepared_.end()) return;
-    if (completed.result == binlog::outcome::xa_committed) completed.rows = std::move(found->rows);
+    if (completed.result == binlog::outcome::xa_committed) {
+        completed.rows = std::move(found->rows);
+        completed.effects = std::move(found->effects);
+    }
     completed.result = binlog::outcome::committed;
     prepared_.erase(found);
 }

@@ -31,6 +31,7 @@ private:
     struct prepared_transaction {
         std::string xa_id, earlier_gtids;
         binlog::spool rows;
+        std::vector<binlog::table_effect> effects;
     };
 
     void follow_place(const binlog::event& source);

@@ -1,0 +1,26 @@
+#include "access.hpp"
+
+namespace mqb::sqlx {
+
+std::string origin_of(connection& database) {
+    const statement query =
+        database.sql("SELECT concat_ws('/', 'postgres', system_identifier, current_database()) FROM pg_control_system()");
+    return database.rows(query).at(0).at(0);
+}
+
+std::string read_obstacle(connection& database, const table_id& table, const capture_config& settings) {
+    statement query = database.sql("SELECT row_security_active(c.oid), has_schema_privilege(s.oid, 'USAGE') AND NOT EXISTS ");
+    query << "(SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND " << is_sent_sql
+          << " AND NOT has_column_privilege(attrelid, attnum, 'SELECT')) FROM pg_class c JOIN pg_namespace s ON s.oid = relnamespace "
+             "LEFT JOIN pg_publication p ON pubname = "
+          << value{type::text, settings.publication}
+          << " LEFT JOIN pg_publication_rel r ON prpubid = p.oid AND prrelid = c.oid WHERE nspname = " << value{type::text, table.schema}
+          << " AND relname = " << value{type::text, table.name};
+    for (const auto& row : database.rows(query)) {
+        if (row[0] == "true") return "row-level security can hide its rows from the source's user; give that user BYPASSRLS";
+        if (row[1] != "true") return "the source's user may not read it; grant SELECT on the table and USAGE on its schema";
+    }
+    return {};
+}
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,28 @@
+// Tells a source that went back in time from one that has only lost changes, because a mirror may then have the only copy of some rows.
+#pragma once
+
+#include "slot.hpp"
+#include "stream_order.hpp"
+
+namespace mqb::sqlx {
+
+// Invariant: the record is saved only for a slot with its final name, and removed only after the repairs for a break are scheduled.
+// Threads: one. Errors: as for connection and checkpoint.
+class rewind_watch {
+public:
+    // `record` must outlive it.
+    explicit rewind_watch(capture_record& record) : record_(record) {}
+
+    // Whether the route has read from another slot before this one.
+    bool has_lost_slot(const replication_slot::state& slot);
+    bool may_be_rewound(connection& database, const replication_slot::state& slot, const stream_order& order);
+    // Call it regularly after may_be_rewound(), with the position that the stream has reached.
+    void save(lsn position, const stream_order& order);
+    void clear() { record_.save({}); }
+
+private:
+    capture_record& record_;
+    std::string server_start_;
+};
+
+}  // namespace mqb::sqlx
