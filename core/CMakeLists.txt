@@ -51,6 +51,8 @@ add_library(mqb_engine STATIC
     route/screening_publisher.cpp
     route/stamp_roles.cpp
     route/state_path.cpp
+    route/table_exchange.cpp
+    route/table_report.cpp
     text/encoding.cpp
     text/near_match.cpp
     text/readable.cpp)

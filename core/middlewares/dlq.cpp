@@ -7,7 +7,7 @@ namespace mqb::core {
 std::string_view dlq_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true, "takes_failures": true},
+  "x-mqb-traits": {"keeps_payload": true, "takes_failures": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Sends failed messages to another endpoint; list it above `retry`.",
     "common": ["endpoint"],

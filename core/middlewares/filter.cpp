@@ -5,6 +5,7 @@
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/expression_warnings.hpp"
 #include "core/middlewares/field_case_check.hpp"
+#include "core/table_marker.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -23,6 +24,7 @@ public:
     }
 
     staged apply(message& m, std::vector<counted_block>&, std::string& why) override {
+        if (is_table_marker(m)) return staged::passes;
         if (case_check_.is_due()) case_check_.inspect(m.payload.text(), condition_.internal().fields);
         if (watch_) watch_->observe(m);
         const auto holds = evaluator_.holds(condition_, m);
@@ -58,7 +60,7 @@ private:
 std::string_view filter_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
-  "x-mqb-traits": {"filters": true},
+  "x-mqb-traits": {"filters": true, "in_comparison": "apply"},
   "x-mqb-surface": {
     "summary": "Keeps the messages that meet a condition.",
     "common": ["expression", "on_error"],

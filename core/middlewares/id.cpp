@@ -1,5 +1,6 @@
 #include "core/middlewares/id.hpp"
 
+#include "core/table_marker.hpp"
 #include "core/templates/renderer.hpp"
 
 #include <boost/json/parse.hpp>
@@ -21,6 +22,7 @@ public:
     // An identity that is not all there would be one for many messages, and whoever goes by it would take them for one: then there is none,
     // not even that of before.
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
+        if (is_table_marker(m)) return staged::passes;
         if (text_.capacity() > most_kept) std::string{}.swap(text_);
         text_.clear();
         const templates::rendering rendered = by_.append(text_, from_, m);
@@ -64,7 +66,7 @@ private:
 std::string_view id_factory::schema() const noexcept {
     return R"({
   "type": ["string", "object"],
-  "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true},
+  "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true, "in_comparison": "apply"},
   "x-mqb-template": true,
   "x-mqb-surface": {
     "summary": "Sets the identity of a message from its content.",

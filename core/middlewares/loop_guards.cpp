@@ -57,7 +57,7 @@ private:
 std::string_view echo_guard_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Keeps a two-way bridge from sending messages back.",
     "common": ["name"],
@@ -84,7 +84,7 @@ result<std::unique_ptr<message_stage>> echo_guard_factory::make(std::string_view
 std::string_view hop_limit_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Rejects a message that has looped too often.",
     "common": ["max"],

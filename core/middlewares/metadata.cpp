@@ -3,6 +3,7 @@
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/stamp_entry.hpp"
+#include "core/table_marker.hpp"
 #include "core/templates/renderer.hpp"
 #include "core/templates/text_forms.hpp"
 #include "core/types_entry.hpp"
@@ -44,6 +45,7 @@ public:
         for (std::size_t i = 0; i < values.size(); ++i) {
             const auto& [key, source] = rules_.set[i];
             const templates::rendering rendered = renderer_.append(values[i], source, m);
+            if (!rendered.is_whole() && is_table_marker(m)) continue;
             if (rendered.of == templates::lack::evaluation) {
                 why = '"' + key + "\": " + templates::why_not(source, rendered);
                 return staged::refused;
@@ -83,7 +85,7 @@ private:
         if (const auto found = rules_.rename.find(key); found != rules_.rename.end()) return found->second;
         const auto removes = [&](std::string_view pattern) {
             if (!pattern.ends_with('*')) return key == pattern;
-            return key.starts_with(pattern.substr(0, pattern.size() - 1)) && key != types_entry_key;
+            return key.starts_with(pattern.substr(0, pattern.size() - 1)) && key != types_entry_key && key != table_marker_key;
         };
         const auto replaces = [&](const auto& rule) { return rule.second == key && has_key(metadata, rule.first); };
         return std::ranges::any_of(rules_.remove, removes) || std::ranges::any_of(rules_.rename, replaces) ? std::string_view{} : key;
@@ -99,7 +101,7 @@ private:
 std::string_view metadata_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true},
+  "x-mqb-traits": {"keeps_payload": true, "writes_metadata": true, "in_comparison": "apply"},
   "x-mqb-surface": {
     "summary": "Sets, renames and removes metadata.",
     "common": ["set", "rename", "remove"],

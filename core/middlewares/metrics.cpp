@@ -7,7 +7,7 @@ namespace mqb::core {
 std::string_view metrics_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "x-mqb-traits": {"keeps_payload": true, "warning": "exports nothing; every route is counted without it, and metrics_addr serves the metrics"},
+  "x-mqb-traits": {"keeps_payload": true, "warning": "exports nothing; every route is counted without it, and metrics_addr serves the metrics", "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Has no effect; every route has metrics.",
     "without_effect": true

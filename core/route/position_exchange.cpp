@@ -76,7 +76,9 @@ position_exchange::position_exchange(const route_definition& route, bool uses_st
 
 void position_exchange::add_output(const endpoint_definition& root, const endpoint_definition& endpoint, publisher& link,
                                    bool may_store_positions) {
-    if (is_destination_of(root, endpoint)) outputs_.push_back({endpoint.path, may_store_positions ? &link : nullptr});
+    if (!is_destination_of(root, endpoint)) return;
+    destinations_.push_back({&endpoint, &link});
+    outputs_.push_back({endpoint.path, may_store_positions ? &link : nullptr});
 }
 
 void position_exchange::start(consumer& input) {

@@ -20,9 +20,18 @@ public:
 
     position_exchange(const route_definition& route, bool uses_stamps, timers& clock, logger& log, failure_handler fail);
 
-    void clear_outputs() noexcept { outputs_.clear(); }
+    struct destination {
+        const endpoint_definition* endpoint;
+        publisher* link;
+    };
+
+    void clear_outputs() noexcept {
+        outputs_.clear();
+        destinations_.clear();
+    }
     // Ignores `endpoint` unless it is a destination of `root`, the route's output.
     void add_output(const endpoint_definition& root, const endpoint_definition& endpoint, publisher& link, bool may_store_positions);
+    [[nodiscard]] const std::vector<destination>& destinations() const noexcept { return destinations_; }
 
     // After everything has connected.
     void start(consumer& input);
@@ -58,6 +67,7 @@ private:
     logger& log_;
     failure_handler fail_;
     std::vector<output> outputs_;
+    std::vector<destination> destinations_;
     consumer* input_ = nullptr;  // null: it takes no part
     errand_call<control_call> call_;
     alarm_clock pause_;

@@ -3,6 +3,7 @@
 
 #include "core/limits/limit_meter.hpp"
 #include "core/route/route_shutdown.hpp"
+#include "core/route/table_exchange.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -36,7 +37,7 @@ bool running_route::may_read() const noexcept {
     if (!wants_more) return false;
     const bool has_due = input_->book->has_due() || links_.hold_messages();
     if (input_ended_) return has_due;
-    if (waits_for_empty_) return has_due || has_nothing_unsettled();
+    if (waits_for_empty_) return has_due || (has_nothing_unsettled() && !tables_->holds_input());
     // What fills the budget may wait in a middleware, such as the rest of a packed message. If not, the ledger holds the receive.
     const bool is_idle = !input_->middlewares.empty() && ready_.size() + queued_ + under_way_ == 0;
     return has_due || is_idle || input_->book->has_room_for_bytes();
@@ -94,9 +95,8 @@ void running_route::received(status answer) {
         case status::end:
             // What a middleware has taken out in between may come back, too.
             if (!drains() || (asked_when_empty_ && received_when_asked_ == counters_.received.get()))
-                input_ended_ = true;
-            else
-                waits_for_empty_ = true;
+                input_ended_ = input_ended_ || tables_->accepts_end(received_when_asked_);
+            if (!input_ended_) waits_for_empty_ = true;
             return;
         case status::bad_config:
         case status::rejected:

@@ -12,6 +12,7 @@
 #include "core/route/route_shutdown.hpp"
 #include "core/route/route_status.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "core/route/table_exchange.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/deferred.hpp>
@@ -87,6 +88,7 @@ running_route::running_route(route_definition definition, const route_environmen
     report_retries_of(links_);
     const auto on_failure = [this](std::string cause, bool needs_operator) { fail(std::move(cause), needs_operator); };
     positions_ = std::make_unique<position_exchange>(definition_, uses_stamps_, clock_, log_, on_failure);
+    tables_ = std::make_unique<table_exchange>(definition_, in_, clock_);
 }
 
 void running_route::report_retries_of(chain_links& links) const {
@@ -167,6 +169,7 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(consumer_side);
     if (connected) connected = co_await compare_positions();
+    if (connected) connected = co_await exchange_tables();
     is_connected_ = connected;
     status_->set_connected(connected);
     borrower_log_.is_connecting = false;
@@ -183,6 +186,19 @@ boost::asio::awaitable<bool> running_route::compare_positions() {
     while (positions_->is_starting() && !shutdown_->has_failed() && !requests_->wants_stop()) co_await until_mail();
     if (positions_->is_starting() && !shutdown_->is_stopping()) begin_stopping();
     co_return !positions_->is_starting() && !shutdown_->has_failed();
+}
+
+boost::asio::awaitable<bool> running_route::exchange_tables() {
+    for (const auto& output : positions_->destinations()) tables_->add_output(*output.endpoint, *output.link);
+    tables_->start(*input_->link);
+    if (!definition_.connect_only) co_return true;
+    while (!tables_->is_at_rest() && !shutdown_->has_failed() && !requests_->wants_stop()) co_await until_mail();
+    check_tables_at_end();
+    co_return !shutdown_->has_failed();
+}
+
+void running_route::check_tables_at_end() {
+    if (std::string cause = tables_->failure_at_end(); !cause.empty()) fail_permanently(std::move(cause));
 }
 
 boost::asio::awaitable<void> running_route::wait_for_other_routes() {
@@ -298,6 +314,7 @@ void running_route::end_pauses() {
 
 void running_route::stop_links() {
     positions_->stop();
+    tables_->stop();
     if (input_) input_->link->stop();
     if (output_) output_->link->stop();
     links_.stop();
@@ -376,7 +393,8 @@ bool running_route::hand_over_overdue_stop() {
 bool running_route::is_at_rest() const noexcept {
     return !receive_.pending && !is_flush_pending() && under_way_ == 0 && ready_.empty() && queued_ == 0 && !poll_.pending &&
            !startup_.pending && !dead_letter_timer_.pending && input_->book->is_at_rest() && input_->link->is_at_rest() &&
-           output_->link->is_at_rest() && positions_->is_at_rest() && links_.is_at_rest() && (!gate_ || gate_->is_at_rest()) &&
+           output_->link->is_at_rest() && positions_->is_at_rest() && tables_->is_at_rest() && links_.is_at_rest() &&
+           (!gate_ || gate_->is_at_rest()) &&
            std::ranges::all_of(slots_, [](const route_slot& s) { return !s.worker || s.worker->is_at_rest(); });
 }
 
@@ -625,6 +643,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
              ": was not drained within the shutdown timeout; its remaining messages are lost when this process exits");
     shutdown_->start_timer();
     shutdown_->begin_finishing();
+    tables_->stop();
     input_->book->stop_presenting();
     requests_->close();
     if (startup_.pending) clock_.cancel(startup_);
@@ -651,6 +670,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     if (poll_.pending) clock_.cancel(poll_);
     if (!shutdown_->has_failed() && !shutdown_->is_fenced()) positions_->finish();
     while (positions_->is_finishing() && !shutdown_->is_late()) co_await until_mail();
+    if (input_ended_ && !requests_->wants_stop()) check_tables_at_end();
     auto telling = tell_of_end();
     co_await std::move(telling);
     stop_links();

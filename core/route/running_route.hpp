@@ -31,6 +31,7 @@ class position_exchange;
 class route_shutdown;
 class route_status;
 class running_route;
+class table_exchange;
 enum class route_wait : std::uint8_t;
 
 // An empty send: whoever holds messages back ends that.
@@ -129,6 +130,8 @@ private:
     boost::asio::awaitable<bool> pause_after(failure why, std::uint64_t pause_ns);
     boost::asio::awaitable<bool> connect_all();
     boost::asio::awaitable<bool> compare_positions();
+    boost::asio::awaitable<bool> exchange_tables();
+    void check_tables_at_end();
     boost::asio::awaitable<void> wait_for_other_routes();
     boost::asio::awaitable<bool> connect_one(consumer* c, publisher* p, const std::string& path);
     boost::asio::awaitable<void> move_messages();
@@ -248,6 +251,7 @@ private:
     const std::unique_ptr<route_status> status_;
     const std::unique_ptr<operator_requests> requests_;
     std::unique_ptr<position_exchange> positions_;
+    std::unique_ptr<table_exchange> tables_;
 
     const std::unique_ptr<limit_meter> meter_;
     std::vector<std::unique_ptr<chain_probes>> probes_;  // the route's, then each worker's

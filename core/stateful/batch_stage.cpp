@@ -1,6 +1,7 @@
 #include "core/stateful/batch_stage.hpp"
 
 #include "core/stateful/store_batch.hpp"
+#include "core/table_marker.hpp"
 #include "core/types_entry.hpp"
 
 namespace mqb::core {
@@ -56,6 +57,11 @@ errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with,
     std::vector<stage_item*> open;
     for (stage_item& one : all) {
         if (one.what != verdict::untried && one.what != verdict::again) continue;
+        if (is_table_marker(one.given)) {
+            one.what = verdict::goes_on;
+            one.change.metadata.emplace_back(reshaped_entry.key, reshaped_entry.value);
+            continue;
+        }
         auto* known = expected_.empty() ? nullptr : expected_.find(identity_of(one.given));
         // Copies of a message may differ in their metadata alone.
         if (known && known->value.whole_metadata && known->value.replaced_metadata != metadata_hash(one.given)) known = nullptr;

@@ -2,6 +2,7 @@
 
 #include "core/reconnect/connection.hpp"
 #include "core/stateful/store_batch.hpp"
+#include "core/table_marker.hpp"
 
 #include <algorithm>
 
@@ -80,7 +81,7 @@ errand deduplication_consumer::fill(receive_call& c) {
 
 std::string deduplication_consumer::key_of(const message& m) {
     std::string key;
-    if (rules_.key) {
+    if (rules_.key && !is_table_marker(m)) {
         const templates::rendering made = renderer_.append(key, *rules_.key, m);
         if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
         if (made.is_whole() && !key.empty()) return shorten_key(key), std::move(key);

@@ -101,6 +101,7 @@ add_library(mqb_host STATIC
     routes/route_recovery.cpp
     routes/supervisor.cpp
     routes/supervisor_requests.cpp
+    routes/table_status.cpp
     routes/tap_point.cpp
     services/admin_listener.cpp
     services/lease.cpp
@@ -116,6 +117,14 @@ add_library(mqb_host STATIC
     tool_words.cpp
     uri/uri_branches.cpp
     uri/uri_reader.cpp
+    verify/commands.cpp
+    verify/listing.cpp
+    verify/mirror_host.cpp
+    verify/mirror_plan.cpp
+    verify/repeatable_steps.cpp
+    verify/route_waits.cpp
+    verify/side_instance.cpp
+    verify/verification.cpp
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")

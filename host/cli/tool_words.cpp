@@ -1,4 +1,4 @@
-// tool_words: the options of copy, test, explain, graph, new route, eval, schema and completion.
+// tool_words: the options of verify, copy, test, explain, graph, new route, eval, schema and completion.
 #include "host/cli/command_words.hpp"
 #include "host/cli/commands/completion.hpp"
 #include "host/cli/commands/copy.hpp"
@@ -6,12 +6,30 @@
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
 #include "host/cli/upgrade/words.hpp"
+#include "host/cli/verify/commands.hpp"
 
 #include <memory>
 
 namespace mqb::host {
 
 namespace {
+
+void add_verify(CLI::App& app, command_actions& to) {
+    const auto into = std::make_shared<verify_options>();
+    CLI::App& command = add_command(app, "verify", "Compare the tables of a mirror with their source, and repair them",
+                                    "mqbridge verify mirror.yaml --table orders --repair");
+    command.add_option("files", into->files, "Route files, or directories of them")->required()->type_name("FILE");
+    command.add_option("--route", into->routes, "Compare only this route (repeatable)")->type_name("ROUTE")->allow_extra_args(false);
+    CLI::Option* table = command.add_option("--table", into->tables, "Compare only this table (repeatable)");
+    table->type_name("TABLE")->allow_extra_args(false);
+    CLI::Option* repair = command.add_flag("--repair", into->repair, "Insert, update and delete the rows that differ");
+    command.add_flag("--allow-mass-delete", into->allow_mass_delete, "Let the repair delete more than half of a table")->needs(repair);
+    command.add_flag("--cut-over", into->cut_over, "Drain first; if the tables are equal, set the target's sequences")->excludes(table);
+    command.add_option("--state-dir", into->state_dir, "State directory of the host")->type_name("DIR");
+    add_plugin_options(command, into->plugins);
+    command.add_flag("--json", into->json, "Print JSON");
+    to.push_back({&command, [into] { return verify_mirrors(*into); }});
+}
 
 void add_copy(CLI::App& app, command_actions& to) {
     const auto into = std::make_shared<copy_options>();
@@ -145,6 +163,7 @@ void add_completion(CLI::App& app, command_actions& to) {
 }  // namespace
 
 void add_tool_commands(CLI::App& app, command_actions& to) {
+    add_verify(app, to);
     add_copy(app, to);
     add_test(app, to);
     add_outlines(app, to);

@@ -178,6 +178,8 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.has_shutdown_timeout = from.options.has_shutdown_timeout;
     out.options_json = from.options.json;
     out.edition = from.edition;
+    out.has_verifiable_input = ends.facts.input.contains("verifiable");
+    out.has_mirror_output = ends.facts.output.contains("mirror");
     out.positions = std::move(ends.positions);
     out.definition.keep_order = ends.facts.is_ordered;
     if (ends.facts.is_ordered && !from.definition.keep_order && !out.options_json.empty()) out.options_json.insert(1, R"("ordered":true,)");

@@ -31,6 +31,8 @@ struct planned_route {
     int edition = 1;
     std::vector<reader_position> positions = {};
     bool has_shutdown_timeout = false;  // the route or its file sets one
+    bool has_verifiable_input = false;  // the fact `verifiable`
+    bool has_mirror_output = false;     // the fact `mirror`
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

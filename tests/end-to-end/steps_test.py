@@ -220,7 +220,7 @@ class OtherTools(StepsCase):
 
     def test_N16_U36_a_new_route_is_short(self):
         text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres", "--edition", "1").stdout
-        self.assertLess(text.count("\n"), 47, text)
+        self.assertLess(text.count("\n"), 45, text)
         self.assertNotIn("no effect", text)
         self.assertIn('\n        columns: "auto"', text)
         self.assertEqual(self.diagnostics(text), "")

@@ -36,7 +36,7 @@ result<setting> read_for_input(std::string_view config, const promises& inner) {
 std::string_view buffer_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Combines small batches into larger ones.",
     "common": ["max_messages", "every"],

@@ -7,7 +7,7 @@ namespace mqb::core {
 std::string_view delay_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Waits before each batch.",
     "common": ["delay"],

@@ -8,7 +8,7 @@ namespace mqb::core {
 std::string_view retry_factory::schema() const noexcept {
     return R"json({
   "type": ["object", "null"],
-  "x-mqb-traits": {"keeps_payload": true, "retries": true},
+  "x-mqb-traits": {"keeps_payload": true, "retries": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Resends failed messages with backoff.",
     "common": ["max_attempts", "initial_interval", "max_interval", "on_exhausted"],

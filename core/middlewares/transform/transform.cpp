@@ -16,6 +16,7 @@
 #include "core/middlewares/transform/transform_schema.hpp"
 #include "core/middlewares/types/expression_shape.hpp"
 #include "core/middlewares/types/type_rewriter.hpp"
+#include "core/table_marker.hpp"
 #include "core/tombstone.hpp"
 
 #include <algorithm>
@@ -105,6 +106,7 @@ public:
     }
 
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
+        if (is_table_marker(m)) return mark_as_reshaped(m, made) ? staged::changed : staged::passes;
         if (config_.on_tombstone != at_tombstone::transform && is_tombstone(m.payload, m.metadata))
             return config_.on_tombstone == at_tombstone::pass ? staged::passes : staged::filtered;
         try {
@@ -422,7 +424,7 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
 std::string_view transform_factory::schema() const noexcept {
     return R"json({
   "type": ["string", "object"],
-  "x-mqb-traits": {"transforms": true},
+  "x-mqb-traits": {"transforms": true, "in_comparison": "apply"},
   "x-mqb-surface": {
     "summary": "Rewrites the payload and the metadata.",
     "common": ["expression", "metadata", "format", "schema", "schema_file", "on_error"],

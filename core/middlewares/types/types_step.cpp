@@ -3,6 +3,7 @@
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/types/declaration.hpp"
 #include "core/middlewares/types/type_rewriter.hpp"
+#include "core/table_marker.hpp"
 
 namespace mqb::core {
 
@@ -26,6 +27,7 @@ public:
     explicit types_stage(shapes::shape declared) : declared_(std::move(declared)) {}
 
     staged apply(message& subject, std::vector<counted_block>& blocks, std::string& why) override try {
+        if (is_table_marker(subject)) return mark_as_reshaped(subject, blocks) ? staged::changed : staged::passes;
         if (watch_) watch_->observe(subject);
         rewriter_.rewrite(subject, types_in(subject.metadata), blocks);
         return staged::changed;
@@ -53,7 +55,7 @@ private:
 std::string_view types_factory::schema() const noexcept {
     return R"json({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true},
+  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "apply"},
   "x-mqb-surface": {
     "summary": "Declares the types of payload fields for typed outputs.",
     "examples": [{"options": {"total": "decimal(18,2)", "paid_at": "timestamp(ms) as ms"}}]

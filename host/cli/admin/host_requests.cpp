@@ -4,6 +4,7 @@
 #include "host/cli/admin/route_links.hpp"
 #include "host/cli/admin/tap_request.hpp"
 #include "host/cli/routes/local_files.hpp"
+#include "host/cli/routes/table_status.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/dead_letter_source.hpp"
 #include "host/state/utf8.hpp"
@@ -215,6 +216,10 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     if (what == "snapshot") {
         all_.control_input(route, what, json::serialize(table_list(asked)),
                            [this, route, give](const core::control_outcome& outcome) { give(snapshot_response(route, outcome, clean_)); });
+        return nullptr;
+    }
+    if (what == "repair") {
+        request_repair(all_, read, clean_, give);
         return nullptr;
     }
     if (what == "replay") {

@@ -38,17 +38,21 @@ int check(const check_options& options) {
         const bool has_forbidden_warnings = options.strict && warnings != 0;
         const bool is_valid = is_good(loaded) && !has_forbidden_warnings;
         const auto failures = std::ranges::count_if(connects, [](const connect_result& result) { return !result.why.empty(); });
+        std::size_t obstacles = 0;
+        for (const connect_result& result : connects) obstacles += result.obstacles.size();
+        const bool can_run = failures == 0 && obstacles == 0;
         if (options.json) {
-            std::cout << check_json(loaded, connects, is_valid && failures == 0) << std::flush;
+            std::cout << check_json(loaded, connects, is_valid && can_run) << std::flush;
         } else if (is_good(loaded) && (options.connect || options.strict)) {
             print_connects(connects, scrubber{loaded.secrets});
             std::string problem;
             if (has_forbidden_warnings) problem = fmt::format("--strict allows no warnings, and found {}", warnings);
+            if (obstacles != 0) problem = fmt::format("{} {} would stop a route", obstacles, obstacles == 1 ? "problem" : "problems");
             if (failures != 0) problem = fmt::format("{} of {} connections", failures, connects.size());
             print_verdict(problem);
         }
         if (!is_valid) return exit_bad_input;
-        return failures == 0 ? exit_done : exit_failed;
+        return can_run ? exit_done : exit_failed;
     };
     const bool has_failed = !is_good(loaded) || (options.strict && warning_count(loaded) != 0);
     if (has_failed || !options.connect) return conclude({});

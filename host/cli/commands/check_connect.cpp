@@ -8,6 +8,7 @@
 #include "host/cli/commands/state_option.hpp"
 #include "host/cli/routes/local_files.hpp"
 #include "host/cli/routes/supervisor.hpp"
+#include "host/cli/verify/commands.hpp"
 #include "host/config/stamp_scopes.hpp"
 
 #include <boost/json/parse.hpp>
@@ -122,7 +123,7 @@ public:
         plan_.push_back(std::move(made));
     }
 
-    int run(const connect_reporter& report) {
+    int run(const loaded_routes& loaded, const connect_reporter& report) {
         warning_collector log;
         std::unique_ptr<supervisor> all;
         const auto take = [&] {
@@ -144,6 +145,8 @@ public:
         });
         all->run();
         take();
+        all.reset();
+        check_tables(loaded, results_);
         return report(results_);
     }
 
@@ -224,7 +227,7 @@ int connect_all(const loaded_routes& loaded, const std::string& state_dir, const
         if (d.dead_letters.endpoint) each.add(r, *d.dead_letters.endpoint, core::publisher_side);
     }
     for (connect_result& result : try_coordinator(loaded, usual_limit)) each.add_result(std::move(result));
-    return each.run(report);
+    return each.run(loaded, report);
 }
 
 }  // namespace mqb::host

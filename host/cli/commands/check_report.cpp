@@ -49,7 +49,9 @@ std::string connect_json(const connect_result& c, const scrubber& clean) {
     return '{' + member("route", json_string(c.route), true) + member("endpoint", json_string(c.path)) +
            member("type", json_string(c.type)) + member("connects", c.why.empty() ? "true" : "false") +
            member("why", text_or_null(clean.clean(c.why))) + member("created", texts_json(c.created, clean)) +
-           member("skipped", text_or_null(clean.clean(c.skipped))) + member("warnings", texts_json(c.warnings, clean)) + '}';
+           member("skipped", text_or_null(clean.clean(c.skipped))) + member("warnings", texts_json(c.warnings, clean)) +
+           (c.obstacles.empty() ? "" : member("obstacles", texts_json(c.obstacles, clean))) +
+           (c.notes.empty() ? "" : member("notes", texts_json(c.notes, clean))) + '}';
 }
 
 template <class All, class Write>
@@ -111,6 +113,9 @@ void print_connects(const std::vector<connect_result>& results, const scrubber& 
             std::cout << coloured("does not connect", colour::red, STDOUT_FILENO) << ": " << clean.clean(c.why);
         for (const std::string& resource : c.created) std::cout << "; created " << clean.clean(resource);
         std::cout << '\n';
+        for (const std::string& note : c.notes) std::cout << c.route << ": " << clean.clean(note) << '\n';
+        for (const std::string& obstacle : c.obstacles)
+            std::cerr << c.route << ": " << coloured("error: ", colour::red, STDERR_FILENO) << clean.clean(obstacle) << '\n';
         for (const std::string& warning : c.warnings)
             std::cerr << c.route << ": " << coloured("warning: ", colour::yellow, STDERR_FILENO) << clean.clean(warning) << '\n';
     }

@@ -14,10 +14,12 @@ struct connect_result {
     std::string route;
     std::string path;  // "input", "output", "dead_letters.endpoint", "coordinator"
     std::string type;
-    std::string why;                         // it does not connect; empty: it does
-    std::vector<std::string> created = {};   // "the topic 'orders'"
-    std::string skipped = {};                // why it was not tried; empty: it was
-    std::vector<std::string> warnings = {};  // logged while it connected
+    std::string why;                          // it does not connect; empty: it does
+    std::vector<std::string> created = {};    // "the topic 'orders'"
+    std::string skipped = {};                 // why it was not tried; empty: it was
+    std::vector<std::string> warnings = {};   // logged while it connected
+    std::vector<std::string> notes = {};      // about the tables of its route
+    std::vector<std::string> obstacles = {};  // in those tables, which would stop the route
 };
 
 // Routes that no error speaks against and that would run.

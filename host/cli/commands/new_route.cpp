@@ -47,8 +47,10 @@ public:
         }
     }
 
-    // The options that are set, and then, as comments, those that select or configure a mode.
+    // The options that are set, and then, as comments, the first few that select or configure a mode.
     [[nodiscard]] std::string yaml() const {
+        constexpr int max_modes = 6;
+        int modes = 0;
         std::string set, others;
         for (const config::property& one : of_.properties) {
             if (!is_shown(one)) continue;
@@ -58,8 +60,9 @@ public:
                 set += line(one.name + ':', one.what);
                 for (const config::property& inner : one.what.properties)
                     set += inner.name == "escape_formulas" ? line("  escape_formulas: true", inner.what) : comments(inner, "  # ");
-            } else if (is_about_mode(one)) {
+            } else if (is_about_mode(one) && modes < max_modes) {
                 others += comments(one, "# ");
+                ++modes;
             }
         }
         others += "        # All options: mqbridge describe " + type_ + '\n';

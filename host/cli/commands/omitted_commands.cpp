@@ -8,6 +8,7 @@
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
 #include "host/cli/upgrade/commands.hpp"
+#include "host/cli/verify/commands.hpp"
 
 #include <iostream>
 
@@ -33,7 +34,9 @@ int run_tests(const test_options& /*options*/) { return refuse_omitted_command()
 int tap(const tap_options& /*options*/) { return refuse_omitted_command(); }
 int top(const top_options& /*options*/) { return refuse_omitted_command(); }
 int upgrade_files(const upgrade_options& /*options*/) { return refuse_omitted_command(); }
+int verify_mirrors(const verify_options& /*options*/) { return refuse_omitted_command(); }
 int write_manual(const manual_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
+void check_tables(const loaded_routes& /*loaded*/, std::vector<connect_result>& /*results*/) {}
 
 }  // namespace mqb::host
 

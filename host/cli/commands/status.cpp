@@ -5,6 +5,7 @@
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/commands/state_place.hpp"
+#include "host/cli/routes/table_status.hpp"
 #include "host/config/near_match.hpp"
 
 #include <fmt/format.h>
@@ -40,8 +41,8 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 10> no_counters{"state",           "since",  "cause",    "next_try",      "lag",
-                                                       "in_flight_bytes", "counts", "warnings", "warning_times", "limited_by"};
+constexpr std::array<std::string_view, 11> no_counters{"state",  "since",    "cause",         "next_try",   "lag",   "in_flight_bytes",
+                                                       "counts", "warnings", "warning_times", "limited_by", "tables"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
@@ -112,6 +113,7 @@ void print(const json::object& status) {
         for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
         causes += limit_line(name, of);
+        causes += table_lines(name, r.value());
         causes += warning_lines(name, of);
         const char* const attempt = text_at(of, "state") == "failed" ? ": restarts at " : ": next connection attempt at ";
         if (text_at(of, "next_try") != "-") causes += name + attempt + text_at(of, "next_try") + '\n';

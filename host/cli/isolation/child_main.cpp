@@ -192,6 +192,10 @@ private:
         add_skipped(screen_.get(), report);
         out.snapshot = std::move(report.snapshot);
         out.skipped = report.skipped;
+        if (std::string tables = monitor_->tables(); tables != reported_tables_) {
+            reported_tables_ = tables;
+            out.tables = std::move(tables);
+        }
         tap_point& tap = memory_->probes.tap;
         const bool is_wanted = command_.tap_messages != 0;
         if (sampler_ && (!is_wanted || tap.has_messages(*sampler_))) out.samples = tap.detach(*std::exchange(sampler_, std::nullopt));
@@ -211,6 +215,7 @@ private:
     std::shared_ptr<replay_screen> screen_;
     std::shared_ptr<lease_term> term_;
     std::shared_ptr<route_monitor> monitor_;
+    std::string reported_tables_;
     std::optional<core::route> route_;
     std::optional<tap_point::handle> sampler_;
     child_command command_;

@@ -124,6 +124,7 @@ void isolated_run::on_line(std::string_view line) try {
     now.status = std::move(*event.status);
     has_connected_ |= now.status.snapshot.state == route_state::running;
     ignore_stale_pause();
+    if (!now.status.tables.empty()) monitor_->on_tables(now.status.tables);
     monitor_->probes().tap.relay(now.status.samples);
     collect_metrics();
     if (now.status.lag_answers == order_.command.lag_questions) answer_lags();

@@ -49,7 +49,7 @@ MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumpti
                  lease_extended_from, controls, control_name, control_request)
 MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop)
 MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
-MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions)
+MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions, tables)
 MQB_WIRE_MEMBERS(child_event, log, status)
 #undef MQB_WIRE_MEMBERS
 

@@ -56,6 +56,7 @@ struct child_status {
     std::uint64_t controls = 0;  // those that have completed
     core::control_outcome control = {};
     std::uint64_t stop_extensions = 0;
+    std::string tables = {};  // empty if unchanged
 };
 
 // From the child.

@@ -1,6 +1,7 @@
 #include "host/cli/routes/report.hpp"
 
 #include "host/cli/logs/patient_write.hpp"
+#include "host/cli/routes/table_status.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
 
@@ -180,6 +181,7 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
                ",\"since\":" + time_or_null(s.since) + ",\"cause\":" + (s.cause.empty() ? "null" : json_string(clean.clean(s.cause))) +
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
                ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);
+        if (const std::string tables = tables_json(routes[i].tables, clean); !tables.empty()) out += ",\"tables\":" + tables;
         out += limits_json(routes[i]) + warnings_json(routes[i].warnings) + '}';
     }
     return out + "}}";

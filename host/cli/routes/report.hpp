@@ -22,7 +22,8 @@ struct route_report {
     std::uint64_t returned_earlier = 0;         // by runs before a reload or a standby; included in the totals
     bool is_uncoordinated = false;              // of a standby: the coordinator refuses this host, or has never answered it
     bool is_paused_by_operator = false;
-    bool has_ended = false;  // the supervisor has seen the end of its run
+    bool has_ended = false;   // the supervisor has seen the end of its run
+    std::string tables = {};  // the merged response to the control `tables`, if any
 
     [[nodiscard]] std::string_view state_text() const noexcept { return is_standby ? "standby" : core::to_text(snapshot.state); }
 

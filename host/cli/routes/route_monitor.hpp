@@ -1,12 +1,13 @@
 // The host's observer of one run of a route.
 #pragma once
 
-#include "core/route_observer.hpp"
+#include "core/route/table_observer.hpp"
 #include "host/cli/routes/route_metrics.hpp"
 #include "host/cli/routes/tap_point.hpp"
 #include "host/cli/services/lease.hpp"
 
 #include <functional>
+#include <mutex>
 #include <string>
 
 namespace mqb::host {
@@ -24,19 +25,25 @@ struct stop_hooks {
     std::function<void(std::string cause)> on_overdue;  // empty: the route gives up by itself
 };
 
-class route_monitor final : public core::route_observer {
+class route_monitor final : public core::table_observer {
 public:
     // `term` is null unless the route is exclusive.
-    route_monitor(std::shared_ptr<route_probes> probes, std::shared_ptr<const lease_term> term, stop_hooks hooks = {})
-        : probes_(std::move(probes)), term_(std::move(term)), hooks_(std::move(hooks)) {}
+    route_monitor(std::shared_ptr<route_probes> probes, std::shared_ptr<const lease_term> term, stop_hooks hooks = {},
+                  core::table_task task = core::table_task::follow)
+        : probes_(std::move(probes)), term_(std::move(term)), hooks_(std::move(hooks)), task_(task) {}
 
-    // These three may be called from any thread.
+    // These four may be called from any thread.
     [[nodiscard]] bool is_fenced() noexcept override {
         if (term_ && term_->is_over()) is_fenced_ = true;
         return is_fenced_;
     }
     [[nodiscard]] bool is_losing_lease() noexcept { return is_fenced() || (term_ && term_->requires_stop()); }
     void skip_drain() noexcept { drains_ = false; }
+    // The last report about the route's tables; empty if there is none.
+    [[nodiscard]] std::string tables() const {
+        const std::lock_guard lock{mutex_};
+        return tables_;
+    }
 
     [[nodiscard]] route_probes& probes() const noexcept { return *probes_; }
     [[nodiscard]] const lease_term* term() const noexcept { return term_.get(); }
@@ -62,12 +69,23 @@ public:
         hooks_.on_overdue(std::string{cause});
         return true;
     }
+    [[nodiscard]] core::table_task task() const noexcept override { return task_; }
+    void note_omitted_steps() noexcept { omits_steps_ = true; }
+    [[nodiscard]] bool omits_steps() const noexcept override { return omits_steps_; }
+    void on_tables(std::string report) noexcept override {
+        const std::lock_guard lock{mutex_};
+        tables_ = std::move(report);
+    }
 
 private:
     const std::shared_ptr<route_probes> probes_;
     const std::shared_ptr<const lease_term> term_;
     const stop_hooks hooks_;
+    const core::table_task task_;
+    bool omits_steps_ = false;  // set before the start
     std::atomic<bool> is_fenced_{false}, drains_{true};
+    mutable std::mutex mutex_;  // guards tables_
+    std::string tables_;
 };
 
 }  // namespace mqb::host

@@ -457,6 +457,7 @@ route_report supervisor::report_of(const watched& w) {
     route_report out{w.plan.definition.name, {}};
     if (w.route) {
         out.snapshot = w.route->snapshot();
+        out.tables = w.monitor->tables();
         if (!w.plan.broken.empty()) out.snapshot.cause = w.plan.broken;
     } else if (w.replays && !w.has_ended) {
         out.snapshot.since = std::chrono::system_clock::now();

@@ -1,0 +1,21 @@
+// Waits for the running routes of a mirror. Each function throws verify_error if a route stops working meanwhile.
+#pragma once
+
+#include "host/cli/verify/listing.hpp"
+#include "host/cli/verify/mirror_host.hpp"
+#include "host/cli/verify/mirror_plan.hpp"
+
+#include <map>
+
+namespace mqb::host {
+
+// Until the route has settled what its source holds now.
+void await_backlog(const mirror_host& host, const std::string& route, verify_progress& progress);
+// Until the route, which drains, has ended.
+void await_drain(const mirror_host& host, const std::string& route, verify_progress& progress);
+// Requests a pass for each of the tables, and returns the results by the tables' names.
+[[nodiscard]] std::map<std::string, boost::json::value> await_repair(const mirror_host& host, const mirror_routes& mirror,
+                                                                     const boost::json::array& tables, bool allows_mass_delete,
+                                                                     verify_progress& progress);
+
+}  // namespace mqb::host
