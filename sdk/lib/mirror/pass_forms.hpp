@@ -17,6 +17,12 @@ struct json_form<verdict> {
     static constexpr std::array names{"equal", "repaired", "different", "unknown"};
 };
 
+// An absent outcome is unknown, not equal.
+template <>
+inline bool json_forms::is_default(const verdict& value) {
+    return value == verdict::unknown;
+}
+
 template <>
 struct json_form<row_difference::kind> {
     static constexpr std::array names{"missing", "extra", "different"};
