@@ -1,5 +1,6 @@
 #include "publisher.hpp"
 
+#include "changes/markers.hpp"
 #include "upsert.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
@@ -98,6 +99,10 @@ void publisher::warn_of_wrapping(sdk::message_view message) {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (keeps_order_) require_no_gap();
+    if (changes::is_marker(message)) {
+        confirmed(number, MQB_FILTERED);
+        return true;
+    }
     const bool overwrites_fields = config_.format == form::connect || config::is_set(config_.update);
     if (overwrites_fields && placeholders_.is_first_in(message.text())) host().warn(changes::placeholder_watch::warning);
     if (config_.applies_changes()) {

@@ -2,6 +2,7 @@
 
 #include "json/text.hpp"
 #include "loose_json.hpp"
+#include "markers.hpp"
 #include "metadata_types.hpp"
 #include "placeholder.hpp"
 #include "row_decoder.hpp"
@@ -78,7 +79,9 @@ public:
         known_ = {};
         payload_ = message.text();
         read_metadata(message.metadata());
-        if (sdk::broker::is_tombstone(message))
+        if (is_marker(message))
+            change_.action = operation::none;
+        else if (sdk::broker::is_tombstone(message))
             change_.action = operation::tombstone;
         else if (format_ == format::debezium)
             read_event();
@@ -156,6 +159,7 @@ private:
         change_.is_key_change_delete = !entry("__debezium.", "newkey").empty();
         change_.is_old_key_deleted = !entry("__debezium.", "oldkey").empty();
         if (change_.server == origin::unknown) change_.server = origin_of(entry("__debezium.", "context.connectorName"));
+        if (payload_.empty() && change_.action == operation::none) return;  // `event_` is that of an earlier message
         const bool is_tombstone = change_.action == operation::tombstone;
         known_.is_flattened = change_.action == operation::record || (is_tombstone && settings_.accepts_flattened);
         known_.declared =

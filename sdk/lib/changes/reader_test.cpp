@@ -242,6 +242,7 @@ TEST_CASE_FIXTURE(change_fixture, "the parts of a key change name each other, an
 TEST_CASE_FIXTURE(change_fixture, "other records are told from changes") {
     CHECK(read(R"({"op":"t","source":{}})").action == operation::truncate);
     CHECK(read(R"({"op":"m","source":{}})").action == operation::none);
+    CHECK(read("", {{"mqb.marker", "{}"}, {"key", "1"}}).action == operation::none);
     CHECK(read(R"({"ts_ms":1})").action == operation::none);
     CHECK(read(R"({"status":"END","data_collections":[]})").action == operation::none);
     CHECK(read(R"({"source":{},"ddl":"DROP TABLE t"})").ddl == "DROP TABLE t");
