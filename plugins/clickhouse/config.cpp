@@ -58,7 +58,7 @@ void check_table_options(const config& settings) {
     for (const std::string& change : settings.table_changes.value_or(std::vector<std::string>()))
         if (change != "create" && change != "add_columns" && change != "widen")
             throw sdk::bad_config("table_changes: expected create, add_columns or widen, not \"", change, '"');
-    if (!settings.auto_create_table && !settings.key_columns().empty())
+    if (!settings.auto_create_table && !settings.is_mirror && !settings.key_columns().empty())
         throw sdk::bad_config("key: needs auto_create_table; an existing table replaces rows by its own engine and sorting key");
     if (settings.auto_create_table && (settings.is_lookup() || !settings.columns.empty()))
         throw sdk::bad_config("auto_create_table: cannot be combined with columns or lookup_query; shape the row in a transform step");
@@ -68,10 +68,34 @@ void check_table_options(const config& settings) {
             "[add_columns, widen]");
 }
 
+void check_mirror_options(const config& settings) {
+    const std::pair<std::string_view, bool> dependents[] = {
+        {"table: a template", settings.table.has_tokens()},
+        {"format:", settings.format != changes::format::row},
+        {"on_delete:", settings.ignores_deletes()},
+        {"on_truncate:", settings.ignores_truncates()},
+        {"repair:", settings.repair},
+        {"on_partition_drop:", settings.on_partition_drop == mirror::partition_policy::keep},
+        {"comparison:", settings.comparison.has_value()}};
+    for (const auto& [subject, is_set] : dependents)
+        if (is_set && !settings.is_mirror) throw sdk::bad_config(subject, " needs an output with mirror: true");
+    if ((settings.drop_columns || settings.drop_tables) && !settings.repair)
+        throw sdk::bad_config(settings.drop_columns ? "drop_columns" : "drop_tables", ": needs repair: true");
+    const std::pair<std::string_view, bool> conflicts[] = {{"columns", !settings.columns.empty()},
+                                                           {"lookup_query", settings.is_lookup()},
+                                                           {"async_insert", settings.async_insert},
+                                                           {"deduplicate_redeliveries", settings.deduplicate_redeliveries},
+                                                           {"reject_statuses", !settings.reject_statuses.empty()},
+                                                           {"several servers in url", !settings.server().other_hosts.empty()}};
+    for (const auto& [subject, is_set] : conflicts)
+        if (is_set && settings.is_mirror) throw sdk::bad_config("mirror: cannot be combined with ", subject);
+}
+
 }  // namespace
 
 void config::check(std::uint32_t side) const {
     check_client(server());
+    check_mirror_options(*this);
     check_table_options(*this);
     const url_parameters parameters = common_parameters();
     if (is_lookup()) {
@@ -79,7 +103,7 @@ void config::check(std::uint32_t side) const {
         const clickhouse::lookup_query validated(lookup_query.text);
         return;
     }
-    if (table_parts().second.empty()) throw sdk::bad_config("table: is required, as NAME or DATABASE.NAME");
+    if (!table.has_tokens() && table_parts().second.empty()) throw sdk::bad_config("table: is required, as NAME or DATABASE.NAME");
     if (side == MQB_SIDE_CONSUMER) {
         if (cursor_column.empty()) throw sdk::bad_config("cursor_column: is required for an input");
         if (select_columns.find_first_of("()`\"") != std::string::npos)
@@ -169,7 +193,7 @@ bool config::is_optional_parameter(const std::string& name) const {
 
 std::pair<std::string, std::string> config::table_parts() const {
     const std::size_t dot = table.find('.');
-    if (dot == std::string::npos) return {"", table};
+    if (dot == std::string::npos) return {"", std::string(std::string_view(table))};
     return {table.substr(0, dot), table.substr(dot + 1)};
 }
 

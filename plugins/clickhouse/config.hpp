@@ -1,24 +1,33 @@
 // The options of the clickhouse endpoint.
 #pragma once
 
+#include "changes/change.hpp"
 #include "http_sink/settings.hpp"
+#include "mirror/output_options.hpp"
 #include "sql.hpp"
 #include "types/value_writer.hpp"
 
 namespace mqb::clickhouse {
 
+enum class removal_policy : std::uint8_t { apply, ignore };
+
 struct config : http_sink::settings {
-    std::string url, table, cursor_column, select_columns;
+    std::string url, cursor_column, select_columns;
+    sdk::name_field table;
     sdk::json_value lookup_query, key;
     std::vector<std::string> round_columns;
     std::optional<std::vector<std::string>> table_changes;
     std::optional<std::string> username, password, database, cursor_id;
-    std::optional<sdk::json_value> checkpoint_store, server_settings;
+    std::optional<sdk::json_value> checkpoint_store, server_settings, comparison;
     std::map<std::string, sdk::name_field> columns;
     std::uint32_t polling_interval_ms = 100, max_polling_interval_ms = 0, min_age_ms = 0, max_columns = 500;
     bool source_types = false, auto_create_table = false;
     bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false, portable_values = false;
     bool skip_unknown_fields = false, null_as_default = false, allow_precision_loss = false, single_writer = false;
+    bool is_mirror = false, repair = false, drop_columns = false, drop_tables = false;
+    changes::format format = changes::format::row;
+    removal_policy on_delete = removal_policy::apply, on_truncate = removal_policy::apply;
+    mirror::partition_policy on_partition_drop = mirror::partition_policy::remove;
 
     static constexpr auto server_options() {
         using sdk::option;
@@ -28,13 +37,14 @@ struct config : http_sink::settings {
                 .not_empty()
                 .uri_driver()
                 .address("server")
+                .templated_send_window("64")
                 .doc("The HTTP interface: `http://HOST:8123`, `https://…`, or `clickhouse[s]://HOST[:PORT][/DATABASE]`. Commas separate "
                      "replicas."),
             option("table", &config::table)
                 .not_empty()
                 .address("name")
-                .templated_send_window("64")
-                .doc("The table, as `NAME` or `DATABASE.NAME`. Required unless `lookup_query` is set."),
+                .destination(".")
+                .doc("The table, as `NAME` or `DATABASE.NAME`. A mirror takes a template. Required unless `lookup_query` is set."),
             option("database", &config::database)
                 .not_empty()
                 .address("scope")
@@ -150,7 +160,8 @@ struct config : http_sink::settings {
             option("key", &config::key)
                 .schema(R"("type":["string","array"],"minLength":1,"items":{"type":"string","minLength":1})")
                 .publisher_only()
-                .doc("The sorting key of a created table, as a list or separated by commas. The table is then a `ReplacingMergeTree`."),
+                .doc("The sorting key of a created table, as a list or separated by commas. The table is then a `ReplacingMergeTree`. The "
+                     "default of a mirror is the key of its source."),
             detail("table_changes", &config::table_changes)
                 .doc("Limits what `auto_create_table` does, to some of `create`, `add_columns` and `widen`. The default is all three."),
             detail("max_columns", &config::max_columns)
@@ -159,14 +170,43 @@ struct config : http_sink::settings {
                 .doc("How many columns `auto_create_table` may give a table. A message that needs more is rejected."));
     }
 
+    static constexpr auto mirror_options() {
+        using sdk::option;
+        const auto removal = [](std::string_view name, removal_policy config::*member) {
+            return option(name, member)
+                .by_default("delete")
+                .value("delete", removal_policy::apply)
+                .value("ignore", removal_policy::ignore)
+                .publisher_only();
+        };
+        return sdk::options(
+            option("mirror", &config::is_mirror)
+                .by_default(false)
+                .publisher_only()
+                .doc("Applies captured changes with a version and a deletion mark, so that `SELECT … FINAL` equals the source."),
+            option("format", &config::format)
+                .by_default("row")
+                .value("row", changes::format::row)
+                .value("debezium", changes::format::debezium)
+                .publisher_only()
+                .doc("What the payloads of a mirror are: rows, or change events of Debezium."),
+            removal("on_delete", &config::on_delete).doc("What a mirror does with a captured delete."),
+            removal("on_truncate", &config::on_truncate).doc("What a mirror does with a captured truncate."),
+            mirror::repair_option(&config::repair), mirror::on_partition_drop_option(&config::on_partition_drop),
+            mirror::drop_columns_option(&config::drop_columns), mirror::drop_tables_option(&config::drop_tables),
+            mirror::output_comparison_option(&config::comparison));
+    }
+
     static constexpr auto options() {
-        return server_options() + cursor_options() + insert_options() + table_options() + output_options("zstd", "4 MiB") +
-               client_options();
+        return server_options() + cursor_options() + insert_options() + table_options() + mirror_options() +
+               output_options("zstd", "4 MiB") + client_options();
     }
 
     void check(std::uint32_t side) const;
     http_sink::server server() const;
     bool is_lookup() const noexcept { return !lookup_query.text.empty(); }
+    bool ignores_deletes() const noexcept { return on_delete == removal_policy::ignore; }
+    bool ignores_truncates() const noexcept { return on_truncate == removal_policy::ignore; }
     // `change` is a value of table_changes.
     bool allows_change(std::string_view change) const;
     std::vector<std::string> key_columns() const;

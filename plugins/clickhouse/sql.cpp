@@ -33,6 +33,15 @@ void statement::bind(std::string_view name, std::string_view value) {
 
 std::string quoted_name(std::string_view name) { return std::string("`").append(with_backslashes(name)).append("`"); }
 
+std::string quoted_string(std::string_view text) {
+    std::string literal = "'";
+    for (const char character : text) {
+        if (character == '\\' || character == '\'') literal += '\\';
+        literal += character;
+    }
+    return literal + '\'';
+}
+
 std::string query_string(const url_parameters& parameters) {
     std::string query;
     for (const auto& [name, value] : parameters) {

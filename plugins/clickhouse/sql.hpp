@@ -18,6 +18,8 @@ struct statement {
 };
 
 std::string quoted_name(std::string_view name);
+std::string quoted_string(std::string_view text);
+inline void add_to_list(std::string& list, std::string_view entry) { list.append(list.empty() ? "" : ", ").append(entry); }
 // Percent-encoded, with a leading `?`.
 std::string query_string(const url_parameters& parameters);
 // Removes the text up to and including the separator, and returns it without the separator.

@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include "responses.hpp"
+
 #include <mqb/sdk/message_id.hpp>
 #include <mqb/sdk/utf8.hpp>
 
@@ -14,6 +16,16 @@ void log_start(sdk::host_ref host, const std::optional<std::string>& name, const
         host.info("starts at the first row, because no position is saved as \"", name.value(), '"');
     else
         host.info("continues from the saved position \"", name.value(), '"');
+}
+
+void warn_of_replaced_rows(sdk::host_ref host, query_client& client) {
+    if (client.settings().common_parameters().contains("final")) return;
+    const http_client::response response = client.perform(table_queries::merging_engine(client.settings()));
+    std::string_view engine = response.body;
+    if (verdict_of(response) != verdict::success || engine.empty()) return;
+    host.warning("the table ", client.settings().table, " is a ", take_until(engine, '\n'),
+                 ", so the input also reads replaced and deleted rows until they are merged; set `settings: {final: 1}` to read only the "
+                 "current rows, or {final: 0} to accept that");
 }
 
 }  // namespace
@@ -57,6 +69,7 @@ void consumer::open() {
         saved_ = settled_.mark();
     }
     start_reader();
+    if (!has_opened_) warn_of_replaced_rows(host(), client_);
     if (!has_opened_) log_start(host(), client_.settings().cursor_id, settled_.mark());
     has_opened_ = true;
 }

@@ -21,6 +21,14 @@ statement table_queries::cursor_type(const config& settings) {
     return query_at({}, "SELECT toTypeName(any(", quoted_name(settings.cursor_column), ")) FROM ", settings.quoted_table(), " WHERE 0");
 }
 
+statement table_queries::merging_engine(const config& settings) {
+    const auto [database, name] = settings.table_parts();
+    return query_at({},
+                    "SELECT engine FROM system.tables WHERE database = ", database.empty() ? "currentDatabase()" : quoted_string(database),
+                    " AND name = ", quoted_string(name),
+                    " AND match(engine, '(Replacing|Collapsing|Summing|Aggregating|Coalescing)MergeTree') AND NOT getSetting('final')");
+}
+
 table_queries::table_queries(const config& settings, std::string_view cursor_type_name)
     : table_(settings.quoted_table()), cursor_(quoted_name(settings.cursor_column)), columns_(settings.quoted_selection()),
       row_hash_(sdk::join("sipHash64(", row_as_json(columns_), ')')) {

@@ -11,6 +11,8 @@ class table_queries {
 public:
     // The name of the cursor column's type.
     static statement cursor_type(const config& settings);
+    // The name of the table's engine if its merges replace rows and the queries do not use FINAL; otherwise no row.
+    static statement merging_engine(const config& settings);
     // Throws bad_config for a type that cannot be a cursor.
     table_queries(const config& settings, std::string_view cursor_type_name);
 

@@ -1,5 +1,6 @@
 #include "insert_batch.hpp"
 
+#include "changes/markers.hpp"
 #include "responses.hpp"
 #include "table_changes.hpp"
 
@@ -20,6 +21,10 @@ bool insert_batch::is_refusal() const {
 }
 
 step insert_batch::encode() {
+    if (changes::is_marker(message(0))) {
+        take(1);
+        return step::confirm();
+    }
     repeated_ = sink_.unconfirmed.find(message(0));
     if (!repeated_) return sink_.encoder ? insert() : describe();
     if (repeated_->is_stored) return confirm_repeated();
@@ -114,7 +119,7 @@ step insert_batch::insert() {
     lossy_rows_ = 0;
     body = sink_.encoder->insert_start();
     for (std::uint32_t index = 0; index < size(); ++index) {
-        if (index > 0 && (is_overfull() || sink_.unconfirmed.find(message(index)))) {
+        if (index > 0 && (is_overfull() || changes::is_marker(message(index)) || sink_.unconfirmed.find(message(index)))) {
             take(index);
             break;
         }

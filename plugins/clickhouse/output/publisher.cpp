@@ -9,6 +9,7 @@ publisher::~publisher() {
 }
 
 sdk::promises publisher::promise(const config& settings) {
+    if (settings.is_mirror) return sdk::promises().ordered().concurrent().ordered_retry().idempotent();
     sdk::promises promised = base::promise(settings);
     if (!settings.is_lookup() && settings.async_insert && !settings.wait_for_async_insert) promised.unconfirmed();
     return promised;

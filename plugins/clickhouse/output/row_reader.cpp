@@ -10,7 +10,8 @@ namespace {
 
 // Such a message has only a key, so its row would consist of defaults.
 void refuse_deletion(sdk::message_view message) {
-    constexpr std::string_view advice = " cannot be inserted; filter it out, or record it with the option columns";
+    constexpr std::string_view advice =
+        " cannot be inserted; set mirror: true to apply it, filter it out, or record it with the option columns";
     if (message.is_null()) throw sdk::rejected("a tombstone", advice);
     for (const sdk::metadata_entry entry : message.metadata()) {
         if (entry.value() != "delete" && entry.value() != "truncate") continue;

@@ -16,8 +16,6 @@ void check_column_count(const config& settings, std::size_t count) {
         throw sdk::rejected("the table ", settings.table, " would have more than ", settings.max_columns, " columns; raise max_columns");
 }
 
-void add_to_list(std::string& list, std::string_view entry) { list.append(list.empty() ? "" : ", ").append(entry); }
-
 bool holds_field(const config& settings, const typed_row& row, const std::string& name, const column_type& type) {
     const sdk::json_value* const value = row.fields.find(name);
     std::string unused;

@@ -1,25 +1,9 @@
 #include "http_sink/batch.hpp"
 
+#include "http_sink/compressed_body.hpp"
 #include "http_sink/dispatcher.hpp"
 
 namespace mqb::http_sink {
-
-namespace {
-
-std::string compressed(codec::compressor& compressor, std::string_view text) {
-    struct collector final : codec::sink {  // NOLINT(cppcoreguidelines-virtual-class-destructor): the class is final
-        int take(std::string_view piece) override {
-            bytes += piece;
-            return 0;
-        }
-        std::string bytes;
-    } result;
-    compressor.begin();
-    if (compressor.add(text, true, result) != 0) throw std::runtime_error("the body cannot be compressed");
-    return std::move(result.bytes);
-}
-
-}  // namespace
 
 void batch::take(std::uint32_t count) {
     if (count == 0) throw std::logic_error("a batch must keep at least one message");

@@ -1,5 +1,6 @@
-// Reads the first line as a ClickHouse type, a lookup query and a position, and the rest as a JSON value of that type.
+// Reads the first line as a ClickHouse type, a lookup query and a position, and the rest as a value of that type and as cdc.columns.
 #include "input/position.hpp"
+#include "mirroring/source_table.hpp"
 #include "output/lookup_query.hpp"
 #include "types/new_columns.hpp"
 #include "types/row_types.hpp"
@@ -23,6 +24,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     } catch (const mqb::sdk::failure&) {}
     try {
         const lookup_query query(line);
+    } catch (const mqb::sdk::failure&) {}
+    try {
+        const auto table = mirroring::source_table::parse(rest);
+        columns_for(&table.row, {});
     } catch (const mqb::sdk::failure&) {}
     try {
         const position parsed = position::parse(line);

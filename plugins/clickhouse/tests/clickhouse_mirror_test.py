@@ -1,0 +1,206 @@
+"""With `mirror`, SELECT … FINAL equals the source, and `verify` finds and repairs damage."""
+
+import json
+import threading
+from unittest import mock
+
+import binlog_servers
+import bridge
+import clickhouse_server
+import databases
+
+LARGE = "(SELECT string_agg(md5(n::text), '') FROM generate_series({0}, {0} + 300) n)"
+ENGINE = "version UInt64, gone UInt8) ENGINE = ReplacingMergeTree(version, gone)"
+
+
+class Mirror(clickhouse_server.Case):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.postgres = cls.enterClassContext(databases.Postgres())
+
+    def setUp(self):
+        super().setUp()
+        self.server.sql(f"CREATE DATABASE {self.table}")
+        self.source = self.postgres
+        slots = "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active"
+        self.source.sql(slots, "DROP SCHEMA public CASCADE", "CREATE SCHEMA public", f"CREATE PUBLICATION {self.table} FOR ALL TABLES")
+        self.configure()
+
+    def configure(self, capture=None, source=None, steps=(), **options):
+        slot = {"url": self.source.url(), "slot_name": self.table, "publication": self.table} | (capture or {})
+        output = {"url": self.server.url(), "database": self.table, "table": "${metadata:cdc.table}", "mirror": True, "create": True}
+        output = {name: value for name, value in (output | options).items() if value is not None}
+        route = {"input": source or {"postgres_cdc": slot}, "steps": steps, "output": {"clickhouse": output}}
+        self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": route}}))
+
+    def sql(self, statement):
+        return [tuple(row) for row in self.server.sql(statement, database=self.table)]
+
+    def command(self, name, *flags, code=0):
+        result = self.bridge(name, "routes.json", *flags)
+        self.assertEqual(result.returncode, code, result.stdout + result.stderr)
+        return result.stdout if "--json" in flags else result.stdout + result.stderr
+
+    def follow(self, *statements, code=0):
+        self.source.sql(*statements, "SELECT 1")
+        return self.command("run", "--drain", code=code)
+
+    def verify(self, *flags, code=0):
+        (table,) = json.loads(self.command("verify", "--json", *flags, code=code))["routes"][0]["tables"]
+        return table
+
+    def assert_equal_rows(self, columns="id, v", table="t"):
+        self.assertCountEqual(self.sql(f"SELECT {columns} FROM {table} FINAL"), self.source.sql(f"SELECT {columns} FROM {table}"))
+
+    def fill(self):
+        self.source.sql("CREATE TABLE t (id int PRIMARY KEY, v int NOT NULL)", "INSERT INTO t SELECT n, n FROM generate_series(1, 20) n")
+
+    def test_H09_an_existing_table_follows_deletes(self):
+        self.fill()
+        self.sql("CREATE TABLE t (id Int32, v Int32) ENGINE = ReplacingMergeTree ORDER BY id")
+        self.configure(table="t", create=None, mirror=None)
+        self.assertIn("does not apply captured deletes", self.command("check"))
+        self.configure(table="t", create=None, repair=False)
+        self.assertIn("ReplacingMergeTree(_version, _deleted)", self.command("check", "--connect", code=1))
+        self.sql(f"CREATE OR REPLACE TABLE t (id Int32, v Int32, CONSTRAINT small CHECK v < 99, {ENGINE} PARTITION BY v % 2 ORDER BY id")
+        self.command("check", "--connect")
+        self.follow()
+        self.assertIn("the mirror stops", self.follow("DELETE FROM t WHERE id = 1", "UPDATE t SET v = 99 WHERE id = 2", code=1))
+        self.sql("ALTER TABLE t DROP CONSTRAINT small")
+        self.follow()
+        self.assert_equal_rows()
+
+    def check_changes(self):
+        self.fill()
+        self.follow(
+            'CREATE TABLE "a.b" (id int, at timestamptz, body text, raw bytea, price numeric(10,2), day date, doc jsonb)',
+            'ALTER TABLE "a.b" ADD PRIMARY KEY (at, id)',
+            "CREATE TABLE empty (id uuid PRIMARY KEY, _version int)",
+            f"""INSERT INTO "a.b" SELECT k, '2026-01-31 10:00:00.5+01', {LARGE.format("k")}, decode({LARGE.format("k")}, 'hex'), 1.25,
+                '2026-02-01', 'null' FROM generate_series(1, 4) k""",
+        )
+        log = self.follow(
+            'UPDATE "a.b" SET price = 2.5',
+            'DELETE FROM "a.b" WHERE id = 1',
+            'UPDATE "a.b" SET id = 1 WHERE id = 2',
+            'UPDATE "a.b" SET id = 2 WHERE id = 3',
+            "UPDATE t SET v = 0",
+            "TRUNCATE t",
+            "INSERT INTO t VALUES (1, 7)",
+        )
+        self.assertNotIn("in doubt", log)
+        self.assert_equal_rows()
+        self.assert_equal_rows("id, body", '"a.b"')
+        self.assert_equal_rows("id, _version", "empty")
+        values = self.sql('SELECT DISTINCT at, lower(hex(raw)) = body, price, day, doc FROM "a.b" FINAL')
+        self.assertEqual(values, [("2026-01-31T09:00:00.500000Z", 1, 2.5, "2026-02-01", "null")])
+        self.command("verify")
+
+    def test_Y04_created_tables_follow_all_changes(self):
+        self.check_changes()
+
+    def test_Y04_also_in_the_format_of_debezium(self):
+        self.configure({"format": "debezium"}, format="debezium")
+        self.check_changes()
+
+    def test_Y04_an_input_warns_of_replaced_rows(self):
+        self.server.sql(f"CREATE TABLE {self.table} (id Int32, {ENGINE} ORDER BY id")
+        self.server.sql(f"SYSTEM STOP MERGES {self.table}")
+        self.assertIn("{final: 1}", self.drain(input=self.server.input(self.table)).text)
+        for rows in ("(1, 1, 0), (2, 1, 0)", "(1, 2, 0), (2, 2, 1)"):
+            self.server.sql(f"INSERT INTO {self.table} VALUES {rows}")
+        self.assertNotIn("{final: 1}", self.drain(input=self.server.input(self.table, settings={"final": 1})).text)
+        self.assertEqual(self.lines(), [{"id": 1, "version": 2, "gone": 0}])
+
+    def kill_at_insert(self, is_stored):
+        has_arrived, is_killed = threading.Event(), threading.Event()
+
+        def post(path, body, headers):
+            if not body.startswith(b"INSERT INTO `t`"):
+                return self.server.post(path, body, headers)
+            if is_stored:
+                self.server.post(path, body, headers)
+            has_arrived.set()
+            is_killed.wait(bridge.PATIENCE)
+            raise OSError
+
+        with mock.patch.object(self.server.relay, "post", post):
+            host = self.start("run", "routes.json")
+            self.until(lambda: host.wait_a_moment() and has_arrived.is_set())
+            host.close()
+            is_killed.set()
+        self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
+
+    def test_a_change_is_applied_once_whether_or_not_its_insert_has_survived_a_kill(self):
+        self.configure(compression="none", repair=False)
+        self.follow("CREATE TABLE t (id int PRIMARY KEY, v text)", f"INSERT INTO t VALUES (1, {LARGE.format(1)})")
+        for key, is_stored in ((2, True), (3, False)):
+            self.source.sql(f"UPDATE t SET id = {key} WHERE id = 1; INSERT INTO t VALUES (1, {LARGE.format(key)})")
+            self.kill_at_insert(is_stored)
+            self.follow()
+            self.assert_equal_rows()
+
+    def test_X02_verify_finds_and_repairs_damage(self):
+        self.fill()
+        self.follow()
+        self.sql("INSERT INTO t VALUES (1, 1, 9e18, 1), (2, NULL, 9e18, 0), (50, 1, 1, 0)")
+        self.source.sql("UPDATE t SET id = 60 WHERE id = 4")
+        table = self.verify(code=3)
+        listed = [(row["what"], row["key"]["id"], row.get("columns", [])) for row in table["listed"]]
+        self.assertEqual((listed, table["in_flight"]), ([("missing", 1, []), ("different", 2, ["v"]), ("extra", 50, [])], 2))
+        untouched = self.sql("SELECT * FROM t WHERE id = 3")
+        self.verify("--repair")
+        self.assertEqual(self.sql("SELECT * FROM t WHERE id = 3"), untouched)
+        self.follow("UPDATE t SET v = 5 WHERE id = 2")
+        self.assert_equal_rows()
+        self.sql("INSERT INTO t SELECT number + 100, 0, 1, 0 FROM numbers(30)")
+        self.assertIn("--allow-mass-delete", self.command("verify", "--repair", code=3))
+        self.verify("--repair", "--allow-mass-delete")
+        self.assert_equal_rows()
+        self.assertEqual(self.sql("SHOW TABLES"), [("mqb_mirror_positions",), ("t",)])
+
+    def test_X03_migrations_need_no_operator(self):
+        self.fill()
+        self.follow()
+        self.follow("ALTER TABLE t ADD note text DEFAULT 'it''s'", "ALTER TABLE t RENAME v TO w", "INSERT INTO t VALUES (21, 21, NULL)")
+        self.assert_equal_rows("id, w, note")
+        self.follow("ALTER TABLE t ALTER id TYPE bigint, ALTER w TYPE text", "INSERT INTO t VALUES (5000000000, 'x')")
+        self.assert_equal_rows("id, w, note")
+        self.follow("ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (w)", "UPDATE t SET id = 1", "DELETE FROM t WHERE w = '3'")
+        self.assert_equal_rows("id, w, note")
+
+    def test_a_dropped_or_restored_target_is_filled_again(self):
+        self.fill()
+        self.follow()
+        self.sql("DROP TABLE t")
+        self.follow("INSERT INTO t VALUES (21, 1)")
+        self.assert_equal_rows()
+        for table in ("t", "mqb_mirror_positions"):
+            self.sql(f"CREATE TABLE old_{table} CLONE AS {table}")
+        self.follow("DELETE FROM t WHERE id = 1")
+        for table in ("t", "mqb_mirror_positions"):
+            self.sql(f"EXCHANGE TABLES old_{table} AND {table}")
+        self.assertIn("as after a restore", self.follow())
+        self.assert_equal_rows()
+
+    def test_cascades_are_repaired_and_a_table_without_a_key_is_set_aside(self):
+        self.source = self.enterContext(binlog_servers.LoggingServer())
+        self.configure(source={"mysql_cdc": {"url": self.source.url()}})
+        self.follow(
+            "CREATE TABLE p (id int PRIMARY KEY, v tinyint(1))",
+            "CREATE TABLE t (id int PRIMARY KEY, v int, FOREIGN KEY (v) REFERENCES p (id) ON DELETE CASCADE ON UPDATE CASCADE)",
+            "CREATE TABLE u (id int PRIMARY KEY, v int, FOREIGN KEY (v) REFERENCES t (id) ON DELETE SET NULL)",
+            *(f"INSERT INTO {table} VALUES (1, 1), (2, 2), (3, 2)" for table in "ptu"),
+        )
+        self.follow("DELETE FROM p WHERE id = 2")
+        self.assert_equal_rows(table="u")
+        log = self.follow("CREATE TABLE bag (v int)", "INSERT INTO bag VALUES (1)", "UPDATE p SET id = 9 WHERE id = 1", code=1)
+        self.assertRegex(log, "bag is set aside.*no primary key")
+        for table in "ptu":
+            self.assert_equal_rows(table=table)
+        self.assertIn("bag: the source table has no primary key", self.command("check", "--connect", code=1))
+
+
+if __name__ == "__main__":
+    bridge.main()
