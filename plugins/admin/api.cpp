@@ -115,6 +115,12 @@ std::optional<std::string> add_arguments(const boost::urls::url_view& url, const
 void hide_message_errors(json::object& route) {
     route.erase("warnings");
     route.erase("warning_times");
+    if (json::value* const tables = route.if_contains("tables")) {
+        for (json::value& table : tables->as_array()) {
+            table.as_object()["reason"] = "";
+            table.as_object().erase("result");
+        }
+    }
     const json::value& state = route.at("state");
     json::value& cause = route.at("cause");
     if (!cause.is_null() && cause != state && state != "reconnecting" && state != "starting" && state != "standby")

@@ -49,6 +49,7 @@ public:
         each_route("dead_letter_limit_bytes", "gauge", "Size of stored dead letters at which the route pauses.",
                    "/details/dead_letters/max_bytes");
         write_events();
+        write_tables();
         write_histogram("message_latency_seconds", "Time from the receipt of a message to its outcome at the output.", "latency");
         write_histogram("send_duration_seconds", "Time that the output took for one batch.", "send_duration");
         return std::move(text_);
@@ -120,6 +121,34 @@ private:
         for (const route_entry& route : routes_)
             if (const value* const counts = route.status->as_object().if_contains("counts"))
                 for (const auto& count : counts->as_object()) sample({route.label, label("event", count.key())}, count.value());
+    }
+
+    void each_table(const auto& write_samples) {
+        for (const route_entry& route : routes_) {
+            const value* const tables = route.status->as_object().if_contains("tables");
+            if (tables == nullptr) continue;
+            for (const value& table : tables->as_array()) {
+                const std::string schema = label("schema", table.at("schema").as_string());
+                write_samples(sdk::join(route.label, ',', schema, ',', label("table", table.at("table").as_string())), table.as_object());
+            }
+        }
+    }
+
+    void write_table_rows(std::string_view key, std::string_view help) {
+        family(sdk::join("table_", key), "gauge", help);
+        each_table([&](const std::string& labels, const boost::json::object& table) {
+            if (const value* const rows = table.if_contains(key)) sample({labels}, *rows);
+        });
+    }
+
+    void write_tables() {
+        family("table_state", "gauge", "1 for the current state of a mirrored table, 0 for the others.");
+        each_table([&](const std::string& labels, const boost::json::object& table) {
+            for (const char* state : {"copying", "in_step", "in_doubt", "set_aside"})
+                sample({labels, label("state", state)}, table.at("state") == state);
+        });
+        write_table_rows("rows_read", "Rows that the current copy, comparison or repair of a table has read.");
+        write_table_rows("rows_expected", "The source's estimate of the rows in a table that is being read.");
     }
 
     void write_histogram(std::string_view name, std::string_view help, std::string_view key) {

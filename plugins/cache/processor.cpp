@@ -1,5 +1,6 @@
 #include "processor.hpp"
 
+#include "payload/markers.hpp"
 #include "result_types.hpp"
 #include "stateful/duration.hpp"
 #include "types/message_types.hpp"
@@ -164,6 +165,10 @@ store_request processor::set_request(const mqb_message& message) {
 
 void processor::plan(item& current) {
     mqb_message message = current.original;
+    if (payload::is_marker(message)) {
+        if (config_.get) current.metadata = payload::reshaped_metadata(message);
+        return;
+    }
     if (is_tombstone(message)) message.payload = {};  // it may have been empty with a marker
     if (config_.remove && applies(*config_.remove, message)) {
         current.write = store_request{MQB_DELETE, key_of(*config_.remove, message)};

@@ -1,5 +1,7 @@
 #include "publisher.hpp"
 
+#include "payload/markers.hpp"
+
 namespace mqb::compressing {
 
 namespace {
@@ -20,7 +22,7 @@ void publisher::change(one_send& s) {
     s.payloads.resize(s.messages.size());
     for (std::uint32_t i = 0; i < s.messages.size(); ++i) {
         mqb_message& m = s.messages[i];
-        if (!m.payload.data) continue;
+        if (!m.payload.data || payload::is_marker(m)) continue;
         into_block into{s.payloads[i]};
         compressor_->begin();
         (void)compressor_->add(sdk::view(m.payload), true, into);

@@ -2,6 +2,7 @@
 #include "mapper.hpp"
 #include "payload/conversion_error.hpp"
 #include "payload/expanding_consumer.hpp"
+#include "payload/markers.hpp"
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
@@ -34,6 +35,10 @@ private:
         for (; batch.next < batch.messages.count && part.messages.size() < call.max_messages() && bytes < max_part_bytes; ++batch.next) {
             mqb_message message;
             mqb_message_copy(&batch.messages, batch.next, &message);
+            if (payload::is_marker(message)) {
+                payload::forward_marker(message, batch, part);
+                continue;
+            }
             if (auto settlement = map(message, batch.next, part)) {
                 omitted.push_back(std::move(*settlement));
                 continue;

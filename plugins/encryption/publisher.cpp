@@ -1,5 +1,7 @@
 #include "publisher.hpp"
 
+#include "payload/markers.hpp"
+
 namespace mqb::encrypting {
 
 publisher::publisher(const sdk::context& made, const config& with)
@@ -10,7 +12,7 @@ void publisher::change(one_send& s) {
     s.payloads.resize(s.messages.size());
     for (std::uint32_t i = 0; i < s.messages.size(); ++i) {
         mqb_message& m = s.messages[i];
-        if (!m.payload.data) continue;
+        if (!m.payload.data || payload::is_marker(m)) continue;
         const std::string_view text = sdk::view(m.payload);
         payload::byte_block& sealed = s.payloads[i];
         sealed.reserve(sealer_.overhead() + text.size());

@@ -111,5 +111,6 @@ private:
 using namespace mqb::otel;
 
 MQB_PLUGIN("otel", MQB_SDK_VERSION, "Apache-2.0",
-           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"otel", config, consumer, publisher>, R"({"keeps_payload":true})">,
+           mqb::sdk::with_traits<mqb::sdk::offer_middleware<"otel", config, consumer, publisher>,
+                                 R"({"keeps_payload":true,"in_comparison":"omit"})">,
            mqb::sdk::offer_surface);

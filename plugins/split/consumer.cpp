@@ -1,5 +1,6 @@
 #include "consumer.hpp"
 
+#include "payload/markers.hpp"
 #include "payload/part_stamp.hpp"
 #include "types/message_types.hpp"
 
@@ -108,6 +109,11 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
     for (std::uint64_t bytes = 0; from.next < from.messages.count; ++from.next) {
         mqb_message whole;
         mqb_message_copy(&from.messages, from.next, &whole);
+        if (payload::is_marker(whole)) {
+            if (to.messages.size() >= call.max_messages()) return;
+            payload::forward_marker(whole, from, to);
+            continue;
+        }
         if (from.elements.empty() && !find_elements(from, whole, out)) continue;
         if (from.metadata) whole.metadata = from.metadata->empty() ? mqb_buffer{} : copy_into(to, sdk::view(from.metadata->buffer()));
         for (; from.given < from.elements.size(); ++from.given) {

@@ -45,3 +45,5 @@ mqb_add_python_test(e2e.verify_in_flight verify_in_flight_test.py PLUGINS sqlx C
 mqb_add_python_test(e2e.sqlx_passes passes_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.mirror_through_kafka mirror_kafka_test.py PLUGINS sqlx kafka SHARED kafka COST 20)
 mqb_add_python_test(e2e.mirror_states mirror_states_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.verify_command verify_command_test.py Command PLUGINS sqlx)
+mqb_add_python_test(e2e.table_metrics verify_command_test.py Metrics PLUGINS sqlx admin)

@@ -171,6 +171,25 @@ function showLimit(parts) {
   for (const box of byId("diagram").querySelectorAll(".box")) box.classList.toggle("limit", box.dataset.path === parts[0]?.path);
 }
 
+// The number of tables in each state, then those that need attention.
+function tableLines(tables) {
+  const MAX_LINES_PER_STATE = 20;
+  const counts = [];
+  const lines = [];
+  for (const state of ["set_aside", "in_doubt", "copying", "in_step"]) {
+    const words = state.replace("_", " ");
+    const members = tables.filter((table) => table.state === state);
+    if (members.length > 0) counts.push(`${whole(members.length)} ${words}`);
+    for (const table of state === "in_step" ? [] : members.slice(0, MAX_LINES_PER_STATE)) {
+      const name = table.schema ? `${table.schema}.${table.table}` : table.table;
+      const estimate = table.rows_expected >= table.rows_read ? ` of about ${whole(table.rows_expected)}` : "";
+      const progress = table.rows_read ? ` (${whole(table.rows_read)}${estimate} rows)` : "";
+      lines.push(`${name} is ${words}${progress}${table.reason ? `: ${table.reason}` : ""}`);
+    }
+  }
+  return counts.length > 0 ? [`Tables: ${counts.join(", ")}`, ...lines] : [];
+}
+
 function showRoute(route) {
   byId("route").dataset.state = route.state;
   setText(byId("name"), page.selected);
@@ -179,6 +198,7 @@ function showRoute(route) {
   setText(byId("since"), `for ${age(route.since)}${restart}${route.details.exclusive ? " · exclusive" : ""}`);
   setText(byId("cause"), route.cause === route.state ? "" : (route.cause ?? ""));
   const warnings = (route.warnings ?? []).map((text, index) => (route.warning_times ? `${age(route.warning_times[index])} ago: ${text}` : text));
+  setText(byId("tables"), tableLines(route.tables ?? []).join("\n"));
   setText(byId("warnings"), warnings.join("\n"));
   setText(byId("pause"), RESUME_LABELS[route.state] ?? "Pause");
   byId("pause").disabled = !page.token || ENDED.includes(route.state) || route.state === "standby";

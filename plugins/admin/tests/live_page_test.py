@@ -100,6 +100,18 @@ class Page(operations.Case):
         editor.send_keys(payload)
         self.click("#save-replay")
 
+    def test_X02_tables_are_counted_and_listed_unless_they_are_in_step(self):
+        self.serve({"r": copying()})
+        self.open()
+        tables = [
+            {"table": "a", "state": "in_step"},
+            {"schema": "s", "table": "b", "state": "copying", "rows_read": 5, "rows_expected": 9},
+            {"table": "c", "state": "set_aside", "reason": "denied"},
+        ]
+        shown = self.browser.execute_script("return tableLines(arguments[0])", tables)
+        self.assertEqual(shown[0], "Tables: 1 set aside, 1 copying, 1 in step")
+        self.assertEqual(shown[1:], ["c is set aside: denied", "s.b is copying (5 of about 9 rows)"])
+
     def test_N13_rows_are_stacked_at_390_px(self):
         self.use_phone()
         self.open_pipeline()

@@ -1,5 +1,6 @@
 #include "conversion/middleware.hpp"
 
+#include "payload/markers.hpp"
 #include "payload/part_stamp.hpp"
 #include "types/message_types.hpp"
 
@@ -158,6 +159,11 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& source
     while (batch.next < batch.messages.count && part.messages.size() < call.max_messages() && bytes < max_part_bytes) {
         mqb_message message;
         mqb_message_copy(&batch.messages, batch.next, &message);
+        if (payload::is_marker(message)) {
+            payload::forward_marker(message, batch, part);
+            batch.finish_message();
+            continue;
+        }
         if (auto settlement = convert_next(batch, message)) {
             omitted.push_back(std::move(*settlement));
             batch.finish_message();

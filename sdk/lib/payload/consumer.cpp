@@ -1,5 +1,7 @@
 #include "payload/consumer.hpp"
 
+#include "payload/markers.hpp"
+
 namespace mqb::payload {
 
 using sdk::status;
@@ -12,7 +14,7 @@ void consumer::fill(const sdk::receive_call& call, source_batch& from, part& to,
     for (; from.next < from.messages.count && to.messages.size() < call.max_messages(); ++from.next) {
         mqb_message m;
         mqb_message_copy(&from.messages, from.next, &m);
-        if (!passes_all_ && (m.payload.data || takes_null())) {
+        if (!passes_all_ && (m.payload.data || takes_null()) && !is_marker(m)) {
             if (made >= most_bytes_) break;
             std::string why;
             auto payload = rewrite(m, why);

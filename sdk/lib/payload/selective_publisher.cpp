@@ -1,5 +1,7 @@
 #include "payload/selective_publisher.hpp"
 
+#include "payload/markers.hpp"
+
 #include <utility>
 
 namespace mqb::payload {
@@ -20,7 +22,8 @@ void selective_publisher::change(one_send& s) {
     for (std::uint32_t i = 0; i < s.given.size(); ++i) {
         mqb_message m;
         mqb_message_copy(&s.given.raw().messages, i, &m);
-        const auto error = m.payload.data || takes_null() ? examine(m, s.payloads) : std::nullopt;
+        const bool is_examined = (m.payload.data || takes_null()) && !is_marker(m);
+        const auto error = is_examined ? examine(m, s.payloads) : std::nullopt;
         if (!error) {
             part.valid.push_back(m);
             part.index.push_back(i);

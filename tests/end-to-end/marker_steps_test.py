@@ -1,0 +1,44 @@
+"""The markers of a mirror keep their place among the rows that pass a step."""
+
+import json
+
+import bridge
+
+
+class Markers(bridge.Case):
+    def assert_passes(self, step, is_reshaped=False, sides=("input", "output")):
+        row = {"payload": {"a": [1]}}
+        marker = {"payload": "", "metadata": {"mqb.marker": "{}", "mqb.kafka.tombstone": "true"}}
+        self.write("in", "".join(json.dumps({"message_id": number} | one) + "\n" for number, one in enumerate([row, marker, row], 1)))
+        for side in sides:
+            with self.subTest(step=step, side=side):
+                output = self.write("out", "")
+                route = {"input": {"file": {"path": "in"}}, "output": {"file": {"path": "out"}}, "on_error": "stop"}
+                route[side]["steps"] = [step]
+                done = self.bridge("run", self.write("r.json", json.dumps({"routes": {"r": route}})), "--drain")
+                self.assertEqual(done.returncode, 0, done.stderr)
+                sent = [json.loads(line).get("metadata", {}) for line in output.read_text().splitlines()]
+                self.assertEqual([one.get("mqb.marker") for one in sent], [None, "{}", None])
+                self.assertEqual("mqb.reshaped" in sent[1], is_reshaped)
+
+
+class BuiltIn(Markers):
+    def test_X02_a_marker_passes_the_built_in_steps(self):
+        self.assert_passes({"filter": "a[0] == 1"})
+        self.assert_passes({"metadata": {"set": {"b": "${expr:a[0] + 1}"}, "remove": ["mqb.m*"]}})
+        self.assert_passes({"transform": {"mapping": {"b": "$.a"}, "on_tombstone": "filter"}}, is_reshaped=True)
+        self.assert_passes({"lookup": {"from": {"static": "1"}, "into": "b"}}, is_reshaped=True)
+
+
+class Split(Markers):
+    def test_X02_a_marker_is_not_split(self):
+        self.assert_passes({"split": {"path": "a"}}, is_reshaped=True, sides=["input"])
+
+
+class Cache(Markers):
+    def test_X02_a_marker_is_no_tombstone_for_a_cache(self):
+        self.assert_passes({"cache": {"store": "memory://markers", "key": "${payload:a}", "set": {}}})
+
+
+if __name__ == "__main__":
+    bridge.main()
