@@ -2,6 +2,7 @@
 
 #include "types/message_types.hpp"
 #include "types/plain_values.hpp"
+#include "types/time_offset.hpp"
 
 namespace mqb::sqlx::schema {
 
@@ -18,9 +19,7 @@ const types::field* member_type(const types::field& root, std::string_view name,
 // The server would take the time for UTC.
 void require_offset(const json_field& field, const types::value_type& declared) {
     if (declared.kind != types::type_kind::timestamp || declared.form != types::encoding::plain) return;
-    const std::string_view text = field.parsed.data;
-    const std::size_t clock = text.find(':');
-    if (clock == std::string_view::npos || text.find_first_not_of("0123456789:.", clock) != std::string_view::npos) return;
+    if (!types::lacks_offset(field.parsed.data)) return;
     throw sdk::rejected("the field '", field.name, "' of type ", declared.name(),
                         " has no offset from UTC; declare it as `timestamp as utc` or `local_timestamp` in a `types` step");
 }

@@ -3,6 +3,7 @@
 #include "json/document.hpp"
 #include "json/text.hpp"
 #include "types/infinity.hpp"
+#include "types/time_offset.hpp"
 
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/hex.hpp>
@@ -83,11 +84,8 @@ bool append_from_flag(std::string& to, std::string_view text) {
 }
 
 void append_in_utc(std::string& to, const json::node& value, type_kind kind) {
-    const std::size_t clock = value.string().find(':');
-    const bool lacks_offset =
-        clock != std::string_view::npos && value.text.find_first_not_of("0123456789:.", clock) == std::string_view::npos;
     to += value.raw;
-    if (kind == type_kind::timestamp && lacks_offset) to.insert(to.end() - 1, 'Z');
+    if (kind == type_kind::timestamp && lacks_offset(value.string())) to.insert(to.end() - 1, 'Z');
     if (kind != type_kind::timestamp && value.raw.ends_with("Z\"")) to.erase(to.end() - 2);
 }
 
