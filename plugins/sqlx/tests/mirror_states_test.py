@@ -65,7 +65,7 @@ class Mirror(routes.Case):
 
     def await_states(self, **expected):
         def states():
-            listed = json.loads(self.bridge("status", "--state-dir", "state", "--json").stdout or "{}").get("routes", [])
+            listed = json.loads(self.bridge("status", "--state-dir", "state", "--json").stdout or "{}").get("routes", {}).values()
             return {table["table"]: table["state"] for route in listed for table in route.get("tables", [])}
 
         self.until(lambda: states() == expected)
@@ -174,6 +174,9 @@ class Guards(Mirror):
         self.source, self.route_name = self.new_source(f"{self.name}_other"), "other"
         self.source.sql("INSERT INTO a VALUES (11, 0)")
         self.catch_up()
+        self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT USING id")
+        self.catch_up()
+        self.assertEqual(self.ids("a WHERE n = 11"), [11])
         self.source, self.route_name = first, "r"
         self.assertIn("several sources", self.command(1, "verify", "--repair", "--allow-mass-delete"))
         self.assertEqual(self.ids(), [*TEN, 11])

@@ -64,6 +64,20 @@ bool is_repeated_pass(const table_record& record, const marker& notice) {
     return notice.kind == marker_kind::begin && (notice.pass == record.pass || notice.pass == record.last_pass);
 }
 
+// Another source can have another name for the table.
+const table_record& owner_of_target(const std::map<std::string, follower::table>& tables, const table_record& record) {
+    if (!record.origin.empty() || record.target.empty()) return record;
+    for (const auto& [name, other] : tables)
+        if (other.record.target == record.target && !other.record.origin.empty()) return other.record;
+    return record;
+}
+
+// A table that cannot be repaired still gets the values that a statement has changed, as it does from a capture without markers.
+bool is_written_directly(const table_record& record, const marker& begin, const table_survey& survey) {
+    if (begin.purpose == pass_purpose::copy) return true;
+    return !record.refusal.empty() && survey.has_key && is_unrequested(begin) && has_cause(begin, pass_cause::changed_rows);
+}
+
 // An operator who asks for a snapshot has not asked for deletes.
 marker as_repair(marker copy) {
     copy.purpose = pass_purpose::repair;
@@ -231,7 +245,8 @@ void follower::doubt_all(std::string_view reason) {
     save(others);
     for_each([&](table& subject) {
         if (!subject.record.pass.empty()) fail_pass(subject, reason, true);
-        doubt(subject, reason);
+        add_doubt(subject, reason, true);
+        save(subject);
     });
 }
 
@@ -281,8 +296,9 @@ bool follower::absorb(table& subject, const marker& notice, const sdk::failure& 
 // With `repair`, another origin stops the route before its copy can overwrite the table.
 void follower::check_source(table& subject, const marker& notice, const table_survey& survey) {
     table_record& record = subject.record;
-    std::string refusal = source_refusal(policy_, record, survey, notice.origin);
-    if (is_foreign(record, notice.origin) && survey.has_rows && survey.disorder.empty()) {
+    const table_record& owner = owner_of_target(tables_, record);
+    std::string refusal = source_refusal(policy_, owner, survey, notice.origin);
+    if (is_foreign(owner, notice.origin) && survey.has_rows && survey.disorder.empty()) {
         if (policy_.repairs) throw sdk::bad_config(title_of(record), " is not written, because ", refusal);
         if (is_unrequested(notice)) record.is_shared = true;
     }
@@ -385,7 +401,7 @@ void follower::begin(table& subject, const marker& notice, target_table& target,
     record.purpose = notice.purpose;
     record.lane = survey.lane;
     record.has_late_doubt = false;
-    if (notice.purpose == pass_purpose::copy) return begin_copy(subject, notice, target, survey);
+    if (is_written_directly(record, notice, survey)) return begin_copy(subject, notice, target, survey);
     if (!record.refusal.empty()) return fail_pass(subject, record.refusal, false);
     if (!notice.spans.empty()) return fail_pass(subject, "a pass covers only a part of it", false);
     if (notice.purpose == pass_purpose::repair) {

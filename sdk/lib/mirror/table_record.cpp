@@ -91,7 +91,8 @@ const table_record* verdict_writer::find(std::string_view schema, std::string_vi
 void verdict_writer::write(record_store& store, std::string_view schema, std::string_view table, const pass_result& result) const {
     if (result.outcome == verdict::unknown) return;
     table_verdict entry{.schema = std::string(schema), .table = std::string(table), .has_kept_rows = result.kept != 0};
-    if (result.outcome == verdict::different) entry.difference = "a comparison has found " + counts_text(result);
+    if (result.outcome == verdict::different)
+        entry.difference = result.reason.empty() ? "a comparison has found " + counts_text(result) : result.reason;
     if (const table_record* const record = find(schema, table)) entry.revision = record->revision;
     store.save(entry_kind::verdict, key_of(schema, table), to_json_form(entry));
 }
