@@ -13,7 +13,7 @@ struct mqb::mirror::json_form<mqb::sqlx::numbered_column> {
 };
 
 template <>
-struct mqb::mirror::json_form<mqb::sqlx::mirrored_table> {
+struct mqb::mirror::json_form<mqb::sqlx::laid_out_table> {
     static void members(auto& table, const auto& visit) {
         visit("schema", table.id.schema);
         visit("name", table.id.name);
@@ -33,11 +33,11 @@ namespace {
 
 constexpr const char* unplaced_columns = "its columns have changed in a way that the log does not show";
 
-void add_leftover(mirrored_table& table, const std::string& name) {
+void add_leftover(laid_out_table& table, const std::string& name) {
     if (std::ranges::count(table.leftovers, name) == 0) table.leftovers.push_back(name);
 }
 
-void announce_leftovers(mirrored_table& table, snapshots::engine& engine) {
+void announce_leftovers(laid_out_table& table, snapshots::engine& engine) {
     mirror::marker definition;
     for (const std::string& name : std::exchange(table.leftovers, {}))
         if (find_name(table.layout, name) == nullptr) definition.edits.push_back({mirror::column_edit::kind::drop, name});
@@ -80,8 +80,8 @@ layout_watch::layout_watch(const capture_config& settings, connection& database,
     : settings_(settings), database_(database), record_(record) {
     const std::string text = record.load();
     if (text.empty()) return;
-    const auto saved = mirror::from_json_form<std::vector<mirrored_table>>(text, "the checkpoint of the columns", {.bytes = text.size()});
-    for (const mirrored_table& table : saved)
+    const auto saved = mirror::from_json_form<std::vector<laid_out_table>>(text, "the checkpoint of the columns", {.bytes = text.size()});
+    for (const laid_out_table& table : saved)
         if (!is_excluded(settings, table.id)) tables_.emplace(table.id.text(), table);
 }
 
@@ -90,7 +90,7 @@ void layout_watch::save() {
     if (!std::exchange(is_changed_, false)) return;
     const auto is_forgettable = [&](const auto& entry) { return entry.second.is_removed && !readings_.contains(entry.first); };
     if (std::ranges::count_if(tables_, is_forgettable) > max_removed) std::erase_if(tables_, is_forgettable);
-    std::vector<mirrored_table> saved;
+    std::vector<laid_out_table> saved;
     saved.reserve(tables_.size());
     for (const auto& [name, table] : tables_) saved.push_back(table);
     record_.save(mirror::to_json_form(saved));
@@ -110,7 +110,7 @@ void layout_watch::note_catalog(const published_table& table, const table_shape&
         tables_[name] = {table.id, table.root, oid_of(before), layout_of(before, after)};
         is_changed_ = true;
     }
-    mirrored_table& mirrored = tables_.at(name);
+    laid_out_table& mirrored = tables_.at(name);
     if (mirrored.oid != table.oid || mirrored.root != table.root || mirrored.is_removed) {
         leave_root(mirrored, engine);
         engine.repair(table.id, mirror::pass_cause::changed_rows, "it was replaced or moved");
@@ -147,7 +147,7 @@ void layout_watch::follow(const relation& table, snapshots::engine& engine) {
         tables_[name] = {.id = {table.schema, table.name}, .oid = table.oid};
         await(name, {});
     }
-    mirrored_table& mirrored = tables_.at(name);
+    laid_out_table& mirrored = tables_.at(name);
     const auto pending = readings_.find(name);
     const std::optional<column_layout> present = pending == readings_.end() ? mirrored.layout : pending->second.layout;
     std::optional<column_layout> layout;
@@ -169,7 +169,7 @@ void layout_watch::follow(const relation& table, snapshots::engine& engine) {
 void layout_watch::reach(lsn position, snapshots::engine& engine) {
     for (const auto& [name, pending] : readings_) {
         if (pending.position > position) continue;
-        mirrored_table& table = tables_.at(name);
+        laid_out_table& table = tables_.at(name);
         if (pending.layout) {
             edit_columns(table, *pending.layout, engine);
             announce_leftovers(table, engine);
@@ -183,7 +183,7 @@ void layout_watch::reach(lsn position, snapshots::engine& engine) {
 }
 
 // Partitions that are captured one by one would each repeat the edits of their root.
-void layout_watch::edit_columns(mirrored_table& table, const column_layout& layout, snapshots::engine& engine) {
+void layout_watch::edit_columns(laid_out_table& table, const column_layout& layout, snapshots::engine& engine) {
     if (table.layout == layout) return;
     std::optional<std::vector<mirror::column_edit>> edits = edits_between(table.layout, layout);
     if (!edits || !table.root.name.empty()) {
@@ -202,14 +202,14 @@ void layout_watch::edit_columns(mirrored_table& table, const column_layout& layo
 }
 
 // A pass brings the new columns.
-void layout_watch::skip_to(mirrored_table& table, const column_layout& layout) {
+void layout_watch::skip_to(laid_out_table& table, const column_layout& layout) {
     for (const numbered_column& column : table.layout) add_leftover(table, column.name);
     std::erase_if(table.leftovers, [&](const std::string& name) { return find_name(layout, name) != nullptr; });
     table.layout = layout;
     is_changed_ = true;
 }
 
-void layout_watch::announce_removal(mirrored_table& table, snapshots::engine& engine) {
+void layout_watch::announce_removal(laid_out_table& table, snapshots::engine& engine) {
     const std::optional<std::uint64_t> oid = present_oid(database_, table.id);
     const bool is_replaced = oid && *oid != table.oid;
     table.is_removed = true;
@@ -226,7 +226,7 @@ void layout_watch::announce_removal(mirrored_table& table, snapshots::engine& en
     engine.announce({table.id.schema, table.id.name}, std::move(notice));
 }
 
-void layout_watch::leave_root(const mirrored_table& table, snapshots::engine& engine) const {
+void layout_watch::leave_root(const laid_out_table& table, snapshots::engine& engine) const {
     if (table.root.name.empty()) return;
     const std::string reason = "a partition was removed";
     for (const published_table& sibling : published_tables(database_, settings_.publication))

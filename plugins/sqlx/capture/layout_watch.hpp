@@ -8,7 +8,7 @@
 namespace mqb::sqlx {
 
 // A table as the mirror has it.
-struct mirrored_table {
+struct laid_out_table {
     table_id id;
     table_id root = {};
     std::uint64_t oid = 0;
@@ -45,15 +45,15 @@ private:
     };
 
     void await(const std::string& name, std::optional<column_layout> layout);
-    void edit_columns(mirrored_table& table, const column_layout& layout, snapshots::engine& engine);
-    void skip_to(mirrored_table& table, const column_layout& layout);
-    void announce_removal(mirrored_table& table, snapshots::engine& engine);
-    void leave_root(const mirrored_table& table, snapshots::engine& engine) const;
+    void edit_columns(laid_out_table& table, const column_layout& layout, snapshots::engine& engine);
+    void skip_to(laid_out_table& table, const column_layout& layout);
+    void announce_removal(laid_out_table& table, snapshots::engine& engine);
+    void leave_root(const laid_out_table& table, snapshots::engine& engine) const;
 
     const capture_config& settings_;
     connection& database_;
     capture_record& record_;
-    std::map<std::string, mirrored_table> tables_;  // by quoted name, as are the readings
+    std::map<std::string, laid_out_table> tables_;  // by quoted name, as are the readings
     std::map<std::string, reading> readings_;       // that the stream has not reached
     bool is_changed_ = false;
 };

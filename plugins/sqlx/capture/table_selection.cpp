@@ -20,7 +20,9 @@ table_selection::table_selection(sdk::host_ref host, const capture_config& setti
     if (unpublished.empty()) return;
     const std::string problem = sdk::join("the existing publication ", broker::quoted(settings.publication), " does not list ",
                                           joined(unpublished), "; change it with ALTER PUBLICATION");
-    if (unpublished.size() == names.size())
+    // A migration may have replaced the tables of a mirror that has run before.
+    const statement slot = database.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = ") << value{type::text, settings.slot_name};
+    if (unpublished.size() == names.size() && (!settings.repair || database.rows(slot).empty()))
         throw sdk::bad_config(problem, ", or capture all of its tables with postgres_cdc and no publication_tables");
     host.warning(problem);
 }

@@ -58,6 +58,7 @@ public:
         stream_.reset();
         snapshot_.reset();
         reader_.reset();
+        announcement_.reset();
         session_.reset();
         drain_end_.reset();
         loss_.clear();
@@ -66,6 +67,7 @@ public:
     void interrupt() noexcept override {
         query_cancellation_.interrupt();
         log_cancellation_.interrupt();
+        announcement_cancellation_.interrupt();
         snapshot_cancellation_.interrupt();
     }
 
@@ -216,7 +218,7 @@ private:
             return;
         }
         record_origin();
-        session_->announce(position_.context->id);
+        announcement_ = session_->announce(position_.context->id, announcement_cancellation_);
         if (is_fresh_) saved_progress_.save(skips_existing_rows() ? snapshots::progress_text({}) : "");
         if (is_fresh_ || is_receiving_) save(position_);
         if (is_fresh_ || !was_open_) log_start();
@@ -371,10 +373,11 @@ private:
     support::checkpoint_context context_;
     broker::guarantee guarantee_;
     saved_text saved_position_, saved_progress_;
-    support::interrupter query_cancellation_, log_cancellation_, snapshot_cancellation_;
+    support::interrupter query_cancellation_, log_cancellation_, snapshot_cancellation_, announcement_cancellation_;
     position position_;
     backlog backlog_;
     std::unique_ptr<session> session_;
+    std::unique_ptr<connection> announcement_;
     std::unique_ptr<transaction_reader> reader_;
     std::optional<events::encoder> encoder_;
     std::optional<captured_tables> tables_;

@@ -78,6 +78,9 @@ void migrations::follow_columns(const binlog::table_effect& change, bool reuses_
     if (current && current->can_be_captured()) {
         mirror::marker definition;
         for (const binlog::column_change& column : change.columns) is_exact &= add_edit(column, current->definition, definition.edits);
+        const bool drops_column = !definition.edits.empty() && definition.edits.front().action == mirror::column_edit::kind::drop;
+        if (drops_column && current->definition.key.empty())
+            repair(change.name, mirror::pass_cause::replaced_table, "the dropped column may have been its key");
         if (!definition.edits.empty()) engine_.announce(current->definition, std::move(definition));
     }
     if (!is_exact) repair(change.name, mirror::pass_cause::changed_rows, "ALTER TABLE may have changed its rows");

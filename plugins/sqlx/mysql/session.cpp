@@ -31,11 +31,14 @@ void session::require_history(const position& saved, support::interrupter& cance
     if (!executed.contains(saved.gtids)) throw history_lost(sdk::join("the server has only executed '", executed.text(), '\''));
 }
 
-// Cluster servers may refuse named locks.
-void session::announce(const std::string& stream) const {
+// Cluster servers may refuse named locks. For a session that holds any lock, MariaDB's catalog omits the tables that are being altered.
+std::unique_ptr<connection> session::announce(const std::string& stream, support::interrupter& cancellation) const {
+    std::unique_ptr<connection> holder = connect(cancellation);
     try {
-        database->rows(database->sql("SELECT GET_LOCK(SHA2(") << value{type::text, stream} << ", 256), 0)");
-    } catch (const sql_error&) { database->execute("DO 0"); }
+        holder->execute("SET wait_timeout = 31536000");
+        holder->rows(holder->sql("SELECT GET_LOCK(SHA2(") << value{type::text, stream} << ", 256), 0)");
+    } catch (const sql_error&) { holder->execute("DO 0"); }
+    return holder;
 }
 
 void session::convert_to_utf8(binlog::query_event& query) {

@@ -18,8 +18,8 @@ public:
     std::unique_ptr<connection> connect(support::interrupter& cancellation) const;
     // Throws history_lost unless the server has had the transactions that the position has passed.
     void require_history(const position& saved, support::interrupter& cancellation) const;
-    // Holds a lock with the name of the stream, by which a mirror notices that it writes to the captured server.
-    void announce(const std::string& stream) const;
+    // The result holds a lock with the name of the stream, by which a mirror notices that it writes to the captured server.
+    std::unique_ptr<connection> announce(const std::string& stream, support::interrupter& cancellation) const;
 
     bool selects(const table_name& name) const override { return tables.selects(name); }
     void convert_to_utf8(binlog::query_event& query) override;

@@ -94,7 +94,12 @@ class Migrations:
             with contextlib.suppress(psycopg2.ProgrammingError):
                 return not maintenance_workload.differences(self.source, self.target, tables)
 
-        self.until(is_equal)
+        try:
+            self.until(is_equal)
+        except AssertionError:
+            self.log = running.text
+            self.assert_equal(*tables)
+            raise
 
     def target_tables(self):
         return {name for (name,) in self.target.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename !~ '^mqb_'")}
@@ -128,7 +133,7 @@ class Migrations:
         self.configure({"drop_columns": True})
         for table in self.migrate(EDITS):
             source_columns, target_columns = (maintenance_workload.read_table(server, table)[0] for server in (self.source, self.target))
-            self.assertEqual(source_columns, target_columns, table)
+            self.assertEqual(source_columns, target_columns, f"{table}\n{self.log}")
         self.assertNotIn("the snapshot", self.log)
 
     def test_X03_other_migrations_are_repaired(self):
