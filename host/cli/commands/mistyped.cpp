@@ -36,7 +36,7 @@ std::string usual_word_hint(const command_node& command, const std::string& word
     const bool is_route_file = word.ends_with(".yaml") || word.ends_with(".yml") || word.ends_with(".json");
     if (is_route_file && command.path == "mqbridge") return " (to run a route file: mqbridge run FILE)";
     constexpr std::pair<std::string_view, std::string_view> synonyms[] = {
-        {" lint verify ", "check"},
+        {" lint ", "check"},
         {" list ls components ", "plugins"},
         {" start serve up streams ", "run"},
         {" create init generate ", "new"},

@@ -65,8 +65,10 @@ int verify_selected(const verify_options& options, const loaded_routes& loaded, 
     return std::cout.flush() ? code : exit_failed;
 }
 
-// A capture without a mirror is checked alone.
+// A capture without a mirror is checked alone. So is one without markers, because a load route may take only some of its tables.
 std::vector<mirror_routes> mirrors_to_check(const config::planned_route& capture, const loaded_routes& loaded) try {
+    const boost::json::value options = core::table_report::parse(capture.definition.input.config);
+    if (!capture.has_mirror_output && core::table_report::member(options, "repair") != true) return {mirror_routes{&capture, &capture}};
     return select_mirrors(loaded, {capture.definition.name});
 } catch (const verify_error&) { return {mirror_routes{&capture, &capture}}; }
 

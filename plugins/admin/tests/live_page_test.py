@@ -108,9 +108,15 @@ class Page(operations.Case):
             {"schema": "s", "table": "b", "state": "copying", "rows_read": 5, "rows_expected": 9},
             {"table": "c", "state": "set_aside", "reason": "denied"},
         ]
-        shown = self.browser.execute_script("return tableLines(arguments[0])", tables)
-        self.assertEqual(shown[0], "Tables: 1 set aside, 1 copying, 1 in step")
-        self.assertEqual(shown[1:], ["c is set aside: denied", "s.b is copying (5 of about 9 rows)"])
+        add_to_status = """const read = Response.prototype.json, tables = arguments[0];
+            Response.prototype.json = async function () {
+              const body = await read.call(this);
+              if (body.routes?.r?.state) body.routes.r.tables = tables;
+              return body;
+            };"""
+        self.browser.execute_script(add_to_status, tables)
+        lines = ["Tables: 1 set aside, 1 copying, 1 in step", "c is set aside: denied", "s.b is copying (5 of about 9 rows)"]
+        self.wait_for_text("#tables", "\n".join(lines))
 
     def test_N13_rows_are_stacked_at_390_px(self):
         self.use_phone()
