@@ -17,13 +17,26 @@ bool has_unique_index(const table_description& table, columns key) {
     });
 }
 
-bool identifies_target_rows(connection& database, const table_pair& tables, columns key) {
+// Empty if one is missing.
+std::vector<column> columns_named(columns all, std::span<const std::string> names) {
+    std::vector<column> named;
+    for (const std::string& name : names) {
+        const auto found = std::ranges::find(all, name, &column::name);
+        if (found == all.end()) return {};
+        named.push_back(*found);
+    }
+    return named;
+}
+
+// `rows` is the table as it follows FROM.
+bool identifies_rows(connection& database, const table_description& table, std::string_view rows, columns key) {
     const auto has_row = [&](const std::string& clauses) {
-        return !run_once(database, sdk::join("SELECT 1 FROM ", tables.target_rows, clauses, " LIMIT 1")).empty();
+        return !run_once(database, sdk::join("SELECT 1 FROM ", rows, clauses, " LIMIT 1")).empty();
     };
+    if (key.empty()) return false;
     for (const column& member : key)
         if (member.is_nullable && has_row(sdk::join(" WHERE ", database.language.quote(member.name), " IS NULL"))) return false;
-    if (has_unique_index(tables.target, key)) return true;
+    if (has_unique_index(table, key)) return true;
     return !has_row(sdk::join(" GROUP BY ", syntax::of(database.language).list("", key), " HAVING count(*) > 1"));
 }
 
@@ -72,7 +85,8 @@ private:
 
 }  // namespace
 
-table_diff::table_diff(connection& database, const table_description& target, work_table work, const std::string& scope)
+table_diff::table_diff(connection& database, const table_description& target, work_table work, const std::string& scope,
+                       std::span<const std::string> former_key)
     : database_(database), tables_{target, {}} {
     const syntax& sql = syntax::of(database.language);
     work.fit(database, target, {});
@@ -82,29 +96,31 @@ table_diff::table_diff(connection& database, const table_description& target, wo
     for (const column& member : target.columns)
         if (!member.is_generated && std::ranges::count(tables_.work.columns, member.name, &column::name) != 0)
             tables_.compared.push_back(member);
-    choose_key();
+    choose_key(former_key);
 
     const std::string id = sdk::join("mqb_id ", sql.text.digest_type, " PRIMARY KEY");
     create_companion(database, tables_.suspects, work.life(), {id, "mqb_source BIGINT", "mqb_target BIGINT", "mqb_columns TEXT"},
                      tables_.key);
     analyze_table(database, tables_.work.sql_name);
     work_rows_ = count_in(run_once(database, "SELECT count(*) FROM " + tables_.work.sql_name).at(0).at(0));
+    const std::string condition = scope.empty() ? "1 = 1" : scope;
     if (tables_.key.empty())
-        compare_multisets(scope);
+        compare_multisets(condition);
     else
-        compare_by_key(scope);
+        compare_by_key(condition);
     analyze_table(database, tables_.suspects);
 }
 
-// After a migration, the target's rows can lack the source's new key.
-void table_diff::choose_key() {
-    std::vector<column> key;
-    for (const std::string& name : tables_.work.primary_key) {
-        const auto found = std::ranges::find(tables_.compared, name, &column::name);
-        if (found == tables_.compared.end()) return;
-        key.push_back(*found);
+void table_diff::choose_key(std::span<const std::string> former_key) {
+    const table_description& work = tables_.work;
+    std::vector<column> key = columns_named(tables_.compared, work.primary_key);
+    if (!identifies_rows(database_, tables_.target, tables_.target_rows, key)) {
+        key = columns_named(tables_.compared, former_key);
+        if (!identifies_rows(database_, tables_.target, tables_.target_rows, key)) return;
+        if (!identifies_rows(database_, work, work.sql_name, columns_named(work.columns, former_key))) return;
+        if (!has_unique_index(work, key)) run_once(database_, database_.language.parent_index_ddl(work, former_key));
     }
-    if (!key.empty() && identifies_target_rows(database_, tables_, key)) tables_.key = std::move(key);
+    tables_.key = std::move(key);
 }
 
 // MySQL cannot use a temporary table twice in a statement. A running route can make a row differ in both statements.

@@ -23,8 +23,10 @@ struct table_pair {
 // The connection must outlive it, and should come from connect_for_comparison. Errors: those of the connection.
 class table_diff {
 public:
-    // Compares the tables. The work table stands for the rows of `t` that meet the condition `scope`.
-    table_diff(connection& database, const table_description& target, work_table work, const std::string& scope = "1 = 1");
+    // Compares the tables. The work table stands for the rows of `t` that meet the condition `scope`, if there is one.
+    // After a migration, the target's rows can lack the source's key. They are then matched by `former_key`, if that is still unique.
+    table_diff(connection& database, const table_description& target, work_table work, const std::string& scope = {},
+               std::span<const std::string> former_key = {});
 
     // Sets `rows`, which are those of the work table, `missing`, `extra` and `different`. The target has rows - missing + extra.
     mirror::pass_result count() const;
@@ -39,7 +41,7 @@ public:
     const table_pair& tables() const noexcept { return tables_; }
 
 private:
-    void choose_key();
+    void choose_key(std::span<const std::string> former_key);
     void compare_by_key(const std::string& scope);
     void compare_multisets(const std::string& scope);
 

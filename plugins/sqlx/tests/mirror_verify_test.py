@@ -174,6 +174,15 @@ class AnyTarget(AnyTypes):
         self.verify(0, "--repair")
         self.assert_same("SELECT * FROM t")
 
+    def test_X02_the_own_columns_survive_a_new_key(self):
+        self.create("t", "code INT PRIMARY KEY", rows(10, "({0})"))
+        self.mirror(repair=True)
+        self.target.sql("ALTER TABLE t ADD own INT", "UPDATE t SET own = code")
+        old_key = "CONSTRAINT t_pkey" if self.source.is_postgres else "PRIMARY KEY"
+        self.source.sql(f"ALTER TABLE t DROP {old_key}, ADD id SERIAL PRIMARY KEY")
+        self.catch_up()
+        self.assertCountEqual(self.target.sql("SELECT id, own FROM t"), self.source.sql("SELECT id, code FROM t"))
+
 
 class PostgresToPostgres(AnyTarget, Case):
     def test_X02_equal_rows_are_not_written_and_no_work_table_stays(self):
@@ -193,7 +202,7 @@ class PostgresToPostgres(AnyTarget, Case):
         self.target.sql("DROP TABLE a", "ALTER TABLE b DROP v")
         found = self.verify(3)
         self.assertIn("has no table", found["a"]["reason"])
-        self.assertIn("has no column 'v'", found["b"]["reason"])
+        self.assertIn('has no column "v"', found["b"]["reason"])
         self.verify(0, "--repair")
         self.assert_same("SELECT * FROM a", "SELECT * FROM b")
 
@@ -239,6 +248,12 @@ class PostgresToSqlite(AnyTarget, Case):
 
 class PostgresToMySql(AnyTypes, Case):
     target_type = mirror_test.MySql
+
+    def test_X02_keys_that_the_collation_merges_are_a_difference(self):
+        self.target.sql("CREATE TABLE t (id VARCHAR(9) PRIMARY KEY)")
+        self.create("t", "id VARCHAR(9) PRIMARY KEY", "('a'), ('A')")
+        self.mirror()
+        self.assertIn("merges 2 rows", self.verify(3)["t"]["reason"])
 
 
 class MySqlToPostgres(AnyTarget, Case):

@@ -60,7 +60,7 @@ public:
     void begin(const mirror::marker& /*start*/) override {
         apply_excuses();
         rows_.emplace(context_.host, config_, database_, new_table_name(), target_, key_);
-        has_rows_ = false;
+        added_rows_ = 0;
     }
 
     void add_row(sdk::message_view row) override {
@@ -71,11 +71,11 @@ public:
         for (const json_field& field : fields)
             if (!field.parsed.is_null()) require_column(field.name);
         rows_->add(fields, decoded.json_nulls, item.change.server);
-        has_rows_ = true;
+        ++added_rows_;
     }
 
     std::uint64_t find_suspects(const mirror::marker& end) override {
-        if (!has_rows_) declare_source_columns();
+        if (added_rows_ == 0) declare_source_columns();
         const std::string scope = digests::span_condition(database_.language, digested_.key, end.spans, "t.");
         auto found = std::make_unique<repair::table_diff>(database_, target_, rows_->flush(), scope);
         rows_.reset();
@@ -113,6 +113,9 @@ public:
         apply_excuses();
         mirror::pass_result result = differences_->count();
         if (result.missing + result.extra + result.different > 0) result.listed = differences_->list(!facts_.keeps_extra_rows);
+        if (result.rows < added_rows_ && !may_merge_rows_)
+            result.reason = sdk::join("the table ", facts_.name, " merges ", added_rows_, " rows of the source into ", result.rows,
+                                      "; give its key (", joined(key_), ") the types and collations of the source");
         if (!missing_columns_.empty()) result.reason = sdk::join("the table ", facts_.name, " has no column ", joined(missing_columns_));
         return result;
     }
@@ -143,6 +146,7 @@ private:
             if (const column* const found = target_.find(name)) digested_.key.push_back(*found);
         digested_.from = (database_.language.can_have_heirs(database_, target_) ? "ONLY " : "") + target_.sql_name;
         facts_.takes_digests = writes_all_columns && digested_.compared.size() == names.size();
+        may_merge_rows_ = config_.key || !item.metadata("mqb.reshaped").empty();
         key_ = repair::work_key(config_, target_, source_key);
         planner_.adopt(std::make_shared<const target_table>(target_, config_, true));
     }
@@ -213,7 +217,8 @@ private:
     std::optional<row_loader> changes_;
     std::unique_ptr<repair::table_diff> differences_;
     std::vector<std::string> own_tables_;
-    bool has_rows_ = false;
+    std::uint64_t added_rows_ = 0;
+    bool may_merge_rows_ = false;  // the route chooses its own key
 };
 
 }  // namespace
