@@ -3,6 +3,7 @@
 #include "responses.hpp"
 
 #include <mqb/sdk/broker/values.hpp>
+#include <mqb/sdk/utf8.hpp>
 
 namespace mqb::clickhouse::mirroring {
 
@@ -25,17 +26,19 @@ std::string body_of(http_client::response response) {
     throw sdk::disconnected(error_text(response));
 }
 
-text_rows rows_in(std::string_view body) {
+// A default or a comment in the catalog can have any bytes.
+text_rows rows_in(std::string_view body) try {
     text_rows rows;
     while (!body.empty()) {
-        const std::string_view line = take_until(body, '\n');
+        std::string line;
+        sdk::append_as_utf8(take_until(body, '\n'), line);
         std::vector<std::string>& cells = rows.emplace_back();
         sdk::json_value row = sdk::parse_json(line, {.bytes = line.size()});
         cells.reserve(row.items.size());
         for (sdk::json_value& cell : row.items) cells.push_back(std::move(cell.text));
     }
     return rows;
-}
+} catch (const sdk::json_error& error) { throw sdk::disconnected("the server's result is malformed: ", error.what()); }
 
 // Values that are read are written again, so no setting of the user may change them or cut a result short.
 url_parameters mirror_parameters(const config& settings) {

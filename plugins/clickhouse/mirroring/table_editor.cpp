@@ -2,6 +2,8 @@
 
 #include "json/text.hpp"
 
+#include <mqb/sdk/base64.hpp>
+
 namespace mqb::clickhouse::mirroring {
 
 namespace {
@@ -51,7 +53,13 @@ std::string default_clause(const incoming& item, const new_column& column, const
     const column_type type = parse_type(column.type, "UTC");
     std::string encoded;
     append_value(encoded, column.name, type, json::read_tree(value, "a default value"), item.type_of(column.name), {});
-    const std::string literal = quoted_string(json::unquoted(encoded));
+    const std::string text = json::unquoted(encoded);
+    if (!sdk::is_utf8(text)) {
+        std::string printable;
+        sdk::append_base64(printable, text);
+        return sdk::join(" DEFAULT base64Decode('", printable, "')");
+    }
+    const std::string literal = quoted_string(text);
     if (type.kind == type_kind::timestamp) return sdk::join(" DEFAULT parseDateTime64BestEffort(", literal, ", ", type.scale, ", 'UTC')");
     return sdk::join(" DEFAULT CAST(", literal, " AS ", type.name, ')');
 }
@@ -68,6 +76,8 @@ std::string action_of(const incoming& item, const stored_table& table, const mir
     const std::vector<new_column> columns = item.columns();
     const auto added = std::ranges::find(columns, edit.column, &new_column::name);
     if (added == columns.end()) return {};
+    // The form of MySQL's BIT depends on the options of the capture.
+    if (!edit.value.empty() && item.source().sql_types.at(static_cast<std::size_t>(added - columns.begin())).starts_with("bit")) return {};
     return sdk::join("ADD COLUMN ", name, ' ', added->type, default_clause(item, *added, edit.value));
 }
 

@@ -71,6 +71,13 @@ class Mirror(clickhouse_server.Case):
         self.follow()
         self.assert_equal_rows()
 
+    def test_an_output_without_mirror_ignores_markers(self):
+        self.fill()
+        self.sql("CREATE TABLE t (id Nullable(Int32)) ENGINE = MergeTree ORDER BY tuple()")
+        self.configure({"repair": True}, table="t", mirror=None, create=None, columns={"id": "${payload:id}"})
+        self.follow()
+        self.assertEqual((self.sql("SELECT count() FROM t"), self.reasons()), ([(20,)], []))
+
     def check_changes(self):
         self.fill()
         self.follow(
@@ -163,8 +170,10 @@ class Mirror(clickhouse_server.Case):
     def test_X03_migrations_need_no_operator(self):
         self.fill()
         self.follow()
-        self.follow("ALTER TABLE t ADD note text DEFAULT 'it''s'", "ALTER TABLE t RENAME v TO w", "INSERT INTO t VALUES (21, 21, NULL)")
+        additions = r"""ALTER TABLE t ADD note text DEFAULT 'it''s', ADD raw bytea DEFAULT '\x00ff', ADD doc json DEFAULT '{"a":1,"a":2}'"""
+        self.follow(additions, "ALTER TABLE t RENAME v TO w", "INSERT INTO t VALUES (21, 21, NULL)")
         self.assert_equal_rows("id, w, note")
+        self.assertEqual(self.sql("SELECT DISTINCT hex(raw), doc FROM t FINAL"), [("00FF", '{"a":1,"a":2}')])
         self.follow("ALTER TABLE t ALTER id TYPE bigint, ALTER w TYPE text", "INSERT INTO t VALUES (5000000000, 'x')")
         self.assert_equal_rows("id, w, note")
         self.follow("ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (w)", "UPDATE t SET id = 1", "DELETE FROM t WHERE w = '3'")
