@@ -62,4 +62,13 @@ std::string mariadb_widening_ddl(connection& database, const table_description& 
     return sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", database.language.quote(current.name), ' ', collated.sql(), attributes);
 }
 
+std::string mariadb_nullable_ddl(connection& database, const table_description& table, const column& current) {
+    constexpr std::string_view constraint = " NOT NULL";
+    std::string attributes = column_attributes(database, table, current);
+    if (const std::size_t start = attributes.find(constraint); start != std::string::npos)
+        attributes.replace(start, constraint.size(), " NULL");
+    return sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", database.language.quote(current.name), ' ', current.declared_type,
+                     attributes);
+}
+
 }  // namespace mqb::sqlx

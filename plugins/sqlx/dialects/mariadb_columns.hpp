@@ -7,5 +7,6 @@ namespace mqb::sqlx {
 
 // Throws rejected if a foreign key uses the column, or its definition cannot be read.
 std::string mariadb_widening_ddl(connection& database, const table_description& table, const column& current, const sql_type& wider);
+std::string mariadb_nullable_ddl(connection& database, const table_description& table, const column& current);
 
 }  // namespace mqb::sqlx

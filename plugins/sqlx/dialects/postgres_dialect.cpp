@@ -78,7 +78,8 @@ constexpr dialect_text postgres_sql{
     .late_keys_query =
         "SELECT conname r, nspname s, relname t FROM pg_constraint JOIN pg_class c ON c.oid = conrelid "
         "JOIN pg_namespace n ON n.oid = relnamespace "
-        "WHERE contype = 'f' AND (condeferrable OR conrelid = confrelid) AND current_setting('session_replication_role') <> 'replica'",
+        "WHERE contype = 'f' AND (condeferrable OR conrelid = confrelid) AND NOT starts_with(conname, 'mqb_') "
+        "AND current_setting('session_replication_role') <> 'replica'",
     .closed_tables_query =
         "SELECT relname r, nspname s, relname t FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p') "
         "AND NOT (has_table_privilege(c.oid, 'INSERT') AND has_table_privilege(c.oid, 'UPDATE') AND has_table_privilege(c.oid, 'DELETE'))",

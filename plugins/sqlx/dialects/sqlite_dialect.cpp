@@ -131,6 +131,9 @@ public:
         return sdk::join("CREATE UNIQUE INDEX ", index, " ON ", table.sql_name, ' ', name_list(names));
     }
 
+    // The statement can be part of an open transaction.
+    void run_ddl(connection& database, const std::string& ddl) const override { database.query(database.sql(ddl)); }
+
     ddl_error_cause cause_of_ddl_error(std::string_view message) const override {
         return has_any_part(message, {"readonly database"}) ? ddl_error_cause::configuration : ddl_error_cause::definition;
     }

@@ -3,6 +3,7 @@
 #include "dialects/mariadb_transaction.hpp"
 #include "exactly_once/stamped_transaction.hpp"
 #include "row_probe.hpp"
+#include "schema/key_bypass.hpp"
 #include "sql/query_kind.hpp"
 
 #include <set>
@@ -116,7 +117,7 @@ void batch_writer::submit(const bulk& batch, std::vector<statement> statements, 
     if (report_.submitting) report_.submitting(rows.back().ticket, statements);
     database_.unmatched_writes = 0;
     if (statements.empty()) return;
-    if (!bypass.empty() && ignores_foreign_keys) statements.insert(statements.begin(), database_.sql(bypass));
+    if (!bypass.empty() && ignores_foreign_keys) schema::bypass_foreign_keys(statements, tables_written_by(rows));
     for (const table_description* const table : tables_written_by(rows)) statements.push_back(database_.version_check(*table));
     submitted_ = std::move(statements);
     if (stamps_ != nullptr)

@@ -78,6 +78,10 @@ public:
                 text_ << "SELECT 1 FROM " << own_rows();
                 where_one_equal();
                 break;
+            case row_action::find_second_equal:
+                text_ << "SELECT 1 FROM " << own_rows();
+                where_one_equal(" LIMIT 1 OFFSET 1");
+                break;
             case row_action::update_equal:
                 update(false);
                 where_one_equal();
@@ -195,7 +199,7 @@ private:
         text_ << ")";
     }
 
-    void where_one_equal() {
+    void where_one_equal(std::string_view limit = " LIMIT 1") {
         const std::string_view address = language_.text.row_address;
         const bool has_subquery = !address.empty();
         if (has_subquery) text_ << " WHERE (" << address << ") = (SELECT " << address << " FROM " << own_rows();
@@ -207,7 +211,7 @@ private:
             bind(index, row_age::old);
             text_ << after;
         }
-        text_ << (has_subquery ? " LIMIT 1)" : " LIMIT 1");
+        text_ << limit << (has_subquery ? ")" : "");
     }
 
     const target_table& table_;

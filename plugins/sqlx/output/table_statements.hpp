@@ -48,7 +48,8 @@ enum class row_action : char {
     // In a table without a key, these concern one of the rows that equal the old row.
     find_equal,
     update_equal,
-    remove_equal
+    remove_equal,
+    find_second_equal
 };
 
 // Builds a statement once for each action and set of columns. Threads: one.

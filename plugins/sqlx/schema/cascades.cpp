@@ -1,5 +1,7 @@
 #include "cascades.hpp"
 
+#include "table_migration.hpp"
+
 namespace mqb::sqlx::schema {
 
 namespace {
@@ -24,6 +26,27 @@ bool respell_columns(std::vector<std::string>& names, const table_description& t
         name = found->name;
     }
     return true;
+}
+
+// SQLite's keys have no names, so each one with an action counts as the mirror's own.
+void rebuild_with_cascades(const cascades& context, const table_description& child, std::vector<foreign_key> wanted) {
+    std::erase_if(wanted, [&](const foreign_key& reference) {
+        return std::ranges::any_of(reference.columns, [&](const std::string& name) { return child.find(name) == nullptr; });
+    });
+    const std::vector<foreign_key> existing = context.database.foreign_keys(child);
+    for (const foreign_key& reference : existing) {
+        const auto replaces = [&](const foreign_key& other) { return link_same_columns(reference, other); };
+        const bool is_passive = is_passive_action(reference.on_update) && is_passive_action(reference.on_delete);
+        if (is_passive && std::ranges::none_of(wanted, replaces)) wanted.push_back(reference);
+    }
+    const auto is_same = [](const foreign_key& first, const foreign_key& second) {
+        return link_same_columns(first, second) && have_same_actions(first, second);
+    };
+    if (std::ranges::is_permutation(existing, wanted, is_same)) return;
+    // After a refusal, follow() reports each difference.
+    refusal_of([&] {
+        table_migration(context.host, context.database, context.database.require_table(child.location.text())).replace_foreign_keys(wanted);
+    });
 }
 
 }  // namespace
@@ -105,6 +128,8 @@ bool cascades::retire(const table_description& child, const foreign_key& existin
 
 bool cascades::follow(const table_description& child) const {
     std::vector<foreign_key> missing = wanted_by(child.location);
+    if (!database.language.traits.alters_constraints && settings.repair && change.action == changes::operation::none)
+        rebuild_with_cascades(*this, child, missing);
     if (!database.language.traits.alters_constraints)  // its tables are created with their keys, before their parents
         for (const foreign_key& reference : missing) prepare_parent(reference);
     for (const foreign_key& existing : database.foreign_keys(child)) {

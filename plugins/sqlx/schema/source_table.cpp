@@ -13,6 +13,7 @@ class definition_object {
 public:
     explicit definition_object(std::string_view json) : text_(json), root_(container(document_.try_read(text_), json)) {}
 
+    bool has(std::string_view name) const { return root_[name].exists(); }
     std::string text(std::string_view name) const { return std::string(sql_value_of(root_[name]).data); }
 
     std::vector<std::string> list(std::string_view name) const {
@@ -51,6 +52,24 @@ source_column read_source_column(const dialect& language, const definition_objec
     return {declared, base, entry.text("collation")};
 }
 
+column_facts read_column_facts(const definition_object& entry) {
+    column_facts facts{entry.text("name"), entry.list("labels"), entry.text("default")};
+    if (entry.has("next_value")) facts.next_value = entry.text("next_value");
+    facts.is_nullable = entry.text("nullable") != "false";
+    facts.is_generated = entry.text("generated") == "true";
+    facts.has_zero_dates = entry.text("zero_dates") == "true";
+    return facts;
+}
+
+std::vector<column_group> read_column_groups(const definition_object& definition, std::string_view member) {
+    std::vector<column_group> groups;
+    for (const std::string& text : definition.list(member)) {
+        const definition_object entry(text);
+        groups.push_back({entry.text("name"), entry.list("columns"), entry.text("unique") == "true"});
+    }
+    return groups;
+}
+
 std::string validated_action(const std::string& action) {
     if (action == "CASCADE" || action == "SET NULL") return action;
     if (action.empty() || action == "RESTRICT" || action == "NO ACTION") return "NO ACTION";
@@ -81,7 +100,11 @@ source_table source_table::parse(std::string_view json) {
     for (const std::string& text : definition.list("columns")) {
         const definition_object entry(text);
         table.columns.emplace(entry.text("name"), read_source_column(server == "postgres" ? postgres_dialect() : mariadb_dialect(), entry));
+        table.facts.push_back(read_column_facts(entry));
     }
+    table.server = server == "postgres" ? changes::origin::postgres : changes::origin::mysql;
+    table.indexes = read_column_groups(definition, "indexes");
+    table.references = read_column_groups(definition, "references");
     table.key = definition.list("key");
     for (const std::string& text : definition.list("foreign_keys"))
         table.foreign_keys.push_back(read_source_foreign_key(definition_object(text)));

@@ -75,7 +75,7 @@ table_description table_builder::create(const sample& row) {
 
 bool table_builder::extend(const table_description& table, const sample& row) {
     read_declarations(row);
-    const bool needs_key = awaits_primary_key(table, row);
+    const bool needs_key = !ignores_keys_ && awaits_primary_key(table, row);
     if (!needs_key && plan_for(table, row.fields).is_empty()) return add_cascades(table, row);
     drain_();
     table_description altered = alter(row);
@@ -192,7 +192,7 @@ void table_builder::compare_collation(const table_description& table, const colu
 void table_builder::compare_types(const table_description& table) {
     if (compared_version_ == table.version && states_.size() == table.columns.size()) return;
     compared_version_.reset();
-    check_key(table);
+    if (!ignores_keys_) check_key(table);
     states_.clear();
     for (const column& described : table.columns) states_.push_back({type_of_column(database_.language, described)});
     for (const auto& [name, source] : source_.columns) {
@@ -335,7 +335,7 @@ table_description table_builder::alter(const sample& row) {
 }
 
 bool table_builder::add_cascades(const table_description& table, const sample& row) {
-    if (are_cascades_checked_ || row.change.server != changes::origin::mysql) return false;
+    if (ignores_keys_ || are_cascades_checked_ || row.change.server != changes::origin::mysql) return false;
     bool has_added = false;
     if (config_.mirror) {
         drain_();

@@ -30,6 +30,8 @@ public:
     table_description create(const sample& row);
     // True: `table` is outdated. It uses the connection only if the message differs from the table or declares other types than the last.
     bool extend(const table_description& table, const sample& row);
+    // For rows that go to a work table, which has the source's key: extend() then neither checks nor adds keys.
+    void ignore_keys() noexcept { ignores_keys_ = true; }
     // For the message of an ALTER TABLE, which has no fields.
     void follow_foreign_keys(const table_description& table, const sample& notice);
 
@@ -71,6 +73,7 @@ private:
     std::string name_;
     std::function<void()> drain_;
     table_editor editor_;
+    bool ignores_keys_ = false;
 
     // What the last message declared, as received and parsed.
     std::string definition_;

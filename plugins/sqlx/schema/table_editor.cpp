@@ -82,7 +82,8 @@ std::string table_editor::column_sql(const new_column& added) {
     if (const std::string_view problem = language_.name_problem(added.name); !problem.empty())
         throw sdk::rejected("cannot create the column ", broker::quoted(added.name), ": its name ", problem,
                             "; rename the field, or set extra_column");
-    return sdk::join(language_.quote(added.name), ' ', language_.column_type_sql(database_, added.declared));
+    const std::string definition = sdk::join(language_.quote(added.name), ' ', language_.column_type_sql(database_, added.declared));
+    return added.default_sql.empty() ? definition : sdk::join(definition, " DEFAULT ", added.default_sql);
 }
 
 std::string table_editor::foreign_key_sql(const foreign_key& reference) const {

@@ -10,6 +10,7 @@ namespace mqb::sqlx::schema {
 struct new_column {
     std::string name;
     sql_type declared;
+    std::string default_sql = {};
 };
 
 // Throws rejected.
@@ -35,12 +36,14 @@ public:
     void add_foreign_key(const table_description& table, const foreign_key& reference);
     void drop_foreign_key(const table_description& table, const foreign_key& reference);
 
+    std::string foreign_key_sql(const foreign_key& reference) const;
+    void run(const std::string& ddl);
+    // As in dialect::without_foreign_key_checks.
+    void run_unchecked(const std::string& ddl);
+
 private:
     std::string column_sql(const new_column& added);
-    std::string foreign_key_sql(const foreign_key& reference) const;
     void create_schema(const std::string& name);
-    void run_unchecked(const std::string& ddl);
-    void run(const std::string& ddl);
 
     sdk::host_ref host_;
     connection& database_;

@@ -81,6 +81,7 @@ struct report {
     std::vector<table_report> tables = {};
     std::vector<finding> findings = {};
     bool allows_mass_delete = false;
+    bool has_steps = false;  // for `check` and `cut_over`: the rows may not match the definitions
 };
 
 std::string encode_report(const report& content);

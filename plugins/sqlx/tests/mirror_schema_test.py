@@ -1,0 +1,213 @@
+"""A mirror's tables follow the source's catalog, and `check` and the cut-over compare them with it."""
+
+import json
+import unittest
+
+import bridge
+import databases
+import routes
+from mirror_test import MySql, Postgres
+
+
+def setUpModule():
+    Mirror.postgres = unittest.enterModuleContext(Postgres())
+    Mirror.mysql = unittest.enterModuleContext(MySql())
+
+
+class Mirror(routes.Case):
+    """Each test has its own schema in the source. In the target, its tables have that name as a prefix, which is `@` in statements."""
+
+    postgres = mysql = source = target = None
+
+    def setUp(self):
+        super().setUp()
+        self.source.sql(f"CREATE SCHEMA {self.name}")
+        self.options = {}
+        self.steps = []
+        if self.source is self.postgres:
+            self.source.sql(f"CREATE PUBLICATION {self.name} FOR TABLES IN SCHEMA {self.name}")
+            self.addCleanup(self.source.sql, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active")
+
+    def sql(self, *statements):
+        selection = "SET search_path =" if self.source is self.postgres else "USE"
+        return self.source.sql(f"{selection} {self.name}", *statements)
+
+    def copy(self, *statements):
+        return self.target.sql(*(statement.replace("@", f"{self.name}_") for statement in statements))
+
+    def command(self, name, *flags, code=0):
+        if self.source is self.postgres:
+            capture = {"postgres_cdc": {"url": self.source.url(), "publication": self.name}}
+        else:
+            capture = self.source.capture(tables=[f"{self.name}.*"])
+        output = self.target.table(self.name + "_${metadata:cdc.table}", **{"mirror": True, "create": True} | self.options)
+        route = {"input": capture, "steps": self.steps, "output": output}
+        done = self.bridge(name, self.write("mirror.json", json.dumps({"edition": 2, "routes": {self.name: route}})), *flags)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def migrate(self, *statements):
+        self.sql(*statements)
+        self.log = self.command("run", "--drain")
+
+    def assert_rows(self, query, *expected):
+        self.assertCountEqual(self.copy(query), expected, self.log)
+
+
+class EachTarget:
+    def test_X10_X11_tables_and_columns_follow_without_rows(self):
+        self.options = {"drop_columns": True, "drop_tables": True}
+        self.migrate(
+            "CREATE TABLE unused (id int PRIMARY KEY, note text)",
+            "CREATE TABLE t (id int PRIMARY KEY, a int, secret text)",
+            "INSERT INTO t VALUES (1, 1, 'x')",
+        )
+        self.assert_rows("SELECT id, note FROM @unused")
+        self.copy("UPDATE @t SET a = 7")  # a second copy would undo this
+        self.migrate(
+            r"ALTER TABLE t ADD flag boolean NOT NULL DEFAULT true, ADD word text DEFAULT 'é''s \', ADD price numeric(4,1) DEFAULT -1.5",
+            "ALTER TABLE t ADD later int, DROP secret",
+            "ALTER TABLE t RENAME a TO b",
+            "ALTER TABLE t RENAME id TO code",
+            "DROP TABLE unused",
+        )
+        self.assert_rows("SELECT * FROM @t WHERE code = 1 AND b = 7", (1, 7, True, "é's \\", -1.5, None))
+        self.copy("CREATE TABLE @unused (id int)")
+
+    def test_X03_X11_types_keys_and_exchanged_names_follow_and_nothing_is_dropped(self):
+        tables = ("types", "rekeyed", "swapped", "gone")
+        definition = "CREATE TABLE {0} (id int PRIMARY KEY, a int, b text); INSERT INTO {0} VALUES (1, 0, 'x'), (2, 5, 'yy')"
+        self.migrate(*map(definition.format, tables))
+        self.migrate(
+            "ALTER TABLE types ALTER a TYPE boolean USING a = 0, ALTER b TYPE boolean USING b = 'x'",
+            "ALTER TABLE rekeyed DROP id, ADD PRIMARY KEY (b)",
+            "ALTER TABLE swapped RENAME id TO c; ALTER TABLE swapped RENAME a TO id; ALTER TABLE swapped RENAME c TO a",
+            "DROP TABLE gone",
+        )
+        self.migrate("INSERT INTO rekeyed VALUES (9, 'z')", "UPDATE rekeyed SET a = 3 WHERE b = 'x'", "UPDATE swapped SET id = 5")
+        self.assert_rows("SELECT id, b FROM @types WHERE a AND b", (1, True))
+        self.assert_rows("SELECT id, a, b FROM @rekeyed", (1, 3, "x"), (2, 5, "yy"), (None, 9, "z"))
+        self.assert_rows("SELECT id, a FROM @swapped", (5, 1), (5, 2))
+        self.assert_rows("SELECT id FROM @gone", (1,), (2,))
+
+    def test_X03_X11_a_dropped_required_column_and_the_cut_over(self):
+        self.copy(f"CREATE TABLE @dumped (id {self.numbered_key}, a int)", "CREATE TABLE @t (id int PRIMARY KEY, a int NOT NULL)")
+        self.migrate(
+            "CREATE TABLE dumped (id serial PRIMARY KEY, a int NOT NULL DEFAULT 4); CREATE INDEX by_a ON dumped (a)",
+            "INSERT INTO dumped (a) VALUES (1), (2), (3); DELETE FROM dumped WHERE id > 1",
+            "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, a int NOT NULL); INSERT INTO t (a) VALUES (1)",
+        )
+        self.sql("ALTER TABLE t DROP a", "INSERT INTO t DEFAULT VALUES")
+        self.log = self.command("verify", "--cut-over")
+        self.assertIn('lacks NOT NULL on "a"; the default 4 of "a"; the index "by_a" (a)\n', self.log)
+        self.copy("INSERT INTO @dumped (a) VALUES (9)", "INSERT INTO @t (a) VALUES (9)")
+        self.assert_rows("SELECT * FROM @dumped", (1, 1), (4, 9))
+        self.assert_rows("SELECT * FROM @t", (1, 1), (2, None), (3, 9))
+
+
+class ToPostgres(EachTarget, Mirror):
+    numbered_key = "serial PRIMARY KEY"
+
+    @classmethod
+    def setUpClass(cls):
+        cls.source = cls.postgres
+        cls.target = cls.enterClassContext(databases.Postgres())
+
+    def test_X03_a_new_label_keeps_its_place(self):
+        mood = "CREATE TYPE public.mood AS ENUM ('low', 'high')"
+        self.copy(mood)
+        self.migrate(mood, "CREATE TABLE t (id int PRIMARY KEY, m public.mood)", "INSERT INTO t VALUES (1, 'high')")
+        self.migrate("ALTER TYPE public.mood ADD VALUE 'o''k' AFTER 'low'", "INSERT INTO t VALUES (2, 'o''k')")
+        self.assert_rows("SELECT * FROM @t WHERE m < 'high'", (2, "o'k"))
+
+    def test_the_catalog_adds_no_column_that_a_step_removes(self):
+        self.steps = [{"transform": 'omit($root, ["secret", "pin"])'}]
+        self.migrate("CREATE TABLE t (id int PRIMARY KEY, secret text)", "INSERT INTO t VALUES (1, 'x')")
+        self.migrate("ALTER TABLE t ADD pin int DEFAULT 1234, ADD a int DEFAULT 2")
+        self.assert_rows("SELECT * FROM @t", (1, 2))
+        self.migrate("ALTER TABLE t RENAME id TO code", "INSERT INTO t (code) VALUES (2)")
+        self.assert_rows("SELECT code, a FROM @t", (1, 2), (2, 2))
+
+    def test_an_ambiguous_update_behind_a_rename_changes_no_row(self):
+        self.steps = [{"transform": 'rename($root, "a", "c")'}]
+        self.options = {"repair": False}
+        self.migrate("CREATE TABLE t AS SELECT generate_series(1, 2) a, 0 b", "ALTER TABLE t REPLICA IDENTITY FULL")
+        self.sql("UPDATE t SET b = 1 WHERE a = 2")
+        self.assertIn("the wrong row", self.command("run", "--drain", code=1))
+        self.assert_rows("SELECT c, b FROM @t", (1, 0), (2, 0))
+
+    @unittest.skipUnless(routes.LONG, "runs in the long form")
+    def test_X07_more_than_a_thousand_tables(self):
+        self.migrate(*(f"CREATE TABLE t{n} (id int PRIMARY KEY); INSERT INTO t{n} VALUES (1)" for n in range(1050)))
+        self.assert_rows("SELECT count(*) FROM pg_tables WHERE starts_with(tablename, '@')", (1050,))
+        self.assert_rows("SELECT * FROM @t999", (1,))
+
+
+class ToMySql(EachTarget, Mirror):
+    numbered_key = "int AUTO_INCREMENT PRIMARY KEY"
+
+    @classmethod
+    def setUpClass(cls):
+        cls.source, cls.target = cls.postgres, cls.mysql
+
+
+class ToSqlite(EachTarget, Mirror):
+    numbered_key = "INTEGER PRIMARY KEY AUTOINCREMENT"
+
+    @classmethod
+    def setUpClass(cls):
+        cls.source = cls.postgres
+        cls.target = cls.enterClassContext(databases.Sqlite())
+
+
+class FromMySql(Mirror):
+    @classmethod
+    def setUpClass(cls):
+        cls.source, cls.target = cls.mysql, cls.postgres
+        cls.target.sql("CREATE USER app", "GRANT CREATE ON SCHEMA public TO app")
+
+    def setUp(self):
+        super().setUp()
+        self.options = {"url": self.target.url() + "?options=-crole%3Dapp"}
+
+    def mirror_cycle(self):
+        self.migrate(
+            "SET foreign_key_checks = 0",
+            "CREATE TABLE staff (id int PRIMARY KEY, store int, FOREIGN KEY (store) REFERENCES store (id) ON UPDATE CASCADE)",
+            "CREATE TABLE store (id int PRIMARY KEY, boss int, FOREIGN KEY (boss) REFERENCES staff (id) ON UPDATE CASCADE)",
+            "INSERT INTO staff VALUES (1, 10), (2, 10)",
+            "INSERT INTO store VALUES (10, 1)",
+        )
+        self.migrate("UPDATE store SET id = 11", "UPDATE staff SET id = 3 WHERE id = 1")
+        self.assert_rows("SELECT id, store FROM @staff", (3, 11), (2, 11))
+        self.assert_rows("SELECT id, boss FROM @store", (11, 3))
+        self.migrate("ALTER TABLE staff DROP FOREIGN KEY staff_ibfk_1", "UPDATE store SET id = 12")
+        self.assert_rows("SELECT store FROM @staff", (11,), (11,))
+
+    def test_X07_tables_that_refer_to_each_other_need_no_privilege(self):
+        self.mirror_cycle()
+
+    def test_X07_tables_that_refer_to_each_other_in_sqlite(self):
+        self.target = self.enterContext(databases.Sqlite())
+        self.options = {}
+        self.mirror_cycle()
+
+    def test_X07_check_lists_what_would_stop_the_run(self):
+        self.sql(
+            "CREATE TABLE posts (id int PRIMARY KEY, posted datetime NOT NULL DEFAULT '0000-00-00 00:00:00')",
+            "INSERT INTO posts (id) VALUES (1)",
+            "CREATE TABLE wide (id int PRIMARY KEY, a int, b int)",
+        )
+        self.options |= {"max_destinations": 1, "max_columns": 2}
+        text = self.command("check", "--connect", code=1)
+        for finding in ('"posted" has a zero date', "wide: it needs 3 columns", "raise max_destinations"):
+            self.assertIn(finding, text)
+        self.options |= {"max_destinations": 2, "max_columns": 3, "on_invalid_value": "replace"}
+        self.log = self.command("check", "--connect")
+        self.assert_rows("SELECT 1 FROM pg_tables WHERE starts_with(tablename, '@')")
+        self.migrate()
+        self.assert_rows("SELECT * FROM @posts", (1, None))
+
+
+if __name__ == "__main__":
+    bridge.main()
