@@ -28,6 +28,7 @@ class Mirror(routes.Case):
             self.target = Database(self.target_type, f"{self.name}_copy", is_target=True)
         self.drop_slots()
         self.options = {}
+        self.steps = []
         self.route_name = "r"
 
     def new_source(self, name):
@@ -49,7 +50,7 @@ class Mirror(routes.Case):
         url = self.source.url()
         source = {"postgres_cdc": {"url": url, "tables": []}} if self.source.is_postgres else {"mysql_cdc": {"url": url}}
         target = {"url": self.target.url(), "table": "${metadata:cdc.table}", "mirror": True, "create": True} | self.options
-        route = {"input": source, "output": {"sqlx": target}, "reconnect_interval": "100ms"}
+        route = {"input": source, "steps": self.steps, "output": {"sqlx": target}, "reconnect_interval": "100ms"}
         return [self.write("r.json", json.dumps({"edition": 2, "routes": {self.route_name: route}})), "--state-dir", "state"]
 
     def command(self, code, name, *options):
@@ -180,6 +181,12 @@ class Guards(Mirror):
         self.source, self.route_name = first, "r"
         self.assertIn("several sources", self.command(1, "verify", "--repair", "--allow-mass-delete"))
         self.assertEqual(self.ids(), [*TEN, 11])
+
+    def test_a_filter_can_select_the_table(self):
+        self.options["table"] = "b"
+        self.steps = [{"filter": "meta['cdc.table'] == 'b'"}]
+        self.catch_up()
+        self.assertEqual(self.ids("b"), TEN)
 
     def test_X05_a_repair_keeps_the_rows_that_an_option_keeps(self):
         self.catch_up()
