@@ -21,7 +21,6 @@ void publisher::open() {
     begin_connection();
     database_.open();
     state_.open();
-    if (comparison_) verifier_.open();
 }
 
 void publisher::close() noexcept {

@@ -12,6 +12,7 @@ public:
     state_table(const sdk::context& context, server& database);
 
     const std::string& owner() const noexcept { return owner_; }
+    void act_for(const std::string& owner) { owner_ = owner; }
     // For each new connection.
     void open();
     // Whether it lacks a write that this host has seen confirmed, as after a restore.
@@ -34,7 +35,7 @@ private:
     void write(const std::string& rows);
 
     server& database_;
-    const std::string owner_;
+    std::string owner_;
     const std::string directory_;  // may be empty
     std::uint64_t next_version_ = 0, progress_version_ = 0;
     bool exists_ = false;

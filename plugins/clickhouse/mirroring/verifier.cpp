@@ -120,8 +120,7 @@ private:
     bool has_excused_ = false;
 };
 
-void verifier::open() {
-    if (verdicts_) return;
+void verifier::start() {
     const text_rows leftovers = database_.select(
         "SELECT name FROM system.tables WHERE database = currentDatabase() AND match(name, '^mqb_verify_[0-9a-f]{32}') "
         "AND metadata_modification_time < now() - INTERVAL 3 DAY");
@@ -130,6 +129,15 @@ void verifier::open() {
 }
 
 std::unique_ptr<mirror::compared_table> verifier::open_table(sdk::message_view /*message*/, const mirror::marker& first) {
+    if (!verdicts_) start();
+    // A pair of routes is compared under the name of its capture, but its load route has the records.
+    const std::vector<table_progress> fillers = state_.load_progress(item_.target().text());
+    const bool is_loaded = fillers.size() == 1 && !fillers[0].positions.empty() && !fillers[0].positions[0].partition.empty();
+    if (is_loaded && !has_owner_) {
+        state_.act_for(fillers[0].route);
+        verdicts_.emplace(state_);
+    }
+    has_owner_ = has_owner_ || !fillers.empty();
     return std::make_unique<table>(*this, first.origin);
 }
 

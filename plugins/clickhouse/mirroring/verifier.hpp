@@ -11,17 +11,18 @@ class verifier final : public mirror::comparison_target {  // NOLINT(cppcoreguid
 public:
     verifier(server& database, state_table& state, incoming& item) : database_(database), state_(state), item_(item) {}
 
-    // For each new connection.
-    void open();
     std::unique_ptr<mirror::compared_table> open_table(sdk::message_view message, const mirror::marker& first) override;
 
 private:
     class table;
 
+    void start();
+
     server& database_;
     state_table& state_;
     incoming& item_;  // has read each message before the comparison takes it
     std::optional<mirror::verdict_writer> verdicts_;
+    bool has_owner_ = false;
 };
 
 }  // namespace mqb::clickhouse::mirroring

@@ -46,7 +46,7 @@ bool writer::dispatch(sdk::message_view message) {
     return has_effect;
 }
 
-// Debezium's tombstone follows a delete event, and names no table.
+// Debezium's tombstone follows a delete event, and may name neither its table nor its row.
 bool writer::is_ignored() {
     const incoming& item = context_.item;
     const operation action = item.change().action;
@@ -54,7 +54,8 @@ bool writer::is_ignored() {
     if (action == operation::truncate) return settings_.ignores_truncates();
     if (item.is_removal() && settings_.ignores_deletes()) return true;
     if (action == operation::remove) expects_tombstones_ = true;
-    if (action != operation::tombstone || settings_.format != changes::format::debezium || !item.table().empty()) return false;
+    if (action != operation::tombstone || settings_.format != changes::format::debezium) return false;
+    if (!item.table().empty() && item.metadata("key").starts_with('{')) return false;
     if (!std::exchange(expects_tombstones_, true))
         context_.database.host().warn(
             "a tombstone without a delete event was skipped; with format: debezium, only delete events remove rows");
