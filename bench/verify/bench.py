@@ -30,7 +30,7 @@ TABLES = {
 def measure(title: str, command: list[str], folder: pathlib.Path, expected_code: int = 0) -> tuple[float, float]:
     """Returns the seconds and the peak memory in MiB."""
     began = time.monotonic()
-    options = ["mirror.json", "--state-dir", "state", "--log-level", "error"]
+    options = ["mirror.json", "--state-dir", "state"]
     with subprocess.Popen(command + options, cwd=folder, stdout=subprocess.DEVNULL) as process:
         _, status, usage = os.wait4(process.pid, 0)
     seconds = time.monotonic() - began
@@ -54,7 +54,7 @@ def run(program: str, table: str, rows: int) -> None:
             "require": ["ordered"],
         }
         (source.folder / "mirror.json").write_text(json.dumps({"edition": 2, "routes": {"mirror": route}}))
-        copy_seconds, _ = measure("copy", [program, "run", "--drain"], source.folder)
+        copy_seconds, _ = measure("copy", [program, "run", "--drain", "--log-level", "error"], source.folder)
         target.sql("VACUUM ANALYZE", "CHECKPOINT")
         rounds = [measure("verify", [program, "verify"], source.folder) for _ in range(ROUNDS)]
         target.sql(f"UPDATE {table} SET amount = -1 WHERE id = {rows // 2}")

@@ -28,6 +28,7 @@ struct compared_table {
     unsigned max_cascaded_deletes = 1;  // how often deletes of parents can change one row
     std::uint64_t rows_read = 0;
     std::uint64_t rows_expected = 0;
+    bool follows_migration = false;  // the output must forget the previous round
     bool is_finished = false;
 
     // Whether the route has yet to copy or repair it.

@@ -205,7 +205,7 @@ private:
             if (!observer_ && log_obstacle_.empty() && !unfinished_tables().empty())
                 server_->begin_log(observer_.emplace(tables_, backlog_, server_->tables(), view_->database()));
             if (observer_) state = server_->read_log(call);
-        } catch (const sdk::failure& error) { log_obstacle_ = sdk::join("cannot read the changes in flight: ", error.what()); }
+        } catch (const sdk::failure& error) { log_obstacle_ = sdk::join("cannot read the log from the route's position: ", error.what()); }
         if (state == log_state::ended) end_round();
         return state == log_state::waiting ? short_pause : milliseconds{};
     }
@@ -221,9 +221,8 @@ private:
         deadline_ = next_round_ + patience;
         for (compared_table* const table : unfinished_tables()) {
             if (!log_obstacle_.empty() || table->doubt().empty()) finish(*table, log_obstacle_);
-            if (table->unlogged.migration.empty()) continue;
-            table->passes = 0;
-            next_round_ = broker::clock::now() + catalog_poll;
+            table->follows_migration = !table->unlogged.migration.empty();
+            if (table->follows_migration) next_round_ = broker::clock::now() + catalog_poll;
         }
         if (unfinished_tables().empty() || round_ == max_rounds) return end("; verify again later, or use --repair");
         phase_ = phase::pausing;

@@ -23,7 +23,10 @@ digests::table_scope scope_of(connection& database, const snapshots::table_query
 void outlet::send(const compared_table& table, mirror::marker content) {
     content.purpose = mirror::pass_purpose::compare;
     content.origin = origin_;
-    encoder.add_marker(table.definition, content, next_position());
+    events::table_definition whole = table.definition;
+    whole.schema = table.id.schema;
+    whole.name = table.id.name;
+    encoder.add_marker(whole, content, next_position());
 }
 
 events::log_position outlet::next_position() {
@@ -46,7 +49,7 @@ snapshots::table_query table_sender::describe(const table_id& part) {
 void table_sender::start() {
     query_ = describe(table_.parts.front().id);
     scope_ = scope_of(view_.database(), query_);
-    if (table_.definition != query_.definition || table_.parts.size() > 1) {
+    if (table_.follows_migration || table_.definition != query_.definition) {
         table_.spans.clear();
         table_.passes = 0;
     }
@@ -100,7 +103,7 @@ void table_sender::send_digest() {
 void table_sender::begin_pass() {
     pass_.kind = mirror::marker_kind::begin;
     pass_.pass = outlet_.next_position().order;
-    pass_.causes = {mirror::pass_cause::request};
+    pass_.causes = {table_.follows_migration ? mirror::pass_cause::changed_rows : mirror::pass_cause::request};
     pass_.spans = table_.spans;
     pass_.rows = table_.rows_expected;
     outlet_.send(table_, pass_);

@@ -26,14 +26,18 @@ CASCADE = "ON DELETE CASCADE ON UPDATE CASCADE"
 
 
 class Common:
+    maxDiff = None
+
     @classmethod
     def setUpClass(cls):
         cls.source = cls.enterClassContext(cls.server())
         cls.target = cls.enterClassContext(cls.server())
 
-    def copy(self, **options):
+    def copy(self, repair=False, **options):
         source = self.source.capture(consume="capture_all", column_types=True, **options)
         target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
+        if repair:
+            target["sqlx"]["repair"] = True
         self.file = self.write("mirror.json", json.dumps({"r": routes.route(source, target, require=["ordered"])}))
         done = self.bridge("run", self.file, "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -77,6 +81,9 @@ class Common:
             self.fill(f"t{number}", f"id INT PRIMARY KEY, v {declared}", f"1, {value}", 1)
         self.fill("swapped", "id INT PRIMARY KEY, v INT", "{0}, {0}", 2)
         self.copy()
+        before = self.target.sql(self.created_tables)
+        self.assert_differences([])
+        self.assertEqual(self.target.sql(self.created_tables), before, "equal digests need no work table")
         for number, (_, _, other) in enumerate(self.near_values):
             self.target.sql(f"UPDATE t{number} SET v = {other}")
         self.target.sql("UPDATE swapped SET v = 3 - v")
@@ -94,11 +101,12 @@ class Common:
         self.lose_log()
         tables = self.verify(1)
         self.assertEqual([tables[name]["outcome"] for name in ("written", "idle")], ["unknown", "equal"])
-        self.assertRegex(tables["written"]["reason"], "slot|binary log")
+        self.assertIn("the route's position", tables["written"]["reason"])
 
 
 class PostgreSql(Common, routes.Case):
     server = mirror_test.Postgres
+    created_tables = "SELECT last_value, is_called FROM audit.creations"
     near_values = (
         ("bigint", "1", "4294967296"),
         ("int", "0", "NULL"),
@@ -115,6 +123,15 @@ class PostgreSql(Common, routes.Case):
         ("timestamptz", "'2000-01-01 00:00:00.000001Z'", "'2000-01-01 01:11:34.967296Z'"),
         ("int[]", "ARRAY[1, 2]", "ARRAY[2, 1]"),
     )
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.target.sql(
+            "CREATE SCHEMA audit CREATE SEQUENCE creations",
+            "CREATE FUNCTION audit.count() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN PERFORM nextval('audit.creations'); END$$",
+            "CREATE EVENT TRIGGER audit ON ddl_command_end EXECUTE FUNCTION audit.count()",
+        )
 
     def setUp(self):
         super().setUp()
@@ -168,18 +185,30 @@ class PostgreSql(Common, routes.Case):
         self.target.sql("DELETE FROM parts WHERE id = 2", "DELETE FROM words WHERE id = 'b1'")
         self.assert_differences([("parts", "missing", 2), ("words", "missing", "b1")])
 
+    def test_x02_it_waits_for_a_running_route_to_follow_a_migration(self):
+        self.fill("items", "id INT PRIMARY KEY, n INT", "{0}, {0}", 3)
+        self.copy(repair=True)
+        running = self.start("run", self.file)
+        self.source.sql("INSERT INTO items VALUES (4, 4)")
+        self.until(lambda: running.wait_a_moment() and self.target.sql("SELECT 1 FROM items WHERE id = 4"))
+        self.source.sql("ALTER TABLE items RENAME n TO amount")
+        self.assert_differences([])
+
     def test_x02_hidden_rows_leave_the_outcome_unknown(self):
         self.fill("secrets", "id INT PRIMARY KEY", "{}", 3)
         self.source.sql("CREATE USER bob REPLICATION PASSWORD 'builder'", "GRANT pg_read_all_data TO bob")
-        self.source.sql("CREATE PUBLICATION mirror FOR ALL TABLES")
-        self.copy(url=self.source.url(user="bob:builder"))
+        self.source.sql("CREATE PUBLICATION mirror FOR TABLE secrets")
+        self.copy(url=self.source.url(user="bob:builder"), publication_tables=["secrets", "unpublished"])
         self.verify(0)
-        self.source.sql("ALTER TABLE secrets ENABLE ROW LEVEL SECURITY")
-        self.assertIn("security", self.verify(1)["secrets"]["reason"])
+        self.source.sql("ALTER TABLE secrets ENABLE ROW LEVEL SECURITY", "CREATE TABLE unpublished (id INT)")
+        tables = self.verify(1)
+        self.assertIn("security", tables["secrets"]["reason"])
+        self.assertIn("ALTER PUBLICATION", tables["unpublished"]["reason"])
 
 
 class MySql(Common, routes.Case):
     server = mirror_test.MySql
+    created_tables = "SHOW GLOBAL STATUS LIKE 'Com_create%table'"
     near_values = (
         ("INT", "0", "NULL"),
         ("FLOAT", "1", "1.0000001"),

@@ -33,7 +33,9 @@ void comparison::take(sdk::message_view message) {
         if (content->kind == marker_kind::digest) ++entry.shown.digests;
         if (content->kind == marker_kind::set_aside || content->kind == marker_kind::drop)
             return conclude(entry, {.reason = content->reason});
-        const bool is_redefined = content->kind == marker_kind::begin && compared_entry(message, "cdc.columns") != entry.definition;
+        const bool follows_migration = std::ranges::count(content->causes, pass_cause::changed_rows) > 0;
+        const bool has_other_columns = compared_entry(message, "cdc.columns") != entry.definition;
+        const bool is_redefined = content->kind == marker_kind::begin && (follows_migration || has_other_columns);
         if (!entry.table || is_redefined) open(entry, message, *content);
         if (!entry.facts.obstacle.empty()) return conclude(entry, {.reason = entry.facts.obstacle});
         take_marker(entry, *content);
