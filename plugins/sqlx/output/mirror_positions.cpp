@@ -1,5 +1,6 @@
 #include "mirror_positions.hpp"
 
+#include "record_fingerprint.hpp"
 #include "sql/source_lineage.hpp"
 
 #include <mqb/sdk/stamp.hpp>
@@ -38,6 +39,8 @@ std::string position_in_stream(const outgoing& item) {
         if (entry.key() == "mqb.src.split_index") append_sortable_decimal(position, broker::number_of(entry).value_or(0));
     return position;
 }
+
+std::string_view without_fingerprint(std::string_view position) { return position.substr(0, position.find(' ')); }
 
 // A cascade that has emptied a table would not run again.
 bool can_be_reloaded(const table_description& table, connection& database) {
@@ -208,8 +211,20 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
         return false;
     }
     if (was_applied || position_ < applied.last_position) reset(*stream_, writer.drain());
-    is_late_ = stream_->is_partition && !item.change.position.empty() && is_covered(item.change.position, applied.capture_position);
+    is_late_ = stream_->is_partition && is_late_record(item, table);
     return !is_late_ || item.is_marker || admit_late_record(table);
+}
+
+// The parts that this route makes of one record share its offset, and are no repeats.
+bool mirror_positions::is_late_record(const outgoing& item, const table_description& table) {
+    constexpr std::size_t offset_digits = 20;
+    capture_position_ = item.change.position;
+    if (capture_position_.empty()) return false;
+    capture_position_.append(" ").append(record_fingerprint(item, !table.unique_keys.empty()));
+    const progress& applied = stream_->applied;
+    const bool is_same_record = applied.last_position.starts_with(std::string_view(position_).substr(0, offset_digits));
+    const bool is_same_change = capture_position_ == applied.capture_position && time_.value_or(0) <= applied.newest_time;
+    return (is_same_change && !is_same_record) || is_covered(item.change.position, without_fingerprint(applied.capture_position));
 }
 
 // The capture has repeated the change, or a later change has overtaken it on the way to Kafka.
@@ -242,7 +257,7 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
     progress& applied = stream_->applied;
     if (is_ordered_ && !is_replay_ && (!item.is_marker || stream_->is_partition)) {
         if (applied.first_position.empty()) applied.first_position = position_;
-        if (stream_->is_partition && !is_late_ && !item.is_marker) applied.capture_position = item.change.position;
+        if (stream_->is_partition && !is_late_ && !item.is_marker) applied.capture_position = capture_position_;
         applied.last_position = position_;
         applied.message_id = message_id_;
         applied.newest_time = std::max(applied.newest_time, time_.value_or(snapshot_time));
@@ -282,7 +297,8 @@ bool mirror_positions::forget(const table_id& table, connection& database) {
 bool mirror_positions::is_ahead_of(const outgoing& item) const {
     if (stream_ == nullptr) return false;
     const std::size_t timeline_digits = stream_->source.starts_with("postgres/") ? 8 : 0;
-    const std::string_view last = stream_->is_partition ? stream_->applied.capture_position : stream_->applied.last_position;
+    const std::string_view last =
+        without_fingerprint(stream_->is_partition ? stream_->applied.capture_position : stream_->applied.last_position);
     if (std::min(last.size(), item.change.position.size()) <= timeline_digits) return false;
     return item.change.position.substr(timeline_digits) < last.substr(timeline_digits);
 }

@@ -54,7 +54,7 @@ private:
     // How far a stream is applied, as stored.
     struct progress {
         std::string first_position, last_position;
-        std::string capture_position;  // the highest `cdc.position` of a Kafka partition
+        std::string capture_position;  // the highest `cdc.position` of a Kafka partition; a space and its record_fingerprint() may follow
         std::string message_id;        // of the last change; a middleware can make several messages of it
         std::int64_t newest_time = 0;
     };
@@ -71,6 +71,7 @@ private:
     static void reset(stream& state, connection& database);
     bool is_covered(std::string_view position, std::string_view last) const;
     bool is_applied(const stream& state) const;
+    bool is_late_record(const outgoing& item, const table_description& table);
     bool admit_late_record(const table_description& table);
     void report_skip();
     std::size_t fingerprint() const;
@@ -82,7 +83,7 @@ private:
     std::unordered_set<std::size_t> recent_rows_, earlier_rows_;  // fingerprints of the latest changes without a time
     // Of the current change.
     stream* stream_ = nullptr;
-    std::string name_, position_, message_id_;
+    std::string name_, position_, capture_position_, message_id_;
     std::optional<std::int64_t> time_;
     bool is_late_ = false;  // a new Kafka record with an old `cdc.position`
 

@@ -1,5 +1,7 @@
 #include "topic_guard.hpp"
 
+#include "record_fingerprint.hpp"
+
 namespace mqb::sqlx {
 
 namespace {
@@ -83,7 +85,7 @@ bool topic_guard::is_barrier(const outgoing& item, bool has_key) const {
 
 bool topic_guard::is_repeat(const outgoing& item) {
     constexpr std::size_t max_recent = 65'536;
-    const std::size_t row = fingerprint_of(broker::hex_of(item.message.id().data()), 0);
+    const std::size_t row = fingerprint_of(record_fingerprint(item, false), 0);
     const std::size_t fingerprint = fingerprint_of(item.change.position, fingerprint_of(item.change.source, row));
     if (recent_.size() == max_recent) earlier_ = std::exchange(recent_, {});
     return earlier_.contains(fingerprint) || !recent_.insert(fingerprint).second;

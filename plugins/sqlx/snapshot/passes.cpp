@@ -20,6 +20,16 @@ void inherit_causes(mirror::marker& opening, const pass_progress& earlier) {
     opening.allows_mass_delete = opening.allows_mass_delete || former.allows_mass_delete;
 }
 
+// A pass may change nothing in the mirror, so it does not stand in for a first snapshot that was omitted.
+void request_pass(schedule& tables, const std::string& table, const pass_progress& pass) {
+    const bool lacks_snapshot = tables.at(table).lacks_snapshot;
+    tables.request(table);
+    tables.amend(table, [&](table_progress& state) {
+        state.pass = pass;
+        state.lacks_snapshot = lacks_snapshot;
+    });
+}
+
 // What follows a slash tells how the table came to be captured.
 std::string_view table_part_of(std::string_view identity) { return identity.substr(0, identity.find('/')); }
 
@@ -55,11 +65,8 @@ void passes::add(const std::string& table, mirror::marker opening) {
     pass.replaces_table = has_cause(opening, pass_cause::replaced_table);
     pass.misses_cascades = unsettled.pass.misses_cascades;
     cancelled_.erase(table);
-    schedule_.request(table);
-    schedule_.amend(table, [&](table_progress& state) {
-        state.pass = pass;
-        state.is_defined = options_.mirroring.repair;
-    });
+    request_pass(schedule_, table, pass);
+    schedule_.amend(table, [&](table_progress& state) { state.is_defined = options_.mirroring.repair; });
 }
 
 void passes::repair(const std::string& table, pass_cause cause, const std::string& reason, bool allows_mass_delete) {
@@ -85,8 +92,7 @@ bool passes::restart(const std::string& table) {
     if (!pass.is_begun || pass.is_copy) return false;
     pass.id = next_id();
     pass.is_begun = false;
-    schedule_.request(table);
-    schedule_.amend(table, [&](table_progress& state) { state.pass = pass; });
+    request_pass(schedule_, table, pass);
     return true;
 }
 

@@ -57,7 +57,7 @@ void schedule::adopt(const listed_table& table) {
     const std::string name = table.id.text();
     const table_progress* const known = find(name);
     if (known == nullptr) changes_.added.push_back(name);
-    if (known != nullptr && known->identity != table.identity) changes_.former[name] = *known;
+    if (known != nullptr && (known->identity != table.identity || known->pass.exists())) changes_.former[name] = *known;
     table_progress state{table.identity, has_record_ ? std::to_string(wall_clock_ns()) : options_.start};
     state.is_requested = known != nullptr && known->is_requested && !known->unread.empty();
     state.is_pending = known != nullptr && known->is_pending;

@@ -74,8 +74,13 @@ class Guide(Case):
         self.drain_route(self.name)
         self.assert_equal()
         self.target.sql("INSERT INTO history VALUES (-1)", "DELETE FROM t WHERE id = 1")
+        running = self.start("run", "mirror.yaml", "--state-dir", "state")
+        running.state = "state"
+        for name in ("capture", self.name):
+            self.until_state(running, name=name)
         self.command("verify", "mirror.yaml", code=3)
         self.command("verify", "mirror.yaml", "--repair")
+        self.stop(running)
         self.assert_equal()
 
     def test_X04_mysql_ends_equal_although_the_capture_repeats_its_changes(self):
@@ -104,7 +109,7 @@ class KeyedByRow(Case):
         cls.source = cls.enterClassContext(MySql())
 
     def capture(self, *tables):
-        source = self.source.capture(tables=tables, consume="capture_all", format="debezium", truncates="event")
+        source = self.source.capture(tables=tables, consume="capture_all", format="debezium", truncates="event", column_types=True)
         path = self.write("capture.json", json.dumps({"r": routes.route(source, routes.file("out", format="json"))}))
         result = self.bridge("run", path, "--drain", "--state-dir", "state")
         self.assertEqual(result.returncode, 0, result.stderr)
@@ -112,7 +117,7 @@ class KeyedByRow(Case):
 
     def publish(self, lines, partition):
         self.write("records", "".join(line + "\n" for line in lines))
-        self.drain(routes.file("records", format="json"), self.kafka.output(self.name, partition=partition))
+        self.drain(routes.file("records", format="json"), self.kafka.output(self.name, partition=partition, message_id_header="never"))
 
     def assert_stops(self, first, second, problem):
         self.publish(first, 0)
@@ -121,10 +126,10 @@ class KeyedByRow(Case):
         path = self.write("load.json", json.dumps({"r": route}))
         running = self.start("run", path, "--state-dir", "load", "--on-route-failure", "exit")
         running.state = "load"
-        self.until(lambda: self.status(running).get("received") == len(first))
+        self.until(lambda: running.wait_a_moment() and self.status(running).get("received") == len(first))
         self.publish(second, 1)
-        running.wait_for(problem + ".*key_metadata: cdc.schema")
         self.assertEqual(running.end(), 1, running.text)
+        self.assertRegex(running.text, problem + ".*key_metadata: cdc.schema")
 
     def test_X04_the_first_row_of_a_table_without_a_key_does_not_remove_the_others(self):
         self.source.sql("CREATE TABLE history (n INT)", "INSERT INTO history VALUES (1), (2), (3)")

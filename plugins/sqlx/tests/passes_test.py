@@ -28,7 +28,7 @@ class Passes:
         self.sql(f"CREATE TABLE {{t}} (id INT {key}, v INT)", "INSERT INTO {t} VALUES " + rows)
 
     def run_route(self, *flags, suffixes=("",), target=None, rate=None, **options):
-        source = self.capture([self.name + suffix for suffix in suffixes], consume="capture_all", **options)
+        source = self.capture([self.name + suffix for suffix in suffixes], **{"consume": "capture_all"} | options)
         if rate:
             source["middlewares"] = [{"limiter": {"messages_per_second": rate}}]
         route = routes.route(source, target or routes.file("out", format="json"), batch_size=50, require=["ordered"])
@@ -163,6 +163,14 @@ class Passes:
             return self.target.sql("SELECT id FROM t WHERE id = 1")
 
         self.until(is_repaired)
+
+    def test_a_comparison_does_not_count_as_the_first_snapshot(self):
+        self.create(1)
+        running = self.run_route(consume="capture_new", verify_interval="1s")
+        self.until(lambda: self.markers("end"))
+        self.stop(running)
+        self.finish()
+        self.assertEqual([row for row, metadata, _ in self.messages() if row and "cdc.pass" not in metadata], [{"id": 0, "v": 0}])
 
     def test_changes_pass_a_slow_comparison(self):
         self.create(1000)
