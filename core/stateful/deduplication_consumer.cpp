@@ -81,7 +81,8 @@ errand deduplication_consumer::fill(receive_call& c) {
 
 std::string deduplication_consumer::key_of(const message& m) {
     std::string key;
-    if (rules_.key && !is_table_marker(m)) {
+    // A repair sends rows again on purpose, and deletes those that do not arrive.
+    if (rules_.key && !is_table_marker(m) && !has_key(m.metadata, "cdc.pass")) {
         const templates::rendering made = renderer_.append(key, *rules_.key, m);
         if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
         if (made.is_whole() && !key.empty()) return shorten_key(key), std::move(key);

@@ -29,6 +29,17 @@ class BuiltIn(Markers):
         self.assert_passes({"transform": {"mapping": {"b": "$.a"}, "on_tombstone": "filter"}}, is_reshaped=True)
         self.assert_passes({"lookup": {"from": {"static": "1"}, "into": "b"}}, is_reshaped=True)
 
+    def test_X02_the_rows_of_a_repair_are_no_duplicates(self):
+        rows = [{"message_id": number, "payload": {"a": 1}} for number in (1, 2, 3)]
+        rows[2]["metadata"] = {"cdc.pass": "1"}
+        self.write("in", "".join(json.dumps(row) + "\n" for row in rows))
+        output = self.write("out", "")
+        step = {"deduplication": {"key": "${payload:a}", "store": "memory://seen", "ttl_seconds": 3600}}
+        route = {"input": {"file": {"path": "in"}, "steps": [step]}, "output": {"file": {"path": "out"}}}
+        done = self.bridge("run", self.write("r.json", json.dumps({"routes": {"r": route}})), "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertCountEqual(["cdc.pass" in line for line in output.read_text().splitlines()], [False, True])
+
 
 class Split(Markers):
     def test_X02_a_marker_is_not_split(self):

@@ -142,7 +142,9 @@ bool verify_progress::is_due() const {
 void verify_progress::show(const std::string& text) {
     if (!is_due()) return;
     last_shown_ = std::chrono::steady_clock::now();
-    std::cerr << harmless(route_ + ": " + text) + (wants_colour(STDERR_FILENO) ? "\x1b[K\r" : "\n");
+    const std::string line = harmless(route_ + ": " + text);
+    // A line that wraps could not be overwritten.
+    std::cerr << (wants_colour(STDERR_FILENO) ? "\x1b[?7l\x1b[K" + line + "\x1b[?7h\r" : line + '\n');
 }
 
 void verify_progress::show_tables(const std::string& text, const boost::json::value& report) {

@@ -35,10 +35,13 @@ public:
         if (run_.wait_for(std::chrono::seconds::zero()) == std::future_status::ready) throw verify_interrupted{};
     }
 
+    // After a signal, no response comes, and the wait ends with the routes.
     std::string ask(const boost::json::value& request) {
         const auto promise = std::make_shared<std::promise<std::string>>();
         std::future<std::string> response = promise->get_future();
-        const auto respond = [promise](std::string text) { promise->set_value(std::move(text)); };
+        const auto respond = [this, promise](std::string text) {
+            if (!routes_.is_stopping()) promise->set_value(std::move(text));
+        };
         boost::asio::post(routes_.control(), [this, request, respond] {
             if (routes_.is_stopping()) return;
             if (core::table_report::text(request, "do") == "repair") return request_repair(routes_, request, clean_, respond);

@@ -68,6 +68,17 @@ bool has_result_of(const boost::json::value& table, const std::string& pass) {
     return table_report::text(table_report::member(table, "result"), "pass") >= pass;
 }
 
+std::string wait_reason(const std::string& name, const boost::json::value& table, const boost::json::value& target_status) {
+    const std::uint64_t in_flight = table_report::number(target_status, "in_flight");
+    std::string text = "waiting for the target to compare and repair " + name;
+    if (!table_report::text(table, "pass").empty()) {
+        text = in_flight != 0 ? fmt::format("waiting for the steps and the target to take {} messages, to repair {}", in_flight, name)
+                              : "waiting for the source to send " + name + ", which a lock or an open transaction can delay";
+    }
+    const std::string reason = table_report::text(table, "reason");
+    return reason.empty() ? text : text + " (" + reason + ')';
+}
+
 // Returns the id of each table's pass.
 std::map<std::string, std::string> schedule_passes(const mirror_host& host, route_watch& capture, const boost::json::object& request) {
     boost::json::value response;
@@ -124,16 +135,19 @@ std::map<std::string, boost::json::value> await_repair(const mirror_host& host, 
         const boost::json::value target_status = mirror.is_pair() ? load.next() : source_status;
         auto sources = tables_by_name(source_status);
         auto targets = tables_by_name(target_status);
+        std::string awaited;
         for (const auto& [name, pass] : passes) {
             if (has_result_of(sources[name], pass)) results.emplace(name, sources[name].at("result"));
             if (has_result_of(targets[name], pass)) results.emplace(name, targets[name].at("result"));
-            if (!results.contains(name) && !table_report::text(sources[name], "pass").empty()) limit.renew();
+            if (results.contains(name)) continue;
+            if (!table_report::text(sources[name], "pass").empty()) limit.renew();
+            if (awaited.empty()) awaited = "; " + wait_reason(name, sources[name], target_status);
         }
         // The target delivers nothing while it compares a table.
         const std::uint64_t delivered_before = std::exchange(delivered, table_report::number(target_status, "delivered"));
         const bool is_target_busy = table_report::number(target_status, "in_flight") != 0 && delivered == delivered_before;
         if (is_target_busy || (mirror.is_pair() && backlog_in(target_status) != 0)) limit.renew();
-        progress.show_tables(fmt::format("repaired {} of {} tables", results.size(), passes.size()), source_status);
+        progress.show_tables(fmt::format("repaired {} of {} tables{}", results.size(), passes.size(), awaited), source_status);
     }
     return results;
 }

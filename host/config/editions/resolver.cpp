@@ -1,5 +1,7 @@
 #include "host/config/editions/resolver.hpp"
 
+#include "core/route/parsed_schema.hpp"
+#include "core/route/table_report.hpp"
 #include "host/config/editions/name_translator.hpp"
 #include "host/config/editions/option_tree.hpp"
 #include "host/config/editions/rule_runner.hpp"
@@ -50,6 +52,27 @@ core::side side_of_fact(std::string_view fact, core::side of_step) {
     return fact == "gives_types" ? core::consumer_side : of_step;
 }
 
+bool has_payload_token(const entry& option) {
+    const node& value = *option.value;
+    const auto has_token = [&](std::string_view start) { return value.text.find(start) != std::string::npos; };
+    return has_token("${payload") || has_token("${expr:") || std::ranges::any_of(value.entries, has_payload_token);
+}
+
+// Such metadata may choose a row's table, and a marker does not get it.
+bool derives_metadata(const typed_config& step) {
+    if (!step.config) return false;
+    if (step.type == "transform") return step.config->find("metadata") != nullptr;
+    return step.type == "metadata" && std::ranges::any_of(step.config->entries, has_payload_token);
+}
+
+bool is_repeatable(const typed_config& step, core::side which, const core::CustomMiddlewareFactory& types) {
+    const auto factory = types.find(step.type);
+    if (!factory || derives_metadata(step)) return false;
+    const boost::json::value& traits = core::table_report::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
+    const bool decodes = which == core::consumer_side && !core::table_report::text(traits, "sides_differ").empty();
+    return decodes || !core::table_report::text(traits, "in_comparison").empty();
+}
+
 // `order_by` and exactly once bring their own order.
 bool leaves_order_open(const route_shape& route) {
     const core::route_definition& definition = route.definition;
@@ -72,6 +95,7 @@ void resolver::start_route(const route_shape* route) {
     positions_.clear();
     if (!route || wanted_) return;
     facts_.reads_source = has_source_key(route->options.limits.order_by);
+    facts_.is_repeatable = !route->options.handler;
     endpoint_shape input = route->input;
     endpoint_shape output = route->output;
     findings reported_later;
@@ -102,6 +126,7 @@ void resolver::survey(endpoint_shape endpoint, core::side which, std::set<std::s
     if (!component.config) return;
     open.emplace_back();
     survey_nested(*component.config, **options, [&](const node& value, const schema& slot) {
+        facts_.is_repeatable = false;
         if (slot.endpoint_side == 0 || slot.endpoint_side == which)
             survey(read_endpoint(value, value.at, {}, reported_later, component.edition), which, facts, open);
     });
@@ -119,6 +144,7 @@ void resolver::survey_nested(const node& value, const schema& against, const std
 
 void resolver::survey_step(typed_config step, core::side which) {
     facts_.steps.insert(step.type);
+    facts_.is_repeatable = facts_.is_repeatable && is_repeatable(step, which, types_.middlewares);
     facts_.reads_source = facts_.reads_source || mentions_source(step.config);
     const auto factory = types_.middlewares.find(step.type);
     const auto options = schema_of(factory ? factory->schema() : "");
@@ -204,6 +230,7 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.route["output"] = json_list(facts_.output);
     context.route["steps"] = json_list(facts_.steps);
     context.route["reads_source"] = facts_.reads_source;
+    context.route["repeatable"] = facts_.is_repeatable;
     context.place["type"] = component.type;
     context.place["reader"] = place.within.empty() ? name : name + '_' + std::to_string(nested_inputs_);
     context.place["within"] = json_list(place.within);

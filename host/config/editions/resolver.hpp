@@ -19,6 +19,7 @@ struct route_facts {
     std::set<std::string> steps;  // their types
     bool reads_source = false;    // some option mentions the metadata mqb.src.…
     bool is_ordered = false;      // as written, or by default
+    bool is_repeatable = true;    // a table can be sent through the route again, with its markers
 };
 
 // The place of an endpoint inside other components.

@@ -1,6 +1,7 @@
 """The host's part of a verified mirror: the command `verify`, and the table states in `status` and the metrics."""
 
 import json
+import signal
 import unittest
 
 import bridge
@@ -25,16 +26,21 @@ class Mirror(operations.Case):
         )
         self.addCleanup(self.server.sql, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active")
         self.settings["edition"] = 2
+        self.capture = {"postgres_cdc": {"url": self.server.url(), "publication": self.name}}
+        self.mirror = self.server.table(self.name + "_${metadata:cdc.table}", mirror=True, create=True)
 
     def define(self, **more):
-        capture = {"postgres_cdc": {"url": self.server.url(), "publication": self.name}}
-        output = self.server.table(self.name + "_${metadata:cdc.table}", mirror=True, create=True)
-        self.configure({self.name: {"input": capture, "output": output} | more})
+        self.configure({self.name: {"input": self.capture, "output": self.mirror} | more})
 
     def command(self, code, name, *flags):
         done = self.bridge(name, "routes.json", *flags)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
+
+    def drained_ledger(self):
+        running = self.start("run", "routes.json", "--drain")
+        self.assertEqual(running.end(), 0, running.text)
+        return running.ledgers()[self.name]
 
     def until_table_is(self, state):
         def states():
@@ -72,6 +78,44 @@ class Command(Mirror):
         self.server.sql(f"DELETE FROM {self.copy} WHERE id = 9")
         self.assertIn("tables: 1 repaired", self.command(0, "verify", "--repair").stdout)
         self.assertCountEqual(self.server.sql(f"SELECT * FROM {self.copy}"), [(8, 16), (9, 18), (10, 20)])
+
+    def test_X02_a_repair_says_what_it_waits_for_and_can_be_interrupted(self):
+        self.define()
+        ledger = self.drained_ledger()
+        self.assertGreater(ledger["received"], 10)
+        self.assertEqual(ledger["discarded"], 0)
+        self.server.sql(f"DELETE FROM {self.copy} WHERE id = 9")
+        self.define(steps=[{"limiter": {"messages_per_second": 0.01}}], batch_size=1)
+        running = bridge.Running(self.folder, ["verify", "routes.json", "--repair"], summary=False)
+        self.addCleanup(running.close)
+        self.assertTrue(running.wait_for("repaired 0 of 1 tables; waiting for"), running.text)
+        running.process.send_signal(signal.SIGINT)
+        self.assertEqual(running.end(), 1, running.text)
+        self.assertIn("interrupted", running.text)
+        self.define()
+        self.command(0, "verify", "--repair")
+        self.assertEqual(self.server.sql(f"SELECT count(*) FROM {self.copy}"), [(10,)])
+
+    def test_X02_another_branch_gets_no_markers(self):
+        self.define(output={"fanout": [self.mirror, file("out")]})
+        ledger = self.drained_ledger()
+        self.assert_delivered(ledger, 10)
+
+    def test_X02_a_step_that_cannot_repeat_rows_prevents_automatic_repairs(self):
+        self.mirror["sqlx"]["repair"] = True
+        join = {"weak_join": {"group_by": "a", "expected_count": 2, "timeout": "1s"}}
+        for step, is_repeatable in (
+            ({"transform": "{id: id}"}, True),
+            ({"metadata": {"set": {"cdc.table": "${payload:n}"}}}, False),
+            ({"deduplication": {"store": "memory://seen", "ttl": "1h"}}, False),
+            (join, False),
+        ):
+            with self.subTest(step):
+                self.define(steps=[step])
+                self.assertEqual("repair: has no effect" not in self.command(0, "check").stderr, is_repeatable)
+        self.capture["postgres_cdc"]["repair"] = True
+        self.define(steps=[join])
+        self.assertIn("would count twice", self.command(2, "check").stderr)
 
     def test_X02_what_cannot_be_compared_is_named(self):
         self.define()
