@@ -240,7 +240,7 @@ class Guide(routes.Case):
         page = (servers.HERE / "../../docs/mirror-a-database.md").read_text()
         route_file, mysql_input = re.findall(r"```yaml\n(.*?)```", page, re.S)
         self.follow(Postgres, route_file)
-        self.follow(MySql, re.sub(r"  input:.*(?=  output:)", mysql_input, route_file, flags=re.S))
+        self.follow(MySql, re.sub(r"    input:.*(?=    output:)", mysql_input, route_file, flags=re.S))
 
 
 if __name__ == "__main__":

@@ -7,10 +7,10 @@ namespace mqb::protobuf_json {
 
 namespace {
 
-const pb::FieldDescriptor& without_wrapper(const pb::FieldDescriptor& field) {
+const pb::FieldDescriptor* without_wrapper(const pb::FieldDescriptor& field) {
     const pb::Descriptor* const type = field.message_type();
     const bool is_wrapper = type && type->well_known_type() != pb::Descriptor::WELLKNOWNTYPE_UNSPECIFIED && type->field_count() == 1;
-    return is_wrapper ? *type->field(0) : field;
+    return is_wrapper ? type->field(0) : &field;
 }
 
 bool takes_encoded(const pb::FieldDescriptor& field, types::encoding form) {
@@ -32,7 +32,7 @@ void clear_accepted_encodings(types::field& source, const pb::FieldDescriptor& f
         for (types::field& child : source.children) clear_accepted_encodings(child, element);
     } else if (source.type.is_nested()) {
         if (field.message_type()) clear_accepted_encodings(source, *field.message_type());
-    } else if (takes_encoded(without_wrapper(field), source.type.form)) {
+    } else if (takes_encoded(*without_wrapper(field), source.type.form)) {
         source.type = {};
     }
 }
