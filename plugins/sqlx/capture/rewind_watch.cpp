@@ -6,6 +6,18 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+// The server's WAL ended here or earlier when it started: where its recovery ended, or else behind its latest checkpoint.
+lsn max_start_position(connection& database) {
+    constexpr lsn max_checkpoint_size = 256;
+    const statement query = database.sql("SELECT coalesce(pg_last_wal_replay_lsn(), checkpoint_lsn)::text FROM pg_control_checkpoint()");
+    const lsn start = parse_lsn(database.rows(query).at(0).at(0)).value();
+    return std::min(start + max_checkpoint_size, flushed_position(database));
+}
+
+}  // namespace
+
 bool rewind_watch::has_lost_slot(const replication_slot::state& slot) {
     return slot.follows_loss || (slot.needs_snapshot && !record_.load().empty());
 }
@@ -18,7 +30,7 @@ bool rewind_watch::may_be_rewound(connection& database, const replication_slot::
     std::string start;
     std::istringstream(record_.load()) >> timeline >> position >> start;
     if (start == server_start_) return false;
-    const bool is_behind = position > 0 && (flushed_position(database) < position || order.timeline_at(position - 1) != timeline);
+    const bool is_behind = position > 0 && (max_start_position(database) < position || order.timeline_at(position - 1) != timeline);
     return is_behind || (has_lost_slot(slot) && !slot.was_invalidated);
 }
 

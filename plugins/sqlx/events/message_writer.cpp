@@ -87,6 +87,8 @@ void message_writer::push_marker(const table_definition& table, const mirror::ma
     if (!settings_.is_debezium()) {
         const std::string prefix = stream_.server == server_kind::postgres ? "postgres." : "mysql.";
         metadata_.text(prefix + "operation", "marker").text(prefix + "schema", table.schema).text(prefix + "table", table.name);
+        if (!table.root_name.empty())
+            metadata_.text(prefix + "root_schema", table.root_schema).text(prefix + "root_table", table.root_name);
     }
     if (!position.order.empty())
         metadata_.text(keys::position, sdk::join(position.order, static_cast<char>(message_part::row))).text(keys::direct, "true");

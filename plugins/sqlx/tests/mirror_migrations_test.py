@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import json
+import shutil
 import subprocess
 import unittest
 
@@ -286,6 +287,32 @@ class Postgres(Migrations, routes.Case):
         self.source.sql("ALTER TABLE t OWNER TO bob", "ALTER PUBLICATION mirror OWNER TO bob")
         self.catch_up()
         self.assert_equal("t")
+
+    def test_X02_restored_files_are_told_from_a_restart(self):
+        self.apply("t", PLAIN, FILL)
+        self.catch_up()
+        files = (self.source.folder / "private").resolve()
+        with self.source.down("kill"):
+            self.run_tool("cp", "-a", files, self.folder / "backup")
+        self.apply("t", "INSERT INTO t " + rows(10, 900))
+        self.catch_up()
+        self.assertNotIn("back in time", self.log)
+        with self.source.down():
+            shutil.rmtree(files)
+            self.run_tool("cp", "-a", self.folder / "backup", files)
+        self.apply("t", "SELECT pg_switch_wal()", WRITE)
+        self.catch_up()
+        self.assertIn("891 rows that the source lacks were kept", self.log)
+
+    def test_X05_a_partition_that_is_published_by_itself_leaves_a_doubt(self):
+        self.apply("t", "ALTER PUBLICATION mirror SET (publish_via_partition_root = false)", *self.partitioned)
+        self.catch_up()
+        self.apply("t", *self.partition_jobs["widened"])
+        self.catch_up()
+        self.assert_equal("t")
+        self.apply("t", "DROP TABLE t_a")
+        self.catch_up()
+        self.assertRegex(self.log, "in doubt.*publish_via_partition_root")
 
     def test_X07_no_publication_makes_the_source_refuse_writes(self):
         self.apply("t", "DROP PUBLICATION mirror", "CREATE TABLE t (id INT, n INT)", FILL)
