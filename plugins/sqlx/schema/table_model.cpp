@@ -88,7 +88,7 @@ bool table_model::has_other_kind(const column& target, const std::string& field)
     const column expected = description_of(column_for(field));
     const sql_type current = type_of_column(language, target);
     const sql_type wanted = type_of_column(language, expected);
-    if (target.is_generated || target.declared_type == expected.declared_type) return false;
+    if (target.is_generated || current == wanted) return false;
     if (!language.traits.enforces_types)
         return current.group != wanted.group || (expected.kind == type::boolean && target.kind != type::boolean);
     if (current.is_array != wanted.is_array) return true;

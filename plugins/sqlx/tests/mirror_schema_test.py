@@ -210,4 +210,5 @@ class FromMySql(Mirror):
 
 
 if __name__ == "__main__":
+    bridge.PATIENCE *= 8 if routes.LONG else 1
     bridge.main()
