@@ -70,7 +70,7 @@ void check_table_options(const config& settings) {
 
 void check_mirror_options(const config& settings) {
     const std::pair<std::string_view, bool> dependents[] = {
-        {"table: a template", settings.table.has_tokens()},
+        {"table_template:", settings.table_template.is_set()},
         {"format:", settings.format != changes::format::row},
         {"on_delete:", settings.ignores_deletes()},
         {"on_truncate:", settings.ignores_truncates()},
@@ -103,7 +103,7 @@ void config::check(std::uint32_t side) const {
         const clickhouse::lookup_query validated(lookup_query.text);
         return;
     }
-    if (!table.has_tokens() && table_parts().second.empty()) throw sdk::bad_config("table: is required, as NAME or DATABASE.NAME");
+    if (!table_template.has_tokens() && table_parts().second.empty()) throw sdk::bad_config("table: is required, as NAME or DATABASE.NAME");
     if (side == MQB_SIDE_CONSUMER) {
         if (cursor_column.empty()) throw sdk::bad_config("cursor_column: is required for an input");
         if (select_columns.find_first_of("()`\"") != std::string::npos)
@@ -192,9 +192,9 @@ bool config::is_optional_parameter(const std::string& name) const {
 }
 
 std::pair<std::string, std::string> config::table_parts() const {
-    const std::size_t dot = table.find('.');
-    if (dot == std::string::npos) return {"", std::string(std::string_view(table))};
-    return {table.substr(0, dot), table.substr(dot + 1)};
+    const std::size_t dot = table.text.find('.');
+    if (dot == std::string::npos) return {"", table.text};
+    return {table.text.substr(0, dot), table.text.substr(dot + 1)};
 }
 
 std::string config::quoted_table() const {

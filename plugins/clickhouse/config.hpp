@@ -13,8 +13,8 @@ enum class removal_policy : std::uint8_t { apply, ignore };
 
 struct config : http_sink::settings {
     std::string url, cursor_column, select_columns;
-    sdk::name_field table;
-    sdk::json_value lookup_query, key;
+    sdk::name_field table_template;
+    sdk::json_value table, lookup_query, key;
     std::vector<std::string> round_columns;
     std::optional<std::vector<std::string>> table_changes;
     std::optional<std::string> username, password, database, cursor_id;
@@ -37,13 +37,12 @@ struct config : http_sink::settings {
                 .not_empty()
                 .uri_driver()
                 .address("server")
-                .templated_send_window("64")
                 .doc("The HTTP interface: `http://HOST:8123`, `https://…`, or `clickhouse[s]://HOST[:PORT][/DATABASE]`. Commas separate "
                      "replicas."),
             option("table", &config::table)
-                .not_empty()
+                .schema(R"("type":"string","minLength":1,"x-mqb-own-tokens":true)")
                 .address("name")
-                .destination(".")
+                .templated_send_window("64")
                 .doc("The table, as `NAME` or `DATABASE.NAME`. A mirror takes a template. Required unless `lookup_query` is set."),
             option("database", &config::database)
                 .not_empty()
@@ -184,6 +183,10 @@ struct config : http_sink::settings {
                 .by_default(false)
                 .publisher_only()
                 .doc("Applies captured changes with a version and a deletion mark, so that `SELECT … FINAL` equals the source."),
+            option("table_template", &config::table_template)
+                .destination(".")
+                .publisher_only()
+                .doc("Set by the host to the template in a mirror's `table`, which is literal text in other endpoints."),
             option("format", &config::format)
                 .by_default("row")
                 .value("row", changes::format::row)

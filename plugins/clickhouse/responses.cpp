@@ -103,6 +103,33 @@ bool is_missing_table(const http_client::response& response) {
     return exception_code(response) == unknown_table_code && !is_view_error(response);
 }
 
+bool is_over_limit(const http_client::response& response) {
+    const int code = exception_code(response);
+    return code == 159 || code == 241;  // TIMEOUT_EXCEEDED, MEMORY_LIMIT_EXCEEDED
+}
+
+bool is_outage(const http_client::response& response) {
+    switch (exception_code(response)) {
+        case 0:
+        case 159:  // TIMEOUT_EXCEEDED
+        case 173:  // CANNOT_ALLOCATE_MEMORY
+        case 209:  // SOCKET_TIMEOUT
+        case 210:  // NETWORK_ERROR
+        case 225:  // NO_ZOOKEEPER
+        case 242:  // TABLE_IS_READ_ONLY
+        case 243:  // NOT_ENOUGH_SPACE
+        case 279:  // ALL_CONNECTION_TRIES_FAILED
+        case 285:  // TOO_FEW_LIVE_REPLICAS
+        case 319:  // UNKNOWN_STATUS_OF_INSERT
+        case 439:  // CANNOT_SCHEDULE_TASK
+        case 499:  // S3_ERROR
+        case 745:  // SERVER_OVERLOADED
+        case 999:  // KEEPER_EXCEPTION
+            return true;
+        default: return verdict_of(response) == verdict::busy;
+    }
+}
+
 bool is_refused_definition(const http_client::response& response) {
     switch (exception_code(response)) {
         case 15:  // DUPLICATE_COLUMN

@@ -18,6 +18,10 @@ enum class verdict {
 verdict verdict_of(const http_client::response& response);
 bool is_syntax_error(const http_client::response& response);
 bool is_missing_table(const http_client::response& response);
+// The statement needs more time or memory than the server allows it now.
+bool is_over_limit(const http_client::response& response);
+// The server is unreachable or overloaded, or its storage or its replicas are.
+bool is_outage(const http_client::response& response);
 // The server does not take the names or types in a CREATE or ALTER.
 bool is_refused_definition(const http_client::response& response);
 // An expression of the table has failed with a code that verdict_of does not know, so a row is the likely cause.

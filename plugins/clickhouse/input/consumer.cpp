@@ -23,7 +23,7 @@ void warn_of_replaced_rows(sdk::host_ref host, query_client& client) {
     const http_client::response response = client.perform(table_queries::merging_engine(client.settings()));
     std::string_view engine = response.body;
     if (verdict_of(response) != verdict::success || engine.empty()) return;
-    host.warning("the table ", client.settings().table, " is a ", take_until(engine, '\n'),
+    host.warning("the table ", client.settings().table.text, " is a ", take_until(engine, '\n'),
                  ", so the input also reads replaced and deleted rows until they are merged; set `settings: {final: 1}` to read only the "
                  "current rows, or {final: 0} to accept that");
 }
@@ -35,9 +35,9 @@ consumer::consumer(const sdk::context& context, const config& settings)
     if (!settings.cursor_id) return;
     const std::string& name = settings.cursor_id.value();
     const support::checkpoint_context place(context);
-    auto storage = place.storage(settings.checkpoint_store, sdk::join(settings.table, ':', name));
+    auto storage = place.storage(settings.checkpoint_store, sdk::join(settings.table.text, ':', name));
     if (!storage) return;  // take() reports it, because `check --connect` has no state directory
-    const support::checkpoint_source source{sdk::join("clickhouse:", settings.table, ':', settings.cursor_column),
+    const support::checkpoint_source source{sdk::join("clickhouse:", settings.table.text, ':', settings.cursor_column),
                                             settings.common_parameters()["database"]};
     checkpoint_.emplace(place, name, std::move(storage), source, [](const std::string& text) { position::parse(text); });
 }
@@ -117,7 +117,7 @@ void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, co
     for (; !waiting_.empty() && messages.takes(call, waiting_.front().json.size()); waiting_.pop_front()) {
         auto& [json, mark] = waiting_.front();
         const sdk::message_id id =
-            sdk::id_from_text(sdk::join(client_.settings().table, ':', mark.copies, ':', mark.value.value(), ':', mark.hash));
+            sdk::id_from_text(sdk::join(client_.settings().table.text, ':', mark.copies, ':', mark.value.value(), ':', mark.hash));
         if (!sdk::is_utf8(json)) report_binary_row(mark);
         sdk::added_message row = messages.add(json);
         row.id(id.data()).lane(lane_);
@@ -130,7 +130,7 @@ void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, co
 void consumer::report_binary_row(const row_mark& mark) {
     host().count("rows_not_utf8", 1);
     if (std::exchange(has_reported_binary_row_, true)) return;
-    host().warning("the table ", client_.settings().table, " has a string that is not UTF-8 at the cursor value ", mark.value.value(),
+    host().warning("the table ", client_.settings().table.text, " has a string that is not UTF-8 at the cursor value ", mark.value.value(),
                    ", so that message is not valid JSON; read a view that selects hex(COLUMN), or leave the column out of select_columns. "
                    "Such rows are counted as rows_not_utf8");
 }

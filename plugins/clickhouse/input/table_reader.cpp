@@ -30,7 +30,7 @@ std::string first_line(const std::string& text) { return text.substr(0, text.fin
 }  // namespace
 
 table_reader::table_reader(sdk::host_ref host, const config& settings, query_function query, position start)
-    : host_(host), table_(std::string_view(settings.table)), query_(std::move(query)),
+    : host_(host), table_(settings.table.text), query_(std::move(query)),
       queries_(settings, first_line(query_(table_queries::cursor_type(settings)).value_or(""))), position_(std::move(start)),
       has_iso_times_(settings.select_parameters()["date_time_output_format"] == "iso") {
     query_(queries_.page(mark(), 0));  // fails now if a column or a permission is missing

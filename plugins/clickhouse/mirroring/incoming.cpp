@@ -2,8 +2,18 @@
 
 namespace mqb::clickhouse::mirroring {
 
+namespace {
+
+sdk::name_field table_field_of(const config& settings) {
+    sdk::name_field field = settings.table_template;
+    if (!field.is_set()) field.assign(settings.table.text);
+    return field;
+}
+
+}  // namespace
+
 incoming::incoming(sdk::host_ref host, const config& settings)
-    : settings_(settings), configured_key_(settings.key_columns()), names_(host, "table", settings.table),
+    : settings_(settings), configured_key_(settings.key_columns()), names_(host, "table", table_field_of(settings)),
       reader_(settings.format, [host](const std::string& text) { host.warn(text); },
               {.captured_values = changes::decoding::all, .guesses = changes::guess_policy::reject}) {}
 

@@ -35,12 +35,14 @@ mirrored_table::mirrored_table(const mirror_context& context, table_name name, t
     : context_(context), database_(context.database), editor_{context.database, context.item},
       name_(std::move(name)), work_name_{name_.database, "mqb_work_" + mirror::key_of(progress.route, progress.target)},
       progress_(progress) {
-    resolve_witness();
+    const bool is_stored = resolve_witness();
     subject_ = &context_.follower.enter(progress_.schema, progress_.table, progress_.target, *this);
+    if (!is_stored && progress_.has_moved_values)
+        context_.follower.doubt(*subject_, "an interrupted key change omits a large value, which its repetition may take from another row");
 }
 
 // An insert into several partitions is not atomic.
-void mirrored_table::resolve_witness() {
+bool mirrored_table::resolve_witness() {
     bool is_stored = progress_.witness.empty();
     try {
         const auto table = is_stored ? std::nullopt : describe_table(database_, {name_.database, progress_.witness});
@@ -53,6 +55,7 @@ void mirrored_table::resolve_witness() {
     }
     if (!is_stored) progress_.positions = progress_.earlier_positions;
     progress_.earlier_positions = progress_.positions;
+    return is_stored;
 }
 
 void mirrored_table::settle() {
@@ -128,10 +131,18 @@ std::size_t mirrored_table::write(mirror::destinations places) {
         if (places.work_table) editor_.fit_work_table(*work_, find_target());
         encode();
     }
+    if ((row && row->moves_unchanged_values()) || (work_row && work_row->moves_unchanged_values())) doubt_repeatable_move();
     std::size_t bytes = 0;
     if (row) bytes += target_->add(std::move(*row));
     if (work_row) bytes += work_->add(std::move(*work_row));
     return bytes;
+}
+
+void mirrored_table::doubt_repeatable_move() {
+    if (context_.is_ordered && position_of(context_.item.message(), context_.item.change())) return;
+    context_.follower.doubt(*subject_,
+                            "a key change omits a large value, which a redelivery may take from another row; use an ordered route from a "
+                            "capture or from Kafka with source_metadata, or REPLICA IDENTITY FULL on the source table");
 }
 
 void mirrored_table::truncate(mirror::destinations places) {
@@ -175,9 +186,12 @@ void mirrored_table::report_missing_rows(std::size_t count) {
 
 void mirrored_table::prepare_commit() {
     progress_.witness.clear();
+    progress_.has_moved_values = false;
     for (const bool is_work : {true, false})
         flush_step(is_work, [this](row_buffer& buffer) {
-            report_missing_rows(buffer.complete());
+            const completion result = buffer.complete();
+            report_missing_rows(result.dropped_rows);
+            if (result.has_moved_values) progress_.has_moved_values = true;
             if (buffer.is_empty()) return;
             progress_.witness_version = buffer.last_version();
             progress_.witness = buffer.table().name.name;
@@ -197,6 +211,7 @@ mirror::table_survey mirrored_table::survey() {
         if (!is_refusal(error)) throw;
         found.has_rows = true;  // the first write reports the refusal
     }
+    found.is_filtered = !context_.item.metadata(mirror::filtered_key).empty();
     found.was_mirrored = progress_.has_table;
     found.is_ahead = progress_.is_ahead_of(context_.item.change());
     if (const auto partition = context_.item.message().metadata().get("mqb.src.kafka_partition")) found.lane = sdk::text_form(*partition);

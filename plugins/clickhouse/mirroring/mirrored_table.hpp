@@ -13,6 +13,7 @@ struct mirror_context {
     mirror::follower& follower;
     incoming& item;
     std::function<void()> commit;  // writes the buffers of all tables
+    bool is_ordered;
 };
 
 // Invariants:
@@ -44,7 +45,8 @@ private:
     mirror::difference_counts compare(const mirror::marker& end) override;
     void repair(const mirror::marker& end, bool deletes) override;
 
-    void resolve_witness();
+    // False if the last insert will be repeated, although a part of it may be stored.
+    bool resolve_witness();
     void settle();
     // Null if it does not exist.
     const stored_table* find_target();
@@ -54,6 +56,7 @@ private:
     void truncate(mirror::destinations places);
     void flush_step(bool is_work, const std::function<void(row_buffer&)>& step);
     void report_missing_rows(std::size_t count);
+    void doubt_repeatable_move();
     void replace_target(const mirror::marker& end);
 
     const mirror_context& context_;

@@ -42,6 +42,7 @@ struct json_form<clickhouse::mirroring::table_progress> {
         visit("earlier_positions", value.earlier_positions);
         visit("witness", value.witness);
         visit("witness_version", value.witness_version);
+        visit("has_moved_values", value.has_moved_values);
         visit("has_table", value.has_table);
     }
 };

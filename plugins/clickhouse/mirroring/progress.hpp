@@ -27,7 +27,8 @@ struct table_progress {
     std::vector<stream_position> positions = {}, earlier_positions = {};
     std::string witness = {};
     std::uint64_t witness_version = 0;
-    bool has_table = false;  // it has existed, and the route has not dropped it
+    bool has_moved_values = false;  // the insert has a key change that is not safe to repeat
+    bool has_table = false;         // it has existed, and the route has not dropped it
 
     // A later time is never covered, so a restored server or a recreated topic may reuse positions.
     bool covers(const stream_position& message) const;

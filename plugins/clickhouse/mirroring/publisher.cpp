@@ -37,7 +37,7 @@ writer& publisher::current_writer() {
 
 void publisher::try_permissions() {
     const config& settings = database_.settings();
-    if (settings.table.has_tokens()) return;
+    if (settings.table_template.has_tokens()) return;
     const auto [qualifier, name] = settings.table_parts();
     if (!describe_table(database_, {qualifier, name}) && !settings.allows_change("create"))
         throw sdk::rejected("the table ", name, " does not exist; create it, or set create: true");

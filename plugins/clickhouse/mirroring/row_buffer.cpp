@@ -123,8 +123,10 @@ void row_buffer::fetch(std::span<const std::string> keys, const std::set<std::si
     fetch(keys.subspan(keys.size() / 2), columns, found);
 }
 
-std::size_t row_buffer::complete() {
-    if (std::exchange(incomplete_rows_, 0) == 0) return 0;
+completion row_buffer::complete() {
+    if (std::exchange(incomplete_rows_, 0) == 0) return {};
+    completion result;
+    result.has_moved_values = std::ranges::any_of(rows_, &encoded_row::moves_unchanged_values);
     cells_by_key latest;  // without cells while the key has no row
     std::vector<std::string> keys;
     std::set<std::size_t> columns;
@@ -143,7 +145,8 @@ std::size_t row_buffer::complete() {
         const auto entry = latest.find(key_of(row.cells));
         if (entry != latest.end()) entry->second = row.is_deleted ? std::vector<std::string>() : row.cells;
     }
-    return std::erase_if(rows_, [](const encoded_row& row) { return !row.unchanged.empty(); });
+    result.dropped_rows = std::erase_if(rows_, [](const encoded_row& row) { return !row.unchanged.empty(); });
+    return result;
 }
 
 std::uint64_t row_buffer::last_version() {

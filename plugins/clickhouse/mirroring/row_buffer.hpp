@@ -12,6 +12,14 @@ struct encoded_row {
     std::vector<std::string> old_key;    // likewise, if the row replaces one with another key
     std::vector<std::size_t> unchanged;  // the columns that take their values from the row that it replaces
     bool is_deleted = false;
+
+    // Applied twice, such a change takes the values of whichever row has the old key by then.
+    bool moves_unchanged_values() const noexcept { return !unchanged.empty() && !old_key.empty(); }
+};
+
+struct completion {
+    std::size_t dropped_rows = 0;  // their earlier row is missing
+    bool has_moved_values = false;
 };
 
 // Invariant: each row gets a higher version than all rows before it. Errors: those of the server.
@@ -34,8 +42,8 @@ public:
     // Unchanged values have an unknown size, so an insert takes only some rows with them.
     bool is_full() const noexcept { return incomplete_rows_ >= 256; }
 
-    // Looks up the unchanged values. Returns the number of rows that it has dropped because their earlier row is missing.
-    std::size_t complete();
+    // Looks up the unchanged values.
+    completion complete();
     // The highest version of the next insert, after complete().
     std::uint64_t last_version();
     void insert();

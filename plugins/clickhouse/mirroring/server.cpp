@@ -26,6 +26,12 @@ std::string body_of(http_client::response response) {
     throw sdk::disconnected(error_text(response));
 }
 
+// It omits the rows and the versions, which differ between attempts.
+std::string head_of(std::string_view sql) {
+    const std::string_view line = take_until(sql, '\n');
+    return std::string(line.substr(0, line.find(") SELECT ")));
+}
+
 // A default or a comment in the catalog can have any bytes.
 text_rows rows_in(std::string_view body) try {
     text_rows rows;
@@ -79,18 +85,37 @@ void server::interrupt() noexcept {
     scanner_.interrupt();
 }
 
-text_rows server::select(const std::string& sql) { return rows_in(body_of(client_.perform({sdk::join(sql, text_format)}))); }
+// Each attempt follows a new connection, which shows that the server works. Unlike a batch, a whole table may never fit its limits.
+http_client::response server::perform(query_client& client, std::string sql, codec::compression compression) {
+    constexpr unsigned max_attempts = 5;
+    constexpr std::size_t max_statements = 1000;
+    const std::string head = head_of(sql);
+    http_client::response response = client.perform({std::move(sql)}, compression);
+    if (verdict_of(response) == verdict::success) {
+        failures_.erase(head);
+        return response;
+    }
+    const bool copies_table = &client == &scanner_ && head.starts_with("INSERT ");
+    if (is_outage(response) && !(copies_table && is_over_limit(response))) return response;
+    if (failures_.size() >= max_statements) failures_.clear();
+    unsigned& attempts = failures_[head];
+    ++attempts;
+    if (attempts >= max_attempts) throw sdk::rejected(error_text(response));
+    return response;
+}
+
+text_rows server::select(const std::string& sql) { return rows_in(body_of(perform(client_, sdk::join(sql, text_format)))); }
 
 // After a change of the table by another client, a new connection reads its columns again.
 void server::insert(std::string sql) {
-    http_client::response response = client_.perform({std::move(sql)}, settings().compression);
+    http_client::response response = perform(client_, std::move(sql), settings().compression);
     if (verdict_of(response) == verdict::stale_columns || is_missing_table(response)) throw sdk::disconnected(error_text(response));
     if (!body_of(std::move(response)).empty()) throw sdk::disconnected("the response to an insert is not from ClickHouse");
 }
 
 text_rows server::scan(const std::string& sql) { return rows_in(execute(sdk::join(sql, text_format))); }
 
-std::string server::execute(std::string sql) { return body_of(scanner_.perform({std::move(sql)})); }
+std::string server::execute(std::string sql) { return body_of(perform(scanner_, std::move(sql))); }
 
 void server::alter(const std::string& sql) {
     execute(sql);

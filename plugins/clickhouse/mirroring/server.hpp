@@ -7,8 +7,8 @@ namespace mqb::clickhouse::mirroring {
 
 using text_rows = std::vector<std::vector<std::string>>;
 
-// Errors: rejected if the server refuses the statement itself, retry_later for a result above max_response_bytes, and otherwise
-// disconnected. Threads: one, and any for interrupt.
+// Errors: rejected if the server refuses the statement itself or keeps failing it, retry_later for a result above max_response_bytes,
+// and otherwise disconnected. Threads: one, and any for interrupt.
 class server {
 public:
     server(const sdk::context& context, const config& settings);
@@ -30,9 +30,12 @@ public:
     void alter(const std::string& sql);
 
 private:
+    http_client::response perform(query_client& client, std::string sql, codec::compression compression = codec::compression::none);
+
     sdk::host_ref host_;
     query_client client_, scanner_;
     std::string zone_;
+    std::map<std::string, unsigned> failures_;  // since the last success of a statement, by its head; outages do not count
 };
 
 std::uint64_t count_in(const std::string& cell);

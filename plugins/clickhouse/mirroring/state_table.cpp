@@ -119,8 +119,8 @@ std::string state_table::rival_of(const table_progress& progress) {
 mirror::repair_policy repair_policy_of(const config& settings) {
     mirror::repair_policy policy;
     policy.repairs = settings.repair;
-    policy.keeps_extra_rows =
-        settings.ignores_deletes() || settings.ignores_truncates() || settings.on_partition_drop == mirror::partition_policy::keep;
+    policy.ignores_deletes = settings.ignores_deletes();
+    policy.archives = settings.ignores_truncates() || settings.on_partition_drop == mirror::partition_policy::keep;
     policy.drops_tables = settings.drop_tables;
     policy.reset_advice = sdk::join("stop the route, drop the table, and delete the rows with its name as `target` in ", state_table_name);
     return policy;

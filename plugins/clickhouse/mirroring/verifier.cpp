@@ -32,10 +32,12 @@ public:
         const mirror::table_record* const record = owner_.verdicts_->find(identity_.schema, identity_.table);
         const mirror::table_survey survey{.has_rows = target_ && has_rows(database_, *target_), .rival = owner_.state_.rival_of(identity_)};
         const bool has_record = record != nullptr && record->target == identity_.target;
+        const mirror::table_record stored = has_record ? *record : mirror::table_record();
+        keeps_extra_rows_ = mirror::keeps_extra_rows(policy_, stored);
         return {.name = name_.text(),
-                .obstacle = mirror::source_refusal(policy_, has_record ? *record : mirror::table_record(), survey, origin_),
+                .obstacle = mirror::source_refusal(policy_, stored, survey, origin_),
                 .exists = target_.has_value(),
-                .keeps_extra_rows = policy_.keeps_extra_rows};
+                .keeps_extra_rows = keeps_extra_rows_};
     }
 
     void begin(const mirror::marker& /*start*/) override {
@@ -79,7 +81,7 @@ public:
         forget_excused();
         const mirror::difference_counts counts = suspects_of(passes_).counts();
         mirror::pass_result result{.missing = counts.missing, .extra = counts.extra, .different = counts.different};
-        result.listed = suspects_of(passes_).list(!policy_.keeps_extra_rows);
+        result.listed = suspects_of(passes_).list(!keeps_extra_rows_);
         for (const stored_column& column : work_->table().columns)
             if (target_->find(column.name) == nullptr) result.reason = "the target has no column " + sdk::broker::quoted(column.name);
         return result;
@@ -118,6 +120,7 @@ private:
     std::size_t bytes_ = 0;
     unsigned passes_ = 0;
     bool has_excused_ = false;
+    bool keeps_extra_rows_ = false;
 };
 
 void verifier::start() {

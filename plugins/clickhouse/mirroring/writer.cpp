@@ -5,7 +5,7 @@ namespace mqb::clickhouse::mirroring {
 using changes::operation;
 
 writer::writer(server& database, state_table& state, mirror::follower& follower, incoming& item, bool is_ordered)
-    : context_{database, state, follower, item, [this] { commit(); }}, settings_(database.settings()), is_ordered_(is_ordered) {
+    : context_{database, state, follower, item, [this] { commit(); }, is_ordered}, settings_(database.settings()) {
     follower.open();
     if (state.has_lost_writes()) {
         follower.doubt_all("the target lacks writes that it has confirmed, as after a restore");
@@ -33,8 +33,9 @@ bool writer::dispatch(sdk::message_view message) {
     const std::optional<mirror::marker> notice = mirror::marker_of(message);
     if (item.table().starts_with("mqb_") || (!notice && is_ignored())) return false;
     mirrored_table& table = current_table();
+    if (item.change().is_snapshot) context_.follower.count_row(table.subject(), message);
     std::optional<stream_position> position = position_of(message, item.change());
-    if (position && is_ordered_ && table.progress().covers(*position)) {
+    if (position && context_.is_ordered && table.progress().covers(*position)) {
         context_.database.host().count("changes_already_applied", 1);
         return false;
     }
@@ -51,6 +52,10 @@ bool writer::is_ignored() {
     const incoming& item = context_.item;
     const operation action = item.change().action;
     if (action == operation::none) return !item.source().key;  // an ALTER TABLE can add a foreign key
+    if (action == operation::truncate && settings_.ignores_truncates()) {
+        mirror::follower::table* const subject = context_.follower.find(item.schema(), item.table());
+        if (subject != nullptr) context_.follower.keep_truncated_rows(*subject);
+    }
     if (action == operation::truncate) return settings_.ignores_truncates();
     if (item.is_removal() && settings_.ignores_deletes()) return true;
     if (action == operation::remove) expects_tombstones_ = true;
@@ -144,6 +149,7 @@ void writer::doubt_children(const table_progress& parent, const std::function<bo
 }
 
 void writer::commit() {
+    context_.follower.save_row_counts();
     std::vector<const table_progress*> progress;
     progress.reserve(changed_.size());
     for (mirrored_table* const table : changed_) {

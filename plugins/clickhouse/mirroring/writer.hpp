@@ -33,7 +33,6 @@ private:
 
     const mirror_context context_;
     const config& settings_;
-    const bool is_ordered_;
     std::map<table_key, entry> tables_;
     std::map<std::string, std::set<const table_progress*>> children_;  // by the name of a table that they refer to, or once did
     std::set<mirrored_table*> changed_;

@@ -72,7 +72,7 @@ step insert_batch::change_table() {
 step insert_batch::read_change() {
     if (is_refused_definition(response))
         return reject_first(
-            sdk::join("the table ", sink_.settings.table, " cannot get the columns of this message: ", error_text(response)));
+            sdk::join("the table ", sink_.settings.table.text, " cannot get the columns of this message: ", error_text(response)));
     if (verdict_of(response) != verdict::success) return wait_for_server();
     sink_.host.info("has run: ", change_);
     return describe();

@@ -51,11 +51,11 @@ row_encoder::row_encoder(sdk::host_ref host, const config& settings, std::string
     }
     for (const auto& [name, source] : settings.columns)
         if (!indexes_.contains(name))
-            throw sdk::retry_later("columns: the table ", settings.table, " has no writable column \"", name, '"');
+            throw sdk::retry_later("columns: the table ", settings.table.text, " has no writable column \"", name, '"');
     for (const std::string& name : settings.round_columns)
         if (!indexes_.contains(name))
-            host.warn(sdk::join("round_columns: the table ", settings.table, " has no writable column \"", name, '"'));
-    if (columns_.empty()) throw sdk::retry_later("the server has described no columns of the table ", settings.table);
+            host.warn(sdk::join("round_columns: the table ", settings.table.text, " has no writable column \"", name, '"'));
+    if (columns_.empty()) throw sdk::retry_later("the server has described no columns of the table ", settings.table.text);
     insert_clause_ = sdk::join("INSERT INTO ", settings.quoted_table(), " (", names, ")");
     insert_start_ = sdk::join(insert_clause_, " FORMAT JSON\n", R"({"meta":[)", types, R"(],"data":[)");
 }
@@ -101,7 +101,7 @@ bool row_encoder::append_payload_fields(std::string& body, sdk::message_view mes
         } else if (settings_.skip_unknown_fields) {
             is_complete = false;
         } else {
-            throw sdk::rejected("the table ", settings_.table, " has no writable column ", sdk::broker::quoted(field.name),
+            throw sdk::rejected("the table ", settings_.table.text, " has no writable column ", sdk::broker::quoted(field.name),
                                 "; add it, or set skip_unknown_fields");
         }
     }
@@ -111,7 +111,7 @@ bool row_encoder::append_payload_fields(std::string& body, sdk::message_view mes
         if (value == nullptr || value->is(sdk::json_kind::null))
             throw sdk::rejected("key: the payload has no value for ", sdk::broker::quoted(name));
     }
-    if (matches == 0) throw sdk::rejected("no field of the payload is a column of the table ", settings_.table);
+    if (matches == 0) throw sdk::rejected("no field of the payload is a column of the table ", settings_.table.text);
     for (const std::string& name : unchanged_fields(message))
         if (indexes_.contains(name) && payload.find(name) == nullptr) has_lost_cell_ = true;
     return is_complete;

@@ -13,7 +13,8 @@ namespace {
 
 void check_column_count(const config& settings, std::size_t count) {
     if (count > settings.max_columns)
-        throw sdk::rejected("the table ", settings.table, " would have more than ", settings.max_columns, " columns; raise max_columns");
+        throw sdk::rejected("the table ", settings.table.text, " would have more than ", settings.max_columns,
+                            " columns; raise max_columns");
 }
 
 bool holds_field(const config& settings, const typed_row& row, const std::string& name, const column_type& type) {
@@ -46,7 +47,8 @@ std::optional<std::string> needed_type(const config& settings, const typed_row& 
 
 std::string create_statement(const config& settings, const typed_row& row) {
     std::vector<new_column> columns = columns_for(row.type, row.fields);
-    if (columns.empty()) throw sdk::rejected("the table ", settings.table, " cannot be created from a payload without values or types");
+    if (columns.empty())
+        throw sdk::rejected("the table ", settings.table.text, " cannot be created from a payload without values or types");
     check_column_count(settings, columns.size());
     std::string key;
     for (const std::string& name : settings.key_columns()) {

@@ -1,5 +1,6 @@
 """The names and defaults of edition 2 for clickhouse, and where its input starts."""
 
+import json
 import re
 from unittest import mock
 
@@ -33,6 +34,20 @@ class Editions(Case):
         outputs = [(self.table(on_unknown_field="ignore"), {"skip_unknown_fields": True}), (self.table(columns=["id"]), "map each column")]
         self.assert_defaults("output", outputs)
         self.assert_upgradable((self.cursor(), self.table(table="u", skip_unknown_fields=True)))
+
+    def test_only_a_table_raises_the_send_window(self):
+        for options, window in (({"table": "t"}, 64), ({"lookup_query": "SELECT 1"}, 8)):
+            output = {"clickhouse": {"url": self.server.url()} | options}
+            self.write("r.json", json.dumps({"r": {"input": {"static": "x"}, "output": output}}))
+            route = json.loads(self.bridge("explain", "r.json", "--json").stdout)["routes"]["r"]
+            self.assertEqual(route["max_being_sent"], 512 * window)
+
+    def test_a_table_is_literal_text_outside_a_mirror(self):
+        self.write("in.jsonl", '{"id": 1}\n')
+        output = self.table(table="${metadata:x}", create=True)
+        self.write("r.json", json.dumps({"r": {"input": {"file": {"path": "in.jsonl", "format": "raw"}}, "output": output}}))
+        self.assertIn("used as literal text", self.bridge("run", "r.json", "--drain").stderr)
+        self.assertEqual(self.server.sql("SELECT id FROM `${metadata:x}`"), [[1]])
 
     def test_Q08_a_cursor_saves_its_position(self):
         self.assert_reads_all_once(self.cursor(), self.insert)

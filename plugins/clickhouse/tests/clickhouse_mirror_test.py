@@ -27,11 +27,12 @@ class Mirror(clickhouse_server.Case):
         self.source.sql(slots, "DROP SCHEMA public CASCADE", "CREATE SCHEMA public", f"CREATE PUBLICATION {self.table} FOR ALL TABLES")
         self.configure()
 
-    def configure(self, capture=None, source=None, steps=(), **options):
+    def configure(self, capture=None, source=None, steps=(), ordered=True, **options):
         slot = {"url": self.source.url(), "slot_name": self.table, "publication": self.table} | (capture or {})
         output = {"url": self.server.url(), "database": self.table, "table": "${metadata:cdc.table}", "mirror": True, "create": True}
         output = {name: value for name, value in (output | options).items() if value is not None}
         route = {"input": source or {"postgres_cdc": slot}, "steps": steps, "output": {"clickhouse": output}}
+        route |= {"ordered": ordered, "reconnect_interval": "50ms"}
         self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": route}}))
 
     def sql(self, statement):
@@ -105,6 +106,7 @@ class Mirror(clickhouse_server.Case):
         self.command("verify")
 
     def test_Y04_created_tables_follow_all_changes(self):
+        self.configure({"unchanged_values": "omit"})
         self.check_changes()
 
     def test_Y04_also_in_the_format_of_debezium(self):
@@ -147,6 +149,39 @@ class Mirror(clickhouse_server.Case):
             self.kill_at_insert(is_stored)
             self.follow()
             self.assert_equal_rows()
+
+    def test_a_repeated_key_change_that_omits_a_value_is_repaired(self):
+        self.configure(compression="none")
+        self.sql(f"CREATE TABLE t (id Int32, v String, {ENGINE} PARTITION BY id % 2 ORDER BY id")
+        self.follow("CREATE TABLE t (id int PRIMARY KEY, v text)", f"INSERT INTO t VALUES (1, {LARGE.format(1)})")
+        # The capture fetches the value itself, unless the row has moved again.
+        self.source.sql(f"UPDATE t SET id = 2; UPDATE t SET id = 3; INSERT INTO t VALUES (1, {LARGE.format(2)})")
+        self.kill_at_insert(is_stored=True)
+        self.assertIn("in doubt: an interrupted key change", self.follow())
+        self.assert_equal_rows()
+        self.configure(ordered=False, repair=False)
+        self.assertIn("in doubt: a key change omits", self.follow("UPDATE t SET id = id + 10", "UPDATE t SET id = id + 10"))
+
+    def test_a_table_that_keeps_failing_is_set_aside_but_an_outage_is_retried(self):
+        self.configure(compression="none")
+        self.fill()
+        outage = [243] * 6
+
+        def post(path, body, headers):
+            if body.startswith(b"INSERT INTO `broken`"):
+                return 500, {"X-ClickHouse-Exception-Code": 40}, b"CHECKSUM_DOESNT_MATCH"
+            if body.startswith(b"INSERT INTO `t`") and outage:
+                return 500, {"X-ClickHouse-Exception-Code": outage.pop()}, b"NOT_ENOUGH_SPACE"
+            return self.server.post(path, body, headers)
+
+        self.follow("CREATE TABLE broken (id int PRIMARY KEY)")
+        self.source.sql("INSERT INTO broken VALUES (1)", "DELETE FROM t WHERE id = 1")
+        with mock.patch.object(self.server.relay, "post", post):
+            host = self.start("run", "routes.json")
+            self.until(lambda: host.wait_a_moment() and "broken is set aside" in host.text)
+            self.until(lambda: host.wait_a_moment() and not self.sql("SELECT 1 FROM t FINAL WHERE id = 1"))
+            self.assertNotIn("public.t is set aside", host.text)
+            host.close()
 
     def test_X02_verify_finds_and_repairs_damage(self):
         self.fill()
