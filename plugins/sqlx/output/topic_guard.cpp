@@ -1,15 +1,15 @@
 #include "topic_guard.hpp"
 
 #include "record_fingerprint.hpp"
+#include "sql/json_fields.hpp"
 
 namespace mqb::sqlx {
 
 namespace {
 
 constexpr std::string_view single_partition_advice =
-    "give the capture `repair: true`, and its Kafka output one new topic and `key_metadata: cdc.schema`. Give this output `repair: true` "
-    "and "
-    "`trust_topic_order: true`, and run `mqbridge snapshot`; see docs/mirror-through-kafka.md";
+    "give the capture `repair: true`, and its Kafka output one new topic and `key_metadata: cdc.schema`. "
+    "Give this output `repair: true` and `trust_topic_order: true`, and run `mqbridge snapshot`; see docs/mirror-through-kafka.md";
 
 std::optional<std::int64_t> record_number(const outgoing& item, std::string_view key) {
     const auto entry = item.message.metadata().get(key);
@@ -17,6 +17,26 @@ std::optional<std::int64_t> record_number(const outgoing& item, std::string_view
 }
 
 std::size_t fingerprint_of(std::string_view text, std::size_t seed) { return std::hash<std::string_view>{}(text) + 31 * seed; }
+
+std::size_t key_fingerprint(std::string_view key, const void* table) { return fingerprint_of(key, std::hash<const void*>{}(table)); }
+
+bool restarts_table(const outgoing& item, bool has_key) { return !has_key && !item.metadata("cdc.snapshot_restart").empty(); }
+
+// The Kafka key of the row to which the change refers. Empty if a column is missing.
+std::string referenced_key(const outgoing& item, const sdk::json_value& own_names, const sdk::json_value& parent_names) {
+    if (own_names.items.size() != parent_names.items.size()) return {};
+    json_fields parser;
+    const std::span<const json_field> fields = parser.read_object(item.reader.values().row);
+    std::string key = "{";
+    for (std::size_t i = 0; i < own_names.items.size(); ++i) {
+        const auto field = std::ranges::find(fields, own_names.items[i].text, &json_field::name);
+        if (field == fields.end()) return {};
+        if (i > 0) key += ',';
+        append_json_string(key, parent_names.items[i].text);
+        key.append(":").append(field->raw);
+    }
+    return key + '}';
+}
 
 }  // namespace
 
@@ -52,16 +72,17 @@ void topic_guard::read_parents(const outgoing& item, table& child) {
     } catch (const std::runtime_error& error) { throw sdk::rejected("the metadata cdc.parents is malformed: ", error.what()); }
     child.parent_names = names;
     child.parents.clear();
+    child.only_reference.clear();
+    if (list.items.size() == 1) child.only_reference = list.items.front().items;
     for (const sdk::json_value& parent : list.items)
-        if (parent.items.size() == 2) child.parents.push_back(&table_named(item.change.source, parent.items[0].text, parent.items[1].text));
+        if (parent.items.size() >= 2) child.parents.push_back(&table_named(item.change.source, parent.items[0].text, parent.items[1].text));
 }
 
 bool topic_guard::admit_cascades(const outgoing& item, table& subject) {
-    read_parents(item, subject);
     const bool is_delete = item.change.action == changes::operation::remove;
     if (is_delete || !item.metadata("mysql.old_key").empty()) {
-        if (record_.is_behind(subject.dependent_change)) return false;
         subject.removal.raise_to(record_);
+        if (record_.is_behind(subject.dependent_change)) return false;
     }
     if (is_delete) return true;
     ++visits_;
@@ -76,11 +97,10 @@ bool topic_guard::admit_cascades(const outgoing& item, table& subject) {
     return true;
 }
 
+// Updates and deletes without a key can cross if each finds its old row. The planner reports one that does not.
 bool topic_guard::is_barrier(const outgoing& item, bool has_key) const {
     if (item.change.action == changes::operation::truncate) return config_.policy().truncates != truncate_policy::ignore;
-    if (has_key) return false;
-    if (item.change.action == changes::operation::remove) return config_.policy().deletes != delete_policy::ignore;
-    return item.change.action == changes::operation::update || !item.metadata("cdc.snapshot_restart").empty();
+    return restarts_table(item, has_key);
 }
 
 bool topic_guard::is_repeat(const outgoing& item) {
@@ -91,35 +111,89 @@ bool topic_guard::is_repeat(const outgoing& item) {
     return earlier_.contains(fingerprint) || !recent_.insert(fingerprint).second;
 }
 
-std::string_view topic_guard::problem_of(const outgoing& item, bool has_key) {
-    table& subject = table_named(item.change.source, item.change.schema, item.change.table);
+bool topic_guard::can_cascade(const outgoing& item) const {
+    return item.change.server == changes::origin::mysql && config_.policy().deletes != delete_policy::ignore;
+}
+
+void topic_guard::note_deleted_key(const outgoing& item, const table& subject) {
+    constexpr std::size_t max_keys = 65'536;
+    const std::string_view key = item.metadata(broker::keys::key);
+    if (key.empty()) return;
+    if (item.change.action == changes::operation::insert) deleted_keys_.erase(key_fingerprint(key, &subject));
+    if (item.change.action != changes::operation::remove || item.metadata("mysql.foreign_key_checks") == "false") return;
+    if (deleted_keys_.size() == max_keys) deleted_keys_.clear();
+    deleted_keys_[key_fingerprint(key, &subject)] = record_.position;
+}
+
+// Empty unless the change writes a row whose parent a later change has deleted. With several parents, another may still remove the row.
+std::string topic_guard::parent_deleted_at(const outgoing& item, const table& child) const {
+    const bool writes_row = item.change.action == changes::operation::insert || item.change.action == changes::operation::update;
+    if (!writes_row || child.only_reference.size() != 4 || !item.metadata("cdc.snapshot_pending").empty()) return {};
+    const table* const parent = child.parents.front();
+    if (!record_.is_behind(parent->removal)) return {};
+    try {
+        const std::string key = referenced_key(item, child.only_reference[2], child.only_reference[3]);
+        const auto deleted = deleted_keys_.find(key_fingerprint(key, parent));
+        return deleted != deleted_keys_.end() && record_.position < deleted->second ? deleted->second : "";
+    } catch (const sdk::failure&) { return {}; }  // the mapper decodes the row with the target's types
+}
+
+bool topic_guard::confirms_orphan(const outgoing& item, table& child) {
+    const std::string_view key = item.metadata(broker::keys::key);
+    if (child.parents.empty() || key.empty()) return false;
+    auto& [latest_position, suspect] = child.partitions[record_.partition];
+    const bool is_repeated = record_.position < latest_position;  // then the parent's delete is repeated too
+    if (is_repeated || suspect.key == key) suspect = {};
+    if (is_repeated) return false;
+    latest_position = record_.position;
+    if (!suspect.key.empty()) return suspect.parent_deleted_at < record_.position;
+    suspect.parent_deleted_at = parent_deleted_at(item, child);
+    if (!suspect.parent_deleted_at.empty()) suspect.key = key;
+    return false;
+}
+
+std::string_view topic_guard::damage_of(const outgoing& item, table& subject, bool has_key) {
+    if (restarts_table(item, has_key) && record_.is_behind(subject.insertion))
+        return "has no key, and the first row of its snapshot would remove later rows from other partitions";
+    if (!has_key && item.change.action == changes::operation::insert) subject.insertion.raise_to(record_);
+    if (!can_cascade(item)) return {};
+    note_deleted_key(item, subject);
+    return confirms_orphan(item, subject) ? "has missed a cascade, because a row arrived after the delete of its parent" : "";
+}
+
+std::string_view topic_guard::risk_of(const outgoing& item, table& subject, bool has_key) {
     if (!subject.rows.admit(record_, is_barrier(item, has_key)))
         return has_key ? "was truncated, and its changes arrive out of order from several partitions"
                        : "has no key, and its changes arrive out of order from several partitions";
-    const bool can_cascade = item.change.server == changes::origin::mysql && config_.policy().deletes != delete_policy::ignore;
-    if (can_cascade && !admit_cascades(item, subject))
+    if (can_cascade(item) && !admit_cascades(item, subject))
         return "takes part in a cascade, whose changes arrive out of order from several topics or partitions";
     if (!has_key && !item.change.is_snapshot && is_repeat(item)) return "has no key, and its capture has repeated a change";
     return {};
 }
 
-std::string topic_guard::check_change(const outgoing& item, bool has_key) {
+topic_guard::finding topic_guard::check_change(const outgoing& item, bool has_key) {
     constexpr std::size_t max_entries = 100'000, max_name_bytes = 2048;
     const changes::change& change = item.change;
     if (change.position.empty()) return {};
     const std::optional<std::int64_t> offset = record_number(item, "mqb.src.kafka_offset");
     if (!offset || change.source.size() + change.position.size() + change.schema.size() + change.table.size() > max_name_bytes) return {};
-    if (tables_.size() > max_entries) tables_.clear();
+    if (tables_.size() > max_entries) {
+        tables_.clear();
+        deleted_keys_.clear();
+    }
     if (next_offsets_.size() > max_entries) next_offsets_.clear();
     const auto partition = static_cast<std::size_t>(record_number(item, "mqb.src.kafka_partition").value_or(0));
     record_.partition = fingerprint_of(item.metadata("mqb.src.kafka_topic"), partition);
     record_.position = change.position;
     std::int64_t& next_offset = next_offsets_[record_.partition];
     if (*offset < next_offset) return {};  // a retry
-    const std::string_view problem = problem_of(item, has_key);
-    if (!problem.empty()) return sdk::join("the table ", change.schema, '.', change.table, ' ', problem, "; ", single_partition_advice);
-    next_offset = *offset + 1;
-    return {};
+    table& subject = table_named(change.source, change.schema, change.table);
+    if (can_cascade(item)) read_parents(item, subject);
+    const std::string_view damage = damage_of(item, subject, has_key);
+    if (damage.empty()) next_offset = *offset + 1;
+    const std::string_view problem = damage.empty() ? risk_of(item, subject, has_key) : damage;
+    if (problem.empty()) return {};
+    return {sdk::join("the table ", change.schema, '.', change.table, ' ', problem, "; ", single_partition_advice), !damage.empty()};
 }
 
 }  // namespace mqb::sqlx

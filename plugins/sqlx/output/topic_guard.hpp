@@ -5,22 +5,29 @@
 #include "outgoing.hpp"
 
 #include <map>
+#include <unordered_map>
 #include <unordered_set>
 
 namespace mqb::sqlx {
 
-// Changes of different keys can be applied in any order. A barrier is a change that affects other rows too: a truncate, anything but an
-// insert in a table without a key, or the removal of a MySQL key, which can cascade. No such row's change may cross it.
+// Changes of different rows can be applied in any order. A barrier is a change that affects other rows too: a truncate, the first
+// snapshot row of a table without a key, or the removal of a MySQL key, which can cascade. A change that crosses one can be harmless, so
+// the route stops only for a row that is known to be lost or orphaned.
 // The guard compares the `cdc.position` of the records that this process has read. It ignores all other messages. Threads: one.
 class topic_guard {
 public:
+    struct finding {
+        std::string doubt = {};  // with the fix; empty if the change is in order
+        bool stops_route = false;
+    };
+
     // `options` must outlive it.
     explicit topic_guard(const config& options) : config_(options) {}
 
     // Throws bad_config unless the marker shares a partition with the rows of its table, and repeated records are skipped.
     void check_marker(const outgoing& item) const;
-    // For a change that the table does not have yet. Returns why the route must stop and the fix, or an empty text.
-    std::string check_change(const outgoing& item, bool has_key);
+    // For a change that the table does not have yet.
+    finding check_change(const outgoing& item, bool has_key);
 
 private:
     struct place {
@@ -40,12 +47,24 @@ private:
         place change;
         place barrier;
     };
+    // A row that has arrived after the delete of its parent. Until its partition passes that position, its own delete can follow.
+    struct orphan {
+        std::string key;
+        std::string parent_deleted_at;
+    };
+    struct table_partition {
+        std::string latest_position;
+        orphan suspect;
+    };
     struct table {
         ordering rows;
+        place insertion;
         place removal;           // of a key
         place dependent_change;  // of a table to which it cascades
         std::string parent_names;
         std::vector<table*> parents;
+        std::vector<sdk::json_value> only_reference;  // the entry of `cdc.parents`, if there is just one
+        std::map<std::size_t, table_partition> partitions;
         std::uint64_t visit = 0;
     };
 
@@ -54,12 +73,18 @@ private:
     bool admit_cascades(const outgoing& item, table& subject);
     bool is_barrier(const outgoing& item, bool has_key) const;
     bool is_repeat(const outgoing& item);
-    std::string_view problem_of(const outgoing& item, bool has_key);
+    bool can_cascade(const outgoing& item) const;
+    void note_deleted_key(const outgoing& item, const table& subject);
+    std::string parent_deleted_at(const outgoing& item, const table& child) const;
+    bool confirms_orphan(const outgoing& item, table& child);
+    std::string_view damage_of(const outgoing& item, table& subject, bool has_key);
+    std::string_view risk_of(const outgoing& item, table& subject, bool has_key);
 
     const config& config_;
     std::map<std::string, table> tables_;
-    std::map<std::size_t, std::int64_t> next_offsets_;  // by partition
-    std::unordered_set<std::size_t> recent_, earlier_;  // fingerprints of changes without a key
+    std::map<std::size_t, std::int64_t> next_offsets_;           // by partition
+    std::unordered_set<std::size_t> recent_, earlier_;           // fingerprints of changes without a key
+    std::unordered_map<std::size_t, std::string> deleted_keys_;  // positions by the fingerprint of table and key
     place record_;
     std::string name_;
     std::uint64_t visits_ = 0;

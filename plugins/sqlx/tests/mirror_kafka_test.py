@@ -1,9 +1,11 @@
-"""A mirror through Kafka ends equal to its source, or its route stops and names the settings that it needs."""
+"""A mirror through Kafka ends equal to its source, or its route reports the difference and names the settings that it needs."""
 
+import contextlib
 import json
 import os
 import re
 import shutil
+import sqlite3
 from unittest import mock
 
 import bridge
@@ -119,7 +121,7 @@ class KeyedByRow(Case):
         self.write("records", "".join(line + "\n" for line in lines))
         self.drain(routes.file("records", format="json"), self.kafka.output(self.name, partition=partition, message_id_header="never"))
 
-    def assert_stops(self, first, second, problem):
+    def load(self, first, second):
         self.publish(first, 0)
         target = self.target.table("${metadata:cdc.table}", columns="auto", format="debezium", mirror=True, auto_create_table=True)
         route = routes.route(self.kafka.input(self.name, source_metadata=True), target, require=["ordered"])
@@ -128,35 +130,74 @@ class KeyedByRow(Case):
         running.state = "load"
         self.until(lambda: running.wait_a_moment() and self.status(running).get("received") == len(first))
         self.publish(second, 1)
+        return running
+
+    def assert_stops(self, first, second, problem):
+        running = self.load(first, second)
         self.assertEqual(running.end(), 1, running.text)
         self.assertRegex(running.text, problem + ".*key_metadata: cdc.schema")
+
+    def load_until(self, first, second, query, rows):
+        """Returns the log."""
+        running = self.load(first, second)
+
+        def has_rows():
+            running.wait_a_moment()
+            with contextlib.suppress(sqlite3.OperationalError):  # the table may not exist yet
+                return self.target.sql(query) == rows
+
+        self.until(has_rows)
+        self.stop(running)
+        return running.text
+
+    def create_family(self):
+        self.source.sql("DROP TABLE IF EXISTS child, parent", *FAMILY)
+        self.capture("parent", "child")
+
+    def capture_family(self):
+        lines = self.capture("parent", "child")
+        parents = [line for line in lines if json.loads(line)["metadata"]["cdc.table"] == "parent"]
+        return parents, [line for line in lines if line not in parents]
 
     def test_X04_the_first_row_of_a_table_without_a_key_does_not_remove_the_others(self):
         self.source.sql("CREATE TABLE history (n INT)", "INSERT INTO history VALUES (1), (2), (3)")
         lines = self.capture("history")
         self.assert_stops(lines[1:], lines[:1], "history has no key")
 
-    def test_X04_a_repeated_row_without_a_key_is_not_inserted(self):
+    def test_X04_a_repeated_row_without_a_key_leaves_a_doubt(self):
         self.source.sql("CREATE TABLE visits (n INT)")
         self.capture("visits")
         self.source.sql("INSERT INTO visits VALUES (1), (2)")
         lines = self.capture("visits")
-        self.assert_stops(lines, lines, "has repeated a change")
+        log = self.load_until(lines, lines, "SELECT count(*) FROM visits", [(4,)])
+        self.assertRegex(log, "in doubt.*has repeated a change.*trust_topic_order")
 
-    def test_X04_a_row_does_not_return_after_a_truncate(self):
+    def test_X04_a_row_behind_a_truncate_leaves_a_doubt(self):
         self.source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
         self.capture("t")
         self.source.sql("TRUNCATE t")
         lines = self.capture("t")
-        self.assert_stops(lines[1:], lines[:1], "t was truncated")
+        log = self.load_until(lines[1:], lines[:1], "SELECT id FROM t", [(1,)])
+        self.assertRegex(log, "in doubt.*t was truncated.*key_metadata: cdc.schema")
 
-    def test_X04_a_child_is_not_applied_after_the_delete_of_its_parent(self):
-        self.source.sql(*FAMILY)
-        self.capture("parent", "child")
+    def test_X04_a_child_that_outlives_its_parent_stops_the_route(self):
+        self.create_family()
         self.delete_parents(self.source)
-        lines = self.capture("parent", "child")
-        parents = [line for line in lines if json.loads(line)["metadata"]["cdc.table"] == "parent"]
-        self.assert_stops(parents, [line for line in lines if line not in parents], "child takes part in a cascade")
+        self.assert_stops(*self.capture_family(), "child has missed a cascade")
+
+    def test_a_delete_that_cascades_to_no_row_can_overtake_children(self):
+        self.create_family()
+        self.source.sql("INSERT INTO parent VALUES (1), (2)", "INSERT INTO child VALUES (1, 1), (2, 2), (3, 1)")
+        self.source.sql("DELETE FROM child WHERE p = 2", "DELETE FROM parent WHERE id = 2", "INSERT INTO child VALUES (4, 1)")
+        self.load_until(*self.capture_family(), "SELECT id FROM child ORDER BY id", [(1,), (3,), (4,)])
+
+    def test_changes_of_different_rows_without_a_key_can_cross(self):
+        self.source.sql("CREATE TABLE marks (n INT)")
+        self.capture("marks")
+        self.source.sql("INSERT INTO marks VALUES (1), (2)", "UPDATE marks SET n = 3 WHERE n = 2")
+        lines = self.capture("marks")
+        log = self.load_until(lines[1:], lines[:1], "SELECT n FROM marks ORDER BY n", [(1,), (3,)])
+        self.assertNotIn("in doubt", log)
 
 
 if __name__ == "__main__":
