@@ -96,7 +96,8 @@ class Passes:
 
     def test_X02_a_killed_repair_resumes_under_its_id(self):
         self.create(3000)
-        self.kill_a_repair(lambda running: self.table_status(running).get("rows_read", 0) > 64)
+        # The status can be 100 ms ahead of the saved progress, so wait beyond the limiter's first burst.
+        self.kill_a_repair(lambda running: self.table_status(running).get("rows_read", 0) > 256)
         [begin] = self.markers("begin")
         self.assertEqual([end["pass"] for end in self.markers("end")], [begin["pass"]])
         self.assertEqual({metadata["cdc.pass"] for row, metadata, _ in self.messages() if row}, {begin["pass"]})

@@ -139,11 +139,15 @@ class PostgreSql(Common, routes.Case):
         for server in (self.source, self.target):
             server.sql("DROP PUBLICATION IF EXISTS mirror", "DROP SCHEMA public CASCADE", "CREATE SCHEMA public")
 
-    def lose_log(self):
+    def await_idle_slots(self):
         self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
+
+    def lose_log(self):
+        self.await_idle_slots()
         self.source.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots")
 
     def saved_state(self):
+        self.await_idle_slots()
         return super().saved_state(), self.source.sql("SELECT slot_name, confirmed_flush_lsn FROM pg_replication_slots")
 
     def plant(self, key):
