@@ -16,6 +16,15 @@ namespace mqb::core {
 
 namespace {
 
+// Tells a mirror that rows may be missing on purpose.
+staged mark_as_filtered(message& marker, std::vector<counted_block>& blocks) {
+    constexpr text_edit entry{"mqb.filtered", "true"};
+    counted_block block = edited(marker.metadata, {&entry, 1});
+    if (block.get().is_null()) return staged::passes;
+    marker.metadata = blocks.emplace_back(std::move(block)).get();
+    return staged::changed;
+}
+
 class filter_stage final : public message_stage {
 public:
     filter_stage(expressions::program condition, bool discards) : condition_(std::move(condition)), discards_(discards) {
@@ -23,8 +32,8 @@ public:
         if (!is_stateless()) watch_ = make_field_watch();
     }
 
-    staged apply(message& m, std::vector<counted_block>&, std::string& why) override {
-        if (is_table_marker(m)) return staged::passes;
+    staged apply(message& m, std::vector<counted_block>& blocks, std::string& why) override {
+        if (is_table_marker(m)) return mark_as_filtered(m, blocks);
         if (case_check_.is_due()) case_check_.inspect(m.payload.text(), condition_.internal().fields);
         if (watch_) watch_->observe(m);
         const auto holds = evaluator_.holds(condition_, m);

@@ -25,8 +25,6 @@ write_policy config::policy() const {
     if (on_delete.text == "ignore") result.deletes = delete_policy::ignore;
     if (on_truncate.text.empty() ? mirror : on_truncate.text == "delete") result.truncates = truncate_policy::apply;
     if (on_truncate.text == "ignore") result.truncates = truncate_policy::ignore;
-    result.keeps_extra_rows = result.deletes == delete_policy::ignore || result.truncates == truncate_policy::ignore ||
-                              on_partition_drop == mqb::mirror::partition_policy::keep;
     result.rejects_unknown_fields = on_unknown_field.text.empty() ? mirror : on_unknown_field.text == "reject";
     result.creates_tables = allows("create");
     result.adds_columns = allows("add_columns");

@@ -31,7 +31,6 @@ struct write_policy {
     delete_policy deletes = delete_policy::by_default;
     truncate_policy truncates = truncate_policy::reject;
     bool rejects_unknown_fields = false;
-    bool keeps_extra_rows = false;  // in a repair or comparison
     bool creates_tables = false, adds_columns = false, widens_columns = false;
 };
 

@@ -62,6 +62,26 @@ std::string mirror_records::reset_advice() const {
     return sdk::join("drain the route and run DELETE FROM ", mirror_table_name, " WHERE route = '", route_, "' in the target");
 }
 
+mirror::repair_policy mirror_records::policy_for(const config& options) const {
+    const write_policy writes = options.policy();
+    return {.repairs = options.repair,
+            .ignores_deletes = writes.deletes == delete_policy::ignore,
+            .archives = writes.truncates == truncate_policy::ignore || options.on_partition_drop == mirror::partition_policy::keep,
+            .drops_tables = options.drop_tables,
+            .reset_advice = reset_advice()};
+}
+
+void mirror_records::bypass_writer(const std::function<void()>& work) {
+    batch_writer* const writer = std::exchange(writer_, nullptr);
+    try {
+        work();
+    } catch (...) {
+        writer_ = writer;
+        throw;
+    }
+    writer_ = writer;
+}
+
 mirror::table_survey mirror_records::survey(const table_description& table, std::string_view source, std::string_view source_table) {
     connection& database = idle_database();
     mirror::table_survey found;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "mirror/guards.hpp"
+#include "options/config.hpp"
 #include "sql/connection.hpp"
 
 #include <mqb/sdk/context.hpp>
@@ -26,6 +27,9 @@ public:
     // What the positions of all routes say about the writers of a table. The arguments are `cdc.source` and SCHEMA.TABLE.
     mirror::table_survey survey(const table_description& table, std::string_view source, std::string_view source_table);
     [[nodiscard]] std::string reset_advice() const;
+    mirror::repair_policy policy_for(const config& options) const;
+    // Runs `work` on the idle connection, ahead of the writer's rows.
+    void bypass_writer(const std::function<void()>& work);
 
 private:
     connection& idle_database();

@@ -7,8 +7,9 @@ namespace {
 constexpr std::string_view lost_commits = "the target has lost commits, as after a restore or a failover";
 
 mirror::repair_policy repair_policy_of(const sdk::context& context, const config& options, const mirror_records& records) {
-    return {options.repair && !sdk::must_commit_stamps(context), options.policy().keeps_extra_rows, options.drop_tables,
-            records.reset_advice()};
+    mirror::repair_policy policy = records.policy_for(options);
+    if (sdk::must_commit_stamps(context)) policy.repairs = false;
+    return policy;
 }
 
 mirror::follower::environment environment_of(sdk::host_ref host) {
@@ -90,6 +91,9 @@ bool mirror_tables::write(const outgoing& item, const std::string& name, const m
     culprit_ = culprit::table;
     mirrored_table target(context_.value(), item, name);
     subject_ = &follower_.enter(item.source_schema(), item.source_table(), name, target);
+    if (!message.pass.empty()) follower_.count_row(*subject_, item.message);
+    if (message.what == mirror::row_message::kind::truncate && config_.policy().truncates == truncate_policy::ignore)
+        follower_.keep_truncated_rows(*subject_);
     const mirror::destinations places = mirror::follower::destinations_of(*subject_, message);
     const bool is_pending = !item.change.is_snapshot && subject_->record.is_announced && !item.metadata("cdc.snapshot_pending").empty();
     if (is_pending || (!places.table && !places.work_table)) return skip(item, name, message);
@@ -98,10 +102,9 @@ bool mirror_tables::write(const outgoing& item, const std::string& name, const m
     table_mapper& mapper = mappers_.get(name);
     if (!mapper.prepare(item)) return mapper.pass(item);
     if (!admit(item, *mapper.table())) return true;
-    if (const std::string problem = topics_.check_change(item, !mapper.table()->key.empty()); !problem.empty()) {
-        follower_.doubt(*subject_, problem);
-        throw sdk::rejected(problem);
-    }
+    const topic_guard::finding order = topics_.check_change(item, !mapper.table()->key.empty());
+    if (!order.doubt.empty()) follower_.doubt(*subject_, order.doubt);
+    if (order.stops_route) throw sdk::bad_config(order.doubt);
     if (work != nullptr) {
         follower_.route(*subject_, message);
         culprit_ = culprit::work_table;
@@ -162,6 +165,7 @@ bool mirror_tables::follow(const outgoing& item) {
     const output_context& output = context_->output;
     topics_.check_marker(item);
     const mirror::marker notice = mirror::decode_marker(item.metadata(mirror::marker_key));
+    may_have_orphans_ = true;
     std::string name;
     try {
         name = mappers_.name_of(item);
@@ -195,6 +199,25 @@ bool mirror_tables::follow(const outgoing& item) {
     }
     subject_ = nullptr;
     return true;
+}
+
+void mirror_tables::save_row_counts() {
+    records_.bypass_writer([this] { follower_.save_row_counts(); });
+}
+
+// A work table remains if its pass was abandoned, or its table was dropped or renamed.
+void mirror_tables::drop_orphans() {
+    bool has_open_pass = false;
+    follower_.for_each([&](const mirror::follower::table& other) { has_open_pass = has_open_pass || other.record.has_work_table; });
+    if (has_open_pass) return;
+    connection& database = context_->output.writer.drain();
+    try {
+        repair::drop_work_tables(database, owner_);
+    } catch (const sql_error& error) {
+        if (error.answer == sdk::status::disconnected) throw;
+        context_->output.host.warning("cannot drop a work table that is no longer needed: ", error.what());
+    }
+    may_have_orphans_ = false;
 }
 
 void mirror_tables::doubt_children(const std::vector<table_id>& children, bool has_missed_cascades) {
@@ -245,6 +268,7 @@ mirror::report mirror_tables::status(const mirror::report& input, bool has_old_l
     if (has_old_loss && !std::exchange(has_noted_old_loss_, true)) follower_.doubt_all(lost_commits);
     const std::chrono::milliseconds period(context_->output.writer.is_running() ? 3000 : 500);
     if (verdicts_read_.is_due(period) || !std::exchange(has_read_verdicts_, true)) follower_.read_verdicts();
+    if (may_have_orphans_) drop_orphans();
     return follower_.status(input);
 }
 

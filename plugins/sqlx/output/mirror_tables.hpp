@@ -20,6 +20,8 @@ public:
 
     // For a message that names its source table. False: it is ignored, and has added no rows.
     bool map(const outgoing& item);
+    // Before the writer submits a transaction.
+    void save_row_counts();
     // The table of the message that is being mapped may differ from its source. False: there is none.
     bool doubt(std::string_view reason, doubt_kind kind);
     // For the writer's refusals. True: the message can succeed on a new connection, and this one must end.
@@ -34,6 +36,7 @@ private:
     enum class culprit : std::uint8_t { route, table, work_table };
 
     bool follow(const outgoing& item);
+    void drop_orphans();
     void doubt_children(const std::vector<table_id>& children, bool has_missed_cascades);
     bool write(const outgoing& item, const std::string& name, const mirror::row_message& message);
     bool skip(const outgoing& item, const std::string& name, const mirror::row_message& message);
@@ -55,6 +58,7 @@ private:
     broker::pace verdicts_read_;
     bool has_read_verdicts_ = false;
     bool has_noted_old_loss_ = false;
+    bool may_have_orphans_ = false;  // only after a marker, since another instance of the route may be the one that runs
 
     // Of the current message.
     mirror::follower::table* subject_ = nullptr;

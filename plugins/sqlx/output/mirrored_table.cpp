@@ -34,6 +34,7 @@ mirror::table_survey mirrored_table::survey() {
         found.is_ahead = item_.is_marker && context_.output.positions->is_ahead_of(item_);
     }
     if (const auto partition = item_.message.metadata().get("mqb.src.kafka_partition")) found.lane = sdk::text_form(partition.value());
+    found.is_filtered = !item_.metadata(mirror::filtered_key).empty();
     const bool has_stream = item_.is_direct() || !found.lane.empty();
     if (!has_stream || !context_.is_sequential)
         found.disorder = "a repair needs a concurrency of 1, and as input a capture, or Kafka with source_metadata";

@@ -33,6 +33,11 @@ void warn_of_money(sdk::host_ref host, connection& database, const std::string& 
                          "decimal comma; set portable_values: true, or use the type numeric");
 }
 
+// A marker writes no row, but is not lost.
+auto unwritten_outcome(const std::optional<sdk::message_view>& message) {
+    return message && changes::is_marker(*message) ? MQB_DELIVERED : MQB_DISCARDED;
+}
+
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
@@ -87,9 +92,12 @@ void publisher::open() {
     batch_writer::outcomes report;
     report.written = [this](const bulk::row& row) {
         if (mirror_logs_) mirror_logs_->confirm();
-        confirmed(row.ticket, row.shape->kind == row_shape::form::skip ? MQB_DISCARDED : MQB_DELIVERED);
+        confirmed(row.ticket, row.shape->kind == row_shape::form::skip ? unwritten_outcome(message_of(row.ticket)) : MQB_DELIVERED);
     };
-    if (mirror_logs_) report.submitting = std::bind_front(&mirror_logs::stage, mirror_logs_.get());
+    report.submitting = [this](broker::ticket last, std::vector<statement>& statements) {
+        if (tables_) tables_->save_row_counts();
+        if (mirror_logs_) mirror_logs_->stage(last, statements);
+    };
     report.refused = [this](broker::ticket number, const std::string& reason) {
         const std::optional<sdk::message_view> message = message_of(number);
         if (tables_ && message && tables_->absorb_refusal(message.value(), reason))
@@ -233,7 +241,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
         return true;
     }
     if (!tables_ && changes::is_marker(message)) {
-        confirmed(number, MQB_DISCARDED);
+        confirmed(number);
         return true;
     }
     if (!config_.lookup_query.text.empty()) return turn_.is_due(tick) ? (hurry(), false) : (look_up(number, message), true);
@@ -278,7 +286,7 @@ void publisher::write(broker::ticket number, sdk::message_view message) {
     try {
         if (stamps_ && !sdk::stamp_of(message.metadata()))
             throw sdk::rejected("the message has no stamp with its id or position, which exactly_once needs");
-        if (!map(number, message)) confirmed(number, MQB_DISCARDED);
+        if (!map(number, message)) confirmed(number, unwritten_outcome(message));
     } catch (const sdk::failure& failure) {
         const bool blames_table = failure.answer == sdk::status::bad_config && config_.table.has_tokens();
         if (writer_->has_failed() && failure.answer == sdk::status::rejected) throw sdk::disconnected(failure.what());

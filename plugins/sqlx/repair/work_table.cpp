@@ -36,15 +36,12 @@ void drop_work_table(connection& database, const table_id& work) {
         drop_own_table(database, companion_name(database.language, work, suffix), lifetime::durable);
 }
 
-void drop_orphans(connection& database, std::string_view owner, std::span<const table_id> kept) {
+void drop_work_tables(connection& database, std::string_view owner) {
     const std::string prefix = work_prefix(database, owner);
     const std::string_view tables = syntax::of(database.language).text.tables_query;
     for (const auto& row : run_once(database, sdk::join("SELECT s, t FROM (", tables, ") listed WHERE t LIKE '", prefix, "%'"))) {
         const table_id found{row[0], row[1]};
-        const auto is_found = [&](const table_id& work) {
-            return work.name == found.name && (work.schema.empty() || work.schema == found.schema);
-        };
-        if (std::ranges::none_of(kept, is_found)) drop_own_table(database, database.language.quote_table(found.text()), lifetime::durable);
+        drop_own_table(database, database.language.quote_table(found.text()), lifetime::durable);
     }
 }
 

@@ -14,8 +14,8 @@ enum class lifetime : std::uint8_t { durable, session };
 table_id work_table_id(connection& database, std::string_view owner, const table_id& target);
 // Also drops the tables that its comparison has left. It need not exist.
 void drop_work_table(connection& database, const table_id& work);
-// Drops all work tables of `owner` but those in `kept`.
-void drop_orphans(connection& database, std::string_view owner, std::span<const table_id> kept);
+// Drops all work tables of `owner`.
+void drop_work_tables(connection& database, std::string_view owner);
 // The option `key`, else the source's key, or the target's if a step has renamed that.
 std::vector<std::string> work_key(const config& options, const table_description& target, std::span<const std::string> source_key);
 // A mirror's session, but with hours for each statement. `cancellation` must outlive it, and serve no other connection.

@@ -4,6 +4,7 @@
 #include "passes.hpp"
 #include "range_reader.hpp"
 
+#include "mirror/pass_rows.hpp"
 #include "sql/row_position.hpp"
 
 #include <mqb/base/hex.hpp>
@@ -421,6 +422,7 @@ private:
         if (has_new_key || !reader.has_key() || may_miss_cascades) passes_.restart(name);
         const bool is_resumed = schedule_.current().is_partly_read();
         if (!is_resumed) expect_rows(id);
+        unmarked_rows_ = 0;
         if (!enter_pass(table->definition, point)) return false;
         if (std::exchange(announced_, name) != name) host_.info(is_resumed ? "resuming" : "starting", " the snapshot of ", name);
         table_encoder_ = encoder_.prepare(std::move(table->definition));
@@ -434,17 +436,14 @@ private:
     void expect_rows(const table_id& table) {
         const std::uint64_t estimate = source_.estimate_rows(view_->database(), table);
         schedule_.amend(table.text(), [&](table_progress& state) { state.rows_expected = estimate; });
-        unmarked_rows_ = 0;
     }
 
     // Begins the table's pass, if that is due. False if its rows need a later view.
     bool enter_pass(const events::table_definition& table, const stream_point& point) {
         const pass_progress& pass = schedule_.current().pass;
-        pass_metadata_.clear();
         has_pass_rows_ = pass.exists() && !pass.is_copy;
         if (!has_pass_rows_) return true;
         if (!table.root_name.empty()) throw sdk::rejected("it is a partition; set publish_via_partition_root for its publication");
-        pass_metadata_.text(mirror::pass_key, pass.id);
         if (pass.is_begun) return true;
         schedule_.save();  // an id that it replaces must not be resumed
         push_marker(table, passes_.marker_of_current(mirror::marker_kind::begin), point.text, point.order);
@@ -510,8 +509,11 @@ private:
         for (const std::vector<value>& row : overlay_.added_rows()) push(row, point, false);
         const std::string name = std::exchange(announced_, {});
         const pass_progress pass = schedule_.current().pass;
-        if (pass.exists())
-            push_marker(table_encoder_->table(), passes_.marker_of_current(mirror::marker_kind::end), point.text, point.order);
+        if (pass.exists()) {
+            mirror::marker end = passes_.marker_of_current(mirror::marker_kind::end);
+            end.rows = schedule_.current().rows_read + unmarked_rows_;
+            push_marker(table_encoder_->table(), std::move(end), point.text, point.order);
+        }
         host_.info("the snapshot has read ", name);
         mark_progress({});
         reader_.reset();
@@ -536,13 +538,22 @@ private:
         return order_;
     }
 
+    // Valid until the next call.
+    sdk::metadata_view next_pass_metadata() {
+        const table_progress& state = schedule_.current();
+        pass_metadata_.clear();
+        pass_metadata_.text(mirror::pass_key, state.pass.id);
+        pass_metadata_.text(mirror::pass_row_key, std::to_string(state.rows_read + unmarked_rows_ + 1));
+        return pass_metadata_.view();
+    }
+
     void push(values row, const stream_point& point, bool ends_table) {
         events::change change{.what = events::operation::read, .place = place_of_row(ends_table), .after = row};
         change.position = {.text = point.text, .order = next_order(point.order), .row = table_rows_, .file = point.file};
         if (point.has_stream()) change.position.offset = point.offset;
         change.position.snapshot_id = schedule_.current().snapshot_id;
         if (has_pass_rows_)
-            change.metadata = pass_metadata_.view();
+            change.metadata = next_pass_metadata();
         else if (table_rows_ == 0 && table_encoder_->table().key.empty())
             change.metadata = restart_.view();
         table_encoder_->add(change);

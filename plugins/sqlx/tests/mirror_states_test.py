@@ -29,6 +29,8 @@ class Mirror(routes.Case):
         self.drop_slots()
         self.options = {}
         self.steps = []
+        self.capture_options = {}
+        self.route_options = {}
         self.route_name = "r"
 
     def new_source(self, name):
@@ -47,10 +49,10 @@ class Mirror(routes.Case):
         shutil.rmtree(self.folder / "state")
 
     def arguments(self):
-        url = self.source.url()
-        source = {"postgres_cdc": {"url": url, "tables": []}} if self.source.is_postgres else {"mysql_cdc": {"url": url}}
+        capture = {"url": self.source.url()} | self.capture_options
+        source = {"postgres_cdc": capture | {"tables": []}} if self.source.is_postgres else {"mysql_cdc": capture}
         target = {"url": self.target.url(), "table": "${metadata:cdc.table}", "mirror": True, "create": True} | self.options
-        route = {"input": source, "steps": self.steps, "output": {"sqlx": target}, "reconnect_interval": "100ms"}
+        route = {"input": source, "steps": self.steps, "output": {"sqlx": target}, "reconnect_interval": "100ms"} | self.route_options
         return [self.write("r.json", json.dumps({"edition": 2, "routes": {self.route_name: route}})), "--state-dir", "state"]
 
     def command(self, code, name, *options):
@@ -122,6 +124,29 @@ class StatesOfMySql(States):
         self.assertEqual((self.ids(), self.ids("b")), ([1, 2], [1, 2]))
 
 
+class WorkTables(Mirror):
+    def test_a_pass_is_complete_after_a_kill(self):
+        self.catch_up()
+        self.capture_options = {"verify_interval": "1s", "verify_rows_per_second": 4}
+        with self.running():
+            self.until(lambda: self.target.sql("SELECT 1 FROM mqb_mirror_positions WHERE source_table ~ 'pass_rows.:([5-9]|10)'"))
+        self.capture_options = {}
+        self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
+        self.assertNotIn("not arrived", self.catch_up())
+
+    def test_an_orphan_is_dropped(self):
+        self.catch_up()
+        listing = "SELECT tablename FROM pg_tables WHERE tablename LIKE 'mqb_work%' ORDER BY 1"
+        self.source.sql("ALTER TABLE a ALTER n TYPE INT USING n + 1")
+        with contextlib.closing(self.target.session()) as blocker:
+            blocker.cursor().execute("BEGIN; SELECT * FROM a FOR UPDATE")
+            with self.running():
+                self.until(lambda: self.target.sql(listing))
+                self.target.sql(f"CREATE TABLE {self.target.sql(listing)[0][0]}0 (id INT)")
+                blocker.close()
+                self.until(lambda: not self.target.sql(listing))
+
+
 class Guards(Mirror):
     target_type = databases.Sqlite
 
@@ -188,14 +213,45 @@ class Guards(Mirror):
         self.catch_up()
         self.assertEqual(self.ids("b"), TEN)
 
-    def test_X05_a_repair_keeps_the_rows_that_an_option_keeps(self):
+    def test_X02_no_repair_deletes_if_deletes_are_ignored(self):
+        self.options = {"on_delete": "ignore", "drop_tables": True}
+        self.catch_up()
+        self.target.sql("DELETE FROM a WHERE id = 1")
+        self.source.sql("DELETE FROM a WHERE id = 2", "DROP TABLE b")
+        self.catch_up()
+        self.command(0, "verify", "--repair", "--allow-mass-delete")
+        self.assertEqual((self.ids(), self.ids("b")), (TEN, TEN))
+
+    def test_X05_an_archive_keeps_extra_rows_only_where_rows_were_removed(self):
+        self.options = {"on_truncate": "ignore", "on_partition_drop": "keep"}
+        self.source.sql("CREATE TABLE c (id INT PRIMARY KEY) PARTITION BY RANGE (id)", "CREATE TABLE c1 PARTITION OF c DEFAULT")
+        self.source.sql("INSERT INTO c SELECT id FROM a")
+        self.catch_up()
+        self.source.sql("TRUNCATE b", "DROP TABLE c1")
         self.catch_up()
         self.target.sql("INSERT INTO a VALUES (11, 0)")
-        for options in ({"on_delete": "ignore"}, {"on_truncate": "ignore"}, {"on_partition_drop": "keep"}):
-            self.options = options
-            self.target.sql("DELETE FROM a WHERE id = 1")
-            self.command(0, "verify", "--repair")
-            self.assertEqual(self.ids(), [*TEN, 11])
+        self.command(0, "verify", "--repair", "--allow-mass-delete")
+        self.assertEqual([self.ids(table) for table in "abc"], [TEN] * 3)
+
+    def test_X02_a_row_that_a_step_rejects_is_not_deleted(self):
+        self.steps = [{"transform": "{id: id, n: 100 % (n - 5)}"}]
+        self.route_options = {"on_error": "dead_letter"}
+        self.catch_up()
+        self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT USING id", "ALTER TABLE b ALTER n TYPE BIGINT USING id - 5")
+        log = self.bridge("run", *self.arguments(), "--drain").stderr
+        self.assertEqual((self.ids(), self.ids("b")), (TEN, TEN))
+        self.assertIn("rows of a pass have not arrived", log)
+
+    def test_X02_only_an_operator_deletes_the_rows_of_a_known_other_writer(self):
+        self.catch_up()
+        self.target.sql("INSERT INTO a VALUES (11, 0)")
+        self.command(3, "verify")
+        self.catch_up()
+        self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT USING n + 1")
+        self.assertIn("another writer", self.catch_up())
+        self.assertEqual((self.ids(), self.ids("a WHERE n = 1")), ([*TEN, 11], TEN))
+        self.command(0, "verify", "--repair")
+        self.assertEqual(self.ids(), TEN)
 
 
 if __name__ == "__main__":

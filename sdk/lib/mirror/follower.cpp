@@ -4,7 +4,7 @@
 #include <mqb/sdk/uuid.hpp>
 
 #include <algorithm>
-#include <set>
+#include <charconv>
 #include <utility>
 
 namespace mqb::mirror {
@@ -36,6 +36,7 @@ void resume_changes(table_record& record) {
 }
 
 void clear_removals(table_record& record) {
+    record.may_be_archive = record.may_be_archive || record.has_seen_removal;
     record.has_seen_removal = false;
     record.skipped_deletes = 0;
 }
@@ -49,8 +50,16 @@ void note_provenance(table_record& record, const table_survey& survey) {
         record.rows = provenance::mirror;
 }
 
+// For a table with extra rows.
+void suspect_other_writer(table_record& record) {
+    const bool is_explained = !record.doubt.empty() || !record.obstacle.empty() || record.has_seen_removal || record.skipped_deletes != 0;
+    if (record.rows == provenance::mirror && !is_explained) record.rows = provenance::mixed;
+}
+
 void note_causes(table_record& record, const marker& notice) {
     if (has_cause(notice, pass_cause::rewound_source)) record.is_rewound = true;
+    const bool has_gap = record.is_rewound || has_cause(notice, pass_cause::lost_changes) || notice.kind == marker_kind::doubt;
+    if (has_gap) record.may_be_archive = true;
     if (has_cause(notice, pass_cause::replaced_table) || has_cause(notice, pass_cause::removed_partition)) record.has_seen_removal = true;
 }
 
@@ -179,6 +188,31 @@ destinations follower::route(table& subject, const row_message& message) {
     return places;
 }
 
+void follower::count_row(table& subject, sdk::message_view row) {
+    table_record& record = subject.record;
+    if (!record.has_work_table) return;
+    const auto pass = row.metadata().get(pass_key);
+    const auto entry = row.metadata().get(pass_row_key);
+    if (!pass || !entry || pass->value() != record.pass) return;
+    const std::string_view digits = entry->value();
+    std::uint64_t number = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), number);
+    if (number != record.pass_rows + 1) return;
+    record.pass_rows = number;
+    counted_.insert(&subject);
+}
+
+void follower::save_row_counts() {
+    for (table* const subject : counted_) save(*subject);
+    counted_.clear();
+}
+
+void follower::keep_truncated_rows(table& subject) {
+    if (!subject.record.is_announced) return;
+    subject.record.may_be_archive = true;
+    save(subject);
+}
+
 bool follower::expects_passes() const noexcept {
     return policy_.repairs && std::ranges::any_of(tables_, [](const auto& entry) { return entry.second.record.is_announced; });
 }
@@ -246,6 +280,7 @@ void follower::doubt_all(std::string_view reason) {
     for_each([&](table& subject) {
         if (!subject.record.pass.empty()) fail_pass(subject, reason, true);
         add_doubt(subject, reason, true);
+        subject.record.may_be_archive = true;
         save(subject);
     });
 }
@@ -260,7 +295,8 @@ void follower::follow(table& subject, const marker& notice, target_table& target
     const bool is_pass_marker = notice.kind == marker_kind::begin || notice.kind == marker_kind::end;
     if (is_pass_marker && notice.pass.empty()) throw sdk::rejected("the marker of a pass has no id");
     if (is_repeated_pass(subject.record, notice)) return;
-    if (is_unrequested(notice)) subject.record.is_announced = true;
+    const bool is_first_notice = is_unrequested(notice) && !std::exchange(subject.record.is_announced, true);
+    if (is_first_notice) subject.record.may_be_archive = true;  // unless a copy finds it empty
     bool is_source_at_fault = false;
     try {
         const table_survey survey = target.survey();
@@ -400,6 +436,8 @@ void follower::begin(table& subject, const marker& notice, target_table& target,
     record.pass = notice.pass;
     record.purpose = notice.purpose;
     record.lane = survey.lane;
+    record.pass_rows = 0;
+    record.is_filtered = survey.is_filtered;
     record.has_late_doubt = false;
     if (is_written_directly(record, notice, survey)) return begin_copy(subject, notice, target, survey);
     if (!record.refusal.empty()) return fail_pass(subject, record.refusal, false);
@@ -426,6 +464,7 @@ void follower::begin_copy(table& subject, const marker& notice, target_table& ta
         record.is_fresh = true;
         record.is_shared = false;
     }
+    record.may_be_archive = survey.has_rows;
     if (record.is_fresh && !has_other_key) return;
     if (survey.is_ahead) record.is_rewound = true;
     if (!record.refusal.empty()) return add_doubt(subject, record.refusal, false);
@@ -464,9 +503,13 @@ void follower::end(table& subject, const marker& notice, target_table& target, c
 void follower::conclude(table& subject, const marker& notice, target_table& target) {
     table_record& record = subject.record;
     const difference_counts counts = target.compare(notice);
+    const bool keeps_rows = keeps_extra_rows(policy_, record);
+    const bool is_complete = !has_lost_rows(record, notice);
+    const bool is_routine = record.purpose != pass_purpose::copy && notice.causes == std::vector{pass_cause::schedule};
+    if (is_routine && is_complete && !keeps_rows && counts.extra != 0) suspect_other_writer(record);
     const repair_decision decision = decide_repair(policy_, record, notice, counts);
     pass_result result{.reason = decision.reason, .rows = counts.source_rows, .missing = counts.missing, .different = counts.different};
-    (policy_.keeps_extra_rows ? result.kept : result.extra) = counts.extra;
+    (keeps_rows ? result.kept : result.extra) = counts.extra;
     const bool was_equal = result.missing + result.extra + result.different == 0;
     if (decision.scope != repair_scope::nothing) {
         target.repair(notice, decision.scope == repair_scope::everything);
@@ -483,7 +526,7 @@ void follower::conclude(table& subject, const marker& notice, target_table& targ
         if (result.kept == 0) record.rows = provenance::mirror;
         if (!was_equal) environment_.inform(sdk::join(title_of(record), " was repaired: it had ", counts_text(result)));
     } else {
-        result.outcome = verdict::different;
+        result.outcome = is_complete ? verdict::different : verdict::unknown;
         if (notice.purpose == pass_purpose::repair) {
             record.wants_pass = false;
             if (record.is_replaced || !record.obstacle.empty()) set_aside(subject, result.reason, false);
@@ -528,6 +571,7 @@ void follower::read_verdicts() {
                 clear_removals(record);
                 if (!entry.has_kept_rows) record.rows = provenance::mirror;
             } else {
+                if (entry.has_extra_rows) suspect_other_writer(record);
                 add_doubt(subject, entry.difference, false);
                 record.revision = entry.revision;  // the next comparison may have begun already
             }

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <functional>
+#include <set>
 
 namespace mqb::mirror {
 
@@ -55,6 +56,7 @@ struct row_message {
 // Invariants:
 // - A record is stored before any message is skipped or written because of it.
 // - The work table of an open pass has had every message since `begin`. Whatever breaks that closes the pass, and its `end` changes nothing.
+// - A pass whose rows have a gap in their numbers deletes nothing by itself.
 // - Only a comparison of the whole table ends a doubt, and only a repair brings back a table that is set aside.
 // - Any marker can be repeated, as can the rows of a pass. The output skips repeated changes by their positions.
 // Threads: one. Errors: those of the store.
@@ -94,6 +96,12 @@ public:
     [[nodiscard]] static destinations destinations_of(const table& subject, const row_message& message) noexcept;
     // The same, for a message that is no repeat. It notes the removals that the table misses.
     destinations route(table& subject, const row_message& message);
+    // For each snapshot row, also a repeat.
+    void count_row(table& subject, sdk::message_view row);
+    // Call it before counted rows are acknowledged, or they seem lost after a restart.
+    void save_row_counts();
+    // For a truncate that the output ignores.
+    void keep_truncated_rows(table& subject);
     // Throws the target's error only if the route must stop.
     void follow(table& subject, const marker& notice, target_table& target);
 
@@ -141,6 +149,7 @@ private:
     record_store& store_;
     const environment environment_;
     std::map<std::string, table> tables_;  // the one without a name has the doubt of tables that have no record yet
+    std::set<table*> counted_;             // since save_row_counts()
     table* last_ = nullptr;
     std::string name_;  // scratch
 };

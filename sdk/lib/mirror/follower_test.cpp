@@ -68,7 +68,7 @@ struct follower_fixture {
         notice.causes = {cause};
         send(marker_kind::begin);
     }
-    std::string pass(pass_cause cause = pass_cause::schedule, pass_purpose purpose = pass_purpose::repair) {
+    std::string pass(pass_cause cause = pass_cause::changed_rows, pass_purpose purpose = pass_purpose::repair) {
         begin(cause, purpose);
         return send(marker_kind::end);
     }
@@ -91,7 +91,7 @@ struct follower_fixture {
 TEST_CASE_FIXTURE(follower_fixture, "a pass goes to the work table, changes go to both, and its repeat does nothing") {
     copy();
     CHECK(status().state == table_state::in_step);
-    begin(pass_cause::schedule);
+    begin(pass_cause::changed_rows);
     const row_message row{row_message::kind::snapshot_row, notice.pass};
     CHECK(status().state == table_state::copying);
     CHECK_FALSE(route->route(table(), row).table);
@@ -165,6 +165,10 @@ TEST_CASE_FIXTURE(follower_fixture, "only an operator deletes rows that may be t
     SUBCASE("held before") { target.facts = {.has_rows = true}; }
     SUBCASE("a released mirror") { target.facts = {.has_rows = true, .was_mirrored = true}; }
     SUBCASE("without the option") { policy.repairs = false; }
+    SUBCASE("another writer") {
+        copy();
+        CHECK(pass(pass_cause::schedule) == "upsert");
+    }
     SUBCASE("a rewound source") {
         copy();
         begin(pass_cause::rewound_source);
@@ -184,12 +188,26 @@ TEST_CASE_FIXTURE(follower_fixture, "only an operator deletes rows that may be t
 }
 
 TEST_CASE_FIXTURE(follower_fixture, "an archive keeps its rows, and is in step") {
-    policy.keeps_extra_rows = true;
+    SUBCASE("of deletes") { policy.ignores_deletes = true; }
+    SUBCASE("of partitions") { policy.archives = true; }
+    policy.drops_tables = true;
     copy();
     CHECK(pass(pass_cause::removed_partition) == "upsert");
     CHECK(pass(pass_cause::request) == "upsert");
     CHECK(status().result->kept == 5);
     CHECK(status().state == table_state::in_step);
+    CHECK(send(marker_kind::drop).empty());
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a pass that lacks rows deletes only if an operator accounts for them") {
+    copy();
+    notice.rows = 1;
+    CHECK(pass(pass_cause::request) == "upsert");
+    CHECK(status().result->outcome == verdict::unknown);
+    SUBCASE("a filter") { target.facts.is_filtered = true; }
+    SUBCASE("confirmed") { notice.allows_mass_delete = true; }
+    CHECK(pass() == "upsert");
+    CHECK(pass(pass_cause::request) == "delete");
 }
 
 TEST_CASE_FIXTURE(follower_fixture, "deleting more than half needs a confirmation or a seen statement, each time") {

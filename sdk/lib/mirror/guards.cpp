@@ -16,6 +16,16 @@ bool is_mass_delete(const table_record& record, const marker& end, const differe
     return counts.extra - explained > counts.target_rows / 2;
 }
 
+bool lacks_pass_rows(const table_record& record, const marker& end) {
+    return record.purpose != pass_purpose::copy && record.pass_rows < end.rows;
+}
+
+std::string_view pass_refusal(const repair_policy& policy, const table_record& record, const marker& end) {
+    if (has_cause(end, pass_cause::request)) return {};
+    if (lacks_pass_rows(record, end)) return "rows that a filter drops cannot be told from lost ones";
+    return deletion_refusal(policy, record);
+}
+
 }  // namespace
 
 bool has_cause(const marker& pass, pass_cause cause) { return std::ranges::count(pass.causes, cause) != 0; }
@@ -35,8 +45,22 @@ std::string source_refusal(const repair_policy& policy, const table_record& reco
     return {};
 }
 
+// Only a capture with `repair` tells of every removal.
+bool keeps_extra_rows(const repair_policy& policy, const table_record& record) {
+    if (policy.ignores_deletes) return true;
+    const bool is_watched = policy.repairs && record.is_announced;
+    return policy.archives && (!is_watched || record.may_be_archive || record.has_seen_removal);
+}
+
+bool has_lost_rows(const table_record& record, const marker& end) {
+    return lacks_pass_rows(record, end) && !record.is_filtered && !end.allows_mass_delete;
+}
+
+// A pass can end before its capture has noticed that a partition is gone.
 std::string_view deletion_refusal(const repair_policy& policy, const table_record& record) {
     if (!policy.repairs) return "the output does not have the option repair";
+    if (policy.ignores_deletes || policy.archives) return "on_delete, on_truncate or on_partition_drop keeps removed rows";
+    if (record.rows == provenance::mixed) return "another writer may have added rows to the table";
     if (record.is_rewound) return "the source went back in time";
     if (record.rows == provenance::foreign) return "the table held rows before the mirror";
     if (record.rows != provenance::mirror) return "the table may have held rows before the mirror";
@@ -44,9 +68,14 @@ std::string_view deletion_refusal(const repair_policy& policy, const table_recor
 }
 
 repair_decision decide_repair(const repair_policy& policy, const table_record& record, const marker& end, const difference_counts& counts) {
-    if (end.purpose != pass_purpose::repair) return {};
-    if (policy.keeps_extra_rows || counts.extra == 0) return {repair_scope::without_deletes};
-    const std::string_view refusal = has_cause(end, pass_cause::request) ? "" : deletion_refusal(policy, record);
+    const bool is_repair = end.purpose == pass_purpose::repair;
+    if (has_lost_rows(record, end))
+        return {is_repair ? repair_scope::without_deletes : repair_scope::nothing,
+                "rows of a pass have not arrived, so nothing was deleted; check the dead letters and the topic's retention, then run "
+                "`mqbridge verify --repair`, with --allow-mass-delete if a step drops rows on purpose"};
+    if (!is_repair) return {};
+    if (keeps_extra_rows(policy, record) || counts.extra == 0) return {repair_scope::without_deletes};
+    const std::string_view refusal = pass_refusal(policy, record, end);
     if (!refusal.empty())
         return {repair_scope::without_deletes, sdk::join(counts.extra, " rows that the source lacks were kept, because ", refusal,
                                                          "; to delete them, run `mqbridge verify --repair`")};

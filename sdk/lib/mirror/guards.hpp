@@ -1,6 +1,7 @@
 // Decides what a repair may do to a table.
 #pragma once
 
+#include "mirror/pass_rows.hpp"
 #include "mirror/table_record.hpp"
 
 namespace mqb::mirror {
@@ -8,8 +9,8 @@ namespace mqb::mirror {
 // From the output's options.
 struct repair_policy {
     bool repairs = false;
-    // Deletes or truncates are ignored, or partitions are kept. Such rows cannot be told from other extra rows, so all count as `kept`.
-    bool keeps_extra_rows = false;
+    bool ignores_deletes = false;
+    bool archives = false;  // truncates are ignored, or partitions are kept
     bool drops_tables = false;
     std::string reset_advice = {};  // how an operator makes the mirror forget a table's source, as an imperative
 };
@@ -20,6 +21,7 @@ struct table_survey {
     bool has_key = true;        // otherwise a copy would have to empty it
     bool was_mirrored = false;  // this route has written to it
     bool is_ahead = false;      // it has changes from a later place in the same log than the marker
+    bool is_filtered = false;   // the marker has filtered_key
     std::string lane = {};      // the partition of the marker, if it has come through a broker
     std::string rival = {};     // another source database or table that has written to it, with the fix
     std::string disorder = {};  // why its messages may arrive out of order, with the fix
@@ -45,9 +47,13 @@ bool has_cause(const marker& pass, pass_cause cause);
 bool is_foreign(const table_record& record, std::string_view origin);
 // Why a source with this origin must not repair, alter or drop the table. Empty if it may.
 std::string source_refusal(const repair_policy& policy, const table_record& record, const table_survey& survey, std::string_view origin);
+// Whether the table may hold rows that an option keeps. They cannot be told from other extra rows, so all count as `kept`.
+bool keeps_extra_rows(const repair_policy& policy, const table_record& record);
+// Whether rows of the open pass have not arrived, and neither a filter nor the operator accounts for them.
+bool has_lost_rows(const table_record& record, const marker& end);
 // Why only an operator may delete the table's rows. Empty if the route may.
 std::string_view deletion_refusal(const repair_policy& policy, const table_record& record);
-// For a complete pass from a source that is not refused.
+// For a pass from a source that is not refused.
 repair_decision decide_repair(const repair_policy& policy, const table_record& record, const marker& end, const difference_counts& counts);
 
 }  // namespace mqb::mirror

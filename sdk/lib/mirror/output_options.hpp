@@ -25,8 +25,8 @@ constexpr auto on_partition_drop_option(auto member) {
         .value("keep", partition_policy::keep)
         .publisher_only()
         .doc(
-            "What a repair does with the rows of a partition that the source has dropped or detached. With `keep`, the mirror is an "
-            "archive, and no repair deletes rows.");
+            "What a repair does with the rows of a partition that the source has dropped or detached. With `keep`, no repair "
+            "deletes rows of such a table, and only `verify --repair` deletes rows of the others.");
 }
 
 // For a bool.

@@ -9,7 +9,7 @@ namespace mqb::mirror {
 
 template <>
 struct json_form<provenance> {
-    static constexpr std::array names{"unknown", "mirror", "unproven", "foreign"};
+    static constexpr std::array names{"unknown", "mirror", "unproven", "foreign", "mixed"};
 };
 
 template <>
@@ -25,6 +25,7 @@ struct json_form<table_record> {
         visit("is_fresh", value.is_fresh);
         visit("is_shared", value.is_shared);
         visit("is_dropped", value.is_dropped);
+        visit("may_be_archive", value.may_be_archive);
         visit("migrations", value.migrations);
         visit("doubt", value.doubt);
         visit("obstacle", value.obstacle);
@@ -37,6 +38,8 @@ struct json_form<table_record> {
         visit("lane", value.lane);
         visit("purpose", value.purpose);
         visit("has_work_table", value.has_work_table);
+        visit("pass_rows", value.pass_rows);
+        visit("is_filtered", value.is_filtered);
         visit("has_late_doubt", value.has_late_doubt);
         visit("last_pass", value.last_pass);
         visit("result", value.result);
@@ -52,6 +55,7 @@ struct json_form<table_verdict> {
         visit("difference", value.difference);
         visit("revision", value.revision);
         visit("has_kept_rows", value.has_kept_rows);
+        visit("has_extra_rows", value.has_extra_rows);
     }
 };
 
@@ -91,6 +95,7 @@ const table_record* verdict_writer::find(std::string_view schema, std::string_vi
 void verdict_writer::write(record_store& store, std::string_view schema, std::string_view table, const pass_result& result) const {
     if (result.outcome == verdict::unknown) return;
     table_verdict entry{.schema = std::string(schema), .table = std::string(table), .has_kept_rows = result.kept != 0};
+    entry.has_extra_rows = result.extra != 0;
     if (result.outcome == verdict::different)
         entry.difference = result.reason.empty() ? "a comparison has found " + counts_text(result) : result.reason;
     if (const table_record* const record = find(schema, table)) entry.revision = record->revision;

@@ -14,6 +14,7 @@ enum class provenance : std::uint8_t {
     mirror,    // it was empty, or had no extra rows in a comparison
     unproven,  // the route had written to it before it kept a record
     foreign,   // it held rows before the mirror
+    mixed,     // it had extra rows although it was in step
 };
 
 struct table_record {
@@ -25,10 +26,11 @@ struct table_record {
     std::string origin = {};   // of the source that has filled it
     std::string refusal = {};  // why the source of its last marker must not repair it
     provenance rows = provenance::unknown;
-    bool is_announced = false;  // its source sends markers without a request
-    bool is_fresh = false;      // it was empty, and its first copy has not ended
-    bool is_shared = false;     // another origin has sent it too
-    bool is_dropped = false;    // by the source
+    bool is_announced = false;    // its source sends markers without a request
+    bool is_fresh = false;        // it was empty, and its first copy has not ended
+    bool is_shared = false;       // another origin has sent it too
+    bool is_dropped = false;      // by the source
+    bool may_be_archive = false;  // its source has or may have been truncated, or lost a partition
 
     std::vector<std::string> migrations = {};  // hashes of the last markers that have altered or dropped it
 
@@ -45,6 +47,8 @@ struct table_record {
     std::string lane = {};  // of its `begin`
     pass_purpose purpose = pass_purpose::copy;
     bool has_work_table = false;
+    std::uint64_t pass_rows = 0;  // up to this number, all have arrived
+    bool is_filtered = false;
     bool has_late_doubt = false;  // since `begin`, so the work table may share the fault
     std::string last_pass = {};
     std::optional<pass_result> result = {};  // of the last pass that was no plain copy
@@ -58,6 +62,7 @@ struct table_verdict {
     std::string difference = {};  // empty if the table is equal
     std::uint64_t revision = 0;   // of the record when the comparison began
     bool has_kept_rows = false;
+    bool has_extra_rows = false;
 };
 
 enum class entry_kind : std::uint8_t { record, verdict };

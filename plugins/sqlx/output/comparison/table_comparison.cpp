@@ -40,7 +40,7 @@ public:
         const table_id id = table_id::parse(name);
         facts_.name = id.schema.empty() ? id.name : sdk::join(id.schema, '.', id.name);
         facts_.exists = table.has_value();
-        facts_.keeps_extra_rows = policy_.keeps_extra_rows;
+        facts_.keeps_extra_rows = mirror::keeps_extra_rows(context_.records.policy_for(config_), stored_record());
         if (!table) return;
         target_ = *table;
         facts_.obstacle = source_obstacle(item, content);
@@ -125,12 +125,15 @@ public:
     }
 
 private:
-    std::string source_obstacle(const outgoing& item, const mirror::marker& content) const {
+    mirror::table_record stored_record() const {
         const mirror::table_record* const stored = context_.verdicts.find(source_.schema, source_.name);
+        return stored != nullptr ? *stored : mirror::table_record{};
+    }
+
+    std::string source_obstacle(const outgoing& item, const mirror::marker& content) const {
         const mirror::table_survey survey =
             context_.records.survey(target_, item.change.source, sdk::join(source_.schema, '.', source_.name));
-        const mirror::repair_policy advice{.reset_advice = context_.records.reset_advice()};
-        return mirror::source_refusal(advice, stored != nullptr ? *stored : mirror::table_record{}, survey, content.origin);
+        return mirror::source_refusal(context_.records.policy_for(config_), stored_record(), survey, content.origin);
     }
 
     void read_definition(const outgoing& item) {
