@@ -200,7 +200,9 @@ std::uint64_t schedule::next_sequence() {
 void schedule::settle(std::uint64_t end) {
     if (journal_.settle(end)) is_changed_ = true;
     const bool is_complete = queue_.empty() && journal_.is_settled();
-    if (is_changed_ && (is_complete || saved_.is_due(milliseconds(100)))) save();
+    // Each save writes the progress of all tables.
+    const milliseconds interval = std::max(milliseconds(100), milliseconds(2 * std::ssize(listed_)));
+    if (is_changed_ && (is_complete || saved_.is_due(interval))) save();
 }
 
 void schedule::save() {
