@@ -144,6 +144,7 @@ core::route_definition comparing_route(const mirror_routes& mirror, const std::v
 core::route_definition catalog_route(const mirror_routes& mirror, const config::known_types& types) {
     core::route_definition route = joined_ends(mirror, types);
     route.connect_only = true;
+    route.name = mirror.load_name();  // under which the output keeps its records
     if (!is_load_route(*mirror.load)) route.output = {"null", "{}", "output", {}, {}};
     const auto keeps_rows = [&](const core::middleware_definition& step) {
         const core::component_traits traits = core::step_traits(step, types.middlewares);

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <thread>
 
 namespace mqb::host {
@@ -147,7 +148,9 @@ std::map<std::string, boost::json::value> await_repair(const mirror_host& host, 
         const std::uint64_t delivered_before = std::exchange(delivered, table_report::number(target_status, "delivered"));
         const bool is_target_busy = table_report::number(target_status, "in_flight") != 0 && delivered == delivered_before;
         if (is_target_busy || (mirror.is_pair() && backlog_in(target_status) != 0)) limit.renew();
-        progress.show_tables(fmt::format("repaired {} of {} tables{}", results.size(), passes.size(), awaited), source_status);
+        const auto repaired =
+            std::ranges::count_if(results, [](const auto& entry) { return table_report::text(entry.second, "reason").empty(); });
+        progress.show_tables(fmt::format("repaired {} of {} tables{}", repaired, passes.size(), awaited), source_status);
     }
     return results;
 }

@@ -78,7 +78,11 @@ sdk::status publisher::control(sdk::control_call& call) {
 
 mirror::report publisher::respond(const mirror::report& request) {
     if (comparison_) return comparison_->status();
-    if (request.action != mirror::report_action::status) return {.findings = check_catalog(database_, request)};
+    if (request.action != mirror::report_action::status) {
+        mirror::report response{.findings = check_catalog(database_, request)};
+        if (request.action == mirror::report_action::cut_over) follower_.cut_over(response.findings);
+        return response;
+    }
     current_writer();
     if (sdk::broker::clock::now() >= next_verdict_time_) {
         follower_.read_verdicts();

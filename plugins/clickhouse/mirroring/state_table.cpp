@@ -12,7 +12,10 @@ namespace {
 constexpr std::string_view state_table_name = "mqb_mirror_positions";
 constexpr std::string_view version_file = "/mirror-version";
 
-std::string_view kind_name(mirror::entry_kind kind) { return kind == mirror::entry_kind::record ? "record" : "verdict"; }
+std::string_view kind_name(mirror::entry_kind kind) {
+    if (kind == mirror::entry_kind::cut_over) return "cut-over";
+    return kind == mirror::entry_kind::record ? "record" : "verdict";
+}
 
 [[noreturn]] void fail_state(const sdk::failure& error) { throw sdk::disconnected("the table ", state_table_name, ": ", error.what()); }
 
@@ -123,6 +126,7 @@ mirror::repair_policy repair_policy_of(const config& settings) {
     policy.archives = settings.ignores_truncates() || settings.on_partition_drop == mirror::partition_policy::keep;
     policy.drops_tables = settings.drop_tables;
     policy.reset_advice = sdk::join("stop the route, drop the table, and delete the rows with its name as `target` in ", state_table_name);
+    policy.resume_advice = sdk::join("delete the route's row of the kind 'cut-over' in ", state_table_name);
     return policy;
 }
 

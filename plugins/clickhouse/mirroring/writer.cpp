@@ -32,6 +32,7 @@ bool writer::dispatch(sdk::message_view message) {
     item.read(message);
     const std::optional<mirror::marker> notice = mirror::marker_of(message);
     if (item.table().starts_with("mqb_") || (!notice && is_ignored())) return false;
+    context_.follower.require_no_cut_over();
     mirrored_table& table = current_table();
     if (item.change().is_snapshot) context_.follower.count_row(table.subject(), message);
     std::optional<stream_position> position = position_of(message, item.change());

@@ -201,6 +201,9 @@ class Mirror(clickhouse_server.Case):
         self.verify("--repair", "--allow-mass-delete")
         self.assert_equal_rows()
         self.assertEqual(self.sql("SHOW TABLES"), [("mqb_mirror_positions",), ("t",)])
+        self.verify("--cut-over")
+        self.source.sql("TRUNCATE t")
+        self.assertIn("is cut over", self.command("run", "--drain", code=1))
 
     def test_X03_migrations_need_no_operator(self):
         self.fill()

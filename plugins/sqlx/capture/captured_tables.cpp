@@ -49,6 +49,16 @@ std::optional<snapshots::table_query> captured_tables::describe_table(connection
     return published_query(database, table, settings_);
 }
 
+void captured_tables::check_partitions(const table_id& table, snapshots::engine& engine) {
+    if (!settings_.repair) return;
+    statement query =
+        database_.sql("SELECT 1 FROM pg_class JOIN pg_namespace s ON s.oid = relnamespace WHERE relkind = 'p' AND nspname = ");
+    query << value{type::text, table.schema} << " AND relname = " << value{type::text, table.name};
+    if (database_.rows(query).empty()) return;
+    for (const published_table& captured : selection_.tables())
+        if (captured.id == table) schema_.check({&captured, 1}, engine);
+}
+
 std::uint64_t captured_tables::estimate_rows(connection& database, const table_id& table) {
     statement query = database.sql("SELECT reltuples::bigint FROM pg_class JOIN pg_namespace s ON s.oid = relnamespace WHERE nspname = ");
     const text_rows rows = database.rows(query << value{type::text, table.schema} << " AND relname = " << value{type::text, table.name});

@@ -19,6 +19,7 @@ public:
     std::vector<snapshots::listed_table> list_tables() override;
     bool shows_listed_tables(connection& database) override;
     std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override;
+    void check_partitions(const table_id& table, snapshots::engine& engine) override;
     std::uint64_t estimate_rows(connection& database, const table_id& table) override;
     std::string load_progress() override;
     void save_progress(const std::string& text) override { progress_.save(text); }

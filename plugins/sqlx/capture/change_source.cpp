@@ -114,6 +114,7 @@ void change_source::start_engine(const replication_slot::state& slot) {
     options.exported_snapshot = slot.exported_snapshot;
     options.mirroring = static_cast<const snapshots::mirror_settings&>(config_);
     if (!is_finite()) options.origin = "postgres/" + slot.place.substr(0, slot.place.rfind('/'));
+    origin_ = options.origin;
     if (config_.repair && rewinds_.has_lost_slot(slot) && records_.snapshot.load().empty())
         options.restart_cause = mirror::pass_cause::lost_changes;
     engine_ = snapshots::start_engine(host_, std::move(options), *tables_, *format_, backlog_, snapshot_cancellation_);
@@ -201,6 +202,8 @@ std::optional<mirror::report> change_source::exchange_tables(const mirror::repor
     if (!events::asks_for_catalog(request)) return {};
     mirror::report response{.action = request.action};
     response.tables = checked_catalog_ ? *checked_catalog_ : report_catalog(*database_, selection_.value().tables(), config_);
+    for (mirror::table_report& table : response.tables) table.origin = origin_;
+    if (request.action == mirror::report_action::cut_over) response.sequences = report_sequences(*database_, response.tables);
     if (request.action == mirror::report_action::check && !is_finite()) response.findings.push_back(wal_retention(*database_, config_));
     return response;
 }

@@ -76,7 +76,7 @@ private:
     std::unique_ptr<wal_incarnations> incarnations_;
     std::optional<change_encoder> encoder_;
     std::optional<replication_stream> stream_;
-    std::string url_, timeline_, loss_;
+    std::string url_, origin_, timeline_, loss_;
     lsn slot_position_ = 0;                // when it connected
     settled_history history_;              // on that timeline
     std::string partial_context_;          // what decides which messages a transaction has

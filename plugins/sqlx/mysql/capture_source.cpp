@@ -144,8 +144,12 @@ public:
     snapshots::engine* snapshot_engine() override { return stream_ ? snapshot_.get() : nullptr; }
 
     std::optional<mirror::report> exchange_tables(const mirror::report& request) override {
+        if (request.action == mirror::report_action::status && stream_) return with_cascade_doubts(snapshot_->exchange(request));
         if (!events::asks_for_catalog(request)) return {};
-        return report_catalog(*session_, settings_, request.action);
+        mirror::report response = report_catalog(*session_, settings_, request.action);
+        const std::string origin = '/' + session_->origin.default_database();  // another server may be a failover
+        for (mirror::table_report& table : response.tables) table.origin = origin;
+        return response;
     }
 
     // It reads whole transactions again, and the outputs skip what they have.
@@ -188,6 +192,21 @@ private:
             guarantee_.weakened("the position is not saved; set checkpoint_store or a state directory");
         is_receiving_ = true;
         save_position();
+    }
+
+    // No comparison clears such a doubt, since the next cascade is missed too.
+    mirror::report with_cascade_doubts(mirror::report response) {
+        for (auto& [name, gap] : session_->tables.take_cascade_gaps()) {
+            cascade_gaps_.erase(name);
+            if (!gap.empty()) cascade_gaps_.emplace(name, std::move(gap));
+        }
+        for (mirror::table_report& table : response.tables) {
+            const auto gap = cascade_gaps_.find({table.schema, table.table});
+            if (gap == cascade_gaps_.end() || table.state != mirror::table_state::in_step) continue;
+            table.state = mirror::table_state::in_doubt;
+            table.reason = gap->second;
+        }
+        return response;
     }
 
     void reopen() {
@@ -384,6 +403,7 @@ private:
     std::unique_ptr<snapshots::engine> snapshot_;
     std::unique_ptr<log_incarnation> incarnation_;
     std::unique_ptr<change_stream> stream_;
+    std::map<table_name, std::string> cascade_gaps_;  // they outlive a session
     std::string loss_;
     mirror::pass_cause loss_cause_ = mirror::pass_cause::lost_changes;
     std::optional<log_coordinates> drain_end_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "mirror/report.hpp"
+#include "mirror_records.hpp"
 #include "options/config.hpp"
 #include "sql/connection.hpp"
 
@@ -10,7 +11,7 @@
 namespace mqb::sqlx {
 
 // The connection must be idle. A table's problem is a finding. Errors: disconnected.
-std::vector<mirror::finding> serve_catalog_action(sdk::host_ref host, const config& options, connection& database,
+std::vector<mirror::finding> serve_catalog_action(sdk::host_ref host, const config& options, connection& database, mirror_records& records,
                                                   const mirror::report& request);
 
 }  // namespace mqb::sqlx

@@ -255,6 +255,8 @@ void mirror_positions::record(const outgoing& item, bulk& batch) {
     constexpr std::int64_t snapshot_time = 1;  // later than an empty target, and earlier than any change
     if (stream_ == nullptr) return;
     progress& applied = stream_->applied;
+    // The stream may have begun with a refused marker of another table.
+    if (item.is_marker && applied.first_position.empty()) stream_->source_table = sdk::join(item.source_schema(), '.', item.source_table());
     if (is_ordered_ && !is_replay_ && (!item.is_marker || stream_->is_partition)) {
         if (applied.first_position.empty()) applied.first_position = position_;
         if (stream_->is_partition && !is_late_ && !item.is_marker) applied.capture_position = capture_position_;

@@ -20,6 +20,7 @@ void mirror_records::open(connection& database, batch_writer* writer) {
 connection& mirror_records::idle_database() { return writer_ != nullptr ? writer_->drain() : *database_; }
 
 std::string mirror_records::label_of(mirror::entry_kind kind) const {
+    if (kind == mirror::entry_kind::cut_over) return "cut-over " + path_;
     return sdk::join(kind == mirror::entry_kind::record ? "table-state " : "table-verdict ", path_);
 }
 
@@ -68,7 +69,9 @@ mirror::repair_policy mirror_records::policy_for(const config& options) const {
             .ignores_deletes = writes.deletes == delete_policy::ignore,
             .archives = writes.truncates == truncate_policy::ignore || options.on_partition_drop == mirror::partition_policy::keep,
             .drops_tables = options.drop_tables,
-            .reset_advice = reset_advice()};
+            .reset_advice = reset_advice(),
+            .resume_advice = sdk::join("run DELETE FROM ", mirror_table_name, " WHERE route = '", route_, "' AND source = '",
+                                       label_of(mirror::entry_kind::cut_over), "' in the target")};
 }
 
 void mirror_records::bypass_writer(const std::function<void()>& work) {

@@ -1,5 +1,7 @@
 #include "mirror_tables.hpp"
 
+#include "catalog_actions.hpp"
+
 namespace mqb::sqlx {
 
 namespace {
@@ -65,6 +67,7 @@ void mirror_tables::close() noexcept {
 }
 
 bool mirror_tables::map(const outgoing& item) {
+    follower_.require_no_cut_over();
     if (item.is_marker) return follow(item);
     batch_writer& writer = context_->output.writer;
     const std::string& name = mappers_.name_of(item);
@@ -261,6 +264,13 @@ bool mirror_tables::note_loss(bool is_accepted, bool can_ask_capture, bool is_dr
     if ((is_repaired || is_accepted) && !is_dry_run) follower_.doubt_all(lost_commits);
     records_.open(context_->output.database, &context_->output.writer);
     return is_repaired;
+}
+
+std::vector<mirror::finding> mirror_tables::serve_catalog(const mirror::report& request) {
+    const output_context& output = context_->output;
+    std::vector<mirror::finding> findings = serve_catalog_action(output.host, config_, output.writer.drain(), records_, request);
+    if (request.action == mirror::report_action::cut_over) follower_.cut_over(findings);
+    return findings;
 }
 
 // Reading the verdicts waits for the running transaction, so a busy mirror does it rarely.

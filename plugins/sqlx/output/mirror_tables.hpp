@@ -31,6 +31,8 @@ public:
     bool note_loss(bool is_accepted, bool can_ask_capture, bool is_dry_run);
     // `has_old_loss`: the target seems to lack commits of a version without marks.
     mirror::report status(const mirror::report& input, bool has_old_loss);
+    // Serves the actions `check` and `cut_over`.
+    std::vector<mirror::finding> serve_catalog(const mirror::report& request);
 
 private:
     enum class culprit : std::uint8_t { route, table, work_table };

@@ -1,6 +1,5 @@
 #include "publisher.hpp"
 
-#include "catalog_actions.hpp"
 #include "target_rules.hpp"
 
 #include "changes/markers.hpp"
@@ -148,7 +147,7 @@ std::string publisher::report_tables(std::string_view request) {
     if (comparison_) return mirror::encode_report(comparison_->status());
     const mirror::report input = mirror::decode_report(request);
     if (input.action == mirror::report_action::check || input.action == mirror::report_action::cut_over)
-        return mirror::encode_report({.findings = serve_catalog_action(host(), config_, writer_->drain(), input)});
+        return mirror::encode_report({.findings = tables_->serve_catalog(input)});
     return mirror::encode_report(tables_->status(input, mirror_logs_ && mirror_logs_->has_old_loss()));
 }
 

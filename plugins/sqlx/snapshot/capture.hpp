@@ -38,6 +38,7 @@ struct stream_point {
     bool has_stream() const noexcept { return offset != UINT64_MAX; }
 };
 
+class engine;
 class read_view;
 
 class capture {
@@ -56,6 +57,8 @@ public:
     virtual bool shows_listed_tables(connection& /*database*/) { return true; }
     // Must query only `database`, which has locked the table if its rows will be read. Nothing if the table is no longer captured.
     virtual std::optional<table_query> describe_table(connection& database, const table_id& table) = 0;
+    // A view has locked the table for a pass. If it has lost a partition, a pass with that cause must replace this one.
+    virtual void check_partitions(const table_id& /*table*/, engine& /*snapshots*/) {}
     // From the statistics of the catalog; 0 if there are none. It must not wait for a lock.
     virtual std::uint64_t estimate_rows(connection& /*database*/, const table_id& /*table*/) { return 0; }
     // The progress record. An empty text stands for none. It is durable when save_progress() returns.

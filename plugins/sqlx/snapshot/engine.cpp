@@ -430,7 +430,8 @@ private:
         table_rows_ = is_resumed ? 1 : 0;
         conflicts_ = 0;
         lock_failure_.clear();
-        return true;
+        if (has_pass_rows_) source_.check_partitions(id, *this);
+        return reader_.has_value();
     }
 
     void expect_rows(const table_id& table) {

@@ -30,6 +30,18 @@ void request_pass(schedule& tables, const std::string& table, const pass_progres
     });
 }
 
+// The end of the table's pass then repairs its descendants.
+void note_missed_cascades(schedule& tables, const std::string& table) {
+    tables.amend(table, [](table_progress& state) { state.pass.misses_cascades = state.pass.exists(); });
+}
+
+std::set<std::string> ancestors_of_mirrored_tables(const schedule& tables, const references& keys) {
+    std::set<std::string> ancestors;
+    for (const auto& [table, listed] : tables.listing())
+        if (tables.at(table).unread.empty() || tables.at(table).is_defined) ancestors.merge(keys.ancestors(table));
+    return ancestors;
+}
+
 // What follows a slash tells how the table came to be captured.
 std::string_view table_part_of(std::string_view identity) { return identity.substr(0, identity.find('/')); }
 
@@ -120,7 +132,7 @@ void passes::set_aside(const std::string& table, const std::string& reason) {
     if (is_news) host_.warning("the table ", table, " is set aside, and the others continue: ", reason);
     if (is_news || pass.is_begun) notify(table, {.kind = marker_kind::set_aside, .pass = pass.id, .reason = reason});
     add(table, {.purpose = pass_purpose::repair, .causes = {pass_cause::lost_changes}, .reason = "it was set aside"});
-    schedule_.amend(table, [](table_progress& state) { state.pass.misses_cascades = true; });
+    note_missed_cascades(schedule_, table);
 }
 
 bool passes::give_up(const std::string& table, const std::string& reason) {
@@ -166,6 +178,7 @@ void passes::follow_new_table(const std::string& table, bool lacks_record) {
         repair(table, pass_cause::replaced_table, "it has the name of an earlier table");
     else if (lacks_record && options_.past == history::finished)
         repair(table, pass_cause::lost_changes, "the capture's checkpoint was lost");
+    if (has_returned) note_missed_cascades(schedule_, table);
 }
 
 void passes::follow_former_table(const std::string& table, const table_progress& former) {
@@ -197,11 +210,26 @@ void passes::replace_uncertain_edits() {
     }
 }
 
+// A table has left the capture before the mirror accepted it, as when a wrong URL is corrected.
+void passes::withdraw_stale_notices() {
+    std::set<std::string> tables;
+    for (const saved_notice& notice : schedule_.notes().notices) {
+        const marker_kind kind = mirror::decode_marker(notice.marker).kind;
+        const bool is_introduction = kind == marker_kind::begin || kind == marker_kind::define;
+        if (is_introduction && !schedule_.listing().contains(notice.table)) tables.insert(notice.table);
+    }
+    if (tables.empty()) return;
+    std::erase_if(schedule_.edit_notes().notices, [&](const saved_notice& notice) {
+        return tables.contains(notice.table) && mirror::decode_marker(notice.marker).kind != marker_kind::drop;
+    });
+}
+
 bool passes::follow_listing() {
     const bool is_first = !std::exchange(has_listed_, true);
     const listing_changes changes = schedule_.take_changes();
     if (is_first) replace_uncertain_edits();
     for (const auto& [table, former] : changes.former) follow_former_table(table, former);
+    if (is_first) withdraw_stale_notices();
     if (options_.mirroring.repair)
         for (const std::string& table : changes.added) follow_new_table(table, changes.lacks_record);
     bool has_obstacle = false;
@@ -248,7 +276,12 @@ void passes::plan(const references& keys) {
         if (is_paused(table)) paused.insert(table);
     }
     keys.sort_parents_first(undefined);
-    for (const std::string& table : undefined) define(table);
+    std::set<std::string> ancestors;
+    if (!options_.logs_cascades && !undefined.empty()) ancestors = ancestors_of_mirrored_tables(schedule_, keys);
+    for (const std::string& table : undefined) {
+        define(table);
+        if (ancestors.contains(table)) note_missed_cascades(schedule_, table);
+    }
     schedule_.plan(keys, paused);
 }
 

@@ -64,6 +64,7 @@ private:
     void follow_new_table(const std::string& table, bool lacks_record);
     void follow_former_table(const std::string& table, const table_progress& former);
     void replace_uncertain_edits();
+    void withdraw_stale_notices();
     void define(const std::string& table);
     bool is_paused(const std::string& table) const;
     bool is_obstructed(const std::string& table) const;

@@ -82,8 +82,16 @@ class Guide(Case):
             self.until_state(running, name=name)
         self.command("verify", "mirror.yaml", code=3)
         self.command("verify", "mirror.yaml", "--repair")
+        self.target.sql("DELETE FROM history WHERE n = 5")
+        self.source.sql("DELETE FROM history WHERE n = 5")
+        self.until(lambda: running.wait_a_moment() and re.search("history is in doubt: (?!a comparison).*\n", running.text))
+        self.assertNotIn("asks its capture", running.text)
+        self.command("verify", "mirror.yaml", "--cut-over")
         self.stop(running)
         self.assert_equal()
+        self.source.sql("TRUNCATE t")
+        self.drain_route("capture")
+        self.assertIn("is cut over", self.drain_route(self.name, code=1))
 
     def test_X04_mysql_ends_equal_although_the_capture_repeats_its_changes(self):
         self.prepare_pair(MySql)

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import shutil
 
 import bridge
@@ -82,7 +83,7 @@ class States(Mirror):
         self.catch_up()
         self.target.sql("ALTER TABLE a ADD CONSTRAINT small CHECK (n < 5)")
         self.source.sql("INSERT INTO a VALUES (11, 9)", "INSERT INTO b VALUES (11, 9)", "DELETE FROM a WHERE id < 9")
-        self.assertIn("set aside", self.catch_up(code=1))
+        self.assertRegex(self.catch_up(code=1), "failed: .*set aside.*drop the target's constraint")
         self.assertEqual((self.ids(), self.ids("b")), (TEN, [*TEN, 11]))
         with self.running():
             self.await_states(a="set_aside", b="in_step")
@@ -106,14 +107,40 @@ class States(Mirror):
         self.source = self.new_source(f"{self.name}_other")
         self.source.sql("UPDATE a SET id = 11 WHERE id = 1")
         self.lose_position()
+        self.assertIn("another source", self.command(1, "check", "--connect"))
         self.assertIn("another source", self.catch_up(code=1))
         self.command(1, "verify", "--repair", "--allow-mass-delete")
+        self.assertEqual(self.ids(), TEN)
+
+    def test_X11_a_cut_over_keeps_later_writes_until_an_operator_resumes(self):
+        self.catch_up()
+        with self.running() as host:
+            self.await_states(a="in_step", b="in_step")
+            advice = self.command(0, "verify", "--cut-over")
+            self.target.sql("INSERT INTO a VALUES (11, 0)")
+            self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT" if self.source.is_postgres else "ALTER TABLE a MODIFY n BIGINT")
+            host.wait_for("is cut over")
+        if self.source.is_postgres:
+            self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
+        self.assertIn("is cut over", self.catch_up(code=1))
+        self.assertEqual(self.ids(), [*TEN, 11])
+        self.target.sql(re.search("(DELETE FROM .*) in the target", advice)[1])
+        self.command(0, "verify", "--repair")
         self.assertEqual(self.ids(), TEN)
 
 
 class StatesOfMySql(States):
     source_type = mirror_test.MySql
     target_type = mirror_test.MySql
+
+    def test_X02_a_corrected_url_resumes_the_mirror(self):
+        self.catch_up()
+        first, self.source = self.source, self.new_source(f"{self.name}_other")
+        self.catch_up(code=1)
+        self.source = first
+        self.source.sql("DELETE FROM a WHERE id = 1")
+        self.assertNotIn("several sources", self.catch_up())
+        self.assertEqual(self.ids(), TEN[1:])
 
     def test_X03_a_child_gets_the_cascades_that_its_parent_has_missed(self):
         self.source.sql("ALTER TABLE b ADD FOREIGN KEY (id) REFERENCES a (id) ON DELETE CASCADE")
@@ -189,7 +216,9 @@ class Guards(Mirror):
         self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT USING n + 1")
         self.catch_up()
         self.assertEqual(self.ids("a WHERE n = 1"), TEN)
-        self.assertIn("--allow-mass-delete", self.command(3, "verify", "--repair"))
+        refusal = self.command(3, "verify", "--repair")
+        self.assertIn("--allow-mass-delete", refusal)
+        self.assertNotIn("repaired 1 of", refusal)
         self.assertEqual(len(self.ids()), 21)
         self.command(0, "verify", "--repair", "--allow-mass-delete")
         self.assertEqual(self.ids(), TEN)
@@ -233,6 +262,18 @@ class Guards(Mirror):
         self.command(0, "verify", "--repair", "--allow-mass-delete")
         self.assertEqual([self.ids(table) for table in "abc"], [TEN] * 3)
 
+    def test_X05_a_requested_repair_keeps_a_partition_that_was_just_dropped(self):
+        self.options = {"on_partition_drop": "keep"}
+        self.source.sql("CREATE TABLE c (id INT PRIMARY KEY) PARTITION BY LIST (id)", "CREATE TABLE c1 PARTITION OF c FOR VALUES IN (1)")
+        self.source.sql("CREATE TABLE c2 PARTITION OF c DEFAULT", "INSERT INTO c SELECT id FROM a")
+        with self.running() as host:
+            self.await_states(a="in_step", b="in_step", c="in_step")
+            self.target.sql("DELETE FROM c WHERE id = 2")
+            self.source.sql("DROP TABLE c1")
+            self.assertEqual(self.bridge("snapshot", "r", "--table", "c", "--state-dir", "state").returncode, 0)
+            host.wait_for("was repaired")
+        self.assertEqual(self.ids("c"), TEN)
+
     def test_X02_a_row_that_a_step_rejects_is_not_deleted(self):
         self.steps = [{"transform": "{id: id, n: 100 % (n - 5)}"}]
         self.route_options = {"on_error": "dead_letter"}
@@ -252,6 +293,44 @@ class Guards(Mirror):
         self.assertEqual((self.ids(), self.ids("a WHERE n = 1")), ([*TEN, 11], TEN))
         self.command(0, "verify", "--repair")
         self.assertEqual(self.ids(), TEN)
+
+
+class Cascades(Mirror):
+    source_type = mirror_test.MySql
+
+    def test_a_child_is_in_doubt_without_its_parent_and_repaired_when_that_joins(self):
+        self.source.sql("ALTER TABLE b ADD FOREIGN KEY (id) REFERENCES a (id) ON DELETE CASCADE")
+        for deleted in (1, 2):  # the parent is new, and then it returns
+            self.capture_options = {"exclude_tables": ["a"]}
+            self.assertIn(".a is not captured", self.catch_up())
+            if deleted == 1:
+                with self.running():
+                    self.await_states(b="in_doubt")
+            self.source.sql(f"DELETE FROM a WHERE id = {deleted}")
+            self.catch_up()
+            self.capture_options = {}
+            log = self.catch_up()
+            self.assertEqual(self.ids("b"), TEN[deleted:], log)
+
+
+class JsonNulls(Mirror):
+    def test_a_change_without_a_key_tells_a_json_null_from_null(self):
+        self.source.sql("CREATE TABLE c (id INT, j JSON)", "ALTER TABLE c REPLICA IDENTITY FULL")
+        self.source.sql("INSERT INTO c SELECT id, j::json FROM a, unnest(ARRAY[NULL, 'null']) j WHERE id < 4")
+        self.catch_up()
+        self.source.sql(
+            "DELETE FROM c WHERE id = 1 AND j IS NOT NULL",
+            "UPDATE c SET j = '2' WHERE id = 2 AND j IS NOT NULL",
+            "UPDATE c SET j = 'null' WHERE id = 3 AND j IS NULL",
+        )
+        self.assertNotIn("doubt", self.catch_up())
+        self.assertCountEqual(self.target.sql("SELECT id, j::text FROM c"), self.source.sql("SELECT id, j::text FROM c"))
+
+
+class DebeziumJsonNulls(JsonNulls):
+    def setUp(self):
+        super().setUp()
+        self.options = self.capture_options = {"format": "debezium"}
 
 
 if __name__ == "__main__":

@@ -24,10 +24,26 @@ std::string storable_reason(std::string_view reason) {
     return text;
 }
 
+// An error that names its own remedy does so after a semicolon.
+std::string with_remedy(std::string_view error) {
+    constexpr std::size_t max_error_bytes = 1200;
+    if (error.find("; ") != std::string_view::npos) return std::string(error);
+    if (error.ends_with('.')) error.remove_suffix(1);
+    return sdk::join(
+        error.substr(0, max_error_bytes),
+        "; if this persists, drop the target's constraint or correct its type or privilege, then run `mqbridge verify --repair`");
+}
+
 void clear_doubt(table_record& record) {
     record.doubt.clear();
     record.wants_pass = false;
     record.is_rewound = false;
+}
+
+std::string cut_over_text(const repair_policy& policy) {
+    return sdk::join(
+        "the target is cut over, and takes no more changes or repairs; stop the route and remove it. To resume after a rehearsal, ",
+        policy.resume_advice, ", then run `mqbridge verify --repair`, which undoes the target's own writes");
 }
 
 void resume_changes(table_record& record) {
@@ -99,7 +115,20 @@ marker as_repair(marker copy) {
 follower::follower(repair_policy policy, record_store& store, environment surroundings)
     : policy_(std::move(policy)), store_(store), environment_(std::move(surroundings)) {}
 
+void follower::cut_over(std::vector<finding>& findings) {
+    if (std::ranges::count(findings, finding::level::error, &finding::severity) != 0) return;
+    store_.save(entry_kind::cut_over, key_of({}, {}), "{}");
+    findings.push_back({finding::level::note, cut_over_text(policy_)});
+}
+
+void follower::read_cut_over() { is_cut_over_ = !store_.load(entry_kind::cut_over).empty(); }
+
+void follower::require_no_cut_over() const {
+    if (is_cut_over_) throw sdk::bad_config(cut_over_text(policy_));
+}
+
 void follower::open() {
+    read_cut_over();
     const std::vector<std::string> entries = store_.load(entry_kind::record);
     for (auto& [name, subject] : tables_) {
         subject.record = {.schema = subject.record.schema, .table = subject.record.table};
@@ -224,9 +253,9 @@ bool follower::can_set_aside(const table& subject) const noexcept {
 bool follower::refuse(table& subject, const row_message& message, std::string_view reason) {
     const destinations places = destinations_of(subject, message);
     if (places.table && can_set_aside(subject))
-        set_aside(subject, reason, true);
+        set_aside(subject, with_remedy(reason), true);
     else if (places.work_table)
-        fail_pass(subject, reason, true);
+        fail_pass(subject, with_remedy(reason), true);
     else
         return false;
     save(subject);
@@ -241,7 +270,9 @@ void follower::add_doubt(table& subject, std::string_view reason, bool wants_pas
     const std::string text = storable_reason(reason);
     if (std::exchange(record.doubt, text) == text || record.obstacle == text) return;
     std::string_view advice = "; run `mqbridge verify --repair`";
-    if (wants_pass && can_set_aside(subject)) advice = "; the mirror asks its capture for a repair, as `mqbridge verify --repair` does";
+    const bool reaches_capture = record.lane.empty();
+    if (wants_pass && reaches_capture && can_set_aside(subject))
+        advice = "; the mirror asks its capture for a repair, as `mqbridge verify --repair` does";
     if (text == record.refusal || text.find("`mqbridge verify") != std::string::npos) advice = {};
     environment_.warn(sdk::join(title_of(record), " is in doubt: ", text, advice));
 }
@@ -295,18 +326,21 @@ void follower::follow(table& subject, const marker& notice, target_table& target
     const bool is_pass_marker = notice.kind == marker_kind::begin || notice.kind == marker_kind::end;
     if (is_pass_marker && notice.pass.empty()) throw sdk::rejected("the marker of a pass has no id");
     if (is_repeated_pass(subject.record, notice)) return;
+    read_cut_over();
+    require_no_cut_over();
     const bool is_first_notice = is_unrequested(notice) && !std::exchange(subject.record.is_announced, true);
     if (is_first_notice) subject.record.may_be_archive = true;  // unless a copy finds it empty
     bool is_source_at_fault = false;
     try {
         const table_survey survey = target.survey();
+        if (subject.record.pass.empty()) subject.record.lane = survey.lane;
         is_source_at_fault = true;
         check_source(subject, notice, survey);
         is_source_at_fault = false;
         note_causes(subject.record, notice);
         dispatch(subject, notice, target, survey);
     } catch (const sdk::failure& failure) {
-        if (is_source_at_fault || !absorb(subject, notice, failure)) throw;
+        if (is_source_at_fault || is_cut_over_ || !absorb(subject, notice, failure)) throw;
     }
     save(subject);
     const bool may_leave_work_table =
@@ -321,11 +355,11 @@ bool follower::absorb(table& subject, const marker& notice, const sdk::failure& 
     const bool is_of_pass = notice.kind == marker_kind::begin || notice.kind == marker_kind::end;
     if (!is_of_pass || notice.purpose == pass_purpose::copy) {
         if (!can_set_aside(subject)) return false;
-        set_aside(subject, failure.what(), true);
+        set_aside(subject, with_remedy(failure.what()), true);
     }
     note_causes(record, notice);
     if (is_of_pass) record.pass = notice.pass;
-    if (!record.pass.empty()) fail_pass(subject, failure.what(), true);
+    if (!record.pass.empty()) fail_pass(subject, with_remedy(failure.what()), true);
     return true;
 }
 
@@ -503,6 +537,8 @@ void follower::end(table& subject, const marker& notice, target_table& target, c
 void follower::conclude(table& subject, const marker& notice, target_table& target) {
     table_record& record = subject.record;
     const difference_counts counts = target.compare(notice);
+    read_cut_over();  // a comparison can take long
+    require_no_cut_over();
     const bool keeps_rows = keeps_extra_rows(policy_, record);
     const bool is_complete = !has_lost_rows(record, notice);
     const bool is_routine = record.purpose != pass_purpose::copy && notice.causes == std::vector{pass_cause::schedule};
@@ -561,6 +597,7 @@ void follower::fail_pass(table& subject, std::string_view reason, bool is_retrie
 
 // A result counts only if nothing has happened to the table since its comparison began.
 void follower::read_verdicts() {
+    read_cut_over();
     for (const std::string& json : store_.load(entry_kind::verdict)) {
         const table_verdict entry = decode_verdict(json);
         table& subject = at(entry.schema, entry.table);

@@ -58,6 +58,7 @@ struct row_message {
 // - The work table of an open pass has had every message since `begin`. Whatever breaks that closes the pass, and its `end` changes nothing.
 // - A pass whose rows have a gap in their numbers deletes nothing by itself.
 // - Only a comparison of the whole table ends a doubt, and only a repair brings back a table that is set aside.
+// - No marker takes effect after a cut-over.
 // - Any marker can be repeated, as can the rows of a pass. The output skips repeated changes by their positions.
 // Threads: one. Errors: those of the store.
 class follower {
@@ -120,6 +121,11 @@ public:
     // Whether a table that wants a pass can get one.
     [[nodiscard]] bool expects_passes() const noexcept;
 
+    // Ends the mirror durably, unless the findings of the action `cut_over` have an error. It adds one for the operator.
+    void cut_over(std::vector<finding>& findings);
+    // For each message. Throws bad_config if open() or read_verdicts() has found a cut-over.
+    void require_no_cut_over() const;
+
     // Takes over what `verify` has found. Call it before status(), at least every few seconds.
     void read_verdicts();
     // The response to the action `status`.
@@ -128,6 +134,7 @@ public:
 private:
     table& at(std::string_view schema, std::string_view name);
     void save(table& subject);
+    void read_cut_over();
     void dispatch(table& subject, const marker& notice, target_table& target, const table_survey& survey);
     void migrate(table& subject, const marker& notice, target_table& target, const table_survey& survey);
     bool absorb(table& subject, const marker& notice, const sdk::failure& failure);
@@ -152,6 +159,7 @@ private:
     std::set<table*> counted_;             // since save_row_counts()
     table* last_ = nullptr;
     std::string name_;  // scratch
+    bool is_cut_over_ = false;
 };
 
 }  // namespace mqb::mirror

@@ -56,7 +56,6 @@ bool has_lost_rows(const table_record& record, const marker& end) {
     return lacks_pass_rows(record, end) && !record.is_filtered && !end.allows_mass_delete;
 }
 
-// A pass can end before its capture has noticed that a partition is gone.
 std::string_view deletion_refusal(const repair_policy& policy, const table_record& record) {
     if (!policy.repairs) return "the output does not have the option repair";
     if (policy.ignores_deletes || policy.archives) return "on_delete, on_truncate or on_partition_drop keeps removed rows";

@@ -12,7 +12,8 @@ struct repair_policy {
     bool ignores_deletes = false;
     bool archives = false;  // truncates are ignored, or partitions are kept
     bool drops_tables = false;
-    std::string reset_advice = {};  // how an operator makes the mirror forget a table's source, as an imperative
+    std::string reset_advice = {};   // how an operator makes the mirror forget a table's source, as an imperative
+    std::string resume_advice = {};  // likewise for a cut-over
 };
 
 // What the target knows about a table, apart from its record.

@@ -20,6 +20,7 @@ struct json_form<table_report> {
         visit("rows_read", value.rows_read);
         visit("rows_expected", value.rows_expected);
         visit("definition", value.definition);
+        visit("origin", value.origin);
         visit("target", value.target);
         visit("wanted_pass", value.wanted_pass);
         visit("digests", value.digests);
@@ -32,6 +33,15 @@ struct json_form<table_report> {
 template <>
 struct json_form<finding::level> {
     static constexpr std::array names{"note", "warning", "error"};
+};
+
+template <>
+struct json_form<sequence_report> {
+    static void members(auto& value, const auto& visit) {
+        visit("schema", value.schema);
+        visit("name", value.name);
+        visit("next_value", value.next_value);
+    }
 };
 
 template <>
@@ -53,6 +63,7 @@ struct json_form<report> {
         visit("action", value.action);
         visit("tables", value.tables);
         visit("findings", value.findings);
+        visit("sequences", value.sequences);
         visit("allows_mass_delete", value.allows_mass_delete);
         visit("has_steps", value.has_steps);
     }

@@ -51,6 +51,7 @@ struct table_report {
     std::uint64_t rows_read = 0;
     std::uint64_t rows_expected = 0;
     std::string definition = {};  // for `check` and `cut_over`: `cdc.columns`, with further facts of the catalog
+    std::string origin = {};      // for `check`: marker::origin, or as much of its end as is known
 
     // From an output.
     std::string target = {};
@@ -59,6 +60,13 @@ struct table_report {
     std::vector<std::uint64_t> unequal_spans = {};  // the indexes of those that differ
     bool takes_digests = false;                     // otherwise it needs the whole table in one pass
     std::optional<pass_result> result = {};         // of the last pass
+};
+
+// A sequence that no definition of a table covers.
+struct sequence_report {
+    std::string schema = {};
+    std::string name = {};
+    std::string next_value = {};  // empty if the user may not read it
 };
 
 struct finding {
@@ -72,7 +80,7 @@ enum class report_action : std::uint8_t {
     status,    // about once a second; in a comparison, more often
     repair,    // the input schedules a pass for each listed table, durably, and responds with their ids
     check,     // the input lists its catalog, and the output finds what would stop the route
-    cut_over,  // likewise, but the output sets its sequences and finds what it still lacks
+    cut_over,  // likewise, but the output sets its sequences, finds what it still lacks, and takes no further changes
 };
 
 // Its JSON has the names of these members and enumerators, and omits default values.
@@ -80,6 +88,7 @@ struct report {
     report_action action = report_action::status;
     std::vector<table_report> tables = {};
     std::vector<finding> findings = {};
+    std::vector<sequence_report> sequences = {};  // from an input, for `cut_over`
     bool allows_mass_delete = false;
     bool has_steps = false;  // for `check` and `cut_over`: the rows may not match the definitions
 };

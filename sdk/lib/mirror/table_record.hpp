@@ -44,7 +44,7 @@ struct table_record {
     std::uint64_t skipped_deletes = 0;  // at least
 
     std::string pass = {};  // the open one
-    std::string lane = {};  // of its `begin`
+    std::string lane = {};  // of its `begin`, or else of the last marker
     pass_purpose purpose = pass_purpose::copy;
     bool has_work_table = false;
     std::uint64_t pass_rows = 0;  // up to this number, all have arrived
@@ -65,7 +65,8 @@ struct table_verdict {
     bool has_extra_rows = false;
 };
 
-enum class entry_kind : std::uint8_t { record, verdict };
+// An output has at most one `cut_over`, which only an operator removes.
+enum class entry_kind : std::uint8_t { record, verdict, cut_over };
 
 // The entries of one output of one route. A key is 32 hex digits, and an entry is JSON of a few kilobytes at most.
 class record_store {
