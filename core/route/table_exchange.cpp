@@ -148,6 +148,7 @@ errand table_exchange::perform(std::string action) {
     if (answer != status::ok) co_return answer;
     const boost::json::value catalog = table_report::parse(responses_.front());
     request["tables"] = table_report::items(catalog, "tables");
+    request["sequences"] = table_report::items(catalog, "sequences");
     errand writing = ask_outputs(boost::json::serialize(request));
     co_await writing;
     publish();

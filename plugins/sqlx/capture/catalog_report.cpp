@@ -23,6 +23,12 @@ constexpr std::string_view sequences_sql =
     "JOIN pg_depend ON classid = 'pg_attrdef'::regclass AND objid = d.oid WHERE adrelid = (TABLE subject)) used(number, seqrelid) "
     "JOIN pg_sequence USING (seqrelid) JOIN pg_class c ON c.oid = seqrelid "
     "JOIN pg_attribute ON attrelid = (TABLE subject) AND attnum = number";
+constexpr std::string_view standalone_sequences_sql =
+    "SELECT relname, seqrelid::regclass::text, seqincrement, has_table_privilege(seqrelid, 'SELECT') AND "
+    "has_schema_privilege(relnamespace, 'USAGE') FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid "
+    "JOIN pg_namespace n ON n.oid = relnamespace "
+    "WHERE NOT EXISTS (SELECT FROM pg_depend WHERE classid = c.tableoid AND objid = c.oid AND deptype = 'i') "
+    "AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_attrdef'::regclass AND refclassid = c.tableoid AND refobjid = c.oid)";
 
 text_rows read_facts(connection& database, const published_table& table, std::string_view select) {
     const std::string oid = std::to_string(table.oid);
@@ -30,14 +36,17 @@ text_rows read_facts(connection& database, const published_table& table, std::st
     return database.rows(query << value{type::integer, oid} << "::oid) " << select);
 }
 
+// For a row of sequences_sql or standalone_sequences_sql.
+std::string read_next_value(connection& database, std::span<const std::string> row) {
+    enum : std::uint8_t { name, sequence, increment, is_readable };
+    if (row[is_readable] != "true") return {};
+    const std::string query = sdk::join("SELECT last_value::numeric + is_called::int * ", row[increment], " FROM ", row[sequence]);
+    return database.rows(database.sql(query)).at(0).at(0);
+}
+
 text_rows read_next_values(connection& database, const published_table& table) {
-    enum : std::uint8_t { column_name, sequence, increment, is_readable };
     text_rows next_values;
-    for (const auto& row : read_facts(database, table, sequences_sql)) {
-        const std::string query = sdk::join("SELECT last_value::numeric + is_called::int * ", row[increment], " FROM ", row[sequence]);
-        const std::string next = row[is_readable] == "true" ? database.rows(database.sql(query)).at(0).at(0) : "";
-        next_values.push_back({row[column_name], next});
-    }
+    for (const auto& row : read_facts(database, table, sequences_sql)) next_values.push_back({row[0], read_next_value(database, row)});
     return next_values;
 }
 
@@ -60,6 +69,18 @@ std::vector<mirror::table_report> report_catalog(connection& database, std::span
             {.schema = id.schema, .table = id.name, .definition = definition_json(events::server_kind::postgres, definition)});
     }
     return reports;
+}
+
+std::vector<mirror::sequence_report> report_sequences(connection& database, std::span<const mirror::table_report> tables) {
+    std::set<std::string> schemas;
+    for (const mirror::table_report& table : tables) schemas.insert(table.schema);
+    std::vector<mirror::sequence_report> sequences;
+    for (const std::string& schema : schemas) {
+        statement query = database.sql(standalone_sequences_sql);
+        query << " AND nspname = " << value{type::text, schema} << " ORDER BY 1";
+        for (const auto& row : database.rows(query)) sequences.push_back({schema, row[0], read_next_value(database, row)});
+    }
+    return sequences;
 }
 
 mirror::finding wal_retention(connection& database, const capture_config& settings) {

@@ -23,6 +23,7 @@ inline constexpr std::string_view columns = "cdc.columns";
 inline constexpr std::string_view parents = "cdc.parents";
 // Row format: a JSON array of the columns that hold JSON's null rather than NULL.
 inline constexpr std::string_view json_nulls = "cdc.json_nulls";
+inline constexpr std::string_view old_json_nulls = "cdc.old_json_nulls";  // likewise for the old row in the metadata
 // Debezium format: a JSON object with the encoding of each column, such as {"id":"plain","at":"timestamp(3)","prices":"decimal(2)[]"}.
 inline constexpr std::string_view encodings = "cdc.encodings";
 // Debezium format: a JSON object with the text of each value of `after` that its encoding cannot hold.

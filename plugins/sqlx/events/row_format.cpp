@@ -68,7 +68,7 @@ void row_format::add_removal(const change& event) {
     if (settings_.has_delete_events() || key_.empty()) {
         begin_message(event, operation::remove, event.before);
         const bool has_whole_row = event.what == operation::remove && table().has_full_old_rows;
-        if (has_whole_row) add_json_nulls(event.before);
+        if (has_whole_row) add_json_nulls(keys::json_nulls, event.before);
         writer_->push(event, message_part::removal, has_whole_row ? encode_row(event.before) : encode_key(event.before));
     }
     if (settings_.has_tombstones() && !key_.empty()) {
@@ -85,7 +85,7 @@ void row_format::add_new_row(const change& event) {
     if (has_new_key) metadata.text(names_.old_key, encode_key(event.before));
     if (deletes_old_key) metadata.text(names_.old_key_deleted, "true");
     writer_->add_column_names(names_.unchanged, table(), event.unchanged);
-    add_json_nulls(event.after);
+    add_json_nulls(keys::json_nulls, event.after);
     const std::string_view payload = encode_row(event.after, event.unchanged);
     if (event.what == operation::read) {
         metadata.text(names_.snapshot, "true");
@@ -123,15 +123,16 @@ void row_format::add_old_row(sdk::metadata_block& metadata, values row) {
         throw sdk::bad_config("an old row of ", table().schema, '.', table().name, " exceeds the 15 MiB that metadata can hold; ",
                               settings_.old_row ? "remove old_row" : "add a primary key", ", or set format: debezium");
     metadata.text(names_.old_row, json);
+    add_json_nulls(keys::old_json_nulls, row);
 }
 
-void row_format::add_json_nulls(values row) {
+void row_format::add_json_nulls(std::string_view name, values row) {
     json_nulls_.clear();
     for (std::size_t i = 0; i < row.size(); ++i) {
         if (row[i].kind != type::json) continue;
         if (base::trim(row[i].data).starts_with('n')) json_nulls_.push_back(i);
     }
-    writer_->add_column_names(keys::json_nulls, table(), json_nulls_);
+    writer_->add_column_names(name, table(), json_nulls_);
 }
 
 std::string_view row_format::encode_key(values row) {

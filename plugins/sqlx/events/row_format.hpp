@@ -25,7 +25,7 @@ private:
     void add_new_row(const change& event);
     sdk::metadata_block& begin_message(const change& event, operation what, values row);
     void add_old_row(sdk::metadata_block& metadata, values row);
-    void add_json_nulls(values row);
+    void add_json_nulls(std::string_view name, values row);
     // Both are valid until the next call of either.
     std::string_view encode_key(values row);
     std::string_view encode_row(values row, std::span<const std::size_t> omitted = {});

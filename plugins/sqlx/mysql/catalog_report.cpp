@@ -36,6 +36,23 @@ void read_catalog_facts(connection& database, const table_name& name, events::ta
     events::add_next_values(table, counted);
 }
 
+// The server does not show how much of a sequence's cache is used, so the next value lies behind it.
+std::vector<mirror::sequence_report> read_sequences(session& link) {
+    connection& database = *link.database;
+    std::vector<mirror::sequence_report> sequences;
+    for (const std::string& schema : link.tables.databases()) {
+        statement query =
+            database.sql("SELECT table_name FROM information_schema.tables WHERE table_type = 'SEQUENCE' AND table_schema = ");
+        for (const auto& row : database.rows(query << value{type::text, schema} << " ORDER BY 1")) {
+            const table_name name{schema, row[0]};
+            sequences.push_back({schema, name.table});
+            if (!read_obstacle(database, name).empty()) continue;
+            sequences.back().next_value = database.rows(database.sql("SELECT next_not_cached_value FROM ") << sql_name(name)).at(0).at(0);
+        }
+    }
+    return sequences;
+}
+
 // Nothing if the user may not read it.
 std::optional<double> rds_retention_hours(connection& database) {
     try {
@@ -84,6 +101,7 @@ mirror::report report_catalog(session& link, const capture_settings& settings, m
         if (is_check && read_obstacle(database, name).empty()) find_zero_dates(database, name, table->definition);
         response.tables.push_back({.schema = name.database, .table = name.table, .definition = definition_json(kind, table->definition)});
     }
+    if (!is_check) response.sequences = read_sequences(link);
     if (is_check && settings.consume != capture_mode::snapshot) response.findings.push_back(log_retention(link, settings));
     return response;
 }

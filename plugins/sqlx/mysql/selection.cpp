@@ -142,6 +142,19 @@ void selection::warn_of_limits(const table_name& name, const catalog_table& tabl
         warn_once(sdk::join("the server does not log changes that cascade from ", key.schema, '.', key.table, " to ", name.text(),
                             " (ON UPDATE ", key.on_update, " ON DELETE ", key.on_delete,
                             "); a mirror needs both tables and the same foreign key"));
+    if (settings_.column_types || settings_.repair) note_cascade_gap(name, table);
+}
+
+void selection::note_cascade_gap(const table_name& name, const catalog_table& table) {
+    std::string& gap = cascade_gaps_[name];
+    gap.clear();
+    for (const events::cascading_key& key : table.definition.foreign_keys) {
+        const table_name parent{key.schema, key.table};
+        if (selects(parent)) continue;
+        gap = sdk::join(parent.text(), " is not captured, so a mirror of ", name.text(),
+                        " misses the changes that cascade from it; capture both tables, or repair regularly with verify_interval");
+        warn_once(gap);
+    }
 }
 
 bool selection::is_first_mention(const std::string& text) const {

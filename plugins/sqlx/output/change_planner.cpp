@@ -64,9 +64,9 @@ const changes::row_values& change_planner::assign_row(const outgoing& item) {
     return *decoded;
 }
 
-void change_planner::assign_old_row(const outgoing& item, std::string_view json) {
+void change_planner::assign_old_row(const outgoing& item, std::string_view json, std::span<const std::string> json_nulls) {
     const field_span fields = old_typed_.apply(old_fields_.read_object(json), item.row_type.get(), table_.get());
-    rows_.assign_identity(fields, old_row_);
+    rows_.assign_identity(fields, old_row_, json_nulls);
 }
 
 // The old key is metadata, which a step that renames fields does not change.
@@ -229,7 +229,7 @@ void change_planner::plan_without_key(const outgoing& item) {
     }
     const std::string_view old_row = is_removal ? decoded.row : old_row_of(item, decoded);
     if (old_row.empty()) throw sdk::rejected("the table ", table_->sql_name, " has no primary key, and the update lacks the old row");
-    assign_old_row(item, old_row);
+    assign_old_row(item, old_row, is_removal ? decoded.json_nulls : decoded.old_json_nulls);
     rows_.require_key(old_row_);
     if (!is_removal && adds_cells(*table_, row_, old_row_) && !has_columns_for(*table_, json_fields().read_object(old_row))) {
         const std::string problem =

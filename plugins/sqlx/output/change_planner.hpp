@@ -55,7 +55,7 @@ public:
 
 private:
     const changes::row_values& assign_row(const outgoing& item);
-    void assign_old_row(const outgoing& item, std::string_view json);
+    void assign_old_row(const outgoing& item, std::string_view json, std::span<const std::string> json_nulls = {});
     void warn_of_renamed_key(field_span old_key);
     void plan_message(const outgoing& item);
     void plan_payload(sdk::message_view message);

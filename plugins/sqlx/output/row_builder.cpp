@@ -60,7 +60,7 @@ void row_builder::assign_row(field_span fields, std::span<const std::string> jso
     if (table_->version) require_version(row);
 }
 
-void row_builder::assign_identity(field_span fields, table_row& row) {
+void row_builder::assign_identity(field_span fields, table_row& row, std::span<const std::string> json_nulls) {
     row.clear(table_->columns.size());
     for (std::size_t position = 0; position < fields.size(); ++position) {
         const std::optional<std::size_t> found = column_for(fields, position);
@@ -68,7 +68,7 @@ void row_builder::assign_identity(field_span fields, table_row& row) {
         const std::size_t index = found.value();
         const bool is_version = index == table_->version;
         if (!table_->key.empty() && !table_->is_key(index) && !is_version) continue;
-        const value cell = converter_.convert(fields[position], index, row.scratch[index]);
+        const value cell = converter_.convert(fields[position], index, row.scratch[index], json_nulls);
         if (!is_version || !cell.is_null()) row.set(index, cell);
     }
 }

@@ -22,7 +22,7 @@ public:
     bool suggests_new_column(field_span fields);
     void assign_row(field_span fields, std::span<const std::string> json_nulls, table_row& row);
     // Assigns only what finds a row: the key and the version, or all columns of a table without a key.
-    void assign_identity(field_span fields, table_row& row);
+    void assign_identity(field_span fields, table_row& row, std::span<const std::string> json_nulls = {});
     void require_key(const table_row& row) const;
 
 private:

@@ -1,6 +1,7 @@
 #include "cascades.hpp"
 
 #include "table_migration.hpp"
+#include "table_model.hpp"
 
 namespace mqb::sqlx::schema {
 
@@ -47,6 +48,21 @@ void rebuild_with_cascades(const cascades& context, const table_description& chi
     refusal_of([&] {
         table_migration(context.host, context.database, context.database.require_table(child.location.text())).replace_foreign_keys(wanted);
     });
+}
+
+// A table that was created without `repair` has text for MariaDB's own types, and a key needs the same type at both ends.
+void adopt_parent_types(const cascades& context, const table_description& child, const table_description& parent,
+                        const foreign_key& reference) {
+    for (std::size_t i = 0; i < reference.columns.size(); ++i) {
+        const source_column* const source = context.source.find(reference.columns[i]);
+        const column* const referring = child.find(reference.columns[i]);
+        const column* const referenced = parent.find(reference.parent_columns[i]);
+        if (source == nullptr || referring == nullptr || referenced == nullptr || !is_mariadb_only(source->base)) continue;
+        const sql_type current = type_of_column(context.database.language, *referring);
+        const sql_type wanted = type_of_column(context.database.language, *referenced);
+        if (is_mariadb_only(current) != is_mariadb_only(wanted))
+            table_migration(context.host, context.database, child).convert(*referring, wanted);
+    }
 }
 
 }  // namespace
@@ -97,9 +113,8 @@ void cascades::prepare_parent(const foreign_key& reference) const {
         std::vector<new_column> definitions;
         definitions.reserve(key.size());
         for (std::size_t i = 0; i < key.size(); ++i)
-            definitions.push_back(
-                {key[i], database.language.indexable_type(
-                             database.language.resolved_type(database, source.columns.at(reference.columns[i])), key.size())});
+            definitions.push_back({key[i], database.language.indexable_type(
+                                               type_in_target(settings, database, source.columns.at(reference.columns[i])), key.size())});
         parent = editor.create(reference.parent.text(), definitions,
                                database.language.traits.alters_constraints ? std::vector<std::string>{} : key);
     }
@@ -145,7 +160,9 @@ bool cascades::follow(const table_description& child) const {
             throw sdk::rejected("the message needs the fields ", broker::quoted(joined(reference.columns)), " for a cascading foreign key");
         }
         prepare_parent(reference);
-        respell_columns(reference.parent_columns, database.require_table(reference.parent.text()));
+        const table_description parent = database.require_table(reference.parent.text());
+        respell_columns(reference.parent_columns, parent);
+        if (settings.repair && settings.policy().widens_columns) adopt_parent_types(*this, child, parent, reference);
         table_editor(host, database).add_foreign_key(child, reference);
     }
     return !missing.empty();

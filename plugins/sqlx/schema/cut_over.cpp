@@ -38,6 +38,10 @@ std::vector<column_group> indexes_in_target(connection& database, const table_de
     return indexes;
 }
 
+bool have_same_range(const sql_type& first, const sql_type& second) {
+    return first.name == second.name && first.size == second.size && first.scale == second.scale && first.is_unsigned == second.is_unsigned;
+}
+
 struct table_handover {
     const table_model& model;
     table_migration migration;
@@ -47,6 +51,8 @@ struct table_handover {
 
     void set_sequence(const column& target) {
         const column_facts* const facts = model.facts_of(target);
+        const bool is_within_mariadb = model.source.server == changes::origin::mysql && database.language == mariadb_dialect();
+        if (is_within_mariadb && facts != nullptr && facts->default_sql.starts_with("nextval(")) return;  // it is a standalone sequence
         const bool is_numbered = facts != nullptr && facts->next_value.has_value();
         if (is_numbered && !target.has_default && target.kind == type::integer && model.policy.widens_columns)
             refusal_of([&] { migration.add_numbering(target); });
@@ -77,18 +83,31 @@ struct table_handover {
         }
     }
 
+    // A wider type holds the same rows, but the application would read other values from it, or lose a limit.
+    std::optional<sql_type> missing_type(const column& target, const std::string& field) const {
+        const source_column& source = model.source.columns.at(field);
+        const sql_type current = type_of_column(database.language, target);
+        sql_type wanted = model.column_for(field).declared;
+        if (*source.declared.language == database.language) {
+            const bool is_replaced = source.declared.group == family::other && wanted.group != family::other;
+            if (is_replaced && current.name != source.declared.name) return source.declared;
+            const sql_type original = type_of_column(database.language, description_of({field, source.base}));
+            const bool is_comparable = original.group != family::other && current.group != family::json;
+            if (is_comparable && !have_same_range(current, original)) return source.declared;
+        }
+        const bool is_narrower = current.group == wanted.group && widened(current, wanted).has_value();
+        const bool are_numbers = database.language.traits.enforces_types && current.is_number() && wanted.is_number();
+        const bool is_other_number = are_numbers && current.group != wanted.group;
+        if (is_narrower || is_other_number || model.has_other_kind(target, field)) return wanted;
+        return {};
+    }
+
     void compare_column(const column_facts& facts) {
         const std::string name = broker::quoted(facts.name);
         const column* const target = model.column_of(migration.table(), facts.name);
         if (target == nullptr) return missing.push_back("the column " + name);
-        const sql_type& declared = model.source.columns.at(facts.name).declared;
-        const sql_type wanted = model.column_for(facts.name).declared;
-        const sql_type current = type_of_column(database.language, *target);
-        const bool is_narrower = current.group == wanted.group && widened(current, wanted).has_value();
-        if (*declared.language == database.language && declared.group == family::other && wanted.group != family::other)
-            missing.push_back(sdk::join("the type ", declared.sql(), " for ", name));
-        else if (is_narrower || model.has_other_kind(*target, facts.name))
-            missing.push_back(sdk::join("the type ", wanted.sql(), " for ", name));
+        if (const std::optional<sql_type> wanted = missing_type(*target, facts.name))
+            missing.push_back(sdk::join("the type ", wanted->sql(), " for ", name));
         if (!facts.is_nullable && target->is_nullable) missing.push_back("NOT NULL on " + name);
         if (facts.is_generated && !target->is_generated) missing.push_back("the expression of " + name);
         const bool has_default = !facts.default_sql.empty() && facts.default_sql != "NULL" && !facts.next_value;
@@ -131,6 +150,15 @@ std::vector<mirror::finding> cut_over(sdk::host_ref host, const table_model& mod
     handover.set_sequences();
     handover.compare();
     return std::move(handover.findings);
+}
+
+mirror::finding cut_over_sequence(connection& database, const std::optional<std::string>& name, std::string_view source_next) {
+    const std::optional<std::int64_t> number = broker::number_in<std::int64_t>(source_next);
+    if (!number)
+        return {finding_level::warning, "this sequence is not set, because its next value is unknown; grant SELECT on it in the source"};
+    const std::optional<std::string> next = name ? advance_standalone_sequence(database, *name, *number) : std::nullopt;
+    if (!next) return {finding_level::warning, sdk::join("the target lacks this sequence; create it with the next value ", *number)};
+    return {finding_level::note, "the next value of this sequence is " + *next};
 }
 
 }  // namespace mqb::sqlx::schema

@@ -6,6 +6,15 @@ namespace mqb::sqlx::schema {
 
 namespace {
 
+// `candidates` is a list of expressions for the next value.
+std::string advance_postgres_sequence(connection& database, const std::string& sequence, const std::string& step,
+                                      const std::string& candidates) {
+    statement update = database.sql("SELECT setval(");
+    update << postgres_constant(sequence) << (step.starts_with('-') ? ", least(" : ", greatest(") << candidates
+           << ", last_value + is_called::int * " << step << ")::bigint, false) FROM " << sequence;
+    return database.rows(update).at(0).at(0);
+}
+
 struct column_counter {
     connection& database;
     const table_description& table;
@@ -36,10 +45,7 @@ struct column_counter {
             throw sdk::rejected("the next value of ", sequence, " is unknown; set it with setval()");
         const std::string after_rows =
             sdk::join("(SELECT ", descends ? "min(" : "max(", name, ")::numeric + ", step, " FROM ", table.sql_name, ')');
-        statement update = database.sql("SELECT setval(");
-        update << postgres_constant(sequence) << (descends ? ", least(" : ", greatest(") << (holds_counter ? after_rows : "NULL") << ", "
-               << source_next << ", last_value + is_called::int * " << step << ")::bigint, false) FROM " << sequence;
-        return database.rows(update).at(0).at(0);
+        return advance_postgres_sequence(database, sequence, step, sdk::join(holds_counter ? after_rows : "NULL", ", ", source_next));
     }
 
     // The catalog's copy of the counter can be a day old.
@@ -80,6 +86,25 @@ std::optional<std::string> advance_sequence(connection& database, const table_de
     if (numbered.default_sql.starts_with("nextval(")) throw sdk::rejected("it uses a SEQUENCE; set that with SETVAL()");
     if (numbered.kind != type::integer || !numbered.default_sql.empty()) return {};
     return database.language == mariadb_dialect() ? counter.advance_on_mariadb() : counter.advance_on_sqlite();
+}
+
+std::optional<std::string> advance_standalone_sequence(connection& database, const std::string& name, std::int64_t source_next) {
+    const dialect& language = database.language;
+    if (language == sqlite_dialect()) return {};
+    const table_id id = table_id::parse(name);
+    const std::string sequence = (id.schema.empty() ? "" : language.quote(id.schema) + '.') + language.quote(id.name);
+    const std::string next = std::to_string(source_next);
+    if (language == postgres_dialect()) {
+        statement search = database.sql("SELECT seqincrement FROM pg_sequence WHERE seqrelid = to_regclass(");
+        const text_rows steps = database.rows(search << value{type::text, sequence} << ")");
+        if (steps.empty()) return {};
+        return advance_postgres_sequence(database, sequence, steps[0][0], next);
+    }
+    statement search = database.sql("SELECT 1 FROM information_schema.tables WHERE table_type = 'SEQUENCE' AND table_schema = ");
+    language.append_schema(search, id.schema);
+    if (database.rows(search << " AND table_name = " << value{type::text, id.name}).empty()) return {};
+    database.execute(sdk::join("DO SETVAL(", sequence, ", ", next, ", 0)"));  // it ignores a value that the sequence has passed
+    return next + " or a later one";
 }
 
 }  // namespace mqb::sqlx::schema

@@ -9,5 +9,7 @@ namespace mqb::sqlx::schema {
 // `source_next` is the source's next value, or empty. Errors: those of the connection.
 std::optional<std::string> advance_sequence(connection& database, const table_description& table, const column& numbered,
                                             std::string_view source_next);
+// Likewise for a sequence that is named as a table would be.
+std::optional<std::string> advance_standalone_sequence(connection& database, const std::string& name, std::int64_t source_next);
 
 }  // namespace mqb::sqlx::schema

@@ -3,6 +3,7 @@
 #include "cascades.hpp"
 #include "sql/capacity.hpp"
 #include "sql/type_mapping.hpp"
+#include "table_model.hpp"
 
 namespace mqb::sqlx::schema {
 
@@ -276,7 +277,7 @@ void table_builder::plan_addition(const table_description& table, const json_fie
 
 sql_type table_builder::new_column_type(const json_field& field, const source_column* source) {
     if (source == nullptr) return inferred_type(field.parsed, database_.language);
-    if (!source->is_logical) return database_.language.resolved_type(database_, *source);
+    if (!source->is_logical) return type_in_target(config_, database_, *source);
     const std::string declared = field.declared != nullptr ? field.declared->type.name() : "";
     if (declared.ends_with("(ns)") && database_.language.traits.enforces_types)
         host_.warn(sdk::join("the column ", broker::quoted(field.name), " of ", name_, " becomes text, because the server has no ",

@@ -1,5 +1,7 @@
 #include "table_model.hpp"
 
+#include "dialects/dialects.hpp"
+
 namespace mqb::sqlx::schema {
 
 namespace {
@@ -23,7 +25,26 @@ type value_kind_of(const sql_type& declared) {
     }
 }
 
+// Empty for any other type.
+std::string_view first_mariadb_version_with(std::string_view type_name) {
+    if (type_name == "inet6") return "100500";
+    if (type_name == "uuid") return "100700";
+    return type_name == "inet4" ? "101000" : "";
+}
+
 }  // namespace
+
+bool is_mariadb_only(const sql_type& declared) {
+    return *declared.language == mariadb_dialect() && !first_mariadb_version_with(declared.name).empty();
+}
+
+sql_type type_in_target(const config& settings, connection& database, const source_column& source) {
+    if (settings.repair && database.language == mariadb_dialect() && is_mariadb_only(source.base)) {
+        const std::string probe = sdk::join("SELECT 0 /*M!", first_mariadb_version_with(source.base.name), " + 1 */");
+        if (database.rows(database.sql(probe)).at(0).at(0) == "1") return make_type(database.language, source.base.name);
+    }
+    return database.language.resolved_type(database, source);
+}
 
 bool have_same_names(std::span<const std::string> first, std::span<const std::string> second) {
     return first.size() == second.size() && std::ranges::all_of(first, [&](const std::string& name) { return lists_name(second, name); });
@@ -59,7 +80,7 @@ const column* table_model::column_of(const table_description& table, std::string
 
 new_column table_model::column_for(const std::string& field) const {
     const std::size_t key_size = lists_name(source.key, field) ? source.key.size() : 0;
-    sql_type resolved = database.language.resolved_type(database, source.columns.at(field));
+    sql_type resolved = type_in_target(settings, database, source.columns.at(field));
     return {column_name(field), database.language.indexable_type(std::move(resolved), key_size)};
 }
 
@@ -89,6 +110,7 @@ bool table_model::has_other_kind(const column& target, const std::string& field)
     const sql_type current = type_of_column(language, target);
     const sql_type wanted = type_of_column(language, expected);
     if (target.is_generated || current == wanted) return false;
+    if (is_mariadb_only(current) && current.name == declared.name) return false;
     if (!language.traits.enforces_types)
         return current.group != wanted.group || (expected.kind == type::boolean && target.kind != type::boolean);
     if (current.is_array != wanted.is_array) return true;

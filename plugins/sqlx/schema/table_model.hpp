@@ -8,6 +8,10 @@
 namespace mqb::sqlx::schema {
 
 bool have_same_names(std::span<const std::string> first, std::span<const std::string> second);
+// Whether it is one of the types that MariaDB has and MySQL lacks.
+bool is_mariadb_only(const sql_type& declared);
+// For a new column. With `repair`, such a type stays if the server has it.
+sql_type type_in_target(const config& settings, connection& database, const source_column& source);
 // How a new column of this type would be described, as far as conversions depend on it.
 column description_of(const new_column& added);
 

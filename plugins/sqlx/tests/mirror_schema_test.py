@@ -6,6 +6,7 @@ import unittest
 import bridge
 import databases
 import routes
+import servers
 from mirror_test import MySql, Postgres
 
 
@@ -120,6 +121,17 @@ class ToPostgres(EachTarget, Mirror):
         self.migrate("ALTER TYPE public.mood ADD VALUE 'o''k' AFTER 'low'", "INSERT INTO t VALUES (2, 'o''k')")
         self.assert_rows("SELECT * FROM @t WHERE m < 'high'", (2, "o'k"))
 
+    def test_the_cut_over_sets_standalone_sequences_and_lists_other_types(self):
+        self.copy("CREATE SEQUENCE @behind", "CREATE SEQUENCE @ahead START 900")
+        self.sql(*(f"CREATE SEQUENCE {name}; SELECT setval('{name}', 500)" for name in ("behind", "ahead", "absent")))
+        self.migrate("CREATE TABLE t (id serial PRIMARY KEY, price numeric(10,2), code varchar(9), at timestamptz, j jsonb, a int[])")
+        self.sql("ALTER TABLE t ALTER price TYPE int USING price * 100, ALTER code TYPE varchar(3)")
+        self.log = self.command("verify", "--cut-over")
+        self.assertRegex(self.log, r'lacks the type int\w* for "price"; the type varchar\(3\) for "code"\n')
+        self.assertIn("absent: the target lacks this sequence; create it with the next value 501", self.log)
+        self.assertNotIn("t_id_seq", self.log)
+        self.assert_rows("SELECT nextval('@behind'), nextval('@ahead')", (501, 900))
+
     def test_the_catalog_adds_no_column_that_a_step_removes(self):
         self.steps = [{"transform": 'omit($root, ["secret", "pin"])'}]
         self.migrate("CREATE TABLE t (id int PRIMARY KEY, secret text)", "INSERT INTO t VALUES (1, 'x')")
@@ -158,6 +170,46 @@ class ToSqlite(EachTarget, Mirror):
     def setUpClass(cls):
         cls.source = cls.postgres
         cls.target = cls.enterClassContext(databases.Sqlite())
+
+
+@unittest.skipIf(servers.CURRENT, "MySQL lacks these types and sequences")
+class WithinMariaDb(Mirror):
+    @classmethod
+    def setUpClass(cls):
+        cls.source = cls.target = cls.mysql
+
+    def assert_types(self, table, *expected):
+        self.assertEqual(tuple(column[1] for column in self.copy(f"SHOW COLUMNS FROM @{table}")), expected, self.log)
+
+    def test_its_own_types_stay(self):
+        definition = "CREATE TABLE {} (id uuid PRIMARY KEY, a inet4, b inet6)"
+        insertion = "INSERT INTO {} VALUES (uuid(), '192.0.2.1', '2001:db8::1')"
+        self.copy(definition.format("@dumped"))
+        self.options = {"repair": False}
+        self.migrate(*(text.format(table) for table in ("dumped", "early") for text in (definition, insertion)))
+        self.options = {}
+        self.migrate(
+            "ALTER TABLE dumped MODIFY a inet4 NOT NULL",
+            definition.format("created"),
+            insertion.format("created"),
+            "CREATE TABLE child (id uuid PRIMARY KEY REFERENCES early (id) ON DELETE CASCADE) SELECT id FROM early",
+        )
+        self.assert_types("dumped", "uuid", "inet4", "inet6")
+        self.assert_types("created", "uuid", "inet4", "inet6")
+        self.assert_types("child", "varchar(36)")
+        self.command("verify")
+
+    def test_the_cut_over_sets_a_sequence_and_keeps_the_key_zero(self):
+        self.copy("CREATE SEQUENCE @s")
+        self.migrate(
+            "CREATE SEQUENCE s START 500",
+            "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY, u uuid, a inet6, j json, b boolean, e enum('x'), word text)",
+            "INSERT INTO t (id) VALUES (1)",
+            "UPDATE t SET id = 0",
+        )
+        self.log = self.command("verify", "--cut-over")
+        self.assertNotIn("lacks", self.log)
+        self.assert_rows("SELECT id, nextval(@s) FROM @t", (0, 500))
 
 
 class FromMySql(Mirror):

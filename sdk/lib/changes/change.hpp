@@ -76,13 +76,14 @@ struct change {
 
 // JSON objects with values as in the row format of the captures. A text that the message does not supply is empty.
 struct row_values {
-    std::string_view row;                     // for a delete or a tombstone, at least the key
-    std::string_view before;                  // the old row; PostgreSQL needs REPLICA IDENTITY FULL for more than the key
-    std::string_view key;                     // empty also if the message's key is not a JSON object
-    std::string_view old_key;                 // if an update changed the key
-    std::string_view new_key;                 // with is_key_change_delete
-    std::span<const std::string> unchanged;   // columns that `row` lacks and that keep their values
-    std::span<const std::string> json_nulls;  // columns whose `null` in `row` is the JSON value, not NULL
+    std::string_view row;                              // for a delete or a tombstone, at least the key
+    std::string_view before;                           // the old row; PostgreSQL needs REPLICA IDENTITY FULL for more than the key
+    std::string_view key;                              // empty also if the message's key is not a JSON object
+    std::string_view old_key;                          // if an update changed the key
+    std::string_view new_key;                          // with is_key_change_delete
+    std::span<const std::string> unchanged;            // columns that `row` lacks and that keep their values
+    std::span<const std::string> json_nulls;           // columns whose `null` in `row` is the JSON value, not NULL
+    std::span<const std::string> old_json_nulls = {};  // likewise for `before`
 };
 
 // The table that a change is applied to.

@@ -92,6 +92,7 @@ public:
     const row_values& values(const target& table) {
         values_ = {};
         row_ = {};
+        before_ = {};
         if (change_.action == operation::truncate || change_.action == operation::none) return values_;
         row_decoder decoder(change_.server, table, settings_, assumptions_);
         if (change_.action == operation::tombstone)
@@ -102,6 +103,7 @@ public:
             take_captured_row(decoder);
         values_.unchanged = row_.unavailable;
         values_.json_nulls = row_.json_nulls;
+        values_.old_json_nulls = before_.json_nulls;
         return values_;
     }
 
@@ -252,6 +254,7 @@ private:
         values_.new_key = captured("new_key");
         row_.unavailable = names_in(captured("unchanged"));
         row_.json_nulls = names_in(entry("cdc.", "json_nulls"));
+        if (!values_.before.empty()) before_.json_nulls = names_in(entry("cdc.", "old_json_nulls"));
     }
 
     // Empty unless the key is an object, or a single value and `column` is set.
@@ -313,13 +316,14 @@ private:
         key_ = decode_key(decoder, message_key_);
         old_key_ = decode_key(decoder, json_of_header(entry("__debezium.", "oldkey")));
         new_key_ = decode_key(decoder, json_of_header(entry("__debezium.", "newkey")));
-        before_ = change_.action == operation::record ? "" : decode_image(decoder, "before").json;
+        if (change_.action != operation::record) before_ = decode_image(decoder, "before");
         if (change_.action == operation::record) {
             row_ = decoder.decode_row(event_.fields, known_, true, known_.schema == nullptr ? exact_values("exact") : json::nodes());
         } else if (change_.action == operation::remove) {
             // Debezium fills the columns that PostgreSQL did not send with zeros and defaults.
-            const bool prefers_key = before_.empty() || (change_.server == origin::postgres && !key_.empty());
-            row_.json = prefers_key ? key_ : before_;
+            const bool prefers_key = before_.json.empty() || (change_.server == origin::postgres && !key_.empty());
+            row_.json = prefers_key ? key_ : before_.json;
+            row_.json_nulls = before_.json_nulls;
             if (row_.json.empty()) throw sdk::rejected("the Debezium delete has neither `before` nor a key");
         } else {
             row_ = decode_image(decoder, "after");
@@ -330,7 +334,7 @@ private:
         if (change_.action == operation::insert && !row_.unavailable.empty() && old_key_.empty())
             throw sdk::rejected("the new row has Debezium's placeholder in \"", excerpt(row_.unavailable.front()),
                                 "\", and no old key; set REPLICA IDENTITY FULL on the source table");
-        values_ = {row_.json, before_, key_, old_key_, new_key_, {}, {}};
+        values_ = {row_.json, before_.json, key_, old_key_, new_key_, {}, {}};
     }
 
     std::function<void(const std::string&)> warn_;
@@ -350,8 +354,8 @@ private:
     change change_;
 
     // Set by `values`.
-    decoded_row row_;
-    std::string before_, key_, old_key_, new_key_;
+    decoded_row row_, before_;
+    std::string key_, old_key_, new_key_;
     row_values values_;
 
     std::string tombstone_key_;

@@ -103,9 +103,7 @@ public:
         for (const std::string_view image : {decoded.before, decoded.old_key, decoded.new_key}) {
             if (image.empty()) continue;
             const field_span fields = typed_.apply(image_fields_.read_object(image), item.row_type.get(), &target_);
-            changes_->add(fields, {}, item.change.server);
-            // Only the new row tells JSON's null from NULL.
-            if (!decoded.json_nulls.empty()) changes_->add(fields, decoded.json_nulls, item.change.server);
+            changes_->add(fields, decoded.old_json_nulls, item.change.server);
         }
     }
 
