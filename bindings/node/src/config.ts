@@ -917,14 +917,14 @@ export interface _InputMysqlCdc {
   "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable | null;
   "initial_snapshot"?: "beside_changes" | "before_changes" | Variable;
   "start_gtids"?: string;
-  "on_history_lost"?: "fail" | "start_from_now" | Variable;
+  "on_history_lost"?: "fail" | "start_from_now" | "repair" | Variable;
   "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable | null;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
   "deletes"?: "event" | "tombstone" | "both" | Variable;
-  "truncates"?: "event" | "skip" | Variable;
+  "truncates"?: "event" | "skip" | Variable | null;
   "column_types"?: boolean | Variable | null;
   "source_types"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
@@ -937,6 +937,11 @@ export interface _InputMysqlCdc {
   "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
   "binary_handling"?: "bytes" | "base64" | "hex" | Variable;
   "bigint_unsigned_handling"?: "long" | "precise" | Variable;
+  "repair"?: boolean | Variable | null;
+  "exclude_tables"?: ReadonlyArray<string>;
+  "verify_interval_ms"?: number | bigint | Variable;
+  "verify_rows_per_second"?: number | bigint | Variable;
+  "comparison"?: Record<string, unknown>;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
@@ -944,8 +949,9 @@ export interface _InputMysqlCdc {
   "query_timeout_ms"?: number | bigint | Variable;
   "source_metadata"?: boolean | Variable | null;
   "start"?: "earliest" | "latest" | Variable | null;
-  "on_gap"?: "fail" | "start_from_now" | Variable;
+  "on_gap"?: "fail" | "start_from_now" | "repair" | Variable | null;
   "group"?: string | null;
+  "verify_interval"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
 }
@@ -1000,9 +1006,10 @@ export interface _InputPgcdc {
   "create_slot"?: boolean | Variable;
   "temporary_slot"?: boolean | Variable;
   "failover_slot"?: boolean | Variable;
-  "on_slot_lost"?: "fail" | "recreate" | Variable;
+  "on_slot_lost"?: "fail" | "recreate" | "repair" | Variable;
   "create_publication"?: boolean | Variable | null;
   "publication_tables"?: ReadonlyArray<string>;
+  "publish_keyless_tables"?: boolean | Variable | null;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "portable_values"?: boolean | Variable | null;
@@ -1013,7 +1020,7 @@ export interface _InputPgcdc {
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
   "deletes"?: "event" | "tombstone" | "both" | Variable;
-  "truncates"?: "event" | "skip" | Variable;
+  "truncates"?: "event" | "skip" | Variable | null;
   "column_types"?: boolean | Variable | null;
   "source_types"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
@@ -1026,6 +1033,11 @@ export interface _InputPgcdc {
   "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
   "binary_handling"?: "bytes" | "base64" | "hex" | Variable;
   "interval_handling"?: "numeric" | "string" | Variable;
+  "repair"?: boolean | Variable | null;
+  "exclude_tables"?: ReadonlyArray<string>;
+  "verify_interval_ms"?: number | bigint | Variable;
+  "verify_rows_per_second"?: number | bigint | Variable;
+  "comparison"?: Record<string, unknown>;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
@@ -1035,9 +1047,10 @@ export interface _InputPgcdc {
   "start"?: "earliest" | "latest" | Variable | null;
   "group"?: string | null;
   "resume"?: boolean | Variable | null;
-  "on_gap"?: "fail" | "recreate" | Variable;
+  "on_gap"?: "fail" | "recreate" | "repair" | Variable | null;
   "tables"?: ReadonlyArray<string> | null;
   "status_interval"?: string | 0 | Variable;
+  "verify_interval"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
 }
@@ -1514,6 +1527,16 @@ export interface _OutputClickHouse {
   "key"?: string | ReadonlyArray<string>;
   "table_changes"?: ReadonlyArray<string>;
   "max_columns"?: number | bigint | Variable;
+  "mirror"?: boolean | Variable;
+  "table_template"?: string | null;
+  "format"?: "row" | "debezium" | Variable;
+  "on_delete"?: "delete" | "ignore" | Variable;
+  "on_truncate"?: "delete" | "ignore" | Variable;
+  "repair"?: boolean | Variable | null;
+  "on_partition_drop"?: "delete" | "keep" | Variable;
+  "drop_columns"?: boolean | Variable;
+  "drop_tables"?: boolean | Variable;
+  "comparison"?: Record<string, unknown>;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
@@ -2008,6 +2031,11 @@ export interface _OutputMariadb {
   "stop_at_refusal"?: boolean | Variable;
   "quote_table"?: boolean | Variable;
   "mirror"?: boolean | Variable;
+  "repair"?: boolean | Variable | null;
+  "on_partition_drop"?: "delete" | "keep" | Variable;
+  "drop_columns"?: boolean | Variable;
+  "drop_tables"?: boolean | Variable;
+  "comparison"?: Record<string, unknown>;
   "trust_topic_order"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;
   "flattened"?: boolean | Variable;
@@ -2031,7 +2059,7 @@ export interface _OutputMariadb {
   "on_new_reader"?: "stop" | "skip" | Variable | null;
   "exactly_once_scope"?: string;
   "stall_timeout_ms"?: number | bigint | Variable;
-  "max_destinations"?: number | bigint | Variable;
+  "max_destinations"?: number | bigint | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;

@@ -4,6 +4,8 @@
 #include "host/cli/verify/route_waits.hpp"
 #include "host/cli/verify/side_instance.hpp"
 
+#include <boost/json/serialize.hpp>
+
 #include <algorithm>
 
 namespace mqb::host {
@@ -25,7 +27,7 @@ public:
             throw verify_error{"a repair through a broker needs `repair: true` on the capture, which keeps each table's messages in order"};
         if (options_.cut_over && !host_.is_running()) drain();
         if (mirror_.is_pair() && (options_.repair || options_.cut_over)) start_routes();
-        result_.tables = compare(comparison);
+        result_.tables = compare_tables(options_.tables);
         if (result_.tables.empty()) throw verify_error{"the capture has no tables to compare"};
         if (options_.repair) repair();
         if (options_.cut_over) cut_over();
@@ -88,7 +90,14 @@ private:
     }
 
     std::vector<verified_table> compare_tables(const std::vector<std::string>& names) {
-        return compare(comparing_route(mirror_, names, context_.loaded.types));
+        core::route_definition route = comparing_route(mirror_, names, context_.loaded.types);
+        // Records that wait in the broker must not put the tables of a stopped load route in doubt.
+        if (mirror_.is_pair() && host_.is_running()) {
+            boost::json::value options = table_report::parse(route.output.config);
+            options.at("comparison").as_object()["route"] = mirror_.load_name();
+            route.output.config = boost::json::serialize(options);
+        }
+        return compare(route);
     }
 
     verified_table& listed(const verified_table& table) {

@@ -1,6 +1,7 @@
 #include "state_table.hpp"
 
 #include "json/text.hpp"
+#include "mirror/record_owner.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -22,7 +23,8 @@ std::string_view kind_name(mirror::entry_kind kind) {
 }  // namespace
 
 state_table::state_table(const sdk::context& context, server& database)
-    : database_(database), owner_(sdk::join(context.route(), '/', context.path())), directory_(context.directory()) {}
+    : database_(database), owner_(sdk::join(mirror::record_owner(context, database.settings().comparison), '/', context.path())),
+      directory_(context.directory()) {}
 
 void state_table::open() try {
     const std::optional<stored_table> table = describe_table(database_, {"", std::string(state_table_name)});

@@ -91,7 +91,9 @@ std::optional<stored_table> table_editor::create(const table_name& name) const {
     const std::vector<new_column> columns = item.columns();
     limit_columns(database.settings(), columns.size());
     database.alter(creation_of(name, columns, item.key()));
-    return describe_table(database, name).value();
+    std::optional<stored_table> created = describe_table(database, name);
+    if (!created) throw sdk::disconnected("the table ", name.text(), " was dropped right after its creation");
+    return created;
 }
 
 bool table_editor::fit(row_buffer& target, const std::vector<new_column>& wanted) const {

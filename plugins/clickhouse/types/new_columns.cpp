@@ -62,7 +62,7 @@ std::string tuple_of(const std::vector<new_column>& elements) {
 }
 
 std::string type_name_for(const types::field* declared, const sdk::json_value& value) {
-    if (!has_known_type(declared)) return sdk::join("Nullable(", inferred_scalar(value), ')');
+    if (declared == nullptr || !has_known_type(declared)) return sdk::join("Nullable(", inferred_scalar(value), ')');
     const sdk::json_value none;
     if (declared->type.kind == types::type_kind::list)
         return sdk::join("Array(", type_name_for(&declared->children.front(), value.items.empty() ? none : value.items.front()), ')');

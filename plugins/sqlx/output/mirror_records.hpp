@@ -2,6 +2,7 @@
 #pragma once
 
 #include "mirror/guards.hpp"
+#include "mirror/record_owner.hpp"
 #include "options/config.hpp"
 #include "sql/connection.hpp"
 
@@ -15,7 +16,8 @@ class batch_writer;
 // Threads: one. Errors: as for connection.
 class mirror_records final : public mirror::record_store {
 public:
-    explicit mirror_records(const sdk::context& context) : route_(context.route()), path_(context.path()) {}
+    mirror_records(const sdk::context& context, const config& options)
+        : route_(mirror::record_owner(context, options.comparison)), path_(context.path()) {}
 
     // Both must live until the next call. The writer is drained before each statement. Without the table, nothing is stored.
     void open(connection& database, batch_writer* writer = nullptr);

@@ -50,7 +50,7 @@ std::vector<table_id> children_of(connection& database, const table_id& parent) 
 
 mirror_tables::mirror_tables(const sdk::context& context, const config& options, table_mappers& mappers)
     : config_(options), mappers_(mappers), owner_(sdk::join(context.route(), '\n', context.path())),
-      is_sequential_(context.concurrency() <= 1), records_(context),
+      is_sequential_(context.concurrency() <= 1), records_(context, options),
       follower_(repair_policy_of(context, options, records_), records_, environment_of(context.host())) {}
 
 void mirror_tables::open(const output_context& output) {

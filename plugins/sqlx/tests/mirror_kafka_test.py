@@ -81,6 +81,7 @@ class Guide(Case):
         for name in ("capture", self.name):
             self.until_state(running, name=name)
         self.command("verify", "mirror.yaml", code=3)
+        self.until(lambda: running.wait_a_moment() and "is in doubt: a comparison" in running.text)
         self.command("verify", "mirror.yaml", "--repair")
         self.target.sql("DELETE FROM history WHERE n = 5")
         self.source.sql("DELETE FROM history WHERE n = 5")

@@ -90,7 +90,7 @@ bool is_repeated_pass(const table_record& record, const marker& notice) {
 }
 
 // Another source can have another name for the table.
-const table_record& owner_of_target(const std::map<std::string, follower::table>& tables, const table_record& record) {
+table_record owner_of_target(const std::map<std::string, follower::table>& tables, const table_record& record) {
     if (!record.origin.empty() || record.target.empty()) return record;
     for (const auto& [name, other] : tables)
         if (other.record.target == record.target && !other.record.origin.empty()) return other.record;
@@ -366,7 +366,7 @@ bool follower::absorb(table& subject, const marker& notice, const sdk::failure& 
 // With `repair`, another origin stops the route before its copy can overwrite the table.
 void follower::check_source(table& subject, const marker& notice, const table_survey& survey) {
     table_record& record = subject.record;
-    const table_record& owner = owner_of_target(tables_, record);
+    const table_record owner = owner_of_target(tables_, record);
     std::string refusal = source_refusal(policy_, owner, survey, notice.origin);
     if (is_foreign(owner, notice.origin) && survey.has_rows && survey.disorder.empty()) {
         if (policy_.repairs) throw sdk::bad_config(title_of(record), " is not written, because ", refusal);

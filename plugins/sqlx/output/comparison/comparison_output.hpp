@@ -12,7 +12,7 @@ class comparison_output final : private mirror::comparison_target {
 public:
     // `options` and `reader` must outlive it.
     comparison_output(const sdk::context& context, const config& options, changes::reader& reader)
-        : host_(context.host()), config_(options), reader_(reader), records_(context) {}
+        : host_(context.host()), config_(options), reader_(reader), records_(context, options) {}
 
     void open(support::interrupter& cancellation);
     void close() noexcept;
