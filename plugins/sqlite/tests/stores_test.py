@@ -78,7 +78,7 @@ class Embedded(stateful.Lasting, routes.Case):
         code = running.end()
         ledger = running.ledgers()["r"]
         # The store can fill up after the messages were delivered, when their keys are confirmed.
-        self.assertEqual((ledger["state"], code), ("stopped", 1 if ledger["in_flight"] else 0), running.text)
+        self.assertEqual((ledger["state"], code), ("stopped", 0 if ledger["delivered"] == ledger["received"] else 1), running.text)
         self.assertLess(ledger["delivered"], 9000)
         self.drain(through(source, once("keys")), file("out"))
         self.assert_all(self.lines(), numbers(9000), 800)

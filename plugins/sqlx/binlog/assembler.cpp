@@ -3,6 +3,8 @@
 #include "compression.hpp"
 #include "rows.hpp"
 
+#include <algorithm>
+
 namespace mqb::sqlx::binlog {
 
 std::optional<transaction> assembler::add(const event& source) {

@@ -1,5 +1,7 @@
 #include "catalog.hpp"
 
+#include "polite_query.hpp"
+
 #include <map>
 #include <set>
 
@@ -220,7 +222,7 @@ std::optional<snapshots::table_query> published_query(connection& database, cons
              "AND (attgenerated = '' OR current_setting('server_version_num')::int >= 180000) "
              "AND coalesce(to_jsonb(p) -> 'attnames' ? attname::text, true) WHERE tablename = relname AND schemaname = "
           << value{type::text, table.schema} << " AND pubname = " << value{type::text, settings.publication} << " ORDER BY attnum";
-    const text_rows rows = database.rows(query);
+    const text_rows rows = query_politely(database, query);  // the view locks every published table in turn
     if (rows.empty()) return {};
     relation described{table.schema, table.name};
     described.oid = parse_oid(rows[0][0]);

@@ -2,6 +2,7 @@
 
 #include "drivers/postgres.hpp"
 #include "pgoutput.hpp"
+#include "polite_query.hpp"
 
 namespace mqb::sqlx::snapshots {
 
@@ -62,7 +63,7 @@ public:
     bool lock(const table_id& table) override {
         const std::string name = table.text();
         try {
-            database().execute(sdk::join("SELECT FROM ", name, " LIMIT 0"));
+            query_politely(database(), database().sql(sdk::join("SELECT 1 FROM ", name, " LIMIT 0")));
         } catch (const sql_error& error) {
             const bool is_missing = std::string_view(error.what()).find("SQLSTATE 42P01") != std::string_view::npos;
             if (!is_missing && error.answer != sdk::status::retry) throw;

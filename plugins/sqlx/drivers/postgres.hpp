@@ -25,6 +25,7 @@ public:
     void submit(std::span<const statement> all) override;
     bool finish(bool waits) override;
     pollfd watched() const noexcept override { return {PQsocket(raw()), POLLIN, 0}; }
+    bool is_idle() const noexcept { return PQtransactionStatus(raw()) == PQTRANS_IDLE; }
 
     // Throws if the server has closed this idle connection. Does not wait.
     void require_alive();
@@ -66,7 +67,6 @@ private:
     result last_result(const row_visitor& each = {});
     void configure_session(role as, bool is_portable);
     void configure_money(bool is_portable, std::vector<std::string>& settings);
-    bool is_idle() const noexcept { return PQtransactionStatus(raw()) == PQTRANS_IDLE; }
     // Runs `work` in a transaction if that is necessary to stay in one session.
     void in_one_session(const std::function<void()>& work);
     void send_text(const std::string& text);

@@ -72,8 +72,9 @@ void change_planner::assign_old_row(const outgoing& item, std::string_view json,
 // The old key is metadata, which a step that renames fields does not change.
 void change_planner::warn_of_renamed_key(field_span old_key) {
     if (has_columns_for(*table_, old_key)) return;
-    report_difference(sdk::join("a key has changed in the source, but ", table_->sql_name,
-                                " lacks a column of that key, so the old row can remain; set split_key_change: true on the capture"));
+    lookup_.note_difference("a row may have stayed under its old key");
+    warn_once(sdk::join("a key has changed in the source, but ", table_->sql_name,
+                        " lacks a column of that key, so the old row can remain; set split_key_change: true on the capture"));
 }
 
 std::span<const row_action> change_planner::plan(const outgoing& item) {

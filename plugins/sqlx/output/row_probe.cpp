@@ -97,8 +97,8 @@ row_probe::trial row_probe::try_rows(const bulk& batch, row_span rows) {
         transaction = database->language.guard_transactions(*database, settings);
         for (const bulk::row& row : rows)
             if (row.shape->table) transaction->require_transactional(*row.shape->table);
-        if (!config_.insert_query.text.empty())
-            transaction->require_transactional({config_.table, {}, {}, {}, table_id::parse(config_.table)});
+        const std::string& table = config_.table;
+        if (!config_.insert_query.text.empty()) transaction->require_transactional({table, {}, {}, {}, table_id::parse(table)});
         transaction->begin();
     } catch (const sdk::failure&) { return {}; }
     try {

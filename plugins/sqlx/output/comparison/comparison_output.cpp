@@ -25,7 +25,7 @@ void comparison_output::take(sdk::message_view message) {
 
 std::unique_ptr<mirror::compared_table> comparison_output::open_table(sdk::message_view message, const mirror::marker& first) {
     const outgoing item{0, 0, message, reader_.read(message), reader_};
-    const std::string name = config_.table.has_tokens() ? names_.of(item) : std::string(config_.table);
+    const std::string name = config_.table.has_tokens() ? names_.of(item) : std::string(std::string_view(config_.table));
     return compare_table(*context_, name, item, first);
 }
 
