@@ -6,6 +6,7 @@ add_library(mqb_engine STATIC
     departed_senders.cpp
     mailbox.cpp
     message_view.cpp
+    masked_metadata.cpp
     metadata_edit.cpp
     owned_message.cpp
     random_id.cpp
@@ -27,6 +28,11 @@ add_library(mqb_engine STATIC
     limits/chain_probes.cpp
     limits/limit_meter.cpp
     middlewares/buffer/buffer_publisher.cpp
+    points/point.cpp
+    points/point_boundary.cpp
+    points/point_watch.cpp
+    points/removals.cpp
+    points/route_points.cpp
     reconnect/connection.cpp
     reconnect/isolating_publisher.cpp
     reconnect/reconnecting_consumer.cpp
@@ -68,6 +74,7 @@ add_library(mqb_expressions STATIC
     expressions/decimal.cpp
     expressions/decimal_text.cpp
     expressions/evaluator.cpp
+    expressions/failure_context.cpp
     expressions/foreign_syntax.cpp
     expressions/functions.cpp
     expressions/functions_date.cpp
@@ -177,6 +184,12 @@ add_library(mqb_builtins STATIC
     middlewares/stage/stage_consumer.cpp
     middlewares/stage/stage_factory.cpp
     middlewares/stage/stage_publisher.cpp
+    middlewares/stage/stage_tally.cpp
+    middlewares/telemetry/log_step.cpp
+    middlewares/telemetry/metric_options.cpp
+    middlewares/telemetry/metric_registry.cpp
+    middlewares/telemetry/metric_step.cpp
+    middlewares/telemetry/step_reporter.cpp
     middlewares/timed_send.cpp
     middlewares/timeout.cpp
     middlewares/timeout_publisher.cpp
@@ -208,10 +221,19 @@ add_library(mqb_builtins STATIC
     stateful/join_consumer.cpp
     stateful/lookup.cpp
     stateful/lookup_stage.cpp
+    stateful/optional_service.cpp
     stateful/payload_path.cpp
     stateful/stateful_factory.cpp
     stateful/store_batch.cpp
     stateful/weak_join.cpp
+    steps/input_feed.cpp
+    steps/input_gate.cpp
+    steps/keyed_stage.cpp
+    steps/keyed_step_builder.cpp
+    steps/naming_adapters.cpp
+    steps/output_gate.cpp
+    steps/send_merger.cpp
+    steps/step_keys.cpp
     structural/branch.cpp
     structural/branching_publisher.cpp
     structural/fanout.cpp
@@ -276,3 +298,4 @@ mqb_add_test(core_handlers LABEL unit SOURCES handlers/function_handlers_test.cp
                      handlers/json_binding_test.cpp handlers/typed_handlers_test.cpp owned_message_test.cpp
              LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_buffer SINGLE_THREADED LABEL unit SOURCES middlewares/buffer/buffer_consumer_test.cpp middlewares/buffer/buffer_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_step_gates SINGLE_THREADED LABEL unit SOURCES steps/step_gates_test.cpp LIBS mqb::core TIMEOUT 60)

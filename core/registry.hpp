@@ -16,6 +16,10 @@
 
 namespace mqb::core {
 
+class point;
+class step_builder;
+class step_keys;
+
 // What one instance is made with. The references outlive the instance.
 struct instance_context {
     mailbox& box;   // of the route: completions and events are delivered through it
@@ -41,10 +45,12 @@ struct instance_context {
     std::uint32_t send_window = 1;                   // of the route
     // The route and path that a plugin sees. They differ from `route` and `path` in a replay: default topics and queues derive from
     // the name of the original route, while client ids, which also derive from the path, must not collide with that route's.
-    std::string plugin_route = {};        // empty: `route`
-    std::string plugin_path = {};         // empty: `path`
-    std::uint64_t transaction = 0;        // identifies a running route that requires exactly-once delivery; otherwise 0
-    bool requires_ordered_retry = false;  // of an output that promises orders_on_request
+    std::string plugin_route = {};               // empty: `route`
+    std::string plugin_path = {};                // empty: `path`
+    std::uint64_t transaction = 0;               // identifies a running route that requires exactly-once delivery; otherwise 0
+    bool requires_ordered_retry = false;         // of an output that promises orders_on_request
+    point* observed = nullptr;                   // of a step; null if the route's points are not observed
+    std::shared_ptr<const step_keys> keys = {};  // of a step; may be null
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.
@@ -99,6 +105,8 @@ public:
                                                                            consumer& inner) = 0;
     virtual boost::asio::awaitable<result<std::unique_ptr<publisher>>> wrap(instance_context context, std::string config,
                                                                             publisher& inner) = 0;
+    // It applies instance_context::keys itself, so it needs no adapters.
+    [[nodiscard]] virtual bool applies_step_keys() const noexcept { return false; }
 };
 
 // Makes the stores of one scheme of URLs.
@@ -125,6 +133,9 @@ public:
         for (const auto& [name, factory] : all_) out.push_back(name);
         return out;
     }
+
+    // Of middlewares, set by add_builtin. Without one, a step cannot have `when` or `on_error`.
+    std::shared_ptr<const step_builder> builder;
 
 private:
     std::map<std::string, std::shared_ptr<Factory>, std::less<>> all_;

@@ -4,6 +4,7 @@
 #include "core/counters.hpp"
 #include "core/failure_policy.hpp"
 #include "core/limits/limiting_part.hpp"
+#include "core/points/point_counts.hpp"
 #include "core/registry.hpp"
 #include "core/source_lag.hpp"
 #include "core/status.hpp"
@@ -24,12 +25,20 @@ namespace mqb::core {
 
 struct nested_definition;
 
+// What happens to a message on which a step itself fails.
+enum class step_error_policy : std::uint8_t { fail, drop, pass };
+
 struct middleware_definition {
     std::string type;
     std::string config;  // JSON, valid against the factory's schema, defaults filled in
     std::string path;    // "output.middlewares[0]"
     std::vector<nested_definition> nested;
     std::shared_ptr<middleware_factory> made_by = {};  // none: by the factory of that name
+    std::string name = {};                             // unique in its route; empty if it has none
+    std::string when = {};                             // an expression; empty if the step applies to every message
+    step_error_policy on_error = step_error_policy::fail;
+    std::string file = {};   // where it is written; empty if it is not from a file
+    std::uint32_t line = 0;  // 0 if unknown
 };
 
 struct endpoint_definition {
@@ -53,6 +62,17 @@ struct dead_letters_definition {
     std::uint64_t max_bytes = std::uint64_t{1} << 30;
     std::uint32_t stop_after = 1000;                      // so many in a row pause the route; 0: never
     std::optional<bool> replays_to_failed_branches = {};  // unset: to all branches
+};
+
+// What the program mqbridge records about each message. The engine does not read it.
+struct trace_definition {
+    std::uint64_t journal_bytes = 0;  // 0: no journal
+    std::uint64_t journal_age_ms = 0;
+    std::string key;                  // an expression, or empty
+    std::string otel_config;          // JSON; empty: no spans
+    bool input_gives_source = false;  // the fact `gives_source`
+
+    bool operator==(const trace_definition&) const = default;
 };
 
 // How a route uses its output.
@@ -95,6 +115,7 @@ struct route_definition {
     bool borrows_output = false;           // that route is paused and still has the output open
     bool requires_exactly_once = false;    // its endpoints share a transaction, and a failed message returns to the source
     bool sends_requests = false;           // an output waits for the response of a service to each message
+    trace_definition trace = {};
 
     // Whether the endpoints of this side are asked to keep order. A transaction does that for an output in its own way.
     [[nodiscard]] bool asks_for_order(side which) const noexcept {
@@ -138,6 +159,8 @@ struct route_snapshot {
     bool awaits_dead_letters = false;        // it has paused itself, because its dead letters cannot be written
     std::vector<std::string> created = {};   // with connect_only: what the endpoints have created on their servers
     std::vector<limiting_part> limits = {};  // where its last ten seconds went, beginning with its limit; empty if unknown
+    bool is_idle = false;                    // it has only waited for messages lately, and no backlog is known
+    std::vector<point_summary> points = {};  // empty unless its observer has points
 };
 
 // What a route is promised by its two chains, once they are made.

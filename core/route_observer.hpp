@@ -8,6 +8,9 @@
 
 namespace mqb::core {
 
+class ledger_watcher;
+class route_points;
+
 // Threads: called on the route's coroutine, except for on_retry. No function may block.
 class route_observer {
 public:
@@ -34,6 +37,10 @@ public:
     // A call has outlasted the shutdown timeout. False: the route fails with `cause`, and ends without that call. True: the route keeps
     // waiting, perhaps for ever, and the host decides when to give it up.
     [[nodiscard]] virtual bool adopt_overdue_stop(std::string_view /*cause*/) noexcept { return false; }
+    // Asked once, when the route is created. The result lives as long as this observer. Null: points are not observed.
+    [[nodiscard]] virtual route_points* points() noexcept { return nullptr; }
+    // Asked before the first read. The result may be null, and lives as long as this observer.
+    [[nodiscard]] virtual ledger_watcher* watcher() noexcept { return nullptr; }
 };
 
 }  // namespace mqb::core

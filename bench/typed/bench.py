@@ -177,6 +177,7 @@ def instructions() -> None:
         pathlib.Path(f"{count}.raw").write_text("".join(json.dumps(order) + "\n" for order in orders(count)))
         oracles.pq.write_table(oracles.pa.Table.from_pylist(list(orders(count))), f"{count}.parquet")
     works: dict[str, list[Config]] = {"copy": [], "filter": [{"filter": "id >= 0"}], "rename": [{"transform": "{order: id, cost: price}"}]}
+    works["fused steps"] = [{"filter": "id >= 0"}, {"filter": "quantity < 97"}, {"filter": "price >= 0"}, *works["rename"]]
     for name, steps in works.items():
         if BASELINE:
             counts = [instructions_per_message(program, {"format": "raw"}, steps) for program in (BASELINE, MQBRIDGE)]

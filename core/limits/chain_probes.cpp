@@ -1,6 +1,7 @@
 #include "core/limits/chain_probes.hpp"
 
 #include "core/call_pool.hpp"
+#include "core/passing.hpp"
 
 #include <utility>
 
@@ -11,8 +12,9 @@ namespace {
 template <class Side>
 class metered_part : public probe<Side> {
 public:
+    explicit metered_part(Side& inner) : probe<Side>(inner, nullptr) {}
     metered_part(Side& inner, step_cost& next, limit_meter& meter, limit_meter::activity& calls, std::size_t part)
-        : probe<Side>(inner, next), meter_(meter), calls_(calls), part_(part), open_(calls.open[part]) {}
+        : probe<Side>(inner, &next), meter_(&meter), calls_(&calls), part_(part), open_(&calls.open[part]) {}
 
     status connect(call& request) override { return this->target.connect(request); }
     status control(control_call& request) override { return this->target.control(request); }
@@ -22,24 +24,31 @@ public:
 protected:
     // Returns the calling part, for `leave`.
     std::size_t enter() noexcept {
-        meter_.tick();
-        const std::size_t caller = calls_.running.load(std::memory_order_relaxed);
-        calls_.running.store(part_, std::memory_order_relaxed);
+        if (!meter_) return limit_meter::no_part;
+        meter_->tick();
+        const std::size_t caller = calls_->running.load(std::memory_order_relaxed);
+        calls_->running.store(part_, std::memory_order_relaxed);
         return caller;
     }
     void leave(std::size_t caller) noexcept {
-        meter_.tick();
-        calls_.running.store(caller, std::memory_order_relaxed);
+        if (!meter_) return;
+        meter_->tick();
+        calls_->running.store(caller, std::memory_order_relaxed);
     }
-    void count_start() noexcept { open_.store(open_.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed); }
-    void count_end() noexcept { open_.store(open_.load(std::memory_order_relaxed) - 1, std::memory_order_relaxed); }
+    void count_start() noexcept {
+        if (meter_) open_->store(open_->load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    }
+    void count_end() noexcept {
+        if (meter_) open_->store(open_->load(std::memory_order_relaxed) - 1, std::memory_order_relaxed);
+    }
+    [[nodiscard]] bool is_source() const noexcept { return meter_ && part_ == 0; }
 
-    limit_meter& meter_;
-    limit_meter::activity& calls_;
-    const std::size_t part_;
+    limit_meter* const meter_ = nullptr;  // null in a nested chain, whose time counts for the part that contains it
+    limit_meter::activity* const calls_ = nullptr;
+    const std::size_t part_ = limit_meter::no_part;
 
 private:
-    std::atomic<std::uint32_t>& open_;
+    std::atomic<std::uint32_t>* const open_ = nullptr;
 };
 
 class metered_consumer final : public metered_part<consumer> {
@@ -59,21 +68,26 @@ public:
         const status result = target.receive(relay_);
         leave(caller);
         if (result != status::pending)
-            finish();
-        else if (part_ == 0)
-            meter_.on_source_wait();
+            finish(result);
+        else if (is_source())
+            meter_->on_source_wait();
         return result;
     }
     status settle(settle_call& request) override {
         const std::size_t caller = enter();
-        calls_.last_settled = part_;
+        if (meter_) calls_->last_settled = part_;
+        boundary.begin_settle(request);
         const status result = target.settle(request);
+        boundary.end_settle();
         leave(caller);
-        if (part_ != 0 && calls_.last_settled == part_) meter_.on_settlement_held(part_);
+        if (meter_ && part_ != 0 && calls_->last_settled == part_) meter_->on_settlement_held(part_);
         return result;
     }
     void cancel(call& request) override { target.cancel(&request == relay_.upper ? relay_ : request); }
-    void free_batch(void* batch) override { target.free_batch(batch); }
+    void free_batch(void* batch) override {
+        boundary.on_freed(batch);
+        target.free_batch(batch);
+    }
     void lanes_done(std::uint64_t token) override { target.lanes_done(token); }
     void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns) override { target.lanes_ending(lanes, deadline_ns); }
 
@@ -87,13 +101,17 @@ private:
     };
 
     void complete(status result) {
-        meter_.tick();
-        if (part_ == 0 && relay_.batch) meter_.on_source_delivery();
-        receive_call& upper = finish();
+        if (meter_) meter_->tick();
+        if (is_source() && relay_.batch) meter_->on_source_delivery();
+        receive_call& upper = finish(result);
         upper.done(upper, result);
     }
-    receive_call& finish() {
+    receive_call& finish(status result) {
         count_end();
+        if (result == status::ok && relay_.batch) {
+            if (is_source()) meter_->on_source_batch();
+            boundary.on_received(relay_);
+        }
         receive_call& upper = *std::exchange(relay_.upper, nullptr);
         upper.messages = relay_.messages;
         upper.batch = relay_.batch;
@@ -113,7 +131,8 @@ public:
         relayed_send& relay = relay_for(request);
         const std::size_t caller = enter();
         count_start();
-        meter_.on_send(part_);
+        if (meter_) meter_->on_send(part_);
+        relay.entered_at = boundary.on_messages(request.messages);
         const status result = target.send(relay);
         leave(caller);
         if (result != status::pending) finish(relay);
@@ -128,6 +147,7 @@ private:
     struct relayed_send : send_call {
         metered_publisher* self = nullptr;
         send_call* upper = nullptr;
+        std::uint64_t entered_at = 0;
     };
 
     relayed_send& relay_for(send_call& request) {
@@ -149,12 +169,13 @@ private:
     }
     static void complete(call& ended, status result) noexcept {
         auto& relay = static_cast<relayed_send&>(ended);
-        relay.self->meter_.tick();
+        if (relay.self->meter_) relay.self->meter_->tick();
         send_call& upper = relay.self->finish(relay);
         upper.done(upper, result);
     }
     send_call& finish(relayed_send& relay) {
         count_end();
+        boundary.on_sent(relay, relay.entered_at);
         send_call& upper = *std::exchange(relay.upper, nullptr);
         if (!relay.texts.empty()) std::swap(upper.texts, relay.texts);
         relays_.give_back(relay);
@@ -164,14 +185,37 @@ private:
     call_pool<relayed_send> relays_;
 };
 
+// A chain connects and closes each of its parts, and a probe would pass those calls on.
+template <class Passing, class Probe>
+struct probe_owner final : Passing {
+    explicit probe_owner(std::unique_ptr<Probe> created) : Passing(*created), owned(std::move(created)) {}
+    const std::unique_ptr<Probe> owned;
+};
+
+template <class Passing, class Probe, class Side>
+Probe& append_probe(Side& part, std::vector<std::unique_ptr<Side>>& chain) {
+    auto owner = std::make_unique<probe_owner<Passing, Probe>>(std::make_unique<Probe>(part));
+    Probe& appended = *owner->owned;
+    chain.push_back(std::move(owner));
+    return appended;
+}
+
 }  // namespace
 
-consumer& chain_probes::attach(consumer& part, std::size_t depth) {
+probe<consumer>& attach_nested_probe(consumer& part, std::vector<std::unique_ptr<consumer>>& chain) {
+    return append_probe<passing_consumer, metered_consumer>(part, chain);
+}
+
+probe<publisher>& attach_nested_probe(publisher& part, std::vector<std::unique_ptr<publisher>>& chain) {
+    return append_probe<passing_publisher, metered_publisher>(part, chain);
+}
+
+probe<consumer>& chain_probes::attach(consumer& part, std::size_t depth) {
     inputs_[depth] = std::make_unique<metered_consumer>(part, meter_.cost_of(depth + 1), meter_, calls_, depth);
     return *inputs_[depth];
 }
 
-publisher& chain_probes::attach(publisher& part, std::size_t depth) {
+probe<publisher>& chain_probes::attach(publisher& part, std::size_t depth) {
     const std::size_t number = meter_.output_part() - depth;
     outputs_[depth] = std::make_unique<metered_publisher>(part, meter_.cost_of(number - 1), meter_, calls_, number);
     return *outputs_[depth];

@@ -30,7 +30,7 @@ struct meter_clocks {
 // Time in which both sides are busy is an overlap. It belongs to the output side if the batch then has to wait for that side, or if the
 // source delivers just after a send has completed, which shows that it was waiting for acknowledgements. Otherwise it is the input side's.
 //
-// Threads: `tick`, `on_send`, `cost_of` and `recent` from any; everything else from the route.
+// Threads: `tick`, `on_send`, `cost_of`, `is_source_silent` and `recent` from any; everything else from the route.
 class limit_meter {
 public:
     static constexpr std::size_t no_part = SIZE_MAX;
@@ -59,6 +59,7 @@ public:
     void on_next_batch() noexcept { decide_overlap(owner::input); }
     void on_source_wait() noexcept { source_wait_began_ = clocks_.precise_ns(); }
     void on_source_delivery() noexcept;
+    void on_source_batch() noexcept { last_batch_at_.store(sampled_at_.load(std::memory_order_relaxed), std::memory_order_relaxed); }
     void on_send(std::size_t part) noexcept { last_sent_.store(part, std::memory_order_relaxed); }
     void on_send_completed() noexcept {
         if (has_overlap_.load(std::memory_order_relaxed)) send_completed_at_ = clocks_.precise_ns();
@@ -67,6 +68,8 @@ public:
 
     // The parts that took at least 5% of the last ten seconds, beginning with the limit. Empty until two seconds have been measured.
     [[nodiscard]] std::vector<limiting_part> recent();
+    // The source has delivered nothing for two seconds.
+    [[nodiscard]] bool is_source_silent() const noexcept { return last_batch_at_ + 2'000'000'000 <= clocks_.coarse_ns(); }
 
 private:
     enum class owner : bool { input, output };
@@ -100,6 +103,7 @@ private:
     activity route_;
     std::atomic<route_wait> wait_{route_wait::resumption};
     std::atomic<std::size_t> last_sent_, settling_{0};
+    std::atomic<std::uint64_t> last_batch_at_{0};
     std::uint64_t source_wait_began_ = 0, send_completed_at_ = 0;
 
     std::mutex mutex_;  // guards what follows; the atomics are also read without it

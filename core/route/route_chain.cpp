@@ -1,6 +1,7 @@
 #include "core/route/route_chain.hpp"
 
 #include "core/limits/chain_probes.hpp"
+#include "core/points/route_points.hpp"
 #include "core/reconnect/isolating_publisher.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/dead_letter_expiry.hpp"
@@ -9,6 +10,7 @@
 #include "core/route/request_deadlines.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/route/state_path.hpp"
+#include "core/step_builder.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -57,6 +59,11 @@ std::uint64_t nanoseconds(std::chrono::milliseconds time) {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
 }
 
+point* point_at(const chain_parts& parts, const std::string& path, const std::string& type) {
+    route_points* const points = parts.probes ? parts.probes->points() : nullptr;
+    return points ? points->find(path, type) : nullptr;
+}
+
 instance_context context_for(const chain_parts& parts, const std::string& path, const std::string& type,
                              const std::vector<nested_definition>& nested, const promises& inner = {}) {
     static std::atomic<std::uint64_t> instances{0};
@@ -75,6 +82,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     if (parts.directories && *parts.directories)
         out.directory = (*parts.directories)(d.name, parts.worker == 0 ? identity : identity + '#' + std::to_string(parts.worker));
     out.links = parts.links;
+    if (point* const own = point_at(parts, path, type); own && own->role == point_role::step) out.observed = own;
     out.keeps_order = d.keep_order || d.order_by;
     out.max_deliveries = d.max_deliveries;
     out.requires_at_least_once = d.requires_at_least_once;
@@ -147,13 +155,53 @@ std::unique_ptr<publisher> with_isolation(std::unique_ptr<publisher> leaf, const
     return std::make_unique<isolating_publisher>(std::move(leaf), settings, parts.box, parts.clock);
 }
 
+// Puts a probe on each part of one chain, from the endpoint outward.
+template <class Stage>
+class probe_placer {
+public:
+    probe_placer(const chain_parts& parts, const endpoint_definition& e, std::vector<std::unique_ptr<Stage>>& chain)
+        : probes_(parts.probes), is_nested_(&e != &parts.definition.input && &e != &parts.definition.output), chain_(chain) {}
+
+    // Returns what the next part wraps. `where` may be null.
+    Stage& add(Stage& part, std::size_t depth, point* where) {
+        if (!probes_ || (is_nested_ && !probes_->points())) return part;
+        probe<Stage>& added = is_nested_ ? attach_nested_probe(part, chain_) : probes_->attach(part, depth);
+        const bool is_counted_by_route = depth == 0 && !is_nested_ && probes_->is_of_worker();
+        if (!is_counted_by_route) added.watch_target(where, last_);
+        last_ = &added;
+        return added;
+    }
+
+private:
+    chain_probes* const probes_;
+    const bool is_nested_;
+    std::vector<std::unique_ptr<Stage>>& chain_;
+    probe<Stage>* last_ = nullptr;
+};
+
+template <class Stage>
+boost::asio::awaitable<result<void>> add_step(const middleware_definition& step, const CustomMiddlewareFactory& types,
+                                              instance_context context, Stage& inner, std::vector<std::unique_ptr<Stage>>& into) {
+    if (types.builder) {
+        auto building = types.builder->build(step, types, std::move(context), inner, into);
+        auto built = co_await std::move(building);
+        co_return built;
+    }
+    if (has_flow_keys(step)) co_return failure{status::bad_config, R"("when" and "on_error" need the built-in middlewares)"};
+    auto wrapping = factory_of(step, types)->wrap(std::move(context), step.config, inner);
+    auto made = co_await std::move(wrapping);
+    if (!made) co_return made.error();
+    into.push_back(std::move(*made));
+    co_return result<void>{};
+}
+
 // Over and over: the next middleware sees the one before.
 template <class Stage>
 boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_definition& e, side which, promises inner, Stage& base,
                                               std::vector<std::unique_ptr<Stage>>& into) {
-    const bool is_measured = parts.probes && (&e == &parts.definition.input || &e == &parts.definition.output);
+    probe_placer<Stage> probes{parts, e, into};
     std::size_t depth = 0;
-    Stage* below = is_measured ? &parts.probes->attach(base, depth) : &base;
+    Stage* below = &probes.add(base, depth, point_at(parts, e.path, e.type));
     for (const middleware_definition* next : innermost_first(e, which)) {
         const auto middleware = factory_of(*next, parts.middlewares);
         if (!middleware) co_return no_such("middleware", next->type, next->path);
@@ -165,12 +213,12 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
         chain_parts step_parts = parts;
         if (!next->nested.empty() && step_traits(*next, parts.middlewares).takes_failures)
             step_parts.dead_letters = dead_letter_role::destination;
-        auto wrapping = middleware->wrap(context_for(step_parts, next->path, next->type, next->nested, inner), next->config, *below);
-        auto made = co_await std::move(wrapping);
-        if (!made) co_return at(next->path, made.error());
-        into.push_back(std::move(*made));
+        auto adding =
+            add_step(*next, parts.middlewares, context_for(step_parts, next->path, next->type, next->nested, inner), *below, into);
+        const auto added = co_await std::move(adding);
+        if (!added) co_return at(next->path, added.error());
         ++depth;
-        below = is_measured ? &parts.probes->attach(*into.back(), depth) : into.back().get();
+        below = &probes.add(*into.back(), depth, point_at(parts, next->path, next->type));
         const auto changed = middleware->promise(next->config, which, inner);
         if (!changed) co_return at(next->path, changed.error());
         inner = *changed;
@@ -234,6 +282,7 @@ result<promised_chain> promise_of_chain(const endpoint_definition& e, side which
         const auto changed = middleware->promise(next->config, which, now);
         if (!changed) return at(next->path, changed.error());
         now = *changed;
+        if (which == publisher_side && has_flow_keys(*next)) now.flags &= ~std::uint32_t{promises::transactional};
         holds_messages += now.holds_messages;
         holds_batches += now.holds_batches;
     }

@@ -6,6 +6,7 @@
 #include "core/limits/chain_probes.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/passing.hpp"
+#include "core/points/route_points.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/operator_requests.hpp"
 #include "core/route/position_exchange.hpp"
@@ -63,7 +64,7 @@ running_route::running_route(route_definition definition, const route_environmen
           clock_, definition_.shutdown_timeout, [this] { cancel_what_is_in_flight(); }, [this] { return hand_over_overdue_stop(); })),
       status_(std::make_unique<route_status>()), requests_(std::make_unique<operator_requests>(box_, *shutdown_)),
       meter_(limit_meter_for(definition_)) {
-    probes_.push_back(std::make_unique<chain_probes>(*meter_, meter_->of_route()));
+    probes_.push_back(std::make_unique<chain_probes>(*meter_, meter_->of_route(), points_));
     receive_.self = this;
     receive_.done = [](call& c, status answer) noexcept {
         auto& r = static_cast<receiving&>(c);
@@ -586,6 +587,7 @@ void running_route::set_up() {
     policy.receipts = links_.receipts.get();
     policy.replies_early = relays_replies;
     policy.listener = this;
+    if (in_.observer) policy.watcher = in_.observer->watcher();
     policy.first_pause = definition_.first_again;
     policy.longest_pause = definition_.longest_again;
     input_->book->set_policy(std::move(policy));
@@ -598,7 +600,7 @@ boost::asio::awaitable<bool> running_route::make_workers() {
     backoff pauses{first_making_pause_ns, in_nanoseconds(definition_.reconnect_interval)};
     for (route_slot& s : slots_) {
         publisher& door = gate_->add_door();
-        chain_probes& probes = *probes_.emplace_back(std::make_unique<chain_probes>(*meter_, meter_->add_worker()));
+        chain_probes& probes = *probes_.emplace_back(std::make_unique<chain_probes>(*meter_, meter_->add_worker(), points_));
         for (;;) {
             auto worker = std::make_shared<route_worker>(door, box_, in_);
             report_retries_of(worker->links());
@@ -869,6 +871,9 @@ route_snapshot running_route::snapshot() const {
     route_snapshot view = status_->snapshot(counters_, bytes_in_flight_, clock_);
     view.lag = requests_->lag();
     if (view.state == route_state::running || view.state == route_state::draining) view.limits = meter_->recent();
+    const bool has_backlog = view.lag && (view.lag->messages.value_or(0) != 0 || view.lag->bytes.value_or(0) != 0);
+    view.is_idle = !view.limits.empty() && view.totals.in_flight == 0 && !has_backlog && meter_->is_source_silent();
+    if (points_) view.points = points_->summaries();
     return view;
 }
 

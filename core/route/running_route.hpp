@@ -254,6 +254,7 @@ private:
     std::unique_ptr<table_exchange> tables_;
 
     const std::unique_ptr<limit_meter> meter_;
+    route_points* const points_ = in_.observer ? in_.observer->points() : nullptr;
     std::vector<std::unique_ptr<chain_probes>> probes_;  // the route's, then each worker's
     consumer* source_ = nullptr;  // the probe over input_->top(); receives, their cancellation and settlements go through it
 

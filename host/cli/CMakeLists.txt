@@ -1,10 +1,14 @@
 # cli: the program mqbridge. mqb_host is all of it but main(), so that tests reach its parts.
-set(starter "${PROJECT_SOURCE_DIR}/sdk/template")
-file(GLOB_RECURSE starter_files CONFIGURE_DEPENDS "${starter}/*")
-add_custom_command(OUTPUT starter_files.cpp
-    COMMAND "${CMAKE_COMMAND}" "-DFOLDER=${starter}" "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp" -P "${CMAKE_CURRENT_SOURCE_DIR}/templates/embed.cmake"
-    DEPENDS templates/embed.cmake ${starter_files}
-    VERBATIM)
+function(mqb_embed_folder name folder)
+    file(GLOB_RECURSE files CONFIGURE_DEPENDS "${folder}/*")
+    add_custom_command(OUTPUT ${name}.cpp
+        COMMAND "${CMAKE_COMMAND}" "-DNAME=${name}" "-DFOLDER=${folder}" "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp"
+            -P "${CMAKE_CURRENT_SOURCE_DIR}/templates/embed.cmake"
+        DEPENDS templates/embed.cmake ${files}
+        VERBATIM)
+endfunction()
+mqb_embed_folder(starter_files "${PROJECT_SOURCE_DIR}/sdk/template")
+mqb_embed_folder(function_manual "${PROJECT_SOURCE_DIR}/docs/functions")
 
 add_library(mqb_host STATIC
     admin/address.cpp
@@ -14,9 +18,12 @@ add_library(mqb_host STATIC
     admin/letter_queries.cpp
     admin/letter_search.cpp
     admin/message_preview.cpp
+    admin/route_history.cpp
     admin/route_links.cpp
     admin/server.cpp
     admin/stage_notes.cpp
+    admin/step_metrics.cpp
+    admin/tap_condition.cpp
     admin/tap_request.cpp
     checkpoints/endpoint_checkpoints.cpp
     checkpoints/idle_route.cpp
@@ -83,9 +90,14 @@ add_library(mqb_host STATIC
     outline/explanation.cpp
     outline/station.cpp
     outline/svg.cpp
+    peek/command.cpp
+    peek/printer.cpp
+    peek/rules.cpp
+    peek/unsettled_input.cpp
     reference/component_list.cpp
     reference/component_page.cpp
     reference/examples.cpp
+    reference/function_page.cpp
     reference/option_rows.cpp
     routes/host_state.cpp
     routes/letter_space.cpp
@@ -114,7 +126,27 @@ add_library(mqb_host STATIC
     testing/mocks.cpp
     testing/test_case.cpp
     testing/trial.cpp
+    testing/written_message.cpp
     tool_words.cpp
+    try/case_printer.cpp
+    try/case_saver.cpp
+    try/command.cpp
+    try/message_changes.cpp
+    try/message_forms.cpp
+    try/report_printer.cpp
+    try/sample_case.cpp
+    try/sample_file.cpp
+    try/sample_parser.cpp
+    try/step_recorder.cpp
+    trace/message_tracker.cpp
+    trace/route_map.cpp
+    trace/route_tracing.cpp
+    trace/source_positions.cpp
+    trace/span_attributes.cpp
+    trace/trace_command.cpp
+    trace/trace_report.cpp
+    trace/trail.cpp
+    trace/trail_index.cpp
     uri/uri_branches.cpp
     uri/uri_reader.cpp
     verify/commands.cpp
@@ -125,6 +157,7 @@ add_library(mqb_host STATIC
     verify/route_waits.cpp
     verify/side_instance.cpp
     verify/verification.cpp
+    "${CMAKE_CURRENT_BINARY_DIR}/function_manual.cpp"
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")

@@ -61,7 +61,8 @@ void add_dlq(CLI::App& app, state_words& into) {
     dlq.require_subcommand(1);
     CLI::App& list = add_command(dlq, "list", "List dead letters, oldest first", "mqbridge dlq list --class refused --json");
     add_selection(list, into.list.which);
-    list.add_option("--search", into.list.search, "Select dead letters whose error or payload contains this text (case-insensitive)")
+    list.add_option("--search", into.list.search,
+                    "Select dead letters whose error, payload, id or metadata has this text (case-insensitive)")
         ->type_name("TEXT");
     list.add_flag("--json", into.list.json, for_scripts);
     CLI::App& show = add_command(dlq, "show", "Show one dead letter with its metadata and payload", "mqbridge dlq show 17");
@@ -139,6 +140,13 @@ void add_live_commands(CLI::App& app, state_words& into) {
     CLI::App& tap =
         add_command(app, "tap", "Print a sample of the messages that pass through a route", "mqbridge tap orders --limit 5 --json");
     tap.add_option("route", into.tap.route, "Name of the route")->required()->type_name("ROUTE");
+    tap.add_option("--at", into.tap.at, "Sample at this input, step or output: a path or a name from `status --points`")
+        ->type_name("POINT");
+    tap.add_option("--show", into.tap.show,
+                   "Print messages after the point (default), before it, both, or only the dropped and failed ones")
+        ->type_name("VIEW")
+        ->check(CLI::IsMember({"after", "before", "both", "dropped"}));
+    tap.add_option("--when", into.tap.when, "Print only the messages that meet this condition")->type_name("EXPRESSION");
     add_limit_option(tap, into.tap.limit, "Exit after N messages (default: 10)", "N");
     tap.add_option("--rate", into.tap.rate, "Print at most N messages per second (default: 10, maximum: 100)")
         ->type_name("N")
@@ -151,6 +159,16 @@ void add_live_commands(CLI::App& app, state_words& into) {
         ->check(CLI::Range(0.1, 1e9).description(""));
     tap.add_flag("--json", into.tap.json, "Print JSON lines that include the id and the metadata");
     add_place(tap, into.tap.place);
+}
+
+void add_trace(CLI::App& app, trace_options& into) {
+    CLI::App& trace = add_command(app, "trace", "Show what happened to a message, from the journal", "mqbridge trace order-4711");
+    trace.add_option("value", into.value, "A sender's id, a correlation id, a message id or the value of a trace_key")
+        ->required()
+        ->type_name("VALUE");
+    trace.add_option("--route", into.route, "Search only this route")->type_name("ROUTE");
+    trace.add_flag("--json", into.json, for_scripts);
+    add_place(trace, into.place);
 }
 
 // Removes and returns the arguments that name no file and do not look like a path.
@@ -207,6 +225,7 @@ void add_state_commands(CLI::App& app, state_words& into) {
     CLI::App& status =
         add_command(app, "status", "Show the state and counters of the routes of a running host", "mqbridge status orders --json");
     status.add_flag("--json", into.status.json, for_scripts);
+    status.add_flag("--points", into.status.shows_points, "Also show the guarantee, and the counts of each step and branch");
     status.add_option("--route", into.status_routes, "Show only this route (repeatable)")->type_name("ROUTE")->allow_extra_args(false);
     add_place(status, into.status.place, "Route names, or route files whose state_dir applies unless --state-dir is given");
     CLI::App& pause = add_command(app, "pause", "Pause a route of a running host", "mqbridge pause orders");
@@ -216,6 +235,7 @@ void add_state_commands(CLI::App& app, state_words& into) {
     resume.add_option("route", into.resume.route, "Name of the route")->required()->type_name("ROUTE");
     add_place(resume, into.resume.place);
     add_live_commands(app, into);
+    add_trace(app, into.trace);
     add_dlq(app, into);
     add_checkpoint(app, into);
 }
@@ -234,6 +254,7 @@ std::optional<int> run_state_command(const CLI::App& app, state_words& given) {
         return top(given.top);
     }
     if (app.got_subcommand("tap")) return tap(given.tap);
+    if (app.got_subcommand("trace")) return trace_message(given.trace);
     if (app.got_subcommand("checkpoint")) return run_checkpoint(*app.get_subcommand("checkpoint"), given);
     if (!app.got_subcommand("dlq")) return std::nullopt;
     const CLI::App& dlq = *app.get_subcommand("dlq");

@@ -85,7 +85,8 @@ class Requests(Admin):
         self.assertEqual(list(status["host"]), ["pid", "version", "since"])
         first = status["routes"]["first"]
         first.pop("limited_by", None)  # present after two seconds
-        self.assertEqual(list(first), ["state", "since", "cause", "next_try", "lag", "in_flight_bytes"] + COUNTERS)
+        first.pop("idle", None)
+        self.assertEqual(list(first), ["state", "since", "cause", "next_try", "lag", "in_flight_bytes"] + COUNTERS + ["guarantee", "points"])
         self.assertEqual((first["state"], first["received"], first["delivered"], first["in_flight"], first["in_flight_bytes"],
                           first["cause"], first["next_try"]), ("running", 3, 3, 0, 0, None, None))
         missing = status["routes"]["missing"]

@@ -36,6 +36,7 @@ void staged_messages::apply(message_stage& stage, std::string_view name, const m
             if (!removed_.empty()) index_.push_back(i);
         }
     }
+    stage.end_batch();
     if (warning_.empty())
         if (const std::string text = stage.take_warning(); !text.empty()) warning_ = named(text);
     onward_ = is_untouched() ? all : message_list{std::span<const message>{part_}};

@@ -45,6 +45,8 @@ public:
     // Of a stateless stage: a new watch for the fields that it reads, or null. All its instances then get the same one.
     [[nodiscard]] virtual std::shared_ptr<absent_field_watch> make_field_watch() const { return nullptr; }
     virtual void use_field_watch(const std::shared_ptr<absent_field_watch>&) {}
+    // Follows the last `apply` of a batch.
+    virtual void end_batch() noexcept {}
 };
 
 // The messages of one call behind a stage, and what became of the others. Used again and again.

@@ -137,6 +137,11 @@ staged parallel_stage::apply(message& m, std::vector<counted_block>& made, std::
     return what;
 }
 
+void parallel_stage::end_batch() noexcept {
+    const std::size_t used = is_shared_ ? work_->participants.size() : 1;
+    for (std::size_t i = 0; i < used; ++i) work_->participants[i].stage->end_batch();
+}
+
 std::string parallel_stage::take_warning() {
     for (const shared_work::participant& one : work_->participants)
         if (std::string text = one.stage->take_warning(); !text.empty()) return text;

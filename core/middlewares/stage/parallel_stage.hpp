@@ -23,6 +23,7 @@ public:
 
     void begin_batch(const message_list& all) override;
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override;
+    void end_batch() noexcept override;
     [[nodiscard]] std::string take_warning() override;
 
     // One less than the processors that this process may use, and at most three.

@@ -19,12 +19,14 @@ template <class Observer>
 staged stage_chain::apply_members(message& m, std::vector<counted_block>& made, std::string& why, Observer after_member) {
     staged result = staged::passes;
     document_->pin(m.payload.text());
-    for (const member& one : members_) {
+    for (member& one : members_) {
         std::string reason;
-        const staged what = one.stage->apply(m, made, reason);
+        const staged what = one.tally.apply(*one.stage, m, made, reason);
         after_member();
+        const bool is_removed = what != staged::passes && what != staged::changed;
+        if (is_removed) one.tally.note_removed(what, m, reason);
         if (!reason.empty()) reason.insert(0, one.name + ": ");
-        if (what != staged::passes && what != staged::changed) {
+        if (is_removed) {
             why = std::move(reason);
             return what;
         }
@@ -37,6 +39,7 @@ staged stage_chain::apply_members(message& m, std::vector<counted_block>& made, 
 }
 
 staged stage_chain::apply(message& m, std::vector<counted_block>& made, std::string& why) {
+    ++received_;
     if (--until_sample_ < 0 && is_measured_) return apply_timed(m, made, why);
     return apply_members(m, made, why, [] {});
 }
@@ -56,6 +59,14 @@ staged stage_chain::apply_timed(message& m, std::vector<counted_block>& made, st
     for (const member& one : members_) total_ns += one.cost->mean_ns();
     until_sample_ = static_cast<std::int64_t>(std::min(200'000 / total_ns, 508.0));
     return result;
+}
+
+void stage_chain::end_batch() noexcept {
+    std::uint64_t received = std::exchange(received_, 0);
+    for (member& one : members_) {
+        one.stage->end_batch();
+        received = one.tally.flush(received);
+    }
 }
 
 std::string stage_chain::take_warning() {

@@ -1,7 +1,7 @@
 // Adjacent stateless stages as one, so that a payload is parsed once for all that do not change it.
 #pragma once
 
-#include "core/middlewares/stage/message_stage.hpp"
+#include "core/middlewares/stage/stage_tally.hpp"
 
 #include <memory>
 #include <string>
@@ -18,11 +18,13 @@ public:
         std::string name;
         std::unique_ptr<message_stage> stage;
         step_cost* cost = nullptr;  // null in a chain that is not measured
+        stage_tally tally{};
     };
     // In the order in which a message passes them.
     explicit stage_chain(std::vector<member> members);
 
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override;
+    void end_batch() noexcept override;
     [[nodiscard]] std::string take_warning() override;
     [[nodiscard]] bool is_stateless() const noexcept override { return true; }
 
@@ -31,10 +33,11 @@ private:
     staged apply_members(message& m, std::vector<counted_block>& made, std::string& why, Observer after_member);
     staged apply_timed(message& m, std::vector<counted_block>& made, std::string& why);
 
-    const std::vector<member> members_;
+    std::vector<member> members_;
     const std::shared_ptr<expressions::json_document> document_;
     const bool is_measured_;
     std::int64_t until_sample_ = 0;  // messages
+    std::uint64_t received_ = 0;     // of the current batch
 };
 
 }  // namespace mqb::core

@@ -7,6 +7,8 @@
 #include "core/middlewares/stage/stage_chain.hpp"
 #include "core/middlewares/stage/stage_consumer.hpp"
 #include "core/middlewares/stage/stage_publisher.hpp"
+#include "core/steps/keyed_stage.hpp"
+#include "core/steps/step_keys.hpp"
 
 #include <boost/asio/this_coro.hpp>
 
@@ -22,6 +24,8 @@ struct stage_recipe {
     std::function<result<std::unique_ptr<message_stage>>()> make;
     std::shared_ptr<absent_field_watch> watch;  // may be null
     step_cost* cost = nullptr;                  // null in a chain that is not measured
+    point* observed = nullptr;
+    std::shared_ptr<const step_keys> keys = {};
 };
 using stage_recipes = std::vector<stage_recipe>;  // in the order in which a message passes them
 using stage_instances = std::vector<std::unique_ptr<message_stage>>;
@@ -60,7 +64,7 @@ template <class Wrapper, class Side>
 const Wrapper* fuse_with(Side& inner, stage_recipe& own) {
     auto* const measured = dynamic_cast<probe<Side>*>(&inner);
     if (!measured) return dynamic_cast<Wrapper*>(&inner);
-    own.cost = &measured->wrapper_cost;
+    own.cost = measured->wrapper_cost;
     const auto* const neighbour = dynamic_cast<Wrapper*>(&measured->target);
     if (neighbour)
         for (const stage_recipe& recipe : neighbour->recipes)
@@ -68,17 +72,20 @@ const Wrapper* fuse_with(Side& inner, stage_recipe& own) {
     return neighbour;
 }
 
+std::string error_place(const std::shared_ptr<const step_keys>& keys) { return keys ? keys->place : std::string{}; }
+
 result<stage_instances> instances_of(const stage_recipes& recipes, unsigned count) {
     stage_instances all;
     while (all.size() < count) {
         std::vector<stage_chain::member> members;
         for (const stage_recipe& one : recipes) {
-            auto made = one.make();
+            auto made = with_keys(one.make(), one.keys);
             if (!made) return made.error();
             (*made)->use_field_watch(one.watch);
-            members.push_back({one.place.name, std::move(*made), one.cost});
+            members.push_back({one.place.name, std::move(*made), one.cost, stage_tally{one.observed, error_place(one.keys)}});
         }
-        all.push_back(members.size() == 1 ? std::move(members[0].stage) : std::make_unique<stage_chain>(std::move(members)));
+        all.push_back(members.size() == 1 ? with_tally(std::move(members[0].stage), recipes[0].observed, error_place(recipes[0].keys))
+                                          : std::make_unique<stage_chain>(std::move(members)));
     }
     return all;
 }
@@ -100,6 +107,8 @@ stage_log log_of(const stage_recipes& recipes, const instance_context& context) 
 result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const instance_context& context, consumer& inner,
                                                      const boost::asio::any_io_executor& pool) {
     using wrapper = fusable<stage_consumer, consumer>;
+    own.observed = context.observed;
+    own.keys = context.keys;
     const auto* const previous = fuse_with<wrapper>(inner, own);
     consumer& source = previous ? previous->below : inner;
     stage_recipes recipes = previous ? previous->recipes : stage_recipes{};
@@ -125,6 +134,8 @@ result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const ins
 result<std::unique_ptr<publisher>> stateless_publisher(stage_recipe own, const instance_context& context, publisher& inner,
                                                        const boost::asio::any_io_executor& pool) {
     using wrapper = fusable<stage_publisher, publisher>;
+    own.observed = context.observed;
+    own.keys = context.keys;
     const auto* const next = fuse_with<wrapper>(inner, own);
     stage_recipes recipes = next ? next->recipes : stage_recipes{};
     recipes.insert(recipes.begin(), std::move(own));
@@ -164,12 +175,14 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> stage_factory::wrap(in
         co_return failure{status::bad_config,
                           '"' + name_ + "\" needs an input that can settle messages in any order: configure it on the route's input"};
     const auto pool = co_await boost::asio::this_coro::executor;
-    auto made = make_at(context, config, consumer_side);
+    if (context.observed) context.observed->counts_itself = true;
+    auto made = with_keys(make_at(context, config, consumer_side), context.keys);
     if (!made) co_return made.error();
     if ((*made)->is_stateless()) {
         stage_recipe own{{name_, context.path}, [this, config] { return make(config, consumer_side); }, (*made)->make_field_watch()};
         co_return stateless_consumer(std::move(own), context, inner, pool);
     }
+    *made = with_tally(std::move(*made), context.observed, error_place(context.keys));
     co_return std::unique_ptr<consumer>{std::make_unique<stage_consumer>(
         inner, std::move(*made), context.box, stage_log{context.log, name_, std::move(context.route), std::move(context.path)})};
 }
@@ -177,13 +190,15 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> stage_factory::wrap(in
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> stage_factory::wrap(instance_context context, std::string config,
                                                                                publisher& inner) {
     const auto pool = co_await boost::asio::this_coro::executor;
-    auto made = make_at(context, config, publisher_side);
+    if (context.observed) context.observed->counts_itself = true;
+    auto made = with_keys(make_at(context, config, publisher_side), context.keys);
     if (!made) co_return made.error();
     if ((*made)->is_stateless()) {
         stage_recipe own{
             {name_, context.path}, [this, config] { return make(config, publisher_side); }, watch_of_workers(context, config, **made)};
         co_return stateless_publisher(std::move(own), context, inner, pool);
     }
+    *made = with_tally(std::move(*made), context.observed, error_place(context.keys));
     co_return std::unique_ptr<publisher>{std::make_unique<stage_publisher>(
         inner, std::move(*made), stage_log{context.log, name_, std::move(context.route), std::move(context.path)})};
 }

@@ -1,8 +1,9 @@
 #include "host/cli/admin/host_requests.hpp"
 
+#include "core/middlewares/telemetry/metric_registry.hpp"
 #include "host/cli/admin/details.hpp"
 #include "host/cli/admin/route_links.hpp"
-#include "host/cli/admin/tap_request.hpp"
+#include "host/cli/admin/step_metrics.hpp"
 #include "host/cli/routes/local_files.hpp"
 #include "host/cli/routes/table_status.hpp"
 #include "host/config/scalar.hpp"
@@ -43,6 +44,15 @@ Container strings_at(const json::object& in, const char* key) {
         for (const json::value& item : found->get_array())
             if (item.is_string()) out.insert(out.end(), std::string{item.get_string().c_str()});
     return out;
+}
+
+tap_request tap_request_of(const json::object& request) {
+    return {.at = text_at(request, "at"),
+            .show = text_at(request, "show"),
+            .when = text_at(request, "when"),
+            .count = number_at<std::size_t>(request, "count"),
+            .max_bytes = number_at<std::size_t>(request, "max_bytes"),
+            .session = number_at<std::uint64_t>(request, "session")};
 }
 
 std::string outcome_json(const reload_outcome& outcome) {
@@ -96,6 +106,8 @@ bool handle_letter_request(letter_queries& letters, const json::object& request,
         letters.edit(id, text_at(request, "payload"), give);
     else if (action == "restore")
         letters.restore(id, give);
+    else if (action == "trace")
+        letters.trace(text_at(request, "value"), route, give);
     else if (action == "delete")
         delete_letters(letters, request, give);
     else
@@ -142,14 +154,22 @@ std::string host_requests::status() const {
     return status_json(host_, routes, clean_);
 }
 
-void host_requests::send_details(const answer& give) {
-    letters_.read_usage([this, give](const letter_queries::usage* stored) {
-        all_.ask_lags([this, give, usage = stored ? std::optional{*stored} : std::nullopt] {
+void host_requests::start_recording() {
+    history_.start();
+    core::metric_registry::of_process().start_keeping();
+}
+
+void host_requests::send_details(const answer& give, bool has_step_metrics) {
+    letters_.read_usage([this, give, has_step_metrics](const letter_queries::usage* stored) {
+        all_.ask_lags([this, give, has_step_metrics, usage = stored ? std::optional{*stored} : std::nullopt] {
             const std::string text = status();
             json::value all = json::parse(state::storable_text(text, text.size() * 3));  // a plugin's error may not be UTF-8
             add_details(all.as_object(), all_, reloads_, usage ? &*usage : nullptr);
             all.at("host").at("details").as_object()["start_seconds"] =
                 std::chrono::duration<double>(host_.since.time_since_epoch()).count();
+            history_.note_fresh_lags();
+            history_.add_rates(all.as_object());
+            if (has_step_metrics) all.as_object()["step_metrics"] = step_metrics_json(all_, clean_);
             give(json::serialize(all));
         });
     });
@@ -188,7 +208,11 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     const std::string what = text_at(asked, "do");
     const std::string route = text_at(asked, "route");
     if (what == "status") return all_.ask_lags([this, give] { give(status()); }), nullptr;
-    if (what == "details") return send_details(give), nullptr;
+    if (what == "details") return send_details(give, asked.contains("with_step_metrics")), nullptr;
+    if (what == "history") {
+        give(json::serialize(history_.samples_json(route)));
+        return nullptr;
+    }
     if (what == "health") return give(health()), nullptr;
     if (what == "open_files") {
         give(open_files_json(all_));
@@ -203,8 +227,7 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     if (what == "tap") {
         const auto probes = all_.probes_of(route);
         if (!probes) return refuse(probes.error().text), nullptr;
-        serve_tap(all_.control(), *probes, number_at<std::size_t>(asked, "count"), number_at<std::size_t>(asked, "max_bytes"), clean_,
-                  give);
+        if (const auto served = taps_.serve(*probes, tap_request_of(asked), give); !served) refuse(served.error().text);
         return nullptr;
     }
     if (what == "reload") {

@@ -7,7 +7,9 @@
 #pragma once
 
 #include "host/cli/admin/letter_queries.hpp"
+#include "host/cli/admin/route_history.hpp"
 #include "host/cli/admin/server.hpp"
+#include "host/cli/admin/tap_request.hpp"
 #include "host/cli/logs/line_logger.hpp"
 #include "host/cli/routes/reloader.hpp"
 #include "host/cli/routes/supervisor.hpp"
@@ -21,10 +23,12 @@ public:
           letters_(all.control(), kept.directory.letters_file(), clean) {}
     std::function<void()> handle(std::string_view request, answer give) override;
     [[nodiscard]] bool finish_io() { return letters_.finish_io(); }
+    // Keeps what only the listener serves: the history and the values of `metric` steps. Call it before the routes start.
+    void start_recording();
 
 private:
     [[nodiscard]] std::string status() const;
-    void send_details(const answer& give);
+    void send_details(const answer& give, bool has_step_metrics);
     [[nodiscard]] std::string health() const;
     std::function<void()> replay(const std::string& route, const std::string& filter, const std::string& mode, const answer& give);
 
@@ -33,7 +37,9 @@ private:
     const scrubber& clean_;
     line_logger& log_;
     const host_facts host_;
+    route_history history_{all_};
     letter_queries letters_;
+    tap_sessions taps_{all_.control(), clean_};
 };
 
 [[nodiscard]] std::string status_request();

@@ -32,6 +32,7 @@ struct run_options {
 struct status_options {
     place_options place;
     bool json = false;
+    bool shows_points = false;
 };
 [[nodiscard]] int status(const status_options& options);
 

@@ -159,4 +159,14 @@ void print_letter(std::ostream& to, const state::letter& l, const state::letter_
     to << '\n';
 }
 
+std::string tapped_line(const boost::json::object& message) {
+    std::string line = "(null)";
+    if (const boost::json::value* const encoded = message.if_contains("payload_base64"))
+        line = std::string{"(base64) "} + encoded->as_string().c_str();
+    else if (const boost::json::string* const text = message.at("payload").if_string())
+        line = harmless({text->data(), text->size()});
+    if (message.at("truncated").as_bool()) line += "… (" + size_in_words(message.at("size").to_number<std::uint64_t>()) + ')';
+    return line;
+}
+
 }  // namespace mqb::host

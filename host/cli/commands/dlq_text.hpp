@@ -4,6 +4,8 @@
 #include "host/state/letter.hpp"
 #include "host/state/letter_json.hpp"
 
+#include <boost/json/value.hpp>
+
 #include <cstdint>
 #include <ostream>
 #include <string>
@@ -45,5 +47,8 @@ private:
 
 void print_letter(std::ostream& to, const state::letter& l, const state::letter_content& content, const state::text_filter& clean,
                   std::uint64_t now_ns);
+
+// The payload of a message in the form of admin::preview_of, on one line.
+[[nodiscard]] std::string tapped_line(const boost::json::object& message);
 
 }  // namespace mqb::host

@@ -35,6 +35,7 @@ struct tap_options {
     std::uint64_t max_bytes = 4096;
     double timeout = 0;  // seconds; 0: none
     bool json = false;
+    std::string at = {}, show = {}, when = {};
 };
 [[nodiscard]] int tap(const tap_options& options);
 

@@ -41,8 +41,9 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 11> no_counters{"state",  "since",    "cause",         "next_try",   "lag",   "in_flight_bytes",
-                                                       "counts", "warnings", "warning_times", "limited_by", "tables"};
+constexpr std::array<std::string_view, 14> no_counters{"state",           "since",  "cause",     "next_try",      "lag",
+                                                       "in_flight_bytes", "counts", "warnings",  "warning_times", "limited_by",
+                                                       "tables",          "idle",   "guarantee", "points"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
@@ -75,6 +76,7 @@ std::string warning_lines(const std::string& name, const json::object& route) {
 
 // As in "orders: limited by steps[1] (lookup) 81%, then output (file) 14%".
 std::string limit_line(const std::string& name, const json::object& route) {
+    if (route.contains("idle")) return name + ": idle\n";
     const json::value* const parts = route.if_contains("limited_by");
     if (parts == nullptr || !parts->is_array()) return {};
     std::string line;
@@ -86,7 +88,24 @@ std::string limit_line(const std::string& name, const json::object& route) {
     return line + '\n';
 }
 
-void print(const json::object& status) {
+std::string points_table(const std::string& name, const json::object& route) {
+    const std::string heading = '\n' + name + ": " + text_at(route, "guarantee") + '\n';
+    const json::value* const points = route.if_contains("points");
+    if (points == nullptr || !points->is_array())
+        return heading + "no counts: the route has not run, or the host is of an earlier release\n";
+    const std::vector<std::string> keys{"path", "name", "type", "received", "passed", "skipped", "dropped", "failed"};
+    std::vector<std::vector<std::string>> rows{keys};
+    for (const json::value& point : points->get_array()) {
+        std::vector<std::string>& row = rows.emplace_back();
+        for (const std::string& key : keys) {
+            const std::string text = text_at(point.as_object(), key.c_str());
+            row.push_back(text.empty() ? "-" : text);
+        }
+    }
+    return heading + aligned(rows, 3);
+}
+
+void print(const json::object& status, bool shows_points) {
     static const json::object none;
     const auto object_at = [](const json::object& in, const char* key) -> const json::object& {
         const json::value* found = in.if_contains(key);
@@ -101,6 +120,7 @@ void print(const json::object& status) {
     rows[0].insert(rows[0].end(), counters.begin(), counters.end());
     rows[0].emplace_back("held");
     std::string causes;
+    std::string points;
     for (const auto& r : routes) {
         if (!r.value().is_object()) continue;
         const json::object& of = r.value().get_object();
@@ -112,13 +132,14 @@ void print(const json::object& status) {
         const json::object& counts = object_at(of, "counts");
         for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
+        if (shows_points) points += points_table(name, of);
         causes += limit_line(name, of);
         causes += table_lines(name, r.value());
         causes += warning_lines(name, of);
         const char* const attempt = text_at(of, "state") == "failed" ? ": restarts at " : ": next connection attempt at ";
         if (text_at(of, "next_try") != "-") causes += name + attempt + text_at(of, "next_try") + '\n';
     }
-    std::cout << aligned(rows, 2) << causes;
+    std::cout << aligned(rows, 2) << causes << points;
 }
 
 }  // namespace
@@ -154,7 +175,7 @@ int status_of_routes(const status_options& options, const std::vector<std::strin
     if (options.json)
         std::cout << answer << '\n';
     else
-        print(all.get_object());
+        print(all.get_object(), options.shows_points);
     return std::cout.flush() ? exit_done : exit_failed;
 }
 

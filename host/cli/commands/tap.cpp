@@ -8,20 +8,39 @@
 
 #include <iostream>
 #include <thread>
+#include <utility>
 
 namespace mqb::host {
 
 namespace {
 
-std::string tapped_line(const boost::json::object& message) {
-    std::string line = "(null)";
-    if (const boost::json::value* const encoded = message.if_contains("payload_base64"))
-        line = std::string{"(base64) "} + encoded->as_string().c_str();
-    else if (const boost::json::string* const text = message.at("payload").if_string())
-        line = harmless({text->data(), text->size()});
-    if (message.at("truncated").as_bool()) line += "… (" + size_in_words(message.at("size").to_number<std::uint64_t>()) + ')';
-    return line;
+std::string tapped_field(const boost::json::object& from, const char* key) {
+    const boost::json::value* const found = from.if_contains(key);
+    return found == nullptr ? std::string{} : harmless({found->as_string().data(), found->as_string().size()});
 }
+
+std::string tapped_event(const boost::json::object& message) {
+    if (const boost::json::value* const before = message.if_contains("before"))
+        return "(before) " + tapped_line(before->as_object()) + "\n(after)  " + tapped_line(message);
+    const std::string event = tapped_field(message, "event");
+    if (event != "dropped" && event != "failed") return tapped_line(message);
+    const std::string reason = tapped_field(message, "reason");
+    return '(' + event + " at " + tapped_field(message, "point") + (reason.empty() ? "" : ": ") + reason + ") " + tapped_line(message);
+}
+
+// Says once for each cause that the condition may have missed a message.
+class condition_notices {
+public:
+    void print(const boost::json::object& response) {
+        if (response.contains("warning") && !std::exchange(has_warned_, true))
+            std::cerr << "mqbridge tap: messages for which the condition fails are left out: " << tapped_field(response, "warning") << '\n';
+        if (response.at("incomplete").as_bool() && !std::exchange(is_incomplete_, true))
+            std::cerr << "mqbridge tap: some messages were too frequent or too large to be examined, so matches may be missing\n";
+    }
+
+private:
+    bool has_warned_ = false, is_incomplete_ = false;
+};
 
 }  // namespace
 
@@ -37,19 +56,28 @@ int tap(const tap_options& options) {
     const clock::time_point began = clock::now();
     clock::time_point second_began = began;
     std::uint64_t left = options.limit, left_this_second = options.rate;
+    boost::json::object request{{"do", "tap"},      {"route", options.route}, {"max_bytes", options.max_bytes},
+                                {"at", options.at}, {"show", options.show},   {"when", options.when}};
+    const bool needs_session = !options.at.empty() || !options.show.empty() || !options.when.empty();
+    condition_notices notices;
     while (left > 0 && (options.timeout == 0 || clock::now() - began < std::chrono::duration<double>{options.timeout})) {
         if (left_this_second == 0) std::this_thread::sleep_until(second_began + std::chrono::seconds{1});
         if (clock::now() - second_began >= std::chrono::seconds{1}) {
             second_began = clock::now();
             left_this_second = options.rate;
         }
-        const boost::json::object request{
-            {"do", "tap"}, {"route", options.route}, {"count", std::min(left, left_this_second)}, {"max_bytes", options.max_bytes}};
+        request["count"] = std::min(left, left_this_second);
         std::string answer;
         if (const int code = host.ask(boost::json::serialize(request), answer); code != exit_done) return code;
         const boost::json::value sample = boost::json::parse(answer);
+        if (needs_session && !sample.as_object().contains("session")) {
+            std::cerr << "mqbridge tap: the host is of an earlier release without --at, --show and --when; restart it\n";
+            return exit_failed;
+        }
+        if (needs_session) request["session"] = sample.at("session");
+        if (!options.when.empty()) notices.print(sample.as_object());
         for (const boost::json::value& message : sample.at("messages").as_array()) {
-            std::cout << (options.json ? boost::json::serialize(message) : tapped_line(message.as_object())) << '\n';
+            std::cout << (options.json ? boost::json::serialize(message) : tapped_event(message.as_object())) << '\n';
             --left;
             --left_this_second;
         }

@@ -1,8 +1,10 @@
 #include "host/cli/isolation/child_main.hpp"
 
+#include "core/middlewares/telemetry/metric_registry.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/isolation/quarantine.hpp"
 #include "host/cli/isolation/wire.hpp"
+#include "host/cli/trace/route_tracing.hpp"
 #include "host/config/order_key.hpp"
 #include "host/config/rotated_secrets.hpp"
 #include "host/loading/crash_naming.hpp"
@@ -121,6 +123,7 @@ public:
             order.route.borrows_output = order.replay->borrows_output;
             screen_ = std::move(planned.screen);
         }
+        const core::route_definition planned_points = order.route;  // the host does not know of the quarantine
         if (order.suspects) add_quarantine(order.route, types_.middlewares, std::move(*order.suspects), *memory_);
         if (order.command.lease_duration.count() != 0) term_ = std::make_shared<lease_term>(order.command.lease_duration);
         core::route_environment in{
@@ -129,8 +132,10 @@ public:
         if (order.may_extend_stop) hooks.on_extended = [this] { update([&] { ++status_.stop_extensions; }); };
         in.observer = monitor_ = std::make_shared<route_monitor>(
             std::shared_ptr<route_probes>{memory_, new (&memory_->probes) route_probes}, term_, std::move(hooks));
-        route_.emplace(std::move(order.route), in);
+        monitor_->observe_points(planned_points);
+        route_.emplace(with_tracing(std::move(order.route), in, *monitor_, &kept_), in);
         obey(order.command);
+        (void)memory_->probes.tap.supply(command_.taps);
         route_->start([this] { update([&] { status_.has_ended = true; }); });
     }
 
@@ -142,6 +147,7 @@ public:
             if (monitor_->is_losing_lease()) route_->stop();  // also if the host itself is frozen
             config::rotated_secrets::of_process().refresh();
             const child_event event{{}, current_status()};
+            if (event.status->has_ended) close_journal();
             link_.send(event);
             if (!event.status->has_ended) continue;
             (void)std::fflush(nullptr);
@@ -192,14 +198,12 @@ private:
         add_skipped(screen_.get(), report);
         out.snapshot = std::move(report.snapshot);
         out.skipped = report.skipped;
+        out.metrics = core::metric_registry::of_process().take_changes();
         if (std::string tables = monitor_->tables(); tables != reported_tables_) {
             reported_tables_ = tables;
             out.tables = std::move(tables);
         }
-        tap_point& tap = memory_->probes.tap;
-        const bool is_wanted = command_.tap_messages != 0;
-        if (sampler_ && (!is_wanted || tap.has_messages(*sampler_))) out.samples = tap.detach(*std::exchange(sampler_, std::nullopt));
-        if (!sampler_ && is_wanted) sampler_ = tap.attach(command_.tap_messages, command_.tap_bytes);
+        out.samples = memory_->probes.tap.supply(command_.taps);
         return out;
     }
 
@@ -217,7 +221,6 @@ private:
     std::shared_ptr<route_monitor> monitor_;
     std::string reported_tables_;
     std::optional<core::route> route_;
-    std::optional<tap_point::handle> sampler_;
     child_command command_;
 };
 
@@ -241,6 +244,7 @@ int run_isolated_route() {
         return exit_bad_input;
     }
     prepare_process();
+    core::metric_registry::of_process().start_keeping();
     host_link link;
     std::optional<std::string> line;
     while (!line) line = link.read_line(-1, -1);

@@ -1,5 +1,6 @@
 #include "host/cli/isolation/isolated_run.hpp"
 
+#include "core/middlewares/telemetry/metric_registry.hpp"
 #include "host/config/rotated_secrets.hpp"
 
 #include <fmt/format.h>
@@ -95,9 +96,7 @@ void isolated_run::schedule(clock::duration after) {
 void isolated_run::send_command() {
     if (!current_) return;
     child_command& command = order_.command;
-    const tap_point::sampler demand = monitor_->probes().tap.demand();
-    command.tap_messages = demand.max_messages;
-    command.tap_bytes = demand.max_bytes;
+    command.taps = monitor_->probes().tap.demand();
     command.drains_at_stop = monitor_->drains_at_stop();
     if (const lease_term* const term = monitor_->term()) {
         command.lease_duration = term->duration();
@@ -125,7 +124,8 @@ void isolated_run::on_line(std::string_view line) try {
     has_connected_ |= now.status.snapshot.state == route_state::running;
     ignore_stale_pause();
     if (!now.status.tables.empty()) monitor_->on_tables(now.status.tables);
-    monitor_->probes().tap.relay(now.status.samples);
+    core::metric_registry::of_process().merge(now.status.metrics);
+    monitor_->probes().tap.relay(std::exchange(now.status.samples, {}));
     collect_metrics();
     if (now.status.lag_answers == order_.command.lag_questions) answer_lags();
     if (now.status.controls == order_.command.controls) complete_control(now.status.control);

@@ -23,33 +23,43 @@ namespace json = boost::json;
         auto& [__VA_ARGS__] = of;     \
         return std::tie(__VA_ARGS__); \
     }
-MQB_WIRE_MEMBERS(core::middleware_definition, type, config, path, nested, made_by)
+MQB_WIRE_MEMBERS(core::middleware_definition, type, config, path, nested, made_by, name, when, on_error, file, line)
 MQB_WIRE_MEMBERS(core::endpoint_definition, type, config, path, middlewares, nested)
 MQB_WIRE_MEMBERS(core::nested_definition, where, endpoint, store)
 MQB_WIRE_MEMBERS(core::dead_letters_definition, endpoint, max_bytes, stop_after, replays_to_failed_branches)
+MQB_WIRE_MEMBERS(core::trace_definition, journal_bytes, journal_age_ms, key, otel_config, input_gives_source)
 MQB_WIRE_MEMBERS(core::route_definition, name, input, output, drain, connect_only, batch_size, batch_bytes, max_in_flight_bytes,
                  send_window, concurrency, has_one_stack, commit_concurrency_limit, order_by, order_by_is_lane, max_deliveries, first_again,
                  longest_again, on_error, dead_letters, keep_order, allows_faults, startup_timeout, empty_batch_delay, reconnect_interval,
                  shutdown_timeout, requires_at_least_once, counts_source_deliveries, replayed_route, borrows_output, requires_exactly_once,
-                 sends_requests)
+                 sends_requests, trace)
 MQB_WIRE_MEMBERS(core::ledger_totals, received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked,
                  returned, in_flight)
 MQB_WIRE_MEMBERS(core::control_outcome, answer, text)
 MQB_WIRE_MEMBERS(core::source_lag, messages, bytes)
 MQB_WIRE_MEMBERS(core::limiting_part, kind, path, type, percent)
+MQB_WIRE_MEMBERS(core::point_counts, received, passed, skipped, dropped, failed)
+MQB_WIRE_MEMBERS(core::point_summary, path, name, type, counts)
 MQB_WIRE_MEMBERS(core::route_snapshot, state, since, cause, totals, in_flight_bytes, seconds, is_quiet, abandoned, next_try, lag, counts,
-                 has_connected, needs_operator, awaits_dead_letters, created, limits)
+                 has_connected, needs_operator, awaits_dead_letters, created, limits, is_idle, points)
 MQB_WIRE_MEMBERS(config::isolation, max_memory_bytes, hang_timeout, stall_timeout, order_by, input_resumes, plugin_dirs, plugin_files,
                  secrets)
+MQB_WIRE_MEMBERS(core::metric_definition, name, type, help, labels, bounds, max_series)
+MQB_WIRE_MEMBERS(core::metric_series, value, buckets)
+MQB_WIRE_MEMBERS(core::metric_values, route, definition, series, overflows, errors)
 MQB_WIRE_MEMBERS(suspect, limit, crash)
 MQB_WIRE_MEMBERS(replay_options, which, mode)
 MQB_WIRE_MEMBERS(replay_order, options, is_route_running, borrows_output)
 MQB_WIRE_MEMBERS(sampled_message, id, size, payload, metadata)
-MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, tap_messages, tap_bytes, lease_duration,
+MQB_WIRE_MEMBERS(tap_order, at, view, max_messages, max_bytes)
+MQB_WIRE_MEMBERS(tap_sample, message, point, kind, reason, before)
+MQB_WIRE_MEMBERS(tap_batch, samples, is_incomplete)
+MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, taps, lease_duration,
                  lease_extended_from, controls, control_name, control_request)
 MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop)
 MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
-MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions, tables)
+MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions, tables,
+                 metrics)
 MQB_WIRE_MEMBERS(child_event, log, status)
 #undef MQB_WIRE_MEMBERS
 

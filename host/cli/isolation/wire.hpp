@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/logger.hpp"
+#include "core/middlewares/telemetry/metric_values.hpp"
 #include "host/cli/isolation/crash_history.hpp"
 #include "host/cli/routes/replay.hpp"
 #include "host/cli/routes/tap_point.hpp"
@@ -19,7 +20,7 @@ struct child_command {
     bool is_paused = false, is_stopping = false, drains_at_stop = true;
     std::uint64_t resumptions = 0;  // a route may also have paused itself
     std::uint64_t lag_questions = 0;
-    std::size_t tap_messages = 0, tap_bytes = 0;
+    tap_orders taps = {};
     std::chrono::nanoseconds lease_duration{0}, lease_extended_from{0};  // a duration of 0: the route is not exclusive
     std::uint64_t controls = 0;                                          // counts the controls for the input, of which the last one follows
     std::string control_name = {}, control_request = {};
@@ -52,11 +53,12 @@ struct child_status {
     std::string blocked;  // "blocked in PLUGIN.FUNCTION"
     std::uint64_t lag_answers = 0, skipped = 0;
     bool has_ended = false;
-    std::vector<sampled_message> samples;
+    tap_batches samples;
     std::uint64_t controls = 0;  // those that have completed
     core::control_outcome control = {};
     std::uint64_t stop_extensions = 0;
-    std::string tables = {};  // empty if unchanged
+    std::string tables = {};                        // empty if unchanged
+    std::vector<core::metric_values> metrics = {};  // what `metric` steps have recorded since the last status
 };
 
 // From the child.

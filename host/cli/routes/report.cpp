@@ -5,6 +5,8 @@
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
 
+#include <fmt/format.h>
+
 #include <unistd.h>
 #include <algorithm>
 #include <array>
@@ -53,7 +55,28 @@ std::string counters_json(const core::route_snapshot& of) {
     return counts.empty() ? out : out + ",\"counts\":{" + counts + '}';
 }
 
+void add_point_counts(const std::vector<core::point_summary>& from, std::vector<core::point_summary>& to) {
+    if (to.empty()) {
+        to = from;
+        return;
+    }
+    if (!are_same_points(from, to)) return;
+    for (std::size_t i = 0; i < to.size(); ++i) {
+        to[i].counts.received += from[i].counts.received;
+        to[i].counts.passed += from[i].counts.passed;
+        to[i].counts.skipped += from[i].counts.skipped;
+        to[i].counts.dropped += from[i].counts.dropped;
+        to[i].counts.failed += from[i].counts.failed;
+    }
+}
+
 }  // namespace
+
+bool are_same_points(std::span<const core::point_summary> first, std::span<const core::point_summary> second) {
+    return std::ranges::equal(first, second, [](const core::point_summary& left, const core::point_summary& right) {
+        return left.path == right.path && left.name == right.name && left.type == right.type;
+    });
+}
 
 std::string on_one_line(std::string text) {
     std::replace_if(
@@ -83,6 +106,7 @@ std::string aligned(const std::vector<std::vector<std::string>>& rows, std::size
 void add_counters(const core::route_snapshot& from, core::route_snapshot& to) {
     for (const column& c : columns) to.totals.*c.value += from.totals.*c.value;
     for (const auto& [name, count] : from.counts) to.counts[name] += count;
+    add_point_counts(from.points, to.points);
     to.seconds += from.seconds;
     to.has_connected |= from.has_connected;
 }
@@ -159,6 +183,18 @@ std::string limits_json(const route_report& route) {
     return parts.empty() ? "" : ",\"limited_by\":[" + parts + ']';
 }
 
+std::string points_json(const std::vector<core::point_summary>& points, const scrubber& clean) {
+    using config::json_string;
+    std::string entries;
+    for (const auto& [path, name, type, counts] : points) {
+        if (!entries.empty()) entries += ',';
+        entries += fmt::format(R"({{"path":{},"name":{},"type":{},"received":{},"passed":{},"skipped":{},"dropped":{},"failed":{}}})",
+                               json_string(clean.clean(path)), json_string(name), json_string(type), counts.received, counts.passed,
+                               counts.skipped, counts.dropped, counts.failed);
+    }
+    return entries.empty() ? "" : ",\"points\":[" + entries + ']';
+}
+
 std::string lag_json(const std::optional<core::source_lag>& lag) {
     if (!lag) return "null";
     std::string out;
@@ -182,7 +218,10 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
                ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);
         if (const std::string tables = tables_json(routes[i].tables, clean); !tables.empty()) out += ",\"tables\":" + tables;
-        out += limits_json(routes[i]) + warnings_json(routes[i].warnings) + '}';
+        out += limits_json(routes[i]) + warnings_json(routes[i].warnings);
+        if (s.is_idle) out += ",\"idle\":true";
+        if (!routes[i].guarantee.empty()) out += ",\"guarantee\":" + json_string(clean.clean(routes[i].guarantee));
+        out += points_json(s.points, clean) + '}';
     }
     return out + "}}";
 }

@@ -22,8 +22,9 @@ struct route_report {
     std::uint64_t returned_earlier = 0;         // by runs before a reload or a standby; included in the totals
     bool is_uncoordinated = false;              // of a standby: the coordinator refuses this host, or has never answered it
     bool is_paused_by_operator = false;
-    bool has_ended = false;   // the supervisor has seen the end of its run
-    std::string tables = {};  // the merged response to the control `tables`, if any
+    bool has_ended = false;      // the supervisor has seen the end of its run
+    std::string tables = {};     // the merged response to the control `tables`, if any
+    std::string guarantee = {};  // empty if unknown
 
     [[nodiscard]] std::string_view state_text() const noexcept { return is_standby ? "standby" : core::to_text(snapshot.state); }
 
@@ -31,6 +32,8 @@ struct route_report {
     [[nodiscard]] bool is_clean() const noexcept;
 };
 
+// Whether the counts of one run continue those of the other.
+[[nodiscard]] bool are_same_points(std::span<const core::point_summary> first, std::span<const core::point_summary> second);
 // Adds the counters and the running time of one run of a route to those of another.
 void add_counters(const core::route_snapshot& from, core::route_snapshot& to);
 

@@ -45,8 +45,19 @@ public:
         return tables_;
     }
 
+    // Before the route is created.
+    void observe_points(const core::route_definition& route) {
+        points_ = std::make_shared<core::route_points>(route);
+        probes_->tap.observe(points_);
+    }
+    [[nodiscard]] core::route_points* points() noexcept override { return points_.get(); }
+
     [[nodiscard]] route_probes& probes() const noexcept { return *probes_; }
     [[nodiscard]] const lease_term* term() const noexcept { return term_.get(); }
+
+    // Before the start.
+    void set_watcher(std::shared_ptr<core::ledger_watcher> watcher) noexcept { watcher_ = std::move(watcher); }
+    [[nodiscard]] core::ledger_watcher* watcher() noexcept override { return watcher_.get(); }
 
     [[nodiscard]] bool drains_at_stop() const noexcept override { return drains_; }
     void on_received(const core::message_list& messages) noexcept override { probes_->tap.offer(messages); }
@@ -82,6 +93,8 @@ private:
     const std::shared_ptr<const lease_term> term_;
     const stop_hooks hooks_;
     const core::table_task task_;
+    std::shared_ptr<core::ledger_watcher> watcher_;
+    std::shared_ptr<core::route_points> points_;
     bool omits_steps_ = false;  // set before the start
     std::atomic<bool> is_fenced_{false}, drains_{true};
     mutable std::mutex mutex_;  // guards tables_

@@ -2,6 +2,7 @@
 
 #include "host/cli/isolation/isolated_run.hpp"
 #include "host/cli/routes/replay.hpp"
+#include "host/cli/trace/route_tracing.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/watchdog.hpp"
 
@@ -94,6 +95,8 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
     core::route_environment in{endpoints, w.types->middlewares, log_, pool_.executor()};
     in.unconnected_routes = unconnected_routes_;
     in.observer = w.monitor = std::make_shared<route_monitor>(w.probes, std::move(term), stop_hooks_for(w));
+    w.monitor->observe_points(w.plan.definition);
+    if (auto points = w.monitor->points()->summaries(); !are_same_points(points, w.earlier.points)) w.earlier.points = std::move(points);
     if (kept_) {
         in.dead_letters = kept_->letters_for(w.plan.definition);
         in.directory_of = kept_->instance_directories(log_);
@@ -102,7 +105,7 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
         w.route =
             std::make_unique<isolated_run>(control_, w.order ? w.replays->plan : w.plan, w.order, kept_->directory.path(), w.monitor, log_);
     else
-        w.route = std::make_unique<local_run>(w.plan.definition, in);
+        w.route = std::make_unique<local_run>(with_tracing(w.plan.definition, in, *w.monitor, kept_), in);
     if (w.starts_paused) w.route->pause();
     w.route->start([this, &w] { boost::asio::post(control_, [this, &w] { on_ended(w); }); });
 }
@@ -479,11 +482,13 @@ route_report supervisor::report_of(const watched& w) {
         out.snapshot.cause = w.stuck_cause;
         out.snapshot.abandoned = true;
         out.snapshot.limits.clear();
+        out.snapshot.is_idle = false;
         out.snapshot.next_try.reset();
     }
     if (w.restart_at) out.snapshot.next_try = std::chrono::system_clock::now() + (*w.restart_at - clock::now());
     out.is_paused_by_operator = w.starts_paused;
     out.has_ended = w.has_ended;
+    if (w.plan.has) out.guarantee = w.plan.has->text();
     const bool has_stopped_at_limiter = out.snapshot.counts.contains("returned_by_limiter");
     add_counters(w.earlier, out.snapshot);
     out.returned_earlier = w.earlier.totals.returned;

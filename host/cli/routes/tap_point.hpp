@@ -1,10 +1,11 @@
-// Copies a bounded sample of a route's messages for `mqbridge tap`.
+// Copies bounded samples of a route's messages for `mqbridge tap` and the live page.
 #pragma once
 
 #include "core/message.hpp"
+#include "core/points/route_points.hpp"
 
 #include <atomic>
-#include <list>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -19,31 +20,83 @@ struct sampled_message {
     std::string metadata;                // the beginning of the block
 };
 
-// Any thread.
-class tap_point {
+// `after` and `both` include what `dropped` shows: the dropped and the failed messages.
+enum class tap_view : std::uint8_t { after, before, both, dropped };
+
+struct tap_order {
+    std::string at;  // a path or a name; empty: behind the input's steps, or every point for `dropped`
+    tap_view view = tap_view::after;
+    std::size_t max_messages = 0;  // between two calls of `take`
+    std::size_t max_bytes = 0;     // of each payload
+
+    bool operator==(const tap_order&) const = default;
+};
+using tap_orders = std::map<std::uint64_t, tap_order>;  // by the number of the tap
+
+struct tap_sample {
+    sampled_message message;
+    std::string point = {};  // empty behind the input's steps
+    core::point_event_kind kind = core::point_event_kind::left;
+    std::string reason = {};
+    std::optional<sampled_message> before = {};
+};
+
+struct tap_batch {
+    std::vector<tap_sample> samples;
+    bool is_incomplete = false;  // a limit was reached, so later messages were not copied
+};
+using tap_batches = std::map<std::uint64_t, tap_batch>;
+
+// A full sampler subscribes to nothing, so a route copies no more than its viewers take. They hold the lock only to move samples.
+//
+// Threads: any.
+class tap_point final : public core::point_listener {
 public:
-    struct sampler {
-        std::size_t max_messages = 0;
-        std::size_t max_bytes = 0;  // of each payload
-        std::vector<sampled_message> messages = {};
-    };
-    using handle = std::list<sampler>::iterator;
+    // Moves all taps to a new run, before it starts. That run must keep this object alive.
+    void observe(const std::shared_ptr<core::route_points>& points);
+    // Null without a run.
+    [[nodiscard]] std::shared_ptr<core::route_points> points();
 
-    [[nodiscard]] handle attach(std::size_t max_messages, std::size_t max_bytes);
-    [[nodiscard]] bool has_messages(handle which);
-    [[nodiscard]] std::vector<sampled_message> detach(handle which);
+    void attach(std::uint64_t tap, tap_order order);
+    [[nodiscard]] tap_batch take(std::uint64_t tap);
+    void detach(std::uint64_t tap);
 
-    // For a route in another process: the most that any sampler still wants, and what that process has sampled.
-    [[nodiscard]] sampler demand();
-    void relay(const std::vector<sampled_message>& messages);
+    // For a route in another process. The host sends its `demand`, the child calls `supply`, and the host relays the result.
+    [[nodiscard]] tap_orders demand();
+    [[nodiscard]] tap_batches supply(const tap_orders& orders);
+    void relay(tap_batches batches);
 
-    // Never waits: the batch is skipped if another thread has the lock.
+    // The messages have passed the input's steps.
     void offer(const core::message_list& messages) noexcept;
+    void on_event(const core::point_event& event) noexcept override;
 
 private:
-    std::atomic<bool> is_wanted_{false};
-    std::mutex mutex_;
-    std::list<sampler> samplers_;
+    struct sampler {
+        [[nodiscard]] bool is_full() const noexcept;
+        [[nodiscard]] bool wants_offers() const noexcept;
+        [[nodiscard]] core::point_event_kinds kinds_at(const core::point& where) const noexcept;
+        void add(tap_sample sample);
+        void add(const core::point_event& event);
+        void keep_entered(const core::message& subject);
+        [[nodiscard]] std::optional<sampled_message> take_entered(const core::message& subject);
+        [[nodiscard]] tap_batch take();
+
+        tap_order order;
+        const core::point* place = nullptr;  // of `order.at` in the current run; only compared
+        tap_batch batch = {};
+        std::size_t bytes = 0;
+        std::vector<sampled_message> entered = {};  // for `both`: the messages that are inside the step
+        bool has_seen_entry = false;                // since it was last full
+    };
+
+    // With the lock.
+    void update_subscriptions() noexcept;
+
+    std::atomic<bool> wants_offers_{false};
+    std::mutex mutex_;  // guards what follows
+    std::map<std::uint64_t, sampler> samplers_;
+    std::weak_ptr<core::route_points> points_;
+    std::size_t listener_ = 0;
 };
 
 }  // namespace mqb::host
