@@ -6,6 +6,7 @@
 #include <boost/assert/source_location.hpp>
 #include <boost/system/result.hpp>
 
+#include <cstdint>
 #include <stdexcept>
 #include <string>
 
@@ -15,8 +16,9 @@ namespace mqb::core {
 struct failure {
     status what = status::retry;
     std::string text;
-    std::string excerpt = {};  // lines that show where in a text of the configuration; empty: there is none
-    std::string where = {};    // JSON pointer of what is wrong in the configuration; empty: all of it
+    std::string excerpt = {};           // lines that show where in a text of the configuration; empty: there is none
+    std::string where = {};             // JSON pointer of what is wrong in the configuration; empty: all of it
+    std::uint32_t offset = UINT32_MAX;  // of the error in the text at `where`, if that is known
 };
 
 template <class T>

@@ -1,5 +1,6 @@
 #include "core/expressions/evaluator.hpp"
 
+#include "core/expressions/failure_context.hpp"
 #include "core/expressions/functions.hpp"
 #include "core/expressions/machine.hpp"
 
@@ -98,7 +99,9 @@ outcome<T> evaluated(const program& p, workspace& work, const message& input, st
         if (c.meant_for == purpose::fold) work.locals[0] = state_of(state, work);
         machine m{c, work, &of};
         return result_of(m, m.run(c.start));
-    } catch (const mistake& why) { return why; } catch (const arena::exhausted&) {
+    } catch (const closure_failure& why) {
+        return with_context(c, mistake{why.offset, why.length, why.text}, why.frames);
+    } catch (const mistake& why) { return with_context(c, why); } catch (const arena::exhausted&) {
         const node& whole = c.nodes[c.start];
         return mistake{whole.offset, whole.length,
                        "the expression needs more than " + std::to_string(workspace::most_memory >> 20) + " MiB of memory"};

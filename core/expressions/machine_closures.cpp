@@ -1,3 +1,4 @@
+#include "core/expressions/failure_context.hpp"
 #include "core/expressions/functions.hpp"
 #include "core/expressions/machine.hpp"
 
@@ -32,15 +33,17 @@ void machine::bind(const node& body, std::initializer_list<value> parameters) {
 value machine::apply(const node& body, std::initializer_list<value> parameters) {
     const element_guard guard{element_};
     bind(body, parameters);
-    return run(body);
+    return in_closure(
+        body, [&] { return *std::rbegin(parameters); }, [&] { return run(body); });
 }
 
 bool machine::satisfies(const node& body, std::initializer_list<value> parameters) {
     const value result = apply(body, parameters);
     if (result.what == kind::boolean) return result.flag;
     if (result.is_null() && is_filter()) return false;
-    fail(body, "the condition \"" + described(body) + "\" must be true or false, but is " +
-                   (result.is_null() ? "missing or null" : "of type " + std::string{type_name(result.what)}));
+    fail_in_closure(body, *std::rbegin(parameters),
+                    "the condition \"" + described(body) + "\" must be true or false, but is " +
+                        (result.is_null() ? "missing or null" : "of type " + std::string{type_name(result.what)}));
 }
 
 value machine::each_element(const node& n) {
@@ -50,16 +53,18 @@ value machine::each_element(const node& n) {
     const auto elements = elements_of(kid_node(n, 0), list);
     const element_guard guard{element_};
     const node& body = kid_node(n, 1);
+    const auto index_of = [&](const value& element) { return value::of(decimal::of(&element - elements.data())); };
     const auto select = [&](const value& element) {
         if (body.what == op::lambda) {
-            bind(body, {element, value::of(decimal::of(&element - elements.data()))});
+            bind(body, {element, index_of(element)});
         } else {
             element_ = element;
         }
     };
     const auto holds = [&](const value& e) {
         select(e);
-        return truth(n, 1, name_of(what));
+        return in_closure(
+            body, [&] { return index_of(e); }, [&] { return truth(n, 1, name_of(what)); });
     };
     switch (what) {
         case closure::all: return value::of(std::ranges::all_of(elements, holds));
@@ -79,12 +84,14 @@ value machine::each_element(const node& n) {
     const std::span<value> out = memory().array<value>(elements.size());
     for (std::size_t i = 0; i < out.size(); ++i) {
         select(elements[i]);
-        out[i] = kid(n, 1);
+        out[i] = in_closure(
+            body, [&] { return index_of(elements[i]); }, [&] { return kid(n, 1); });
     }
     if (what == closure::map) return value::of(std::span<const value>{out});
     std::size_t total = 0;
     for (value& v : out) {
-        const auto inner = elements_of(kid_node(n, 1), v);
+        const auto inner = in_closure(
+            body, [&] { return value::of(decimal::of(&v - out.data())); }, [&] { return elements_of(body, v); });
         v = value::of(inner);
         total += inner.size();
     }

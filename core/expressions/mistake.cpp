@@ -18,6 +18,8 @@ std::size_t columns(std::string_view text) { return text.size() - static_cast<st
 
 }  // namespace
 
+std::string mistake::full_text() const { return context.empty() ? text : text + " (" + context + ')'; }
+
 std::string excerpt(std::string_view expression, const mistake& m) {
     // A block of a route file ends with a line break, behind which there is nothing to show.
     expression = expression.substr(0, expression.find_last_not_of(" \t\r\n") + 1);

@@ -15,6 +15,10 @@ struct mistake {
     std::uint32_t offset = 0;
     std::uint32_t length = 0;
     std::string text;
+    std::string context = {};  // of a failed evaluation: its line, operands and array element, as far as `text` lacks them
+
+    // For a reader who does not see the expression.
+    [[nodiscard]] std::string full_text() const;
 };
 
 template <class T>

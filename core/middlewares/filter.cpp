@@ -38,7 +38,7 @@ public:
         if (watch_) watch_->observe(m);
         const auto holds = evaluator_.holds(condition_, m);
         if (holds) return *holds ? staged::passes : staged::filtered;
-        why = holds.error().text;
+        why = holds.error().full_text();
         return discards_ ? staged::discarded : staged::refused;
     }
     std::string take_warning() override {
@@ -79,9 +79,9 @@ std::string_view filter_factory::schema() const noexcept {
   "description": "Passes the messages for which an expression is true, and counts the rest as filtered. A plain string is taken as the expression.",
   "properties": {
     "expression": {"type": "string", "description": "The condition that a message must meet. See docs/expressions.md."},
+    "expression_file": {"type": "string", "description": "The path of a file that contains the expression. It cannot be combined with `expression`."},
     "on_error": {"type": "string", "enum": ["fail", "drop"], "default": "fail", "description": "Sets what happens when the expression cannot be evaluated. `fail` applies the route's error policy. `drop` discards and counts the message."}
   },
-  "required": ["expression"],
   "additionalProperties": false
 })";
 }
@@ -92,11 +92,13 @@ result<std::unique_ptr<message_stage>> filter_factory::make(std::string_view con
     if (failed) return failure{status::bad_config, failed.message()};
     const boost::json::object* const all = value.if_object();
     const boost::json::value* const source = all ? all->if_contains("expression") : &value;
-    if (!source || !source->is_string()) return failure{status::bad_config, "needs an expression"};
+    if (!source || !source->is_string()) return failure{status::bad_config, "needs an expression; set expression or expression_file"};
     const boost::json::value* const on_error = all ? all->if_contains("on_error") : nullptr;
     const std::string_view text{source->get_string().data(), source->get_string().size()};
     auto condition = expressions::compile(text, expressions::purpose::filter);
-    if (!condition) return failure{status::bad_config, condition.error().text, expressions::excerpt(text, condition.error())};
+    if (!condition)
+        return failure{
+            status::bad_config, condition.error().text, expressions::excerpt(text, condition.error()), {}, condition.error().offset};
     return std::unique_ptr<message_stage>{
         std::make_unique<filter_stage>(std::move(*condition), on_error && on_error->is_string() && on_error->get_string() == "drop")};
 }

@@ -155,7 +155,7 @@ bool aggregate_stage::fold_expression(const message& m, const aggregate_entry& e
         const std::string_view shown = entry.emits_previous ? before : next.json;
         made = entry.output && !shown.empty() ? evaluator_.json(*entry.output, m, shown) : shown.empty() ? "null" : shown;
     }
-    one.result = made ? *made : made.error().text;
+    one.result = made ? *made : made.error().full_text();
     return made.has_value();
 }
 

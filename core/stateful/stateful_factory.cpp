@@ -15,9 +15,9 @@ config_fields fields_or_none(std::string_view json) {
 
 config_part::config_part(std::string_view json, std::vector<failure>& mistakes) : config_part(fields_or_none(json), {}, mistakes) {}
 
-void config_part::complain(std::string_view key, std::string why, std::string excerpt) const {
+void config_part::complain(std::string_view key, std::string why, std::string excerpt, std::uint32_t offset) const {
     mistakes_->push_back(
-        {status::bad_config, std::move(why), std::move(excerpt), key.empty() ? pointer_ : pointer_ + '/' + std::string{key}});
+        {status::bad_config, std::move(why), std::move(excerpt), key.empty() ? pointer_ : pointer_ + '/' + std::string{key}, offset});
 }
 
 std::vector<config_part> config_part::with_entries(std::initializer_list<std::string_view> keys) const {
@@ -35,7 +35,7 @@ std::optional<templates::text_template> config_part::template_of(std::string_vie
     const bool is_json = key == "payload" && quote != std::string_view::npos && source[brace] == '{' && source[quote] == '"';
     auto made = templates::compile(source, is_json ? templates::escaping::json : templates::escaping::none);
     if (made) return std::move(*made);
-    complain(key, made.error().text, expressions::excerpt(source, made.error()));
+    complain(key, made.error().text, expressions::excerpt(source, made.error()), made.error().offset);
     return {};
 }
 
@@ -53,7 +53,7 @@ std::optional<expressions::program> config_part::fold_at(std::string_view key) c
     if (!has(key)) return {};
     auto made = expressions::compile(text(key, {}), expressions::purpose::fold);
     if (made) return std::move(*made);
-    complain(key, made.error().text, expressions::excerpt(text(key, {}), made.error()));
+    complain(key, made.error().text, expressions::excerpt(text(key, {}), made.error()), made.error().offset);
     return {};
 }
 

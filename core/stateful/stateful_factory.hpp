@@ -15,7 +15,7 @@ public:
     config_part(std::string_view json, std::vector<failure>& mistakes);
 
     // key: empty for the whole.
-    void complain(std::string_view key, std::string text, std::string excerpt = {}) const;
+    void complain(std::string_view key, std::string text, std::string excerpt = {}, std::uint32_t offset = UINT32_MAX) const;
     // Itself where it has one of these keys, then all of `entries`.
     [[nodiscard]] std::vector<config_part> with_entries(std::initializer_list<std::string_view> keys) const;
     [[nodiscard]] const std::string& pointer() const noexcept { return pointer_; }

@@ -81,7 +81,8 @@ result<static_config> read(std::string_view config) {
     const std::string text = text_in(*body);
     // What is made a JSON string as a whole is escaped then.
     auto made = templates::compile(text, is_raw && is_json(metadata) ? templates::escaping::json : templates::escaping::none);
-    if (!made) return failure{status::bad_config, "body: " + made.error().text, expressions::excerpt(text, made.error())};
+    if (!made)
+        return failure{status::bad_config, "body: " + made.error().text, expressions::excerpt(text, made.error()), {}, made.error().offset};
     static_config out{std::move(*made), is_raw, std::move(metadata)};
     if (const auto* count = all.if_contains("count"); count && count->is_int64())
         out.count = static_cast<std::uint64_t>(count->get_int64());

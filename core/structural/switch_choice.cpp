@@ -68,7 +68,8 @@ std::optional<switch_choice> switch_choice::read(std::string_view config, const 
         if (compiled)
             out.when_.push_back({std::move(*compiled), branch_at(place + "/to")});
         else
-            mistakes.push_back({status::bad_config, compiled.error().text, expressions::excerpt(text, compiled.error()), place + "/if"});
+            mistakes.push_back({status::bad_config, compiled.error().text, expressions::excerpt(text, compiled.error()), place + "/if",
+                                compiled.error().offset});
     }
     if (!mistakes.empty()) return std::nullopt;
     std::vector<watched_field> fields;
@@ -112,7 +113,7 @@ std::optional<std::uint32_t> switch_choice::try_conditions(const message& m, std
     for (std::size_t i = 0; i < when_.size(); ++i) {
         const auto holds = evaluator_.holds(when_[i].holds, m);
         if (!holds) {
-            why = "switch: when[" + std::to_string(i) + "]: " + holds.error().text;
+            why = "switch: when[" + std::to_string(i) + "]: " + holds.error().full_text();
             return std::nullopt;
         }
         if (*holds) return when_[i].branch;

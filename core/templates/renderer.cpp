@@ -171,7 +171,7 @@ void renderer::write_expression(task& t, const template_part& part) {
     if (!t.has_pinned_payload) expression_document_->pin(t.of.payload.text());
     t.has_pinned_payload = true;
     const auto evaluation = evaluator_->evaluate(*part.expression, t.of);
-    if (!evaluation) return fail_evaluation(t, evaluation.error().text);
+    if (!evaluation) return fail_evaluation(t, evaluation.error().full_text());
     const auto [type, text] = *evaluation;
     if (type == kind::null) return t.lacks();
     if (type == kind::bytes && part.through != token_filter::base64 && !simdjson::validate_utf8(text))

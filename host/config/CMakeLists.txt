@@ -19,6 +19,7 @@ add_library(mqb_config STATIC
     equivalents.cpp
     exactly_once.cpp
     exclusive.cpp
+    expression_file.cpp
     field_effects.cpp
     field_warnings.cpp
     finding.cpp
@@ -27,6 +28,7 @@ add_library(mqb_config STATIC
     isolation.cpp
     json_reader.cpp
     json_schema.cpp
+    metric_names.cpp
     near_match.cpp
     option_text.cpp
     option_warnings.cpp
@@ -47,11 +49,13 @@ add_library(mqb_config STATIC
     shared_positions.cpp
     stamp_rules.cpp
     stamp_scopes.cpp
+    step_keys.cpp
     steps.cpp
     store_shape.cpp
     syntax_hints.cpp
     test_schema.cpp
     text_decoding.cpp
+    tracing.cpp
     tree_builder.cpp
     type_warnings.cpp
     uri_text.cpp

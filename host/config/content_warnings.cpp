@@ -5,6 +5,7 @@
 #include "core/middlewares/config_fields.hpp"
 #include "core/middlewares/transform/transform.hpp"
 #include "core/templates/text_template.hpp"
+#include "host/config/text_place.hpp"
 
 #include <boost/algorithm/string/predicate.hpp>
 #include <boost/algorithm/string/trim.hpp>
@@ -52,16 +53,18 @@ void warn_of_expression(const node& source, const std::string& path, int edition
     const auto unread = core::expressions::unread_variables(program->internal());
     if (edition >= 2 && !unread.empty()) {
         for (const core::expressions::mistake& variable : unread)
-            to.error(source.at, path, variable.text, source.is_secret ? "" : core::expressions::excerpt(source.text, variable));
+            to.error(position_in(source, variable.offset, source.at), path, variable.text,
+                     source.is_secret ? "" : core::expressions::excerpt(source.text, variable));
         return;
     }
-    for (const core::expressions::mistake& warning : program->warnings()) to.warning(source.at, path, warning.text);
+    for (const core::expressions::mistake& warning : program->warnings())
+        to.warning(position_in(source, warning.offset, source.at), path, warning.text);
 }
 
 void warn_of_expressions(const node& options, const std::string& path, int edition, findings& to) {
     if (options.what == shape::scalar) warn_of_expression(options, path, edition, to);
     for (const entry& option : options.entries) {
-        const std::string option_path = joined(path, option.key);
+        const std::string option_path = joined(path, option.name());
         if (option.key == "expression" || option.key == "metadata" || option.key == "tombstone" || option.key == "output")
             warn_of_expression(*option.value, option_path, edition, to);
         if (option.key != "entries") continue;

@@ -11,8 +11,10 @@
 #include "host/config/format_planner.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/option_warnings.hpp"
+#include "host/config/step_keys.hpp"
 #include "host/config/steps.hpp"
 #include "host/config/store_shape.hpp"
+#include "host/config/text_place.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -101,6 +103,7 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     count_ = 0;
     stores_.clear();
     deduplications_.clear();
+    step_names_.clear();
     accepts_loss_ = std::ranges::count(route.options.require, "at_most_once", &requirement::what) != 0;
     if (route.edition >= 2) accepts_loss_ = true;  // one warning about the whole route replaces those about single options
     resolver_.start_route(&route);
@@ -150,6 +153,7 @@ void endpoint_planner::plan_unused() {
         to_.warning(named.at, named.path, "no route refers to it");
         route_.clear();
         route_path_.clear();
+        step_names_.clear();
         is_enabled_ = allows_faults_ = true;
         is_exclusive_ = false;
         count_ = 0;
@@ -165,6 +169,22 @@ void endpoint_planner::plan_unused() {
             factory && (factory->sides() & core::consumer_side) != 0 && std::ranges::none_of(shape.middlewares, is_for_outputs);
         (void)plan(std::move(shape), is_input ? core::consumer_side : core::publisher_side, {name}, 0);
     }
+}
+
+std::optional<core::middleware_definition> endpoint_planner::plan_shared_step(typed_config step) {
+    route_.clear();
+    route_path_.clear();
+    is_enabled_ = true;
+    out_ = {};
+    resolver_.start_route(nullptr);
+    endpoint_shape shape;
+    shape.middlewares.push_back(step);
+    resolver_.resolve(shape, core::consumer_side, {});
+    answered planned;
+    plan_middlewares(shape, core::consumer_side, {}, 0, planned);
+    if (!out_.broken.empty()) to_.error(step.at, step.path, out_.broken);
+    if (!out_.is_complete) return std::nullopt;
+    return std::move(planned.definition.middlewares.front());
 }
 
 endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::side which, std::vector<std::string> open,
@@ -229,6 +249,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         core::middleware_definition& made = into.definition.middlewares[i];
         made.type = what.type;
         made.path = inside_route(what.place);
+        plan_step_keys(what, made, step_names_, to_);
         const auto factory =
             find(types_.middlewares, what, types_.broken_middlewares, types_.missing_middlewares, "middleware", &type_names::middlewares);
         if (!factory) continue;
@@ -256,6 +277,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         if (may_ask(what, before)) refuse_shared_keys(what, made);
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.
         const core::promises inner = into.chain.empty() ? everything() : into.chain.back().has;
+        if (may_ask(what, before)) refuse_step_keys(what, made, types_.middlewares, which, inner, depth > 0, to_);
         if (may_ask(what, before)) add_link(what, made.path + '.' + what.type, factory->promise(made.config, which, inner), into.chain);
     }
 }
@@ -482,11 +504,14 @@ void endpoint_planner::tell(const typed_config& what, const core::failure& why) 
     // A plugin has only its text to say where: "FIELD: …".
     const std::string field = why.text.substr(0, why.text.find(": "));
     if (why.where.empty() && field != why.text && what.config && what.config->find(field))
-        return tell(what, {why.what, why.text.substr(field.size() + 2), why.excerpt, '/' + field});
+        return tell(what, {why.what, why.text.substr(field.size() + 2), why.excerpt, '/' + field, why.offset});
     const config_place place = place_of(what, why.where);
     const bool has_secret = place.value && holds_secret(*place.value);
     const bool has_common_names = what.edition >= 2 && what.options;
-    to_.error(place.at, place.path, has_common_names ? with_common_names(why.text, *what.options, what.side) : why.text,
+    const entry* const expression = place.value ? place.value->find("expression") : nullptr;  // a filter names no option
+    const node_ptr& source = expression ? expression->value : place.value;
+    const position at = source ? position_in(*source, why.offset, place.at) : place.at;
+    to_.error(at, place.path, has_common_names ? with_common_names(why.text, *what.options, what.side) : why.text,
               has_secret ? std::string{} : why.excerpt);
     out_.is_complete = false;
 }

@@ -1,7 +1,9 @@
 #include "host/config/endpoint_shape.hpp"
 
 #include "host/config/equivalents.hpp"
+#include "host/config/expression_file.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/step_keys.hpp"
 
 #include <algorithm>
 #include <array>
@@ -85,16 +87,18 @@ std::vector<typed_config> read_middlewares(const entry& list, const std::string&
     for (std::size_t i = 0; i < items.size(); ++i) {
         const node& item = *items[i];
         const std::string item_path = path + '[' + std::to_string(i) + ']';
-        if (item.what != shape::map || item.entries.size() != 1) {
-            to.error(item.at, item_path, "must be a map with one key, the name of the middleware");
+        const entry* const type = type_of_step(item, item_path, to);
+        if (!type) {
             middlewares.push_back({{}, item.at, nullptr, item_path});
         } else {
-            middlewares.push_back(read_typed(item.entries.front(), item_path, to));
+            middlewares.push_back(read_typed(*type, item_path, to));
+            middlewares.back().keys = read_step_keys(item, item_path, to);
         }
         middlewares.back().place = item_path;
         middlewares.back().is_step = are_steps;
         middlewares.back().edition = edition;
     }
+    for (typed_config& step : middlewares) inline_expression_file(step, to);
     if (are_steps) std::ranges::reverse(middlewares);
     return middlewares;
 }

@@ -25,11 +25,12 @@ void tree_builder::null(position at, bool is_omitted) {
     add(at, std::move(made));
 }
 
-void tree_builder::scalar(position at, std::string_view text, bool is_quoted) {
+void tree_builder::scalar(position at, std::string_view text, bool is_quoted, position text_start) {
     if (take_key(at, text, is_quoted)) return;
     auto made = make(shape::scalar, at);
     made->text = text;
     made->is_quoted = is_quoted;
+    made->text_start = placed(text_start);
     add(at, std::move(made));
 }
 

@@ -31,7 +31,7 @@ public:
     explicit tree_builder(std::uint32_t source = 0) : source_(source) {}
 
     void null(position at, bool is_omitted = false);
-    void scalar(position at, std::string_view text, bool is_quoted);
+    void scalar(position at, std::string_view text, bool is_quoted, position text_start = {});
     void share(position at, node_ptr value);  // an alias
     void start_list(position at);
     void start_map(position at);

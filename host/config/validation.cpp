@@ -7,6 +7,7 @@
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/secret_file.hpp"
+#include "host/config/text_place.hpp"
 
 #include <mqb/base/text.hpp>
 #include <mqb/base/url.hpp>
@@ -216,7 +217,8 @@ bool validation::is_template(const node& value, const schema& against, const pla
     }
     if (to_.repeat_error(value.at, where.path)) return false;  // its variables: it is as it was written
     const bool is_secret = against.is_secret || where.is_secret || value.is_secret;
-    to_.error(value.at, where.path, made.error().text, is_secret ? std::string{} : core::expressions::excerpt(value.text, made.error()));
+    to_.error(position_in(value, made.error().offset, value.at), where.path, made.error().text,
+              is_secret ? std::string{} : core::expressions::excerpt(value.text, made.error()));
     return false;
 }
 

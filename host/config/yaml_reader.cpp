@@ -1,6 +1,7 @@
 #include "host/config/yaml_reader.hpp"
 
 #include "host/config/syntax_hints.hpp"
+#include "host/config/text_decoding.hpp"
 
 #include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/exceptions.h>
@@ -21,6 +22,17 @@ constexpr const char* cut_by_comment = "\" #\" starts a YAML comment, which cuts
 
 position place_of(const YAML::Mark& mark) {
     return {static_cast<std::uint32_t>(mark.line + 1), static_cast<std::uint32_t>(mark.column + 1)};
+}
+
+// Where the first line of a `|` block starts, or nothing for another scalar. `source` is the file from the mark on.
+position block_start(const YAML::Mark& mark, std::string_view source, std::string_view text) {
+    while (source.starts_with('&') || source.starts_with('!'))
+        source.remove_prefix(std::min(source.find_first_not_of(' ', source.find_first_of(" \n")), source.size()));
+    if (!source.starts_with('|')) return {};
+    const std::size_t in_text = text.find_first_not_of(" \n");
+    const std::size_t in_source = source.find_first_not_of(" \n", source.find('\n'));
+    if (in_text == std::string_view::npos || in_source == std::string_view::npos) return {};
+    return {place_of(mark).line + 1, position_of(source, in_source).column - position_of(text, in_text).column + 1};
 }
 
 // Gives the text out as the parser asks for it, and no more than so much before its next event: until the parser knows whether a
@@ -79,7 +91,7 @@ public:
             !problem.empty() && !is_text(mark, tag) && !std::exchange(has_warned_, true))
             warnings_.warning(place_of(mark), "", std::string{problem});
         if (!is_text(mark, tag) && is_cut_by_comment(text, from_.from(mark))) warnings_.warning(place_of(mark), "", cut_by_comment);
-        to_.scalar(place(mark), text, is_text(mark, tag));
+        to_.scalar(place(mark), text, is_text(mark, tag), block_start(mark, from_.from(mark), text));
         remember(mark, anchor, shape::scalar, text, is_text(mark, tag));
     }
     void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor, YAML::EmitterStyle::value) override {
@@ -110,6 +122,7 @@ private:
         copy->at = to_.placed(place(mark));
         copy->text = text;
         copy->is_quoted = is_quoted;
+        copy->text_start = to_.placed(block_start(mark, from_.from(mark), text));
         anchored_[anchor] = std::move(copy);
     }
     position place(const YAML::Mark& mark) {

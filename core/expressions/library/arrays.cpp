@@ -1,4 +1,5 @@
 // Functions that search, fold, cut and combine arrays.
+#include "core/expressions/failure_context.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/library/collections.hpp"
 
@@ -95,7 +96,8 @@ value sum_by(const call& c) {
         const value term = c.by.apply(body, {items[i], index_value(i)});
         if (term.is_null() && c.by.is_filter()) return {};
         if (!term.is_number())
-            c.by.fail(body, '"' + c.by.described(body) + "\" must be a number, but is of type " + std::string{type_name(term.what)});
+            fail_in_closure(body, index_value(i),
+                            '"' + c.by.described(body) + "\" must be a number, but is of type " + std::string{type_name(term.what)});
         const auto next_total = sum(total, c.by.number_of(body, term));
         if (!next_total) c.by.fail(c.at, "the result needs more than " + std::to_string(decimal::most_digits) + " digits");
         total = *next_total;

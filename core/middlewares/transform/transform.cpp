@@ -179,7 +179,7 @@ private:
     bool writes_tombstone(const message& m) {
         if (!config_.tombstone) return false;
         const auto holds = evaluator_.holds(*config_.tombstone, m);
-        if (!holds) throw transform_failure("tombstone", "expression", holds.error().text);
+        if (!holds) throw transform_failure("tombstone", "expression", holds.error().full_text());
         return *holds;
     }
 
@@ -237,7 +237,7 @@ private:
             input.payload = {is_there ? reinterpret_cast<const std::uint8_t*>(now.data()) : nullptr, now.size(), nullptr};
             if (inspects_) case_check_.inspect(now, config_.expression->internal().fields);
             const auto result = evaluate_payload(evaluator_, *config_.expression, input, config_.format);
-            if (!result) throw transform_failure("$", "expression", result.error().text);
+            if (!result) throw transform_failure("$", "expression", result.error().full_text());
             now = *result;
             is_there = true;
         }
@@ -299,7 +299,7 @@ private:
     bool inspects_ = false;  // the current message is in the sample of case_check_
 };
 
-failure mistake(std::string text, std::string excerpt = {}) { return {status::bad_config, std::move(text), std::move(excerpt)}; }
+failure mistake(std::string text) { return {status::bad_config, std::move(text)}; }
 
 result<std::string> text_of_file(const std::string& path) {
     const auto broken = [&](const std::string& why) { return mistake("schema_file: " + path + ": " + why); };
@@ -340,7 +340,8 @@ std::optional<expressions::program> read_expression(const json_view& source, exp
     std::string reason = compiled.error().text;
     if (text.find("${") != std::string::npos && text.find('`') == std::string::npos)
         reason += "; this is an expression, not a template, so name fields without ${…}";
-    mistakes.push_back({status::bad_config, std::move(reason), expressions::excerpt(text, compiled.error()), std::move(pointer)});
+    mistakes.push_back(
+        {status::bad_config, std::move(reason), expressions::excerpt(text, compiled.error()), std::move(pointer), compiled.error().offset});
     return std::nullopt;
 }
 
@@ -399,8 +400,14 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
         if (auto made = expressions::compile(text, expressions::purpose::transform))
             out.expression = std::move(*made);
         else
-            mistakes.push_back(mistake("expression: " + made.error().text, expressions::excerpt(text, made.error())));
+            mistakes.push_back({status::bad_config,
+                                "expression: " + made.error().text,
+                                expressions::excerpt(text, made.error()),
+                                {},
+                                made.error().offset});
     }
+    // The reader of route files has replaced it with `expression`.
+    if (all.find_value("expression_file")) mistakes.push_back(mistake("expression_file works only in a route file; set expression"));
     if (auto schema = read_schema(all, memory))
         out.schema = std::move(*schema);
     else
@@ -449,6 +456,7 @@ std::string_view transform_factory::schema() const noexcept {
       }
     },
     "expression": {"type": "string", "description": "An expression whose result becomes the new payload. See docs/expressions.md."},
+    "expression_file": {"type": "string", "description": "The path of a file that contains the expression. It cannot be combined with `expression`."},
     "format": {"type": "string", "enum": ["json", "text", "bytes"], "default": "json", "description": "How the result of `expression` is written. `text` writes a string without quotes or escapes. `bytes` also accepts data that is not UTF-8."},
     "metadata": {"type": "object", "additionalProperties": {"type": ["string", "null"]}, "description": "The metadata keys to set, each with an expression that reads the incoming message. A null result removes the key."},
     "tombstone": {"type": ["boolean", "string"], "description": "A condition on the incoming message, or `true`. If it holds, the message becomes a tombstone, which has metadata but no payload."},

@@ -46,7 +46,7 @@ void transform_metadata::evaluate(const message& input, expressions::evaluator& 
     for (std::size_t i = 0; i < assignments_.size(); ++i) {
         const auto& [key, expression] = assignments_[i];
         const auto evaluation = evaluator.evaluate(expression, input);
-        if (!evaluation) throw transform_failure("metadata." + key, "expression", evaluation.error().text);
+        if (!evaluation) throw transform_failure("metadata." + key, "expression", evaluation.error().full_text());
         total_bytes += evaluation->bytes.size();
         if (total_bytes > max_computed_bytes) throw metadata_too_large();
         computed_value& computed = values_[i];

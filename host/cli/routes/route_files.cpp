@@ -2,15 +2,13 @@
 
 #include "host/cli/env_files.hpp"
 #include "host/config/env_file.hpp"
+#include "host/config/expression_file.hpp"
 #include "host/config/route_sources.hpp"
 #include "host/config/secret_file.hpp"
 #include "host/loading/discovery.hpp"
 #include "host/unique_fd.hpp"
 
-#include <fmt/format.h>
-
 #include <fcntl.h>
-#include <sys/stat.h>
 #include <sys/vfs.h>
 #include <algorithm>
 #include <array>
@@ -19,13 +17,6 @@
 namespace mqb::host {
 
 namespace {
-
-// Follows symbolic links, so it also changes when Kubernetes swaps the directory behind a ConfigMap.
-std::string stamp_of(const std::string& path) {
-    struct stat facts {};
-    if (::stat(path.c_str(), &facts) != 0 || !S_ISREG(facts.st_mode)) return path + '\n';
-    return fmt::format("{} {} {} {}.{}\n", path, facts.st_ino, facts.st_size, facts.st_ctim.tv_sec, facts.st_ctim.tv_nsec);
-}
 
 unique_fd open_for_reading(const std::string& path) { return unique_fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)}; }
 
@@ -50,29 +41,35 @@ bool is_open_for_writing(const std::string& path) {
            is_on_local_file_system(file.get());
 }
 
+std::vector<std::string> supporting_files() {
+    std::vector<std::string> paths = config::changed_expression_files();
+    for (const std::string& path : env_files::of_process().paths()) paths.push_back(path);
+    return paths;
+}
+
 }  // namespace
 
 route_files route_files::examine(const std::vector<std::string>& names, const std::vector<std::string>& plugin_dirs) {
     route_files out;
     config::findings ignored;
     for (const std::string& path : config::list_route_files(names, ignored)) {
-        out.stamp_ += stamp_of(path);
+        out.stamp_ += config::file_stamp(path);
         std::error_code missing;
         if (std::filesystem::is_regular_file(path, missing))
             out.files_[path] = ends_with_line_break(path) ? ending::line_break : ending::other;
         else if (!missing || path == "-")
             out.files_[path] = ending::not_a_file;
     }
-    out.stamp_ += stamp_of(".env");
-    for (const std::string& path : env_files::of_process().paths()) out.stamp_ += stamp_of(path);
+    out.stamp_ += config::file_stamp(".env");
+    for (const std::string& path : supporting_files()) out.stamp_ += config::file_stamp(path);
     loading::search_options search = loading::search_options::from_environment();
     search.plugin_dirs.assign(plugin_dirs.begin(), plugin_dirs.end());
-    for (const loading::found_file& plugin : loading::find_files(search)) out.stamp_ += stamp_of(plugin.file.string());
+    for (const loading::found_file& plugin : loading::find_files(search)) out.stamp_ += config::file_stamp(plugin.file.string());
     return out;
 }
 
 bool route_files::is_being_written() const {
-    if (std::ranges::any_of(env_files::of_process().paths(), is_open_for_writing)) return true;
+    if (std::ranges::any_of(supporting_files(), is_open_for_writing)) return true;
     return std::ranges::any_of(files_,
                                [](const auto& file) { return file.second != ending::not_a_file && is_open_for_writing(file.first); });
 }
@@ -80,7 +77,7 @@ bool route_files::is_being_written() const {
 // A prefix of a YAML file is often valid YAML. A prefix of a JSON file is not.
 std::vector<std::string> route_files::defects(const route_files& loaded) const {
     std::vector<std::string> out;
-    for (const std::string& path : env_files::of_process().paths())
+    for (const std::string& path : supporting_files())
         if (is_open_for_writing(path)) out.push_back(path + ": is still open for writing; reload when it is complete");
     for (const auto& [path, end] : files_) {
         const auto before = loaded.files_.find(path);
