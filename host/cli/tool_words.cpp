@@ -1,10 +1,12 @@
-// tool_words: the options of verify, copy, test, explain, graph, new route, eval, schema and completion.
+// tool_words: the options of verify, copy, peek, test, try, explain, graph, new route, eval, schema and completion.
 #include "host/cli/command_words.hpp"
 #include "host/cli/commands/completion.hpp"
 #include "host/cli/commands/copy.hpp"
 #include "host/cli/commands/eval.hpp"
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
+#include "host/cli/peek/command.hpp"
+#include "host/cli/try/command.hpp"
 #include "host/cli/upgrade/words.hpp"
 #include "host/cli/verify/commands.hpp"
 
@@ -65,6 +67,32 @@ void add_copy(CLI::App& app, command_actions& to) {
     to.push_back({&command, [into] { return copy(*into); }});
 }
 
+void add_peek(CLI::App& app, command_actions& to) {
+    const auto into = std::make_shared<peek_options>();
+    CLI::App& command = add_command(app, "peek", "Print the messages of a source without consuming them",
+                                    "mqbridge peek 'SCHEME://HOST:PORT?topic=orders' --when 'id == 4711'");
+    command.add_option("source", into->source, "A file path or an endpoint URI, as for copy")->required()->type_name("SOURCE");
+    add_plugin_options(command, into->plugins);
+    add_limit_option(command, into->limit, "Exit after printing N messages (default: 10, or no limit with --follow)", "N");
+    const auto set_condition = [into](const std::string& expression) { into->condition = expression; };
+    command.add_option_function<std::string>("--when", set_condition, "Print only the messages for which this expression is true")
+        ->type_name("EXPRESSION");
+    command.add_option("--scan", into->scan, "Search at most N messages (default: all, or 100 of a queue)")
+        ->type_name("N")
+        ->check(CLI::Range(std::int64_t{1}, std::int64_t{INT64_MAX}).description(""));
+    command.add_flag("--follow", into->follows, "Wait for new messages at the end of the source");
+    command.add_option("--timeout", into->timeout, "Exit after about this time, even with fewer messages")
+        ->type_name("SECONDS")
+        ->check(CLI::Range(0.1, 1e9).description(""));
+    command.add_flag("--allow-effects", into->allows_effects, "Read even if that has an effect, such as a redelivery flag");
+    command.add_option("--max-bytes", into->max_bytes, "Print at most N bytes of each payload (default: 4096)")
+        ->type_name("N")
+        ->check(CLI::Range(1, 1 << 30).description(""));
+    command.add_flag("--json", into->json, "Print JSON lines that include the id and the metadata");
+    add_edition_option(command, into->edition, "Use the option names and defaults of this edition");
+    to.push_back({&command, [into] { return peek(*into); }});
+}
+
 void add_test(CLI::App& app, command_actions& to) {
     const auto into = std::make_shared<test_options>();
     CLI::App& command = add_command(app, "test", "Run route tests against mock endpoints", "mqbridge test routes.yaml --junit report.xml");
@@ -75,6 +103,40 @@ void add_test(CLI::App& app, command_actions& to) {
     command.add_option("--only", into->only, "Run only the tests whose name contains this text")->type_name("TEXT");
     command.add_option("--junit", into->junit, "Also write the results to this file as JUnit XML")->type_name("FILE");
     to.push_back({&command, [into] { return run_tests(*into); }});
+}
+
+void add_try(CLI::App& app, command_actions& to) {
+    const auto into = std::make_shared<try_options>();
+    CLI::App& command = add_command(app, "try", "Show what each step of a route does to sample messages, without connecting",
+                                    "mqbridge try routes.yaml orders.jsonl");
+    command.add_option("file", into->file, "A route file, or a directory of them")->required()->type_name("FILE");
+    command.add_option("sample", into->sample, "JSON, CSV, text, the output of tap --json or peek --json, or - for standard input")
+        ->required()
+        ->type_name("SAMPLE");
+    command.add_option("--route", into->route, "The route to try, if there are several")->type_name("NAME");
+    command.add_option("--format", into->format, "Read the sample as json, lines, whole, csv or another file format")->type_name("FORMAT");
+    command.add_option("--limit", into->limit, "Try at most this many messages (default: 100)")
+        ->type_name("COUNT")
+        ->check(CLI::Range(1, 10'000).description(""));
+    command.add_option("--metadata", into->metadata, "Add a metadata entry to each message (repeatable)")
+        ->type_name("KEY=VALUE")
+        ->allow_extra_args(false);
+    command
+        .add_option("--reply", into->replies, "Answer lookups and requests with PAYLOAD or @FILE; STEP=PAYLOAD answers one (repeatable)")
+        ->type_name("PAYLOAD")
+        ->allow_extra_args(false);
+    command.add_option("--skip", into->skipped_steps, "Leave out the step with this name or path (repeatable)")
+        ->type_name("STEP")
+        ->allow_extra_args(false);
+    CLI::Option* watch = command.add_flag("--watch", into->watch, "Run again whenever the route or the sample changes");
+    const auto set_name = [into](const std::string& name) { into->test_name = name; };
+    command.add_option_function<std::string>("--save", set_name, "Add the result to the route's test file, as a test of this name")
+        ->type_name("TEXT")
+        ->excludes(watch);
+    command.add_flag("--full", into->full, "Print the whole message after each change, and shorten nothing");
+    command.add_flag("--json", into->json, "Print JSON");
+    add_plugin_options(command, into->plugins);
+    to.push_back({&command, [into] { return try_route(*into); }});
 }
 
 void add_outlines(CLI::App& app, command_actions& to) {
@@ -129,6 +191,7 @@ void add_eval(CLI::App& app, command_actions& to) {
         ->type_name("FORMAT")
         ->check(CLI::IsMember({"json", "text", "bytes"}))
         ->excludes("--filter", "--template");
+    command.add_flag("--lines", into->by_line, "Take each line of MESSAGE as a message (the default for JSON Lines)")->needs("message");
     command.add_option("--id", into->id, "The message id (default: a new one)")->type_name("UUID");
     to.push_back({&command, [into, message] {
                       into->has_message = message->count() != 0;
@@ -165,7 +228,9 @@ void add_completion(CLI::App& app, command_actions& to) {
 void add_tool_commands(CLI::App& app, command_actions& to) {
     add_verify(app, to);
     add_copy(app, to);
+    add_peek(app, to);
     add_test(app, to);
+    add_try(app, to);
     add_outlines(app, to);
     add_upgrade(app, to);
     add_new_route(*app.get_subcommand("new"), to);

@@ -11,6 +11,7 @@ const schema& test_schema() {
         const std::string ms = R"("type": "integer", "minimum": 0, "maximum": 1e10)";
         const std::string message = R"(
             "payload": {"additionalProperties": true, "description": "The payload. A string is used unchanged, a map or list is encoded as JSON, and null means no payload."},
+            "payload_base64": {"type": "string", "description": "A binary payload in base64, instead of `payload`."},
             "metadata": {"type": "object", "additionalProperties": {"type": ["string", "number", "boolean", "null"]}, "description": "The metadata. A null value means that the key is absent."})";
         const std::string timed = message + R"(, "at_ms": {)" + ms +
                                   R"(, "description": "The time of the message, in milliseconds after the start of the test."})";
@@ -19,6 +20,7 @@ const schema& test_schema() {
             "payload_has": {"type": "object", "additionalProperties": true, "description": "Fields that the JSON payload must contain. It may have more."})";
         const std::string input = timed + R"(,
             "id": {"type": "string", "description": "A label from which the message id is derived. Equal labels give equal ids."},
+            "metadata_types": {"type": "object", "additionalProperties": {"type": "string", "enum": ["text", "json", "bool", "int64", "double", "bytes"]}, "description": "The types of the metadata entries that are not text. A value of the type `bytes` is written in base64."},
             "from": {"type": "string", "description": "The path of the input that delivers the message, if the route has several."})";
         const std::string answer = R"(
             "when": {"type": "string", "description": "A filter expression. The rule applies only to messages that match it."},
@@ -42,6 +44,7 @@ const schema& test_schema() {
         const std::string test = R"(
             "name": {"type": "string", "minLength": 1},
             "route": {"type": "string", "description": "The route to test. Required if there are several."},
+            "skip": {"type": "array", "items": {"type": "string"}, "description": "The names or paths of steps that the test leaves out."},
             "start": {"type": "string", "description": "The date at which the simulated clock starts. The default is 2026-01-01T00:00:00Z."},
             "until_ms": {)" + ms +
                                  R"(, "default": 3600000, "description": "When the test ends, in milliseconds of simulated time."},

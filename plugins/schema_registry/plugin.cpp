@@ -10,7 +10,7 @@
 
 namespace registry = mqb::schema_registry;
 
-constexpr mqb::sdk::fixed_text step_traits = R"({"sides_differ":"decodes on an input and encodes on an output"})";
+constexpr mqb::sdk::fixed_text step_traits = R"({"sides_differ":"decodes on an input and encodes on an output","connects":true})";
 
 MQB_PLUGIN("schema_registry", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::with_traits<mqb::sdk::offer_middleware<"schema_registry", registry::config, registry::consumer, registry::publisher>,

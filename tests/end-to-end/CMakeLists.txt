@@ -24,6 +24,7 @@ foreach(entry IN ITEMS
         dead_letters_replay
         dead_letters_store
         eval
+        expression_places
         fanout
         filter_transform
         filter_absent_fields
@@ -63,6 +64,8 @@ foreach(entry IN ITEMS
         switch
         templates
         timeout
+        try
+        try_plugins:split,otel,schema_registry,memory
         upgrade_corpus:all
         zoo
     )
@@ -86,6 +89,7 @@ endforeach()
 
 mqb_add_python_test(e2e.edition_commands end-to-end/edition_commands_test.py Reference Copy)
 mqb_add_python_test(e2e.edition_commands_http end-to-end/edition_commands_test.py Http PLUGINS http)
+mqb_add_python_test(e2e.peek brokers/peek_test.py Files PLUGINS memory sqlite)
 mqb_add_python_test(e2e.surface_host end-to-end/surface_test.py PLUGINS ${MQB_EVERY_PLUGIN} ENVIRONMENT MQB_DESCRIBED=host)
 foreach(plugin IN LISTS mqb_all_plugins)
     mqb_add_python_test(e2e.surface_${plugin} end-to-end/surface_test.py PLUGINS ${plugin} ENVIRONMENT MQB_DESCRIBED=${plugin})
@@ -98,6 +102,7 @@ mqb_add_python_test(e2e.ordered_sends end-to-end/ordered_sends_test.py Scripted)
 mqb_add_python_test(e2e.ordered_sends_http end-to-end/ordered_sends_test.py Http PLUGINS http)
 mqb_add_python_test(e2e.departed_caller end-to-end/departed_caller_test.py Memory PLUGINS memory)
 mqb_add_python_test(e2e.departed_caller_http end-to-end/departed_caller_test.py Http PLUGINS http memory)
+mqb_add_python_test(e2e.trace end-to-end/trace_test.py Outcomes Storage PLUGINS file)
 mqb_add_python_test(e2e.upgrade end-to-end/upgrade_test.py PLUGINS file memory)
 mqb_add_python_test(e2e.cookbook end-to-end/cookbook_test.py PLUGINS cache copybook http kafka line_protocol memory split sqlite timer window xml)
 
@@ -113,3 +118,6 @@ endif()
 add_test(NAME e2e.channels COMMAND "${PROJECT_SOURCE_DIR}/examples/channels/run.sh" $<TARGET_FILE:mqbridge>)
 set_tests_properties(e2e.channels PROPERTIES LABELS e2e TIMEOUT 60 ENVIRONMENT "TMPDIR=${CMAKE_CURRENT_BINARY_DIR}"
     PASS_REGULAR_EXPRESSION "== the same lines everywhere")
+mqb_add_python_test(e2e.step_keys end-to-end/step_keys_test.py BuiltIn PLUGINS memory)
+mqb_add_python_test(e2e.step_keys_plugins end-to-end/step_keys_test.py Plugins PLUGINS json_schema pack split)
+mqb_add_python_test(e2e.step_keys_lookup end-to-end/step_keys_test.py Lookup PLUGINS http)

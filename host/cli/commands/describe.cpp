@@ -1,6 +1,7 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/reference/component_page.hpp"
 #include "host/cli/reference/examples.hpp"
+#include "host/cli/reference/function_page.hpp"
 #include "host/cli/reference/option_rows.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
@@ -9,6 +10,7 @@
 #include "host/loading/abi_text.hpp"
 #include "host/loading/library.hpp"
 
+#include "core/expressions/functions.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
 
@@ -168,6 +170,15 @@ int describe_route(const describe_options& options) {
     return exit_done;
 }
 
+int describe_function(const describe_options& options) {
+    if (!is_function_name(options.name)) {
+        std::cerr << options.name << " is not a function" << core::expressions::near_function(options.name) << '\n';
+        return exit_bad_input;
+    }
+    std::cout << function_page(options.name, options.json);
+    return exit_done;
+}
+
 std::string with_implied_defaults(std::string schema) {
     constexpr std::string_view keyword = R"("x-mqb-implied-default")";
     for (std::size_t at = schema.find(keyword); at != std::string::npos; at = schema.find(keyword, at))
@@ -221,9 +232,9 @@ std::optional<std::string> service_schema(const std::string& name, loading::plug
     return std::nullopt;
 }
 
-// Removes `format:` or `middleware:` from the name, and returns that kind or nothing.
+// Removes `format:`, `function:` or `middleware:` from the name, and returns that kind or nothing.
 std::string_view take_kind_prefix(std::string& name) {
-    for (const std::string_view kind : {"format", "middleware"}) {
+    for (const std::string_view kind : {"format", "function", "middleware"}) {
         if (!name.starts_with(std::string{kind} + ':') || name.ends_with("://")) continue;
         name.erase(0, kind.size() + 1);
         return kind;
@@ -244,6 +255,7 @@ bool defers_to_format(std::string_view middleware_schema) {
 int describe(const describe_options& given) {
     describe_options options = given;
     const std::string_view kind = take_kind_prefix(options.name);
+    if (kind == "function") return describe_function(options);
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     config::known_types types;
     add_built_in(types);
@@ -284,6 +296,8 @@ int describe(const describe_options& given) {
         found = {"service", "", *service, 0, nullptr};
     } else if (options.name == "route" && !types.broken_endpoints.contains(options.name)) {
         return describe_route(options);
+    } else if (kind.empty() && is_function_name(options.name) && !types.broken_endpoints.contains(options.name)) {
+        return describe_function(options);
     } else {
         const bool is_broken = types.broken_endpoints.contains(options.name);
         std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second << '\n';
@@ -309,6 +323,8 @@ int describe(const describe_options& given) {
         const char* const other = shows_format ? "middleware" : "format";
         if (has_both_kinds)
             std::cout << "\n`mqbridge describe " << other << ':' << options.name << "` shows the " << other << " of this name.\n";
+        if (is_function_name(options.name))
+            std::cout << "\n`mqbridge describe function:" << options.name << "` shows the function of this name.\n";
     }
     return exit_done;
 }

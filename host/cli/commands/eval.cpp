@@ -1,13 +1,16 @@
 #include "host/cli/commands/eval.hpp"
 
 #include "core/expressions/evaluator.hpp"
+#include "core/expressions/json_document.hpp"
 #include "core/metadata_edit.hpp"
 #include "core/middlewares/transform/payload_format.hpp"
 #include "core/templates/renderer.hpp"
+#include "core/text/readable.hpp"
 #include "core/wall_time.hpp"
 #include "host/cli/commands/commands.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/text.hpp>
 
 #include <charconv>
 #include <fstream>
@@ -111,23 +114,77 @@ std::optional<message_given> given_message(const eval_options& options) {
 
 int tell(const std::string& expression, const language::mistake& m, exit_code code) {
     std::cerr << language::with_caret(expression, m);
+    // The caret shows the operands.
+    if (m.context.starts_with("line ") || m.context.ends_with(']')) std::cerr << "  " << core::readable(m.context) << '\n';
     return code;
 }
 
-void print_warnings(const language::program& expression, language::evaluator& evaluator) {
-    std::vector<language::mistake> warnings = expression.warnings();
-    if (const language::mistake* warning = evaluator.take_warning()) warnings.push_back(*warning);
-    for (const language::mistake& warning : warnings) std::cerr << "warning: " << language::with_caret(expression.source(), warning);
+bool is_json_lines(std::string_view text) {
+    text = base::trim(text);
+    const std::size_t end = text.find('\n');
+    return end != std::string_view::npos && language::json_document{}.read(text.substr(0, end)).empty();
 }
 
-int render(const core::templates::text_template& from, const core::message& of) {
+// Calls print(message, the prefix of its errors) for each line that is not blank, and returns the worst exit code.
+template <class Print>
+int print_each_line(const message_given& given, const eval_options& options, Print print) {
+    int code = exit_done;
+    std::string_view rest = given.payload;
+    for (std::size_t number = 1; !rest.empty() && std::cout; ++number) {
+        std::string_view line = rest.substr(0, rest.find('\n'));
+        rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+        if (line.ends_with('\r')) line.remove_suffix(1);
+        if (base::trim(line).empty()) continue;
+        core::message message = given.whole();
+        message.id = *id_of(options.id);
+        message.payload = {reinterpret_cast<const std::uint8_t*>(line.data()), line.size(), nullptr};
+        code = std::max<int>(code, print(message, "input line " + std::to_string(number) + ": "));
+    }
+    return code;
+}
+
+int render(const core::templates::text_template& from, const message_given& given, const eval_options& options) {
     core::templates::renderer renderer;
-    std::string text;
-    const auto made = renderer.append(text, from, of);
-    if (const language::mistake* warning = renderer.take_warning()) std::cerr << "warning: " << warning->text << '\n';
-    if (!made.is_whole()) std::cerr << core::templates::why_not(from, made) << '\n';
-    if (made.has_failed()) return exit_failed;
-    return std::cout << text << '\n' << std::flush ? exit_done : exit_failed;
+    const auto print = [&](const core::message& message, const std::string& place) {
+        std::string text;
+        const auto made = renderer.append(text, from, message);
+        if (const language::mistake* warning = renderer.take_warning()) std::cerr << "warning: " << warning->text << '\n';
+        if (!made.is_whole()) std::cerr << place << core::templates::why_not(from, made) << '\n';
+        if (made.has_failed()) return exit_failed;
+        return std::cout << text << '\n' << std::flush ? exit_done : exit_failed;
+    };
+    return options.by_line ? print_each_line(given, options, print) : print(given.whole(), "");
+}
+
+int print_results(const language::program& expression, const message_given& given, const eval_options& options) {
+    using evaluation = language::outcome<std::string_view>;
+    const core::payload_format format = core::payload_format_named(options.format);
+    language::evaluator evaluator;
+    const auto result_for = [&](const core::message& message) -> evaluation {
+        if (!options.is_filter) return core::evaluate_payload(evaluator, expression, message, format);
+        const auto holds = evaluator.holds(expression, message);
+        if (!holds) return holds.error();
+        return std::string_view{*holds ? "true" : "false"};
+    };
+    const auto warn = [&](const language::mistake& warning) {
+        std::cerr << "warning: " << language::with_caret(expression.source(), warning);
+    };
+    const auto print = [&](const evaluation& result, const std::string& place) -> int {
+        if (const language::mistake* warning = evaluator.take_warning()) warn(*warning);
+        if (result)
+            return std::cout << *result << (format == core::payload_format::bytes ? "" : "\n") << std::flush ? exit_done : exit_failed;
+        std::cerr << place;
+        return tell(options.expression, result.error(), exit_failed);
+    };
+    std::ranges::for_each(expression.warnings(), warn);
+    if (!options.by_line) {
+        // An expression such as lines($text) works on the whole.
+        const evaluation result = result_for(given.whole());
+        const bool needs_json = !result && result.error().text.starts_with("the payload is not structured JSON");
+        if (!needs_json || !is_json_lines(given.payload)) return print(result, "");
+    }
+    return print_each_line(given, options,
+                           [&](const core::message& line, const std::string& place) { return print(result_for(line), place); });
 }
 
 }  // namespace
@@ -137,25 +194,13 @@ int evaluate(const eval_options& options) {
         const auto made = core::templates::compile(options.expression);
         if (!made) return tell(options.expression, made.error(), exit_bad_input);
         const auto given = given_message(options);
-        return given ? render(*made, given->whole()) : exit_bad_input;
+        return given ? render(*made, *given, options) : exit_bad_input;
     }
     const auto compiled =
         language::compile(options.expression, options.is_filter ? language::purpose::filter : language::purpose::transform);
     if (!compiled) return tell(options.expression, compiled.error(), exit_bad_input);
     const auto given = given_message(options);
-    if (!given) return exit_bad_input;
-    language::evaluator evaluator;
-    if (options.is_filter) {
-        const auto result = evaluator.holds(*compiled, given->whole());
-        print_warnings(*compiled, evaluator);
-        if (!result) return tell(options.expression, result.error(), exit_failed);
-        return std::cout << (*result ? "true\n" : "false\n") << std::flush ? exit_done : exit_failed;
-    }
-    const core::payload_format format = core::payload_format_named(options.format);
-    const auto result = core::evaluate_payload(evaluator, *compiled, given->whole(), format);
-    print_warnings(*compiled, evaluator);
-    if (!result) return tell(options.expression, result.error(), exit_failed);
-    return std::cout << *result << (format == core::payload_format::bytes ? "" : "\n") << std::flush ? exit_done : exit_failed;
+    return given ? print_results(*compiled, *given, options) : exit_bad_input;
 }
 
 }  // namespace mqb::host

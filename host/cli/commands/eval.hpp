@@ -1,4 +1,4 @@
-// eval: what `mqbridge eval` does: one expression or template over one message, for people who write one.
+// eval: what `mqbridge eval` does: one expression or template over messages, for people who write one.
 #pragma once
 
 #include <string>
@@ -15,6 +15,7 @@ struct eval_options {
     bool is_template = false;
     std::string format = "json";  // as in `transform`
     std::string id;               // a UUID; empty: a new one
+    bool by_line = false;
 };
 [[nodiscard]] int evaluate(const eval_options& options);
 

@@ -7,6 +7,11 @@
 #include "host/cli/commands/live_commands.hpp"
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
+#include "host/cli/peek/command.hpp"
+#include "host/cli/trace/route_tracing.hpp"
+#include "host/cli/trace/trace_command.hpp"
+#include "host/cli/trace/trace_report.hpp"
+#include "host/cli/try/command.hpp"
 #include "host/cli/upgrade/commands.hpp"
 #include "host/cli/verify/commands.hpp"
 
@@ -27,16 +32,32 @@ int explain(const outline_options& /*options*/) { return refuse_omitted_command(
 int explain_resolved(const outline_options& /*options*/) { return refuse_omitted_command(); }
 int graph(const outline_options& /*options*/) { return refuse_omitted_command(); }
 int new_route(const new_route_options& /*options*/) { return refuse_omitted_command(); }
+int peek(const peek_options& /*options*/) { return refuse_omitted_command(); }
 int print_completion(const completion_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
 int print_schema(const schema_options& /*options*/) { return refuse_omitted_command(); }
 int run_checkpoint_command(const checkpoint_options& /*options*/) { return refuse_omitted_command(); }
 int run_tests(const test_options& /*options*/) { return refuse_omitted_command(); }
 int tap(const tap_options& /*options*/) { return refuse_omitted_command(); }
 int top(const top_options& /*options*/) { return refuse_omitted_command(); }
+int try_route(const try_options& /*options*/) { return refuse_omitted_command(); }
+int trace_message(const trace_options& /*options*/) { return refuse_omitted_command(); }
 int upgrade_files(const upgrade_options& /*options*/) { return refuse_omitted_command(); }
 int verify_mirrors(const verify_options& /*options*/) { return refuse_omitted_command(); }
 int write_manual(const manual_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
 void check_tables(const loaded_routes& /*loaded*/, std::vector<connect_result>& /*results*/) {}
+void close_journal() {}
+
+core::route_definition with_tracing(core::route_definition route, const core::route_environment& environment, route_monitor& /*monitor*/,
+                                    const host_state* /*kept*/) {
+    if (route.trace.journal_bytes != 0)
+        environment.log.write(core::log_level::warning, route.name, "", "the quick start's build does not include the journal");
+    return route;
+}
+
+std::string trace_report(const std::filesystem::path& /*state_directory*/, const std::string& /*value*/, const std::string& /*route*/,
+                         const scrubber& /*clean*/) {
+    return R"({"error":"the quick start's build does not include the journal"})";
+}
 
 }  // namespace mqb::host
 

@@ -20,16 +20,6 @@ namespace mqb::host {
 
 namespace {
 
-// NAME.test.yaml for NAME.yaml, and the other way round; empty: there is none.
-std::string file_beside(const std::filesystem::path& file) {
-    std::filesystem::path stem = std::filesystem::path{file}.replace_extension();
-    stem.extension() == ".test" ? stem.replace_extension() : stem += ".test";
-    std::error_code unknown;
-    for (const char* end : {".yaml", ".yml", ".json"})
-        if (std::filesystem::exists(stem.string() + end, unknown)) return stem.string() + end;
-    return {};
-}
-
 struct test_run {
     std::string junit;
     std::size_t passed = 0, failed = 0;
@@ -124,11 +114,9 @@ private:
 }  // namespace
 
 int run_tests(const test_options& options) {
-    ::setenv("OTEL_SDK_DISABLED", "true", 1);  // nothing of a test leaves the process
-    loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
-    const auto memory = catalogue.find_store("memory");
+    const auto memory = prepare_trials(options.plugins);
     test_run all;
-    for (const std::string& name : options.files) test_suite{name, options.plugins}.run(options.only, memory ? *memory : nullptr, all);
+    for (const std::string& name : options.files) test_suite{name, options.plugins}.run(options.only, memory, all);
     if (all.passed + all.failed != 0)
         std::cout << all.passed << " passed, " << all.failed << " failed" << std::endl;
     else if (!std::exchange(all.has_bad_input, true))

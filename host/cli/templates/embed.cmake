@@ -1,4 +1,4 @@
-# Writes OUTPUT, a source file with the texts of all files below FOLDER. They travel inside the program, which so works wherever it is.
+# Writes OUTPUT, a source file whose function NAME returns the texts of all files below FOLDER. They travel inside the program, which so works wherever it is.
 file(GLOB_RECURSE files RELATIVE "${FOLDER}" "${FOLDER}/*")
 list(SORT files)
 set(list "")
@@ -18,12 +18,12 @@ namespace mqb::host {
 
 namespace {
 
-constexpr starter_file all[] = {
+constexpr starter_file all_${NAME}[] = {
 ${list}    {}};
 
 }  // namespace
 
-std::span<const starter_file> starter_files() { return std::span{all}.first(std::size(all) - 1); }
+std::span<const starter_file> ${NAME}() { return std::span{all_${NAME}}.first(std::size(all_${NAME}) - 1); }
 
 }  // namespace mqb::host
 ")

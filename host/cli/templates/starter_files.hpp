@@ -13,5 +13,7 @@ struct starter_file {
 };
 
 [[nodiscard]] std::span<const starter_file> starter_files();
+// Those of docs/functions.
+[[nodiscard]] std::span<const starter_file> function_manual();
 
 }  // namespace mqb::host

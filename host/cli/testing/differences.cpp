@@ -4,6 +4,7 @@
 #include "core/middlewares/transform/transform_coercion.hpp"
 #include "core/templates/text_forms.hpp"
 #include "host/config/validation.hpp"
+#include "host/state/letter_json.hpp"
 
 #include <mqb/base/hex.hpp>
 
@@ -66,6 +67,8 @@ private:
     void message(const config::entry& part, const std::string& path, const seen_message& seen) {
         const config::node& expected = *part.value;
         if (part.key == "payload" || part.key == "payload_has") payload(expected, path, seen.what.get().payload, part.key == "payload");
+        if (part.key == "payload_base64" && bytes_from_base64(expected.text) != seen.what.get().payload.text())
+            differ(part.at, path, expected.text, state::base64(seen.what.get().payload.text()));
         if (part.key == "at_ms" && expected.text != std::to_string(seen.at_ms))
             differ(part.at, path, expected.text, std::to_string(seen.at_ms));
         const std::int64_t time_ms = start_ms_ + static_cast<std::int64_t>(seen.at_ms);
@@ -145,7 +148,7 @@ std::vector<std::string> differences(const test_case& test, const observations& 
         const std::string word = seen.settled.contains(i) ? seen.settled.at(i) : "unsettled", path = "settled[" + std::to_string(i) + ']';
         if (!settled.items.empty() && settled.items[i]->text != word) all.differ(settled.items[i]->at, path, settled.items[i]->text, word);
         if (settled.items.empty() && word == "unsettled" && wanted == "running")
-            all.differ(test.input[i].message->at, path, "(any settled state)", word);
+            all.differ(test.input[i].at, path, "(any settled state)", word);
     }
     for (const auto& [path, answers] : test.mocks)
         for (const mock_answer& one : answers)

@@ -2,6 +2,7 @@
 
 #include "core/errand.hpp"
 #include "core/expressions/evaluator.hpp"
+#include "core/points/route_points.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/cli/testing/clock_inputs.hpp"
 
@@ -39,7 +40,7 @@ public:
         for (std::size_t i = 0; i < stage.test.input.size(); ++i) {
             if (stage.test.input[i].from != path_) continue;
             numbers_.push_back(i);
-            messages_.push_back(owned_.emplace_back(message_of(*stage.test.input[i].message)).get());
+            messages_.push_back(owned_.emplace_back(to_message(stage.test.input[i].message)).get());
         }
     }
     status receive(core::receive_call& c) override { return by_ = {}, next(c).start_for(c); }
@@ -68,7 +69,8 @@ private:
         co_await alarm_.until(due, &by_);
         if (by_.is_requested || is_empty()) co_return status::cancelled;
         const std::size_t first = next_;
-        while (!is_empty() && next_ - first < c.max_messages && due_ms() <= stage_.clock.elapsed_ms()) ++next_;
+        const std::size_t limit = stage_.reads_singly ? 1 : c.max_messages;
+        while (!is_empty() && next_ - first < limit && due_ms() <= stage_.clock.elapsed_ms()) ++next_;
         c.messages = std::span<const core::message>{messages_}.subspan(first, next_ - first);
         c.batch = &numbers_[first];
         co_return status::ok;
@@ -113,7 +115,7 @@ private:
         c.outcomes[i].set(answer.result);
         if (answer.result != core::send_result::done) return c.texts.set(i, answer.error);
         stage_.seen.sent[path_].push_back({core::owned_message{c.messages.copy(i)}, stage_.clock.elapsed_ms()});
-        if (responds_ && c.answer) c.answer(c, i, (answer.reply ? message_of(*answer.reply) : core::owned_message{""}).get());
+        if (responds_ && c.answer) c.answer(c, i, (answer.reply ? to_message(*answer.reply) : core::owned_message{""}).get());
     }
 
     const bool responds_;
@@ -174,7 +176,34 @@ std::uint32_t side_at(std::string_view schema_text, std::string_view where) {
     return at ? at->endpoint_side : 0;
 }
 
+void remove_steps(core::endpoint_definition& endpoint, const std::vector<std::string>& paths_or_names) {
+    std::erase_if(endpoint.middlewares, [&](const core::middleware_definition& step) {
+        return std::ranges::count(paths_or_names, step.path) != 0 || std::ranges::count(paths_or_names, step.name) != 0;
+    });
+    for (core::nested_definition& nested : endpoint.nested) remove_steps(nested.endpoint, paths_or_names);
+    for (core::middleware_definition& step : endpoint.middlewares)
+        for (core::nested_definition& nested : step.nested) remove_steps(nested.endpoint, paths_or_names);
+}
+
 }  // namespace
+
+std::vector<std::string> step_names(const core::route_definition& route) {
+    std::vector<std::string> names;
+    core::route_points points{route};
+    for (const core::point& point : points.all()) {
+        if (point.role != core::point_role::step) continue;
+        names.push_back(point.path);
+        if (!point.name.empty()) names.push_back(point.name);
+    }
+    return names;
+}
+
+core::route_definition without_steps(core::route_definition route, const std::vector<std::string>& paths_or_names) {
+    remove_steps(route.input, paths_or_names);
+    remove_steps(route.output, paths_or_names);
+    if (route.dead_letters.endpoint) remove_steps(*route.dead_letters.endpoint, paths_or_names);
+    return route;
+}
 
 void add_stand_ins(const config::type_names& unknown, config::known_types& to) {
     for (const std::string& name : unknown.endpoints) to.endpoints.add(name, std::make_shared<mock_factory>());

@@ -26,7 +26,8 @@ struct test_stage {
     const test_case& test;
     test_clock clock{test.start_ns};
     observations seen = {};
-    bool is_over = false;  // every send works at once from now on
+    bool is_over = false;       // every send works at once from now on
+    bool reads_singly = false;  // an input's batch has one message
 };
 
 // While routes are loaded: every endpoint and store of a plugin, with any configuration and all promises. No such plugin is opened.
@@ -38,6 +39,10 @@ enum class mock_role { input, output, asked };
 void each_mock(core::route_definition& route, const config::known_types& types,
                const std::function<void(core::endpoint_definition&, mock_role)>& visit,
                const std::function<void(core::nested_definition&)>& stores = {});
+
+// The paths and names of all steps.
+[[nodiscard]] std::vector<std::string> step_names(const core::route_definition& route);
+[[nodiscard]] core::route_definition without_steps(core::route_definition route, const std::vector<std::string>& paths_or_names);
 
 // The configuration of an output is `true` where it responds.
 [[nodiscard]] std::shared_ptr<core::endpoint_factory> mocks_on(test_stage& stage);

@@ -1,7 +1,6 @@
 #include "host/cli/testing/test_case.hpp"
 
 #include "core/expressions/dates.hpp"
-#include "core/sha256_sum.hpp"
 #include "host/cli/testing/clock_inputs.hpp"
 #include "host/cli/testing/mocks.hpp"
 #include "host/config/near_match.hpp"
@@ -22,6 +21,20 @@ std::uint64_t number_at(const node& map, std::string_view key, std::uint64_t sta
 
 std::string item_path(const std::string& path, std::size_t i) { return path + '[' + std::to_string(i) + ']'; }
 
+written_message message_of(const node& written) {
+    written_message message{""};
+    if (const config::entry* payload = written.find("payload"); payload && payload->value->what == config::shape::null)
+        message.payload.reset();
+    else if (payload)
+        message.payload = payload->value->what == config::shape::scalar ? payload->value->text : config::free_json(*payload->value);
+    for (const config::entry& one : field_of(written, "metadata").entries) {
+        const std::string& type = field_of(field_of(written, "metadata_types"), one.key).text;
+        if (one.value->what != config::shape::null) message.metadata.push_back({one.key, one.value->text, type.empty() ? "text" : type});
+    }
+    message.id = field_of(written, "id").text;
+    return message;
+}
+
 class test_reader {
 public:
     test_reader(const node& written, std::string path, config::findings& to) : written_(written), path_(std::move(path)), to_(to) {}
@@ -29,14 +42,18 @@ public:
     test_case read(const std::vector<config::planned_route>& routes, const config::known_types& types) && {
         out_.name = field_of(written_, "name").text;
         out_.at = written_.at;
-        out_.until_ms = number_at(written_, "until_ms", std::stoull(*config::test_schema().items->find("until_ms")->what.standard));
+        out_.until_ms = number_at(written_, "until_ms", default_until_ms());
         out_.expect = written_.find("expect")->value;
         const std::string& wanted = field_of(written_, "route").text;
         std::vector<std::string> names;
         for (const config::planned_route& one : routes)
             if (names.emplace_back(one.definition.name) == wanted || (wanted.empty() && routes.size() == 1)) out_.route = &one;
         if (!out_.route) return require_one_of(names, wanted, "route", written_.at, joined(path_, "route")), out_;
-        core::route_definition copy = out_.route->definition;
+        for (const config::node_ptr& step : field_of(written_, "skip").items) {
+            require_one_of(step_names(out_.route->definition), step->text, "step", step->at, joined(path_, "skip"));
+            out_.skipped_steps.push_back(step->text);
+        }
+        core::route_definition copy = without_steps(out_.route->definition, out_.skipped_steps);
         const bool has_input = written_.find("input") != nullptr;
         each_mock(copy, types, [&](core::endpoint_definition& e, mock_role role) {
             (role == mock_role::input ? inputs_ : outputs_).push_back(e.path);
@@ -84,25 +101,31 @@ private:
                           core::expressions::date_text(end_ms, nullptr) + "; set start and until_ms");
     }
 
-    void check_message(const node& one, const std::string& path) {
+    written_message read_message(const node& one, const std::string& path) {
         if (const config::entry* at = one.find("at")) check_date(*at, joined(path, "at"));
         if (number_at(one, "at_ms") > out_.until_ms)
             to_.error(one.at, joined(path, "at_ms"), "is never reached: the test ends at until_ms, " + std::to_string(out_.until_ms));
+        written_message message = message_of(one);
+        const config::entry* const encoded = one.find("payload_base64");
+        if (encoded && one.find("payload")) to_.error(one.at, path, "set either payload or payload_base64, not both");
         try {
-            (void)message_of(one);
+            if (encoded) message.payload = bytes_from_base64(encoded->value->text);
+        } catch (const std::exception& why) { to_.error(one.at, joined(path, "payload_base64"), why.what()); }
+        try {
+            (void)to_message(message);
         } catch (const std::exception& why) { to_.error(one.at, joined(path, "metadata"), why.what()); }
+        return message;
     }
 
     void read_input() {
         std::uint64_t last = 0;
         for (const config::node_ptr& one : field_of(written_, "input").items) {
             const std::string path = item_path(joined(path_, "input"), out_.input.size());
-            const test_input& made = out_.input.emplace_back(
-                test_input{one->find("from") ? field_of(*one, "from").text : inputs_.front(), number_at(*one, "at_ms", last), one});
+            const test_input& made = out_.input.emplace_back(test_input{one->find("from") ? field_of(*one, "from").text : inputs_.front(),
+                                                                        number_at(*one, "at_ms", last), read_message(*one, path), one->at});
             require_one_of(inputs_, made.from, "input", one->at, joined(path, "from"));
             if (made.at_ms < std::exchange(last, made.at_ms))
                 to_.error(one->at, joined(path, "at_ms"), "is earlier than at_ms of the previous message");
-            check_message(*one, path);
         }
     }
 
@@ -120,7 +143,7 @@ private:
             made.delay_ms = number_at(*one, "delay_ms");
             if (!fail.text.empty()) made.result = fail.text == "permanent" ? core::send_result::refused : core::send_result::again;
             made.error = one->find("error") ? field_of(*one, "error").text : "the mock fails";
-            if (const config::entry* reply = one->find("reply")) check_message(*(made.reply = reply->value), joined(path, "reply"));
+            if (const config::entry* reply = one->find("reply")) made.reply = read_message(*reply->value, joined(path, "reply"));
             if (fail.text.empty() ? one->find("error") : one->find("reply"))
                 to_.error(one->at, path, "\"error\" requires \"fail\", and \"reply\" cannot be combined with \"fail\"");
             if (!is_reached) to_.error(one->at, path, "is never reached: an earlier response has neither \"when\" nor \"times\"");
@@ -136,7 +159,7 @@ private:
     void check_expectations(const std::string& path) {
         const node& expect = *out_.expect;
         const auto check_all = [&](const node& list, const std::string& where) {
-            for (std::size_t i = 0; i < list.items.size(); ++i) check_message(*list.items[i], item_path(where, i));
+            for (std::size_t i = 0; i < list.items.size(); ++i) read_message(*list.items[i], item_path(where, i));
         };
         if (expect.entries.empty()) to_.error(expect.at, path, "is empty; add an expectation such as \"sent\" or \"settled\"");
         for (const config::entry& one : field_of(expect, "sent").entries) {
@@ -175,22 +198,15 @@ const node& field_of(const node& map, std::string_view key) {
     return found ? *found->value : nothing;
 }
 
-core::owned_message message_of(const node& written) {
-    core::owned_message out{""};
-    if (const config::entry* payload = written.find("payload"); payload && payload->value->what == config::shape::null)
-        out.set_no_payload();
-    else if (payload)
-        out.set_payload(payload->value->what == config::shape::scalar ? payload->value->text : config::free_json(*payload->value));
-    for (const config::entry& one : field_of(written, "metadata").entries)
-        if (one.value->what != config::shape::null) out.set(one.key, one.value->text);
-    if (const std::string& text = field_of(written, "id").text; !text.empty()) {
-        core::sha256_sum sum;
-        sum.add(text.data(), text.size());
-        std::array<std::uint8_t, 16> id;
-        std::memcpy(id.data(), sum.finish().data(), id.size());
-        out.set_id(id);
-    }
-    return out;
+std::uint64_t default_until_ms() { return std::stoull(*config::test_schema().items->find("until_ms")->what.standard); }
+
+std::string file_beside(const std::filesystem::path& file) {
+    std::filesystem::path stem = std::filesystem::path{file}.replace_extension();
+    stem.extension() == ".test" ? stem.replace_extension() : stem += ".test";
+    std::error_code unknown;
+    for (const char* end : {".yaml", ".yml", ".json"})
+        if (std::filesystem::exists(stem.string() + end, unknown)) return stem.string() + end;
+    return {};
 }
 
 std::vector<test_case> read_tests(const config::entry& tests, const std::vector<config::planned_route>& routes,

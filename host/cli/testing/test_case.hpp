@@ -2,9 +2,10 @@
 #pragma once
 
 #include "core/expressions/program.hpp"
-#include "core/owned_message.hpp"
+#include "host/cli/testing/written_message.hpp"
 #include "host/config/plan.hpp"
 
+#include <filesystem>
 #include <map>
 
 namespace mqb::host {
@@ -16,13 +17,14 @@ struct mock_answer {
     std::uint64_t delay_ms = 0;
     core::send_result result = core::send_result::done;
     std::string error;
-    config::node_ptr reply;
+    std::optional<written_message> reply;
 };
 
 struct test_input {
     std::string from;
     std::uint64_t at_ms = 0;
-    config::node_ptr message;
+    written_message message;
+    config::position at = {};
 };
 
 struct test_case {
@@ -33,8 +35,9 @@ struct test_case {
     std::vector<test_input> input;
     std::map<std::string, std::vector<mock_answer>> mocks;
     config::node_ptr expect;
-    std::optional<std::uint64_t> start_ns;  // of the wall clock; none: the default, and expressions read the real clock
-    bool runs_clock_inputs = false;         // instead of mocking them
+    std::optional<std::uint64_t> start_ns;   // of the wall clock; none: the default, and expressions read the real clock
+    bool runs_clock_inputs = false;          // instead of mocking them
+    std::vector<std::string> skipped_steps;  // names or paths
 
     [[nodiscard]] std::int64_t start_ms() const noexcept;
 };
@@ -45,6 +48,8 @@ struct test_case {
 
 // The value of a key; an empty one where it is missing.
 [[nodiscard]] const config::node& field_of(const config::node& map, std::string_view key);
-[[nodiscard]] core::owned_message message_of(const config::node& written);
+[[nodiscard]] std::uint64_t default_until_ms();
+// NAME.test.yaml for NAME.yaml, and the other way round; empty: there is none.
+[[nodiscard]] std::string file_beside(const std::filesystem::path& file);
 
 }  // namespace mqb::host

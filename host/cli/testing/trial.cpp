@@ -1,8 +1,10 @@
 #include "host/cli/testing/trial.hpp"
 
+#include "core/points/route_points.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/structural/sequence.hpp"
 #include "host/cli/testing/clock_inputs.hpp"
+#include "host/cli/testing/passive_observer.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -35,13 +37,27 @@ struct seen_letters final : core::dead_letter_store {
     test_stage& stage;
 };
 
+class witnessed_points final : public passive_observer {
+public:
+    witnessed_points(const core::route_definition& route, const std::shared_ptr<trial_witness>& witness) : points_(route) {
+        points_.add_listener(witness, core::all_point_events);
+    }
+    core::route_points* points() noexcept override { return &points_; }
+
+private:
+    core::route_points points_;
+};
+
 class trial final : core::logger, core::dead_letter_stores {
 public:
-    trial(const test_case& test, const config::known_types& types, const std::shared_ptr<core::store_factory>& memory) : stage_{test} {
+    trial(const test_case& test, const config::known_types& types, const std::shared_ptr<core::store_factory>& memory,
+          const std::shared_ptr<trial_witness>& witness)
+        : stage_{test}, witness_(witness) {
+        stage_.reads_singly = witness != nullptr;
         endpoints_.add("mock", mocks_on(stage_));
         endpoints_.add("sequence", std::make_shared<core::sequence_factory>(std::make_shared<no_marks>()));
         for (const std::string& name : types.endpoints.names()) endpoints_.add(name, types.endpoints.find(name));
-        core::route_definition made = test.route->definition;
+        core::route_definition made = without_steps(test.route->definition, test.skipped_steps);
         made.drain = false;
         // The mock input neither redelivers nor stamps, but a middleware that declares ids must still reject a missing one.
         if (core::stamping_middleware(made.input, types.middlewares) == nullptr) made.requires_exactly_once = false;
@@ -62,8 +78,10 @@ public:
             n.endpoint.config = R"({"table":")" + std::to_string(table) + "\"}";
         });
         const auto clocks = [this](core::mailbox& box) { return stage_.clock.timers_for(box); };
-        route_.emplace(std::move(made),
-                       core::route_environment{endpoints_, types.middlewares, *this, io_.get_executor(), this, {}, clocks});
+        core::logger& log = witness ? *witness : static_cast<core::logger&>(*this);
+        core::route_environment environment{endpoints_, types.middlewares, log, io_.get_executor(), this, {}, clocks};
+        if (witness) environment.observer = std::make_shared<witnessed_points>(made, witness);
+        route_.emplace(std::move(made), environment);
     }
 
     observations run() {
@@ -83,6 +101,7 @@ public:
             out.log = log_;
         }
         stage_.is_over = true;
+        if (witness_) witness_->on_stop();
         route_->stop();
         // What never ends by itself is cancelled by the first deadline of the stop. The second one, for plugins that are slow to free, never comes.
         const auto half = static_cast<std::uint64_t>(endless_shutdown.count() / 2);
@@ -117,7 +136,7 @@ private:
 
     core::log_level lowest() const noexcept override { return core::log_level::warning; }
     void write(core::log_level level, std::string_view, std::string_view endpoint, std::string_view text) noexcept override {
-        if (text.find("mqbridge dlq list") != std::string_view::npos) return;  // a test reports its dead letters itself and stores none
+        if (is_about_dead_letters(text)) return;
         std::lock_guard lock{mutex_};
         std::string line = std::string{endpoint}.append(endpoint.empty() ? "" : ": ").append(text);
         if (level >= lowest() && log_.size() < most_log_lines && std::ranges::count(log_, line) == 0) log_.push_back(std::move(line));
@@ -127,6 +146,7 @@ private:
     }
 
     test_stage stage_;
+    const std::shared_ptr<trial_witness> witness_;
     std::mutex mutex_;
     std::vector<std::string> log_;
     core::CustomEndpointFactory endpoints_;
@@ -139,8 +159,18 @@ private:
 
 }  // namespace
 
-observations run_trial(const test_case& test, const config::known_types& types, const std::shared_ptr<core::store_factory>& memory) {
-    auto one = std::make_unique<trial>(test, types, memory);
+bool is_about_dead_letters(std::string_view log_line) { return log_line.find("mqbridge dlq list") != std::string_view::npos; }
+
+std::shared_ptr<core::store_factory> prepare_trials(const plugin_options& plugins) {
+    ::setenv("OTEL_SDK_DISABLED", "true", 1);  // nothing of a test leaves the process
+    loading::plugin_catalogue catalogue = open_catalogue(plugins);
+    const auto memory = catalogue.find_store("memory");
+    return memory ? *memory : nullptr;
+}
+
+observations run_trial(const test_case& test, const config::known_types& types, const std::shared_ptr<core::store_factory>& memory,
+                       const std::shared_ptr<trial_witness>& witness) {
+    auto one = std::make_unique<trial>(test, types, memory, witness);
     observations out = one->run();
     if (!one->has_ended()) (void)one.release();  // a plugin may still come back to it
     return out;

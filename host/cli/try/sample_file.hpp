@@ -1,0 +1,18 @@
+// Reads the sample of `mqbridge try`. Formats other than JSON and text are left to the `file` endpoint.
+#pragma once
+
+#include "host/cli/testing/written_message.hpp"
+#include "host/cli/try/command.hpp"
+#include "host/config/plan.hpp"
+
+namespace mqb::host {
+
+struct sample_content {
+    std::vector<written_message> messages;  // at least one
+    std::vector<std::string> warnings;
+};
+
+// The options by which the route's input reads records, such as `csv`, apply to the sample too.
+[[nodiscard]] sample_content read_sample(const try_options& options, const config::planned_route& route);
+
+}  // namespace mqb::host

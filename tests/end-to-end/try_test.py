@@ -1,0 +1,149 @@
+"""`mqbridge try` shows each message after each step, connects to nothing, and saves tests."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+
+import bridge
+
+PAGE = pathlib.Path(os.environ["MQB_TEST_DOCS"], "debugging.md").read_text()
+LOOKUP = {"name": "customer", "lookup": {"from": {"service": {}}, "into": "customer"}}
+
+
+def captured(metadata=(), **parts):
+    entries = [{"key": key, "type": kind, "value": value} for key, kind, value in metadata]
+    return json.dumps({"id": "1", "size": 1, "truncated": False, "metadata": entries} | parts) + "\n"
+
+
+def results(message):
+    return [(step["path"], step["result"]) for step in message["steps"]]
+
+
+class Trying(bridge.Case):
+    def route(self, *steps, **keys):
+        route = {"input": {"source": {}}, "steps": steps, "output": {"sink": {}}} | keys
+        self.write("r.yaml", json.dumps({"edition": 2, "routes": {"r": route}}))
+
+    def attempt(self, sample, *options, name="sample.jsonl", code=0):
+        (self.folder / name).write_bytes(sample if isinstance(sample, bytes) else sample.encode())
+        done = self.bridge("try", "r.yaml", name, *options)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done
+
+    def report(self, sample, *options, **how):
+        return json.loads(self.attempt(sample, "--json", *options, **how).stdout)
+
+    def delivered(self, sample, *options, **how):
+        return [message["steps"][-1].get("payload") for message in self.report(sample, *options, **how)["messages"]]
+
+    def assert_tests_pass(self, count):
+        done = self.bridge("test", "r.yaml")
+        self.assertIn(f"{count} passed, 0 failed", done.stdout, done.stderr)
+
+
+class Steps(Trying):
+    def test_Q07_the_example_of_the_manual_prints_what_it_shows_and_writes_nothing(self):
+        route, sample, session = re.findall(r"```\w+\n(.*?)```", PAGE, flags=re.S)[:3]
+        files = {self.write("orders.yaml", route), self.write("sample.jsonl", sample)}
+        command, expected = session.split("\n", 1)
+        done = self.bridge(*command.split()[2:])
+        self.assertEqual((done.stdout, done.stderr, done.returncode), (expected, "", 0))
+        self.assertEqual(set(self.folder.iterdir()), files)
+
+    def test_Q07_step_keys_lookups_and_branches_are_shown(self):
+        self.route({"when": "a > 5", "transform": "1"}, {"on_error": "pass", "transform": "a / 0"}, LOOKUP,
+                   output={"switch": {"metadata_key": "region", "cases": {"eu": {"sink": {}}}, "default": {"sink": {}}}})
+        message, = self.report('{"a":1}', "--reply", 'customer={"q":"a=b"}', "--metadata", "region=eu")["messages"]
+        self.assertEqual(results(message), [
+            ("input", "received"), ("steps[0]", "skipped"), ("steps[1]", "failed_and_passed"), ("steps[2]", "changed"),
+            ("steps[2].lookup.from", "delivered"), ("output", "routed"), ("output.switch.cases.eu", "delivered")])
+        self.assertEqual(json.loads(message["steps"][-1]["payload"]), {"a": 1, "customer": {"q": "a=b"}})
+        self.assertIn("--reply 'steps[2].lookup.from=PAYLOAD'", self.attempt('{"a":1}').stdout)
+
+    def test_Q07_a_misspelled_field_is_reported_for_a_single_message(self):
+        self.route({"filter": "amuont > 1"})
+        self.assertIn("`amuont` was absent from the first message (did you mean `amount`?)", self.attempt('{"amount":2}').stdout)
+
+    def test_secrets_and_control_characters_reach_neither_the_terminal_nor_a_test(self):
+        self.write("token", "a-long-secret")
+        self.route({"transform": "set($root, 'token', '${file:token}')"})
+        sample = captured([("authorization", "text", "Bearer other-secret"), ("k\x1b", "text", "\x9b")], payload='{"a":"\x9b\x7f"}')
+        sample += "\x1b[2J\n"
+        texts = [self.attempt(sample, *options).stdout for options in (["--full"], ["--json"], ["--save", "t"])]
+        for text in [*texts, (self.folder / "r.test.yaml").read_text()]:
+            self.assertNotRegex(text, "secret|[\x1b\x7f\x9b]")
+        self.assert_tests_pass(1)
+
+    def test_watching_survives_an_error_and_keeps_standard_input(self):
+        self.route({"transform": {"expression_file": "a.expr"}})
+        output = self.write("output", "")
+        with open(self.write("sample", '{"a":21}')) as source, open(output, "a") as sink:
+            process = subprocess.Popen([bridge.BINARY, "try", "r.yaml", "-", "--watch"], cwd=self.folder, env=bridge.environment(),
+                                       stdin=source, stdout=sink, stderr=sink)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        self.until(lambda: "a.expr cannot be read" in output.read_text())
+        self.write("a.expr", "a * 2")
+        self.until(lambda: "→ 42" in output.read_text())
+        self.route({"transform": "a * 3"})
+        self.until(lambda: "→ 63" in output.read_text())
+
+
+class Samples(Trying):
+    def test_Q07_each_kind_of_sample_gives_the_same_messages(self):
+        self.route({"transform": "a * 2"}, input={"file": {"path": "in.csv", "csv": {"separator": ";", "types": {"a": "integer"}}}})
+        for name, sample in (("s.jsonl", '\ufeff{"a":1}\r\n\r\n{"a":2}'), ("s.json", '[\n{"a":1},\n{"a":2}\n]'),
+                             ("s", '{\n"a":1\n}\n{\n"a":2\n}'),
+                             ("s.txt", '{"a":1}\n{"a":2}\n'.encode("utf-16")), ("s.csv", "a;b\n1;x\n2;y\n"),
+                             ("tap.json", captured(payload='{"a":1}') + captured(payload_base64="eyJhIjoyfQ=="))):
+            with self.subTest(name):
+                self.assertEqual(self.delivered(sample, name=name), ["2", "4"])
+                self.assertEqual(self.delivered(sample, "--limit", 1, name=name), ["2"])
+                (self.folder / name).unlink()
+                self.assertEqual(os.listdir(self.folder), ["r.yaml"])
+
+    def test_captured_metadata_keeps_its_types(self):
+        self.route({"transform": "[meta.n + 1, meta.b, meta.key, $tombstone]"})
+        sample = captured([("n", "int64", "-7"), ("b", "bool", "true"), ("key", "bytes", "azE=")], payload=None)
+        self.assertEqual(self.delivered(sample, "--save", "t"), ['[-6,true,"k1",true]'])
+        self.assert_tests_pass(1)
+
+    def test_bad_input_gets_one_error(self):
+        self.route(LOOKUP)
+        for sample, options, error in (
+                ("\n", [], "has no messages"), ('[\n{"a":}\n]', [], "line 2 is not valid JSON"), (b"\x81\x90\xff", [], "--format whole"),
+                (captured(payload="a", truncated=True), [], "--max-bytes"), (captured([("n", "int64", "x")], payload=""), [], "int64"),
+                ('a,b\n1,"2\n', ["--format", "csv"], "sample.jsonl"), ("a", ["--format", "cvs"], "csv"),
+                ("a", ["--route", "x"], "one of: r"), ("a", ["--metadata", "x"], "KEY=VALUE"),
+                ("a", ["--reply", "x=1"], "steps[0].lookup.from"), ("a", ["--skip", "x"], "customer")):
+            with self.subTest(error):
+                done = self.attempt(sample, *options, code=2)
+                self.assertIn(error, done.stderr)
+                self.assertEqual((done.stdout, done.stderr.count("\n")), ("", 1))
+
+
+class Saving(Trying):
+    def test_Q07_a_saved_test_passes_until_the_route_changes(self):
+        source = "{id: uuid(), at: now(), a: a, tier: customer.tier}"
+        self.route(LOOKUP, {"transform": source})
+        self.attempt('{"a":"it\'s ${x}"}\nbroken\n', "--reply", '{"tier":1.50}', "--save", "t")
+        self.assert_tests_pass(1)
+        self.route(LOOKUP, {"transform": source.replace("a: a", "a: 1")})
+        self.assertEqual(self.bridge("test", "r.yaml").returncode, 1)
+
+    def test_saving_only_appends(self):
+        self.route()
+        own = "# mine\ntests:\n- {name: own, input: [payload: a], expect: {settled: [delivered]}}"
+        path = self.write("r.test.yaml", own)
+        self.attempt(b"\xff\x00", "--format", "whole", "--save", "binary")
+        self.assertTrue(path.read_text().startswith(own))
+        self.assert_tests_pass(2)
+        for text, name in ((own, "own"), (own + "\nenv_vars: {A: b}\n", "t"), ("tests: [", "t"), ("tests: []", "t")):
+            path.write_text(text)
+            self.assertIn("was not saved", self.attempt("a", "--save", name, code=2).stderr)
+            self.assertEqual(path.read_text(), text)
+
+
+if __name__ == "__main__":
+    bridge.main()
