@@ -3,6 +3,7 @@
 #include "core/metadata_entries.hpp"
 #include "core/route.hpp"
 #include "core/sha256_sum.hpp"
+#include "core/step_builder.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>
@@ -37,7 +38,10 @@ public:
     void add_endpoint(const endpoint_definition& endpoint) {
         add_component(endpoint.type, endpoint.config, endpoint.nested);
         add_number(endpoint.middlewares.size());
-        for (const middleware_definition& step : endpoint.middlewares) add_component(step.type, step.config, step.nested);
+        for (const middleware_definition& step : endpoint.middlewares) {
+            add_component(step.type, step.config, step.nested);
+            if (has_flow_keys(step)) add_text(std::string{to_text(step.on_error)} + step.when);
+        }
     }
     [[nodiscard]] std::uint64_t finish() { return leading_fingerprint(sum_.finish()); }
 

@@ -18,10 +18,12 @@
 #include "core/stateful/deduplication.hpp"
 #include "core/stateful/lookup.hpp"
 #include "core/stateful/weak_join.hpp"
+#include "core/steps/keyed_step_builder.hpp"
 
 namespace mqb::core {
 
 void add_builtin(CustomMiddlewareFactory& middlewares) {
+    middlewares.builder = make_keyed_step_builder();
     middlewares.add("retry", std::make_shared<retry_factory>());
     middlewares.add("dlq", std::make_shared<dlq_factory>());
     middlewares.add("filter", std::make_shared<filter_factory>());

@@ -24,7 +24,7 @@ bool takes_several(const promises& inner) noexcept { return inner.has(promises::
 std::string_view timeout_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "omit"},
+  "x-mqb-traits": {"refuses_when": "limits a whole send; put it in a branch of a switch", "refuses_on_error": "fails only when the output does not answer; use retry and dlq for that", "keeps_payload": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Cancels a send that takes too long.",
     "common": ["timeout"],

@@ -108,6 +108,9 @@ component_traits read_traits(boost::json::object declared, std::string_view conf
     traits.id_option = reader.text("id_option");
     traits.lease_option = reader.text("lease_option");
     traits.process_scope_option = reader.text("process_scope_option");
+    traits.holds_messages = reader.holds("holds_messages");
+    traits.refuses_when = reader.text("refuses_when");
+    traits.refuses_on_error = reader.text("refuses_on_error");
     traits.in_memory = reader.holds("in_memory");
     traits.channel_option = reader.text("channel_option");
     traits.channel_scheme = reader.text("channel_scheme");

@@ -29,6 +29,8 @@ struct component_traits {
     std::string id_option;
     std::string lease_option;
     std::string process_scope_option;
+    bool holds_messages = false;
+    std::string refuses_when, refuses_on_error;  // why; empty if it takes the key
 
     // Of a step or a store.
     bool in_memory = false;

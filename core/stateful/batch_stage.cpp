@@ -1,6 +1,7 @@
 #include "core/stateful/batch_stage.hpp"
 
 #include "core/stateful/store_batch.hpp"
+#include "core/steps/step_keys.hpp"
 #include "core/table_marker.hpp"
 #include "core/types_entry.hpp"
 
@@ -43,8 +44,8 @@ message stage_item::changed() {
 
 batch_stage::batch_stage(std::string name, const instance_context& context)
     : clock_(context.clock), log_(context.log, std::move(name), context.route, context.path),
-      max_result_bytes_(context.byte_budget ? context.byte_budget / (context.send_window + 2) : UINT64_MAX),
-      expected_(0, 4 * context.byte_budget) {}
+      max_result_bytes_(context.byte_budget ? context.byte_budget / (context.send_window + 2) : UINT64_MAX), keys_(context.keys),
+      condition_(keys_ && keys_->condition ? std::make_shared<step_condition>(keys_) : nullptr), expected_(0, 4 * context.byte_budget) {}
 
 std::vector<stage_item> batch_stage::items_of(const message_list& all) {
     std::vector<stage_item> out(all.count);
@@ -69,16 +70,36 @@ errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with,
         one.why.clear();
         if (known)
             one.change = std::move(known->value), expected_.erase(*known);
-        else
+        else if (admit(one))
             open.push_back(&one);
     }
     const status answer = co_await work(open, with, by);
-    for (stage_item* one : open) {
-        if (one->what == verdict::discarded && !std::exchange(has_told_, true))
-            log_.warn(one->why + "; the message is discarded, and further cases are only counted");
-        if (!one->why.empty()) one->why.insert(0, name() + ": ");
-    }
+    for (stage_item* one : open) conclude(*one);
     co_return answer;
+}
+
+bool batch_stage::admit(stage_item& item) {
+    if (!condition_) return true;
+    switch (condition_->admit(item.given, item.why)) {
+        case admission::enters: return true;
+        case admission::bypasses: item.what = verdict::goes_on; break;
+        case admission::discarded: item.what = verdict::discarded; break;
+        case admission::refused: item.what = verdict::refused; break;
+    }
+    conclude(item);
+    return false;
+}
+
+void batch_stage::conclude(stage_item& item) {
+    if (keys_ && !item.why.empty()) item.why = keys_->placed(item.why);
+    if (item.what == verdict::discarded && !std::exchange(has_told_, true))
+        log_.warn(item.why + "; the message is discarded, and further cases are only counted");
+    if (!item.why.empty()) item.why.insert(0, name() + ": ");
+    if (!keys_ || (item.what != verdict::refused && item.what != verdict::again)) return;
+    const step_error_policy policy = keys_->policy_for(item.what == verdict::refused);
+    if (policy == step_error_policy::fail) return;
+    keys_->note_handled(item.given, item.why);
+    item = {item.given, policy == step_error_policy::pass ? verdict::goes_on : verdict::discarded};
 }
 
 void batch_stage::expect_again(const stage_item& one) {

@@ -9,6 +9,8 @@
 
 namespace mqb::core {
 
+class step_condition;
+
 // untried: nothing is known of it. again: it has failed, and may work later.
 enum class verdict { untried, goes_on, again, refused, discarded, filtered };
 
@@ -57,12 +59,19 @@ protected:
     bool has_stopped_early_ = false;
 
 private:
+    // False if `when` has decided the item.
+    bool admit(stage_item& item);
+    void conclude(stage_item& item);
+
+    const std::shared_ptr<const step_keys> keys_;  // both may be null
+    const std::shared_ptr<step_condition> condition_;
     lru_map<stage_change> expected_;
     bool has_told_ = false;
 };
 
 class batch_stage_factory : public stateful_factory {
 public:
+    [[nodiscard]] bool applies_step_keys() const noexcept final { return true; }
     [[nodiscard]] std::uint32_t sides() const noexcept final { return consumer_side | publisher_side; }
     boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context context, std::string config, consumer& inner) final;
     boost::asio::awaitable<result<std::unique_ptr<publisher>>> wrap(instance_context context, std::string config, publisher& inner) final;

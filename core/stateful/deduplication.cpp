@@ -7,7 +7,7 @@ namespace mqb::core {
 std::string_view deduplication_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true, "lease_option": "key"},
+  "x-mqb-traits": {"refuses_on_error": "never fails a message; remove the key", "keeps_payload": true, "lease_option": "key"},
   "x-mqb-surface": {
     "summary": "Drops messages whose key was already delivered.",
     "common": ["key", "ttl", "store"],

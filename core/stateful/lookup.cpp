@@ -1,6 +1,8 @@
 #include "core/stateful/lookup.hpp"
 
 #include "core/stateful/lookup_stage.hpp"
+#include "core/stateful/optional_service.hpp"
+#include "core/steps/step_keys.hpp"
 
 #include <algorithm>
 
@@ -84,6 +86,8 @@ boost::asio::awaitable<result<std::unique_ptr<batch_stage>>> lookup_factory::mak
     auto made = co_await std::move(making);
     if (!made) co_return made.error();
     with.endpoints = std::move(*made);
+    if (context.keys && context.keys->on_error == step_error_policy::pass)
+        for (branch& service : with.endpoints) service.to = as_optional_service(std::move(service.to), context);
     std::vector<failure> none;
     lookup_rules all = lookup_rules_of(config, none);
     const std::vector<std::string> places = context.nested->all();

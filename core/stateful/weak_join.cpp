@@ -23,6 +23,7 @@ join_rules join_rules_of(std::string_view config) {
 std::string_view weak_join_factory::schema() const noexcept {
     return R"({
   "type": "object",
+  "x-mqb-traits": {"holds_messages": true},
   "x-mqb-surface": {
     "summary": "Joins messages that share a metadata value.",
     "common": ["group_by", "expected_count", "timeout", "branch_by", "on_timeout"],

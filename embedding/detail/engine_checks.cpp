@@ -37,7 +37,8 @@ void refuse_settings(const config::settings& set, const std::string& file_name, 
 void refuse_services(const config::route_set& set, config::findings& to) {
     constexpr const char* text = "is supported only by the program mqbridge, not in an embedded route file";
     for (const config::route_file& file : set.files) {
-        for (const config::service_setting* one : {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator})
+        for (const config::service_setting* one :
+             {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator, &file.set.journal, &file.set.otel})
             if (one->value) to.error(one->where.at, one->where.path, text);
         for (const config::route_shape& route : file.routes)
             for (const auto& option : {route.options.exclusive, route.options.isolate})
@@ -65,6 +66,21 @@ void select_route(config::route_file& file, const std::string& name, bool has_ow
     if (const auto& other = chosen.options.handler)
         to.error(other->at, other->path, "the application also sets a handler; remove one of them");
     chosen.options.handler = config::typed_config{route::own_handler_name, chosen.at, nullptr, config::joined(chosen.path, "handler")};
+}
+
+// The errors of a route from code must not cite the text that was generated for it.
+void clear_step_lines(core::endpoint_definition& endpoint) {
+    for (core::nested_definition& nested : endpoint.nested) clear_step_lines(nested.endpoint);
+    for (core::middleware_definition& step : endpoint.middlewares) {
+        step.line = 0;
+        for (core::nested_definition& nested : step.nested) clear_step_lines(nested.endpoint);
+    }
+}
+
+void clear_step_lines(core::route_definition& route) {
+    clear_step_lines(route.input);
+    clear_step_lines(route.output);
+    if (route.dead_letters.endpoint) clear_step_lines(*route.dead_letters.endpoint);
 }
 
 std::string all_lines(const std::vector<std::string>& lines) {
@@ -114,6 +130,8 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
             log_.write(core::log_level::warning, "", "", catalogue_.warnings()[warnings_told_]);
     }
     out.routes = config::plan_routes(set, *types, found, secrets);
+    if (from != origin::text)
+        for (config::planned_route& planned : out.routes) clear_step_lines(planned.definition);
     log_.add_secrets(secrets);
     std::vector<std::string> errors;
     for (config::finding& f : found.sorted()) {

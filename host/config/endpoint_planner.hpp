@@ -61,6 +61,8 @@ public:
     [[nodiscard]] planned_ends plan_ends(const route_shape& route);
     // The named endpoints that nothing has referred to until now: their mistakes are mistakes too.
     void plan_unused();
+    // An input step that belongs to no route. Empty after an error.
+    [[nodiscard]] std::optional<core::middleware_definition> plan_shared_step(typed_config step);
     // Of all routes so far.
     [[nodiscard]] const std::vector<exclusive_use>& exclusive_uses() const noexcept { return uses_; }
     [[nodiscard]] const std::vector<endpoint_address>& addresses() const noexcept { return addresses_; }
@@ -140,6 +142,7 @@ private:
     std::uint32_t ordered_sides_ = 0;  // whose endpoints are asked to keep order
     std::optional<input_options> input_;
     std::map<std::string, std::string> deduplications_;  // by store and key template: the path of the entry
+    std::map<std::string, std::string> step_names_;      // with the path of each step
     std::size_t count_ = 0;
     nesting nesting_;                    // of the endpoint that is planned
     std::map<std::string, int> stores_;  // how many there are for each purpose

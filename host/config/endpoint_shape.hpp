@@ -11,6 +11,13 @@ namespace mqb::config {
 
 struct schema;
 
+// The keys beside the type of a step. Each is null at its default.
+struct written_step_keys {
+    node_ptr name, when, on_error;
+
+    [[nodiscard]] bool passes_failures() const noexcept { return on_error && on_error->text == "pass"; }
+};
+
 // One key that names a type, and the configuration of that type.
 struct typed_config {
     std::string type;        // empty: an error was told
@@ -27,6 +34,8 @@ struct typed_config {
     bool is_refused = false;                  // an error was reported
     std::string rule_fault = {};              // to report if the configuration is valid
     std::vector<finding> rule_warnings = {};  // likewise
+
+    written_step_keys keys = {};
 };
 
 struct endpoint_shape {

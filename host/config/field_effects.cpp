@@ -180,9 +180,7 @@ field_effect effect_of_enrichment(const node* options) {
     return effect;
 }
 
-}  // namespace
-
-std::vector<field_effect> field_effects_of(const typed_config& step, const core::component_traits& traits) {
+std::vector<field_effect> effects_of_options(const typed_config& step, const core::component_traits& traits) {
     const node* options = step.config.get();
     if (traits.keeps_payload) return {};
     if (traits.transforms) return effects_of_transform(options);
@@ -191,5 +189,20 @@ std::vector<field_effect> field_effects_of(const typed_config& step, const core:
     if (condition) return {effect_of_expression(*condition, expressions::purpose::filter)};
     return {field_effect{}};
 }
+
+}  // namespace
+
+std::vector<field_effect> field_effects_of(const typed_config& step, const core::component_traits& traits) {
+    std::vector<field_effect> effects = effects_of_options(step, traits);
+    if (!step.keys.when && !step.keys.passes_failures()) return effects;
+    // A message that goes around the step keeps its fields.
+    for (field_effect& effect : effects) {
+        if (effect.rest == other_fields::removed) effect.rest = other_fields::kept;
+        effect.omitted.clear();
+    }
+    return effects;
+}
+
+field_effect effect_of_condition(const node& source) { return effect_of_expression(source, expressions::purpose::filter); }
 
 }  // namespace mqb::config

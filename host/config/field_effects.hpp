@@ -24,4 +24,7 @@ struct field_effect {
 // In the order in which they apply. Empty if the middleware neither reads fields in an expression nor changes the payload.
 [[nodiscard]] std::vector<field_effect> field_effects_of(const typed_config& step, const core::component_traits& traits);
 
+// Of a step's `when`.
+[[nodiscard]] field_effect effect_of_condition(const node& source);
+
 }  // namespace mqb::config

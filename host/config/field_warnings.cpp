@@ -25,6 +25,7 @@ public:
     field_flow(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types) : steps_(steps) {
         for (const typed_config& step : steps) {
             const core::component_traits traits = core::step_traits(step.type, types);
+            if (step.keys.when) changes_.push_back({&step, effect_of_condition(*step.keys.when), true, true});
             for (field_effect& effect : field_effects_of(step, traits)) changes_.push_back({&step, std::move(effect), traits.filters});
         }
     }
@@ -32,7 +33,7 @@ public:
     void warn(findings& to) const {
         std::size_t budget = max_fields;
         for (std::size_t reader = 0; reader < changes_.size(); ++reader) {
-            const auto& [step, effect, filters] = changes_[reader];
+            const auto& [step, effect, filters, is_condition] = changes_[reader];
             if (!filters) continue;
             for (const std::string& field : effect.read) {
                 if (--budget == 0) return;
@@ -40,7 +41,7 @@ public:
                 if (problem.empty()) continue;
                 std::string text = "reads the field \"" + field + "\", ";
                 text += problem;
-                to.warning(step->at, step->path, std::move(text));
+                to.warning(step->at, is_condition ? joined(step->place, "when") : step->path, std::move(text));
                 break;
             }
         }
@@ -53,17 +54,19 @@ private:
         const typed_config* step;
         field_effect effect;
         bool filters;
+        bool is_condition = false;
     };
 
     [[nodiscard]] std::string problem_with(const std::string& field, std::size_t reader) const {
         if (field.starts_with('$')) return {};
         const auto writes_field = [&](const change& earlier) { return overlaps(field, earlier.effect.written); };
+        const bool is_condition = changes_[reader].is_condition;
         const bool was_written = std::any_of(changes_.data(), changes_.data() + reader, writes_field);
 
         if (const change* remover = remover_before(field, reader))
             return "which the " + std::string{remover->effect.option} + " of " + remover->step->path + " has already removed. " + order() +
-                   ". Run the filter before the transform, or keep the field";
-        if (was_written || changes_[reader].effect.tests_for_null) return {};
+                   ". Run the " + (is_condition ? "step" : "filter") + " before the transform, or keep the field";
+        if (was_written || is_condition || changes_[reader].effect.tests_for_null) return {};
         if (const change* creator = creator_after(field, reader))
             return "which " + creator->step->path + " creates later. " + order() +
                    ". Unless messages arrive with this field, run the filter after the " + creator->step->type;

@@ -46,10 +46,10 @@ public:
     [[nodiscard]] bool has_errors() const noexcept { return error_count() != 0; }
     // Files in the order in which they were read, places in the order of the file; the same thing once.
     [[nodiscard]] std::vector<finding> sorted() const;
-
-private:
+    // The file or variable that a position is in.
     [[nodiscard]] const std::string& name_of(position at) const noexcept;
 
+private:
     std::string file_;
     std::vector<std::string> sources_;  // number 1 is the first
     std::vector<finding> all_;

@@ -7,6 +7,7 @@
 #include "host/config/schema.hpp"
 #include "host/config/settings.hpp"
 #include "host/config/test_schema.hpp"
+#include "host/config/tracing.hpp"
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -255,6 +256,26 @@ json::object custom() {
             {"additionalProperties", false}};
 }
 
+// One of `types`, and the keys that every step takes. A plugin with the name of such a key keeps it.
+json::object step_of(json::object types) {
+    const json::object keys{
+        {"name", {{"type", "string"}, {"description", "Names the step in errors, counts and commands. It is unique in its route."}}},
+        {"when", {{"type", json::array{"string", "boolean"}}, {"description", "A condition. Other messages skip the step."}}},
+        {"on_error",
+         {{"enum", json::array{"fail", "drop", "pass"}}, {"description", "Sets what happens to a message on which the step fails."}}}};
+    json::array choices;
+    for (const auto& type : types) {
+        json::object choice{{"required", json::array{type.key()}}};
+        if (keys.contains(type.key())) choice["maxProperties"] = 1;
+        choices.emplace_back(std::move(choice));
+    }
+    for (const auto& key : keys) {
+        const auto [existing, is_new] = types.emplace(key.key(), key.value());
+        if (!is_new) existing->value() = json::object{{"anyOf", json::array{existing->value(), key.value()}}};
+    }
+    return {{"type", "object"}, {"properties", std::move(types)}, {"additionalProperties", false}, {"oneOf", std::move(choices)}};
+}
+
 // Each type takes the options of either side, because the steps before it decide on which one it runs.
 json::object route_step(const known_types& types, const json::object& defs) {
     json::object properties{{"custom", custom()}};
@@ -265,19 +286,14 @@ json::object route_step(const known_types& types, const json::object& defs) {
         const bool fits_either_side = core::step_traits(name, types.middlewares).sides_differ.empty();
         if (!forms.empty() && fits_either_side) properties[view(name)] = json::object{{"anyOf", std::move(forms)}};
     }
-    return {{"type", "object"},
-            {"properties", std::move(properties)},
-            {"additionalProperties", false},
-            {"minProperties", 1},
-            {"maxProperties", 1}};
+    return step_of(std::move(properties));
 }
 
 // `steps` or `middlewares`, and one key that names a type.
 void add_side(const known_types& types, const std::string& name, std::uint32_t side, json::object& defs) {
     json::object steps{{"custom", custom()}};
     add_types(types, types.middlewares, name + "-middleware-", side, defs, steps);
-    defs[view(name + "-middleware")] = json::object{
-        {"type", "object"}, {"properties", std::move(steps)}, {"additionalProperties", false}, {"minProperties", 1}, {"maxProperties", 1}};
+    defs[view(name + "-middleware")] = step_of(std::move(steps));
     json::object keys{
         {"custom", custom()},
         {"ref", json::object{{"type", "string"}, {"description", "The name of an endpoint that is defined under `endpoints`."}}},
@@ -346,6 +362,8 @@ json::object setting_keys() {
     out["admin"] =
         json::object{{"anyOf", map_or_empty}, {"description", "The options of the admin listener, such as `metrics_addr` and `token`."}};
     out["coordinator"] = json::object{{"anyOf", map_or_empty}, {"description", "The service that grants the leases of exclusive routes."}};
+    out["journal"] = writer{3}.write(journal_schema());
+    out["otel"] = json::object{{"type", "object"}, {"description", "Traces all routes. It takes the options of the step `otel`."}};
     return out;
 }
 
@@ -368,7 +386,7 @@ std::string json_schema(const known_types& types) {
     for (const auto& [key, value] : settings)
         if (!lone["properties"].get_object().contains(key)) lone["properties"].get_object().emplace(key, value);
     json::object bare = settings;
-    for (const char* const name : {"edition", "shutdown_timeout"}) add_alternative(bare[name], reference("route"));
+    for (const char* const name : {"edition", "shutdown_timeout", "journal"}) add_alternative(bare[name], reference("route"));
     json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
                      {"title", "mqbridge route file"},
                      {"type", json::array{"object", "null"}},

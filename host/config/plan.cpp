@@ -5,7 +5,9 @@
 #include "host/config/declared_ids.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
+#include "host/config/metric_names.hpp"
 #include "host/config/shared_positions.hpp"
+#include "host/config/tracing.hpp"
 #include "host/config/type_warnings.hpp"
 
 #include <boost/json.hpp>
@@ -193,6 +195,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition.dead_letters.endpoint = std::move(ends.dead_letters);
     set_replay_default(out);
     out.definition.sends_requests = ends.facts.output.contains("sends_requests");
+    out.definition.trace.input_gives_source = ends.facts.input.contains("gives_source");
     out.definition.has_one_stack = ends.has_one_stack;
     if (!from.options.has_send_window) out.definition.send_window = std::max(out.definition.send_window, ends.send_window);
     out.broken = std::move(ends.broken);
@@ -225,7 +228,10 @@ void refuse_split_resources(const std::vector<process_resource>& resources, cons
 }
 
 bool has_loop_guard(const core::endpoint_definition& endpoint) {
-    const auto is_guard = [](const core::middleware_definition& one) { return one.type == "echo_guard" || one.type == "hop_limit"; };
+    const auto is_guard = [](const core::middleware_definition& one) {
+        const bool sees_all = one.when.empty() && one.on_error != core::step_error_policy::pass;
+        return sees_all && (one.type == "echo_guard" || one.type == "hop_limit");
+    };
     return std::ranges::any_of(endpoint.middlewares, is_guard);
 }
 
@@ -269,11 +275,17 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     each.note_upgrade_in(upgrade);
     route_notes notes;
     scope_owners scopes;
+    const tracing_plan tracing = plan_tracing(set.all_settings(), each, to);
+    metric_names metrics;
     for (const route_file& file : set.files)
         for (const route_shape& route : file.routes) {
-            const planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
+            planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
+            apply_tracing(tracing, planned.definition);
             if (!planned.is_enabled || !planned.has) continue;
             if (const std::string text = scopes.claim(planned.definition, types); !text.empty()) to.error(route.at, route.path, text);
+            for (const declared_metric& metric : metrics_of(planned.definition, types.middlewares))
+                if (const std::string text = metrics.claim(metric); !text.empty())
+                    to.error(route.at, joined(route.path, metric.path), text);
         }
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);

@@ -29,12 +29,16 @@ node_ptr validator_options(const typed_config& middleware) {
 
 }  // namespace
 
+bool has_schema_validator(const typed_config& middleware) { return validator_options(middleware) != nullptr; }
+
 // A message passes the list from its last entry to its first.
 void add_schema_validators(std::vector<typed_config>& middlewares) {
     std::vector<typed_config> expanded;
     for (typed_config& one : middlewares) {
-        if (node_ptr options = validator_options(one))
+        if (node_ptr options = validator_options(one)) {
             expanded.push_back({"json_schema", one.at, std::move(options), one.path, one.place, one.is_step});
+            expanded.back().keys = one.keys;
+        }
         expanded.push_back(std::move(one));
     }
     middlewares = std::move(expanded);

@@ -13,6 +13,8 @@ using namespace mqb::packing;
 namespace sdk = mqb::sdk;
 
 MQB_PLUGIN(
-    "pack", MQB_SDK_VERSION, "Apache-2.0", sdk::offer_middleware<"pack", pack_config, sdk::none, publisher>,
+    "pack", MQB_SDK_VERSION, "Apache-2.0",
+    sdk::with_traits<sdk::offer_middleware<"pack", pack_config, sdk::none, publisher>,
+                     R"({"refuses_on_error":"would then pack each message alone; remove the key"})">,
     sdk::with_traits<sdk::offer_middleware<"unpack", unpack_config, consumer, sdk::none>, R"({"splits":true,"writes_metadata":true})">,
     mqb::sdk::offer_table<"mqb.support.unpack", mqb::payload::keeps_stamps>, mqb::sdk::offer_surface);

@@ -34,6 +34,13 @@ def environment():
     return clean | {"HOME": "/nowhere", "MQB_PLUGIN_PATH": str(PLUGINS), "MQB_STATE_DIR": "state"}
 
 
+def without_step(error):
+    """The error of a step without its place, which it must end with."""
+    found = re.fullmatch(r"(?s)(.*) \(step at \S+\[\d+\], \S+:\d+\)", error)
+    assert found, error
+    return found[1]
+
+
 def shown_on(terminal):
     """What comes to our end of a terminal until nobody has the other one; closes it."""
     shown, until = b"", time.monotonic() + PATIENCE

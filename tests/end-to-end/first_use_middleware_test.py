@@ -140,7 +140,7 @@ class Validation(Case):
                 self.assertEqual(self.drain(rows, {"transform": transform}, side=side, source="csv"), valid)
                 self.assertEqual(len(self.errors), 1)
                 self.assertTrue(
-                    self.errors[0].endswith("json_schema: failed at $.qty: expected number greater than or equal to 0"), self.errors
+                    bridge.without_step(self.errors[0]).endswith("json_schema: failed at $.qty: expected number greater than or equal to 0"), self.errors
                 )
                 self.assertEqual(self.drain(rows, {"transform": transform | {"on_error": "drop"}}, side=side, source="csv"), valid)
                 self.assertEqual((self.ledger["discarded"], self.ledger["dead_lettered"]), (1, 0))
@@ -214,7 +214,7 @@ class Validation(Case):
         }
         self.drain(['{"rows":[{"id":1},{"id":"x"}]}', '{"rows":[{}]}', '{"extra":1}', "{secret"], {"json_schema": {"schema": schema}})
         self.assertCountEqual(
-            [error.split("json_schema: ")[1] for error in self.errors],
+            [bridge.without_step(error).split("json_schema: ")[1] for error in self.errors],
             [
                 "failed at $.rows[1].id: failed to validate against any schemas allowed by anyOf constraint",
                 "failed at $.rows[0]: missing required property 'id'",

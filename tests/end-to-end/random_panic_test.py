@@ -39,7 +39,7 @@ class RandomPanic(dead_letters.Letters):
         dead = self.rows("dead22.jsonl")
         self.assertEqual([row["payload"] for row in dead], ROWS)
         for row in dead:
-            self.assertEqual(row["metadata"]["mq_bridge.dlq.error"], "non-retryable error: random_panic: json_format_error at send 1")
+            self.assertEqual(bridge.without_step(row["metadata"]["mq_bridge.dlq.error"]), "non-retryable error: random_panic: json_format_error at send 1")
         self.assertFalse((self.folder / "out22.jsonl").exists() and (self.folder / "out22.jsonl").read_text())
         self.assertEqual(running.ledgers()["fails"]["dead_lettered"], 5)
 
@@ -53,7 +53,7 @@ class RandomPanic(dead_letters.Letters):
         counts = self.run_route(f"{{random_panic: {{mode: timeout}}}}, {{retry: {{max_attempts: 2, initial_interval_ms: 1}}}}, {{{DLQ}}}")
         self.assertEqual(counts, {"dead_lettered": 5})
         for row in self.rows("dead.jsonl"):
-            self.assertRegex(row["metadata"]["mq_bridge.dlq.error"], r"^retryable error: Retries exhausted after 2 attempts: retryable error: random_panic: timeout at send \d+$")
+            self.assertRegex(bridge.without_step(row["metadata"]["mq_bridge.dlq.error"]), r"^retryable error: Retries exhausted after 2 attempts: retryable error: random_panic: timeout at send \d+$")
         self.assertEqual(self.rows("out.jsonl"), [])
 
     def test_a_dlq_below_retry_never_sees_what_is_exhausted(self):
@@ -66,7 +66,7 @@ class RandomPanic(dead_letters.Letters):
         counts = self.run_route("random_panic: {mode: json_format_error, trigger_on_message: 1}", more="  batch_size: 2\n")
         self.assertEqual(counts, {"delivered": 3, "dead_lettered": 2})
         self.assertEqual([row["payload"] for row in self.rows("out.jsonl")], ROWS[2:])
-        self.assertEqual([letter["error"] for letter in self.dlq("list")], ["random_panic: json_format_error at send 1"] * 2)
+        self.assertEqual([bridge.without_step(letter["error"]) for letter in self.dlq("list")], ["random_panic: json_format_error at send 1"] * 2)
 
     def test_a_lost_connection_is_no_matter_of_retry_or_dlq(self):
         counts = self.run_route(f"{{random_panic: {{mode: disconnect, trigger_on_message: 1}}}}, {{retry: {{max_attempts: 1}}}}, {{{DLQ}}}")

@@ -3,13 +3,11 @@ import json
 
 import bridge
 import jsonschema
+from steps_case import DLQ, SOURCE, TARGET, StepsCase, route
 
-SOURCE = {"file": {"path": "in", "format": "raw"}}
-TARGET = {"file": {"path": "out", "format": "raw"}}
 TOTAL = {"transform": {"expression": "merge($root, {total: price * qty})"}}
 LARGE = {"filter": "total > 100"}
 RETRY = {"retry": {"max_attempts": 2, "initial_interval_ms": 1}}
-DLQ = {"dlq": {"endpoint": {"file": {"path": "dead", "format": "raw"}}}}
 
 
 def transform(expression):
@@ -19,30 +17,6 @@ def transform(expression):
 def digits(*numbers):
     """Steps that each append one digit to `n`."""
     return [transform(f"{{n: n * 10 + {number}}}") for number in numbers]
-
-
-def route(**keys):
-    return {"input": SOURCE, "output": TARGET} | keys
-
-
-class StepsCase(bridge.Case):
-    def command(self, name, document, *words, code=0):
-        self.write("r.yaml", document if isinstance(document, str) else json.dumps(document))
-        done = self.bridge(*name.split(), "r.yaml", *words)
-        self.assertEqual(done.returncode, code, done.stderr + done.stdout)
-        return done
-
-    def diagnostics(self, document, code=0):
-        return self.command("check", document, code=code).stderr
-
-    def drain(self, document, text='{"n":0}\n'):
-        self.write("in", text)
-        self.write("out", "")
-        self.command("run", document, "--drain")
-        return self.rows()
-
-    def rows(self, name="out"):
-        return [json.loads(line) for line in (self.folder / name).read_text().splitlines()]
 
 
 class Order(StepsCase):
@@ -225,6 +199,13 @@ class OtherTools(StepsCase):
         self.assertIn('\n        columns: "auto"', text)
         self.assertEqual(self.diagnostics(text), "")
         self.command("test", text.replace("# steps:", "steps:").replace("#   - filter", "  - filter"))
+
+
+class KeysInTheSchema(StepsCase):
+    def test_a_step_has_one_type_and_any_of_the_keys(self):
+        validator = jsonschema.Draft202012Validator(json.loads(self.bridge("schema").stdout))
+        steps = (TOTAL | {"name": "a", "when": "b", "on_error": "pass"}, {"name": "a"}, TOTAL | LARGE)
+        self.assertEqual([validator.is_valid({"routes": {"r": route(steps=[step])}}) for step in steps], [True, False, False])
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ result<cookie_jar_config> read(std::string_view config) {
 std::string_view cookie_jar_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "x-mqb-traits": {"sides_differ": "keeps the session of one endpoint", "process_scope_option": "shared_scope"},
+  "x-mqb-traits": {"refuses_when": "reads the response to every message; put it in a branch of a switch", "sides_differ": "keeps the session of one endpoint", "process_scope_option": "shared_scope"},
   "x-mqb-surface": {
     "summary": "Keeps the cookies of a session.",
     "common": ["shared_scope", "capture_metadata_keys", "inject_metadata"],

@@ -7,7 +7,7 @@ namespace mqb::core {
 std::string_view delay_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "omit"},
+  "x-mqb-traits": {"refuses_on_error": "never fails a message; remove the key", "refuses_when": "waits once for each batch; use a limiter, or put it in a branch of a switch", "keeps_payload": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Waits before each batch.",
     "common": ["delay"],

@@ -44,7 +44,7 @@ limited_publisher::settings limiter_settings(const instance_context& context) {
 std::string_view limiter_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"keeps_payload": true, "in_comparison": "omit"},
+  "x-mqb-traits": {"refuses_on_error": "never fails a message; remove the key", "keeps_payload": true, "in_comparison": "omit"},
   "x-mqb-surface": {
     "summary": "Limits the messages per second.",
     "common": ["messages_per_second", "burst"],

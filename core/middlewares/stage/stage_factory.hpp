@@ -18,6 +18,7 @@ public:
     // name: as in a route file.
     explicit stage_factory(std::string name, removes what = removes::some);
     [[nodiscard]] std::uint32_t sides() const noexcept override { return consumer_side | publisher_side; }
+    [[nodiscard]] bool applies_step_keys() const noexcept final { return true; }
     [[nodiscard]] bool needs_ledger() const noexcept final { return removes_ == removes::some; }
     [[nodiscard]] result<promises> promise(std::string_view config, side which, promises inner) const override;
     boost::asio::awaitable<result<std::unique_ptr<consumer>>> wrap(instance_context context, std::string config, consumer& inner) override;

@@ -39,17 +39,22 @@ public:
     void tell_of_discarded(const staged_messages& messages) {
         const auto* first = messages.first_discarded();
         if (!first) return;
-        const auto from = std::ranges::find_if(places_, [&](const place& one) { return first->why.starts_with(one.name); });
+        const auto from = std::ranges::find_if(places_, [&](const place& one) { return is_from(one, first->why); });
         if (!std::exchange((from == places_.end() ? places_[0] : *from).has_told, true))
             write(first->why + "; the message is discarded, and further cases are only counted");
     }
 
 private:
+    // The error of a step from a route file has its path, which tells steps of one type apart.
+    static bool is_from(const place& one, const std::string& text) {
+        const std::size_t suffix = text.rfind(" (step ");
+        return text.starts_with(one.name) && (suffix == std::string::npos || text.find("at " + one.path, suffix) != std::string::npos);
+    }
     // The text of a middleware that occurs twice in a chain gets the path of the list.
     void write(const std::string& text) {
         std::string_view path;
         for (const place& one : places_)
-            if (text.starts_with(one.name)) path = path.empty() ? std::string_view{one.path} : path.substr(0, path.rfind('['));
+            if (is_from(one, text)) path = path.empty() ? std::string_view{one.path} : path.substr(0, path.rfind('['));
         log_->write(log_level::warning, route_, path.empty() ? places_[0].path : path, text);
     }
 

@@ -44,7 +44,18 @@ struct payload_forecast {
     shapes::shape payload = may_have_types ? shapes::empty_object(shapes::others::typed) : shapes::shape{};
     std::vector<std::string> doubtful_fields = {};
 
+    // Each message carries its own types, so a field lacks one if it does on either way. Conditional declarations may cover all messages.
     void pass(const middleware_definition& step, side which) {
+        const bool can_be_bypassed = !step.when.empty() || step.on_error == step_error_policy::pass;
+        const shapes::shape before = payload;
+        apply(step, which);
+        if (!can_be_bypassed || is_types_step(step.type, steps)) return;
+        if (!before.is(types::type_kind::object) || !payload.is(types::type_kind::object)) return;
+        for (const shapes::shape& member : before.children)
+            if (member.is(types::type_kind::unknown) || !payload.find(member.name)) payload.put(member.name, member);
+    }
+
+    void apply(const middleware_definition& step, side which) {
         const component_traits traits = step_traits(step, steps);
         if (is_types_step(step.type, steps)) return declare(step.config);
         const bool encodes = which == publisher_side && !traits.sides_differ.empty();

@@ -64,8 +64,8 @@ std::string as_dot(const std::vector<drawing>& all) {
         out << "  subgraph cluster_" << r << " {\n    label=\"" << dot_text(all[r].title) << "\";\n";
         for (std::size_t b = 0; b < all[r].boxes.size(); ++b) {
             const station& one = *all[r].boxes[b].of;
-            out << "    " << box_name(r, b) << " [label=\"" << dot_text(one.type) << (one.detail.empty() ? "" : "\\n")
-                << dot_text(one.detail) << "\", " << shapes[static_cast<int>(one.what)] << "];\n";
+            out << "    " << box_name(r, b) << " [label=\"" << dot_text(one.title()) << (one.caption().empty() ? "" : "\\n")
+                << dot_text(one.caption()) << "\", " << shapes[static_cast<int>(one.what)] << "];\n";
         }
         for (const drawing::arrow& one : all[r].arrows) {
             const auto [from, to] = ends_of(r, one);
@@ -87,8 +87,8 @@ std::string as_mermaid(const std::vector<drawing>& all) {
         for (std::size_t b = 0; b < all[r].boxes.size(); ++b) {
             const station& one = *all[r].boxes[b].of;
             const auto [open, close] = shapes[static_cast<int>(one.what)];
-            out << "    " << box_name(r, b) << open << '"' << mermaid_text(one.type) << (one.detail.empty() ? "" : "<br>")
-                << mermaid_text(one.detail) << '"' << close << '\n';
+            out << "    " << box_name(r, b) << open << '"' << mermaid_text(one.title()) << (one.caption().empty() ? "" : "<br>")
+                << mermaid_text(one.caption()) << '"' << close << '\n';
         }
         for (const drawing::arrow& one : all[r].arrows) {
             const auto [from, to] = ends_of(r, one);

@@ -98,7 +98,7 @@ void add_way(const station_line& line, const std::string& indent, std::vector<st
         const station& one = line.stations[line.how == station_line::flow::toward ? count - 1 - i : i];
         const std::string label = line.label.empty() ? "" : line.label + ": ";
         const std::string head = indent.empty() ? std::to_string(i + 1) + ". " : indent + (i == 0 ? "- " + label : "  then ");
-        to.push_back(head + one.type + (one.detail.empty() ? "" : ' ' + one.detail) + "  (" + one.path + ')');
+        to.push_back(head + one.title() + (one.caption().empty() ? "" : ' ' + one.caption()) + "  (" + one.path + ')');
         for (const station_line& branch : one.branches) add_way(branch, indent + "   ", to);
     }
 }
@@ -126,8 +126,11 @@ boost::json::array way_json(const station_line& line) {
         boost::json::array branches;
         for (const station_line& branch : one.branches)
             branches.push_back(boost::json::object{{"label", json_label(branch)}, {"way", way_json(branch)}});
-        out.insert(line.how == station_line::flow::toward ? out.begin() : out.end(),
-                   boost::json::object{{"type", one.type}, {"path", one.path}, {"detail", one.detail}, {"branches", std::move(branches)}});
+        boost::json::object described{{"type", one.type}, {"path", one.path}, {"detail", one.detail}, {"branches", std::move(branches)}};
+        if (!one.name.empty()) described["name"] = one.name;
+        if (!one.when.empty()) described["when"] = one.when;
+        if (!one.on_error.empty()) described["on_error"] = one.on_error;
+        out.insert(line.how == station_line::flow::toward ? out.begin() : out.end(), std::move(described));
     }
     return out;
 }

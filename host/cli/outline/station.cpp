@@ -1,7 +1,9 @@
 #include "host/cli/outline/station.hpp"
 
 #include "core/expressions/json_text.hpp"
+#include "core/middlewares/telemetry/steps.hpp"
 #include "core/route/component_traits.hpp"
+#include "core/step_builder.hpp"
 #include "core/text/readable.hpp"
 
 #include <boost/json/parse.hpp>
@@ -25,6 +27,11 @@ public:
         for (const core::middleware_definition& m : e.middlewares) {
             const auto factory = m.made_by ? m.made_by : types_.middlewares.find(m.type);
             out.push_back({station::kind::step, m.type, m.path, detail_of(m.config)});
+            if (core::is_log_step(m.type, types_.middlewares)) show_option(m.config, "/message", out.back());
+            if (core::is_metric_step(m.type, types_.middlewares)) show_option(m.config, "/name", out.back());
+            out.back().name = m.name;
+            out.back().when = shortened(m.when);
+            if (m.on_error != core::step_error_policy::fail) out.back().on_error = core::to_text(m.on_error);
             if (factory) out.back().costs = factory->footprint_of(m.config);
             const flow side_flow = core::step_traits(m, types_.middlewares).takes_failures ? flow::failure : flow::away;
             for (const core::nested_definition& n : m.nested)
@@ -57,6 +64,10 @@ private:
         std::size_t end = 0;
         for (int i = 0; i < most_characters && end < text.size(); ++i) (void)core::expressions::next_character(text, end);
         return end == text.size() ? text : text.substr(0, end) + "…";
+    }
+
+    void show_option(const std::string& config, const std::string& pointer, station& step) const {
+        if (const auto found = value_at(config, pointer); found.is_string()) step.detail = shortened(found.get_string().c_str());
     }
 
     std::string detail_of(const std::string& config) const {
@@ -94,6 +105,13 @@ private:
 };
 
 }  // namespace
+
+std::string station::caption() const {
+    std::string text = detail;
+    if (!when.empty()) text += (text.empty() ? "[when " : " [when ") + when + ']';
+    if (!on_error.empty()) text += (text.empty() ? "[on_error " : " [on_error ") + on_error + ']';
+    return text;
+}
 
 route_outline outline_of(const config::planned_route& route, const config::known_types& types, const scrubber& clean) {
     const core::route_definition& d = route.definition;

@@ -24,6 +24,12 @@ struct station {
     std::string detail;  // its topic, its file, its expression; short, and without secrets
     core::middleware_factory::footprint costs = {};
     std::vector<station_line> branches = {};
+    std::string name = {}, when = {}, on_error = {};  // of a step; empty at their defaults; `when` is like `detail`
+
+    // "total: transform"
+    [[nodiscard]] std::string title() const { return name.empty() ? type : name + ": " + type; }
+    // `detail`, `when` and `on_error` in one line.
+    [[nodiscard]] std::string caption() const;
 };
 
 struct route_outline {

@@ -33,7 +33,7 @@ class sheet {
 public:
     sheet(const drawing& of, std::size_t top) : of_(of), top_(top), widths_(of.columns, 120) {
         for (const drawing::box& one : of.boxes)
-            widths_[one.column] = std::max({widths_[one.column], width_of(one.of->type) + 24, width_of(one.of->detail) + 24});
+            widths_[one.column] = std::max({widths_[one.column], width_of(one.of->title()) + 24, width_of(one.of->caption()) + 24});
         std::vector<std::size_t> room = widths_;  // a label stands to the right of its arrow
         for (const drawing::arrow& one : of.arrows) {
             const std::size_t column = of.boxes[one.to].column;
@@ -52,8 +52,8 @@ public:
             out << "<rect " << looks[static_cast<int>(one.of->what)] << " x=\"" << lefts_[one.column] << "\" y=\"" << top_of(one)
                 << "\" width=\"" << widths_[one.column] << "\" height=\"" << box_height << "\"><title>" << xml_text(one.of->path)
                 << "</title></rect>\n";
-            text(out, "type", middle_of(one), top_of(one) + (one.of->detail.empty() ? 26 : 18), one.of->type);
-            text(out, "detail", middle_of(one), top_of(one) + 34, one.of->detail);
+            text(out, "type", middle_of(one), top_of(one) + (one.of->caption().empty() ? 26 : 18), one.of->title());
+            text(out, "detail", middle_of(one), top_of(one) + 34, one.of->caption());
         }
     }
 

@@ -1,5 +1,7 @@
 #include "host/cli/routes/route_changes.hpp"
 
+#include "host/config/tracing.hpp"
+
 #include <mqb/base/url.hpp>
 
 #include <boost/json/parse.hpp>
@@ -19,6 +21,7 @@ bool is_same_nested(const core::nested_definition& first, const core::nested_def
 }
 
 bool is_same_middleware(const core::middleware_definition& first, const core::middleware_definition& second) {
+    if (first.name != second.name || first.when != second.when || first.on_error != second.on_error) return false;
     return first.type == second.type && first.config == second.config && std::ranges::equal(first.nested, second.nested, is_same_nested);
 }
 
@@ -31,9 +34,10 @@ bool is_same_route(const deployed_route& first, const deployed_route& second) {
     const core::route_definition &a = first.plan.definition, &b = second.plan.definition;
     const auto &dead_a = a.dead_letters.endpoint, &dead_b = b.dead_letters.endpoint;
     return first.plan.options_json == second.plan.options_json && first.plan.broken.empty() == second.plan.broken.empty() &&
-           a.shutdown_timeout == b.shutdown_timeout && a.send_window == b.send_window && have_same_lease(first, second) &&
-           a.dead_letters.replays_to_failed_branches == b.dead_letters.replays_to_failed_branches && is_same_endpoint(a.input, b.input) &&
-           is_same_endpoint(a.output, b.output) && (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
+           a.shutdown_timeout == b.shutdown_timeout && a.send_window == b.send_window && a.trace == b.trace &&
+           have_same_lease(first, second) && a.dead_letters.replays_to_failed_branches == b.dead_letters.replays_to_failed_branches &&
+           is_same_endpoint(a.input, b.input) && is_same_endpoint(a.output, b.output) &&
+           (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
 }
 
 void erase_credentials(boost::json::value& options) {
@@ -112,6 +116,7 @@ std::vector<deployed_route> deployable(std::vector<config::planned_route> plan, 
     std::vector<deployed_route> out;
     for (config::planned_route& route : plan) {
         const bool is_exclusive = route.is_exclusive;
+        config::add_tracing_step(route.definition, types->middlewares);
         if (route.is_enabled) out.push_back({std::move(route), types, is_exclusive ? leases : nullptr});
     }
     return out;

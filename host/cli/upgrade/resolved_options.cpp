@@ -1,6 +1,7 @@
 #include "host/cli/upgrade/resolved_options.hpp"
 
 #include "core/route/state_path.hpp"
+#include "core/step_builder.hpp"
 #include "host/cli/upgrade/schema_cache.hpp"
 #include "host/config/editions/vocabulary.hpp"
 
@@ -111,6 +112,8 @@ json::object settings_of(const config::settings& given) {
     add_service("metrics_addr", given.metrics_addr);
     add_service("admin", given.admin);
     add_service("coordinator", given.coordinator);
+    add_service("journal", given.journal);
+    add_service("otel", given.otel);
     return settings;
 }
 
@@ -142,6 +145,10 @@ private:
             if (step.made_by || (options.appearance && options.appearance->is_without_effect)) continue;
             const bool has_surface = options.appearance && options.appearance->is_declared;
             steps.insert(steps.begin(), component(step, options, (shows_all_ || !has_surface) && !built_in_.middlewares.find(step.type)));
+            json::object& described = steps.front().as_object();
+            if (!step.name.empty()) described["name"] = step.name;
+            if (!step.when.empty()) described["when"] = step.when;
+            if (step.on_error != core::step_error_policy::fail) described["on_error"] = core::to_text(step.on_error);
         }
         return result;
     }

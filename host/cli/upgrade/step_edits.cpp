@@ -2,6 +2,7 @@
 #include "host/cli/upgrade/edits.hpp"
 #include "host/cli/upgrade/schema_cache.hpp"
 #include "host/config/editions/surface.hpp"
+#include "host/config/step_keys.hpp"
 
 #include <algorithm>
 
@@ -78,6 +79,7 @@ private:
         std::vector<element*> steps = entries_in_order(list);
         for (element* const step : steps)
             for (element* const entry : step->members()) {
+                if (step->members().size() > 1 && config::is_step_key(entry->key)) continue;
                 const config::schema& schema = visit_component(*entry, types_.middlewares, entry->key == "custom");
                 step->is_removed = schema.appearance && schema.appearance->is_without_effect;
             }

@@ -57,7 +57,7 @@ std::string comparison_obstacle(const core::middleware_definition& step, const c
         if (!step.nested.empty()) return "it uses another endpoint or a store";
         return "it is not known to give the same result again, without side effects";
     }
-    const boost::json::value options = core::table_report::parse(step.config);
+    const boost::json::value options = boost::json::array{core::table_report::parse(step.config), boost::json::string{step.when}};
     if (any_option_text(options, generates_values)) return "it uses the clock, a counter or a random value";
     if (any_option_text(options, depends_on_change)) return "it depends on the kind or the position of a change";
     return {};

@@ -69,6 +69,8 @@ bool is_repeatable(const typed_config& step, core::side which, const core::Custo
     const auto factory = types.find(step.type);
     if (!factory || derives_metadata(step)) return false;
     const boost::json::value& traits = core::table_report::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
+    if (step.keys.on_error) return false;
+    if (step.keys.when) return core::table_report::text(traits, "in_comparison") == "omit";
     const bool decodes = which == core::consumer_side && !core::table_report::text(traits, "sides_differ").empty();
     return decodes || !core::table_report::text(traits, "in_comparison").empty();
 }
@@ -145,7 +147,7 @@ void resolver::survey_nested(const node& value, const schema& against, const std
 void resolver::survey_step(typed_config step, core::side which) {
     facts_.steps.insert(step.type);
     facts_.is_repeatable = facts_.is_repeatable && is_repeatable(step, which, types_.middlewares);
-    facts_.reads_source = facts_.reads_source || mentions_source(step.config);
+    facts_.reads_source = facts_.reads_source || mentions_source(step.config) || mentions_source(step.keys.when);
     const auto factory = types_.middlewares.find(step.type);
     const auto options = schema_of(factory ? factory->schema() : "");
     if (!options || !has_rules(**options)) return;
@@ -199,8 +201,10 @@ void resolver::resolve(typed_config& component, std::string_view schema_text, co
         upgrade.is_without_effect = appearance.is_without_effect;
         upgrade_->components.push_back(std::move(upgrade));
     }
-    if (appearance.is_without_effect && component.edition >= 2)
-        found_.error(component.at, component.path, "has no effect, and edition 2 does not accept it; remove it");
+    if (appearance.is_without_effect && component.edition >= 2) {
+        const std::string alternative = component.type == "metrics" ? R"(, or use the step "metric" to count by content)" : "";
+        found_.error(component.at, component.path, "has no effect, and edition 2 does not accept it; remove it" + alternative);
+    }
     rule_runner rules{component, **options, context_of(component, which, place)};
     rules.apply(found_, positions_);
     component.config = rules.options();

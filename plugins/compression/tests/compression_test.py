@@ -66,7 +66,7 @@ class Compression(dead_letters.Letters):
         counts = self.unpack(f"algorithm: gzip, max_decompressed_bytes: {LIMIT}")
         self.assertEqual(counts, {"delivered": 2, "dead_lettered": 10})
         self.assertEqual(self.out(), [b"first", b"last"])
-        self.assertEqual({letter["error"] for letter in self.dlq("list")}, {f"compression: the decompressed payload exceeds {LIMIT} bytes (max_decompressed_bytes)"})
+        self.assertEqual({bridge.without_step(letter["error"]) for letter in self.dlq("list")}, {f"compression: the decompressed payload exceeds {LIMIT} bytes (max_decompressed_bytes)"})
         if "MQB_SANITIZED" not in os.environ:
             # In kB. Beside the limit: the program itself, and ten payloads of 1 MB with their dead letters.
             self.assertLess(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss, max(plain, 0) + (2 * LIMIT + (96 << 20)) // 1024)
@@ -79,7 +79,7 @@ class Compression(dead_letters.Letters):
         self.assertEqual(counts, {"delivered": 2, "dead_lettered": 5})
         # One layer is taken off.
         self.assertEqual(gzip.decompress((self.folder / "out.txt").read_bytes().split(b"\na text")[0]), b"inside")
-        errors = [letter["error"] for letter in self.dlq("list")]
+        errors = [bridge.without_step(letter["error"]) for letter in self.dlq("list")]
         self.assertRegex(errors[0], "^compression: the payload is not valid gzip data: ")
         self.assertEqual(errors[1:], ["compression: the gzip data of the payload is truncated", "compression: the gzip data of the payload is truncated",
                                       "compression: there are 4 bytes after the gzip data of the payload", "compression: the gzip data of the payload is truncated"])

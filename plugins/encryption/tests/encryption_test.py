@@ -55,7 +55,7 @@ class Encryption(dead_letters.Letters):
         self.assertEqual(self.open(f"key: {OTHER_KEY}"), {"dead_lettered": len(ROWS)})
         self.assertEqual(self.out(), [])
         letters = self.dlq("list")
-        self.assertEqual([letter["error"] for letter in letters], [CLOSED] * len(ROWS))
+        self.assertEqual([bridge.without_step(letter["error"]) for letter in letters], [CLOSED] * len(ROWS))
         for letter, data in zip(letters, sealed):
             self.assertEqual(base64.b64decode(self.dlq("show", str(letter["id"]))["payload_base64"]), data)
 
@@ -76,7 +76,7 @@ class Encryption(dead_letters.Letters):
         chunks[3].write_bytes(data[3].replace(b"default", b"another"))
         self.assertEqual(self.open(), {"delivered": 2, "dead_lettered": 4})
         self.assertEqual(self.out(), ROWS[4:6])
-        self.assertEqual([letter["error"] for letter in self.dlq("list")],
+        self.assertEqual([bridge.without_step(letter["error"]) for letter in self.dlq("list")],
                          [CLOSED, "encryption: the envelope is truncated", "encryption: the envelope has the unknown version 112", 'encryption: there is no key "another"'])
 
     def test_on_error_drop_discards_counts_and_tells_once(self):
@@ -96,12 +96,12 @@ class Encryption(dead_letters.Letters):
         sidecar.write_text(json.dumps(changed))
         self.assertEqual(self.open(options), {"delivered": 2, "dead_lettered": 1})
         self.assertEqual(self.out(), [ROWS[0], ROWS[2]])
-        self.assertEqual([letter["error"] for letter in self.dlq("list")], [CLOSED])
+        self.assertEqual([bridge.without_step(letter["error"]) for letter in self.dlq("list")], [CLOSED])
 
     def test_without_the_list_nothing_opens_and_nothing_is_lost(self):
         self.seal(f"key: {KEY}, authenticate_metadata: [mq_bridge.original_format]", ROWS[:3])
         self.assertEqual(self.open(), {"dead_lettered": 3})
-        self.assertEqual({letter["error"] for letter in self.dlq("list")}, {"encryption: the envelope was encrypted with authenticate_metadata, which is not set here"})
+        self.assertEqual({bridge.without_step(letter["error"]) for letter in self.dlq("list")}, {"encryption: the envelope was encrypted with authenticate_metadata, which is not set here"})
 
     def test_a_dlq_above_gets_the_payload_as_it_was(self):
         self.lines([b"one", b"two"])

@@ -72,7 +72,7 @@ class Pack(dead_letters.Letters):
         self.spool(b"plain", mqb(b"a", b"b"), mqb(b"c")[:-1], mqb(b"d") + b"more", b"MQB1\x01\x00\x00\x00" + b"\x80" * 8 + b"\x10", b"", mqb(b"e", b"f", b"g"), mqb())
         self.assertEqual(self.unpack("max_messages: 2"), {"delivered": 1, "dead_lettered": 6, "filtered": 1})
         self.assertEqual(self.out(), ["a", "b"])
-        self.assertEqual([letter["error"] for letter in self.dlq("list")],
+        self.assertEqual([bridge.without_step(letter["error"]) for letter in self.dlq("list")],
                          ["unpack: the payload is not a pack in the mqb format", "unpack: the packed messages of the payload are truncated",
                           "unpack: there are 4 bytes after the packed messages of the payload", "unpack: the payload announces 1152921504606846976 messages, but is too short to hold them",
                           "unpack: the packed messages of the payload are truncated", "unpack: the payload holds 3 messages, more than 2 (max_messages)"])
@@ -151,7 +151,7 @@ class Stack(dead_letters.Letters):
         self.assertGreater(len(letters), 0)
         self.assertEqual(ledgers["read"]["dead_lettered"], len(letters))
         self.assertEqual(ledgers["read"]["delivered"], 0)
-        self.assertEqual({letter["error"] for letter in letters}, {'encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key "k1" is wrong'})
+        self.assertEqual({bridge.without_step(letter["error"]) for letter in letters}, {'encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key "k1" is wrong'})
         # With the right key they come through: their payloads stand in the dead letters as they came.
         (self.folder / "spool25").mkdir(exist_ok=True)
         for i, letter in enumerate(letters):

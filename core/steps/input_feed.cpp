@@ -1,0 +1,148 @@
+#include "core/steps/input_feed.hpp"
+
+#include "core/steps/step_adapter.hpp"
+
+namespace mqb::core {
+
+status input_feed::receive(receive_call& request) {
+    request.messages = {};
+    request.batch = nullptr;
+    has_held_back_ = false;
+    if (!has_messages()) return read(request).start_for(request);
+    offer_run(request);
+    return status::ok;
+}
+
+errand input_feed::read(receive_call& request) {
+    errand_call<receive_call> own;
+    own.max_messages = request.max_messages;
+    own.max_bytes = request.max_bytes;
+    own.drain = request.drain;
+    reader_ = &request;
+    reading_ = {};
+    const status answer = co_await own.started(inner_.receive(own)).ended(inner_, reading_);
+    reader_ = nullptr;
+    std::swap(request.texts, own.texts);
+    if (answer != status::ok || !own.batch) co_return answer;
+    source_ = std::make_shared<taken_batch>(inner_, own);
+    admit_all();
+    ++batches_read_;
+    offer_run(request);
+    co_return status::ok;
+}
+
+void input_feed::admit_all() {
+    admissions_.clear();
+    for (std::uint32_t index = 0; index < source_->messages.count; ++index) {
+        const message subject = source_->messages.copy(index);
+        std::string error;
+        admissions_.push_back(condition_.admit(subject, error));
+        if (admissions_.back() == admission::refused) {
+            unsent_.add(source_, index, disposition::reject, keys_->placed(keys_->error_prefix + error));
+        } else if (admissions_.back() == admission::discarded) {
+            keys_->note_handled(subject, keys_->error_prefix + error);
+            unsent_.add(source_, index, disposition::ack, "discarded");
+        }
+    }
+    settle_at_source();
+    advance_to(0);
+}
+
+void input_feed::advance_to(std::uint32_t index) {
+    next_ = index;
+    while (next_ < admissions_.size() && admissions_[next_] != admission::enters && admissions_[next_] != admission::bypasses) ++next_;
+    if (next_ == admissions_.size()) source_.reset();
+}
+
+void input_feed::offer_run(receive_call& request) {
+    has_held_back_ = current_run_ != 0 || passed_ || !source_ || admissions_[next_] != admission::enters;
+    if (has_held_back_) return;
+    const bool goes_alone = keys_->on_error == step_error_policy::pass || (keys_->on_error == step_error_policy::drop && keys_->splits);
+    const std::uint32_t limit = goes_alone ? 1 : request.max_messages;
+    std::uint32_t count = 1;
+    while (count < limit && next_ + count < admissions_.size() && admissions_[next_ + count] == admission::enters) ++count;
+    current_run_ = ++run_count_;
+    owes_failure_ = false;
+    auto run = std::make_unique<message_run>(message_run{source_, next_, count, current_run_});
+    request.messages = source_->messages.part(next_, count);
+    request.batch = run.get();
+    runs_.emplace(request.batch, std::move(run));
+    advance_to(next_ + count);
+}
+
+bool input_feed::end_run() {
+    if (!std::exchange(has_held_back_, false)) return false;
+    current_run_ = 0;
+    return true;
+}
+
+std::optional<taken_message> input_feed::take_bypassing() {
+    if (current_run_ != 0) return std::nullopt;
+    if (passed_) return std::exchange(passed_, std::nullopt);
+    if (!source_ || admissions_[next_] != admission::bypasses) return std::nullopt;
+    taken_message next{source_, next_};
+    advance_to(next_ + 1);
+    return next;
+}
+
+void input_feed::end_forwarding() {
+    is_forwarding_ = false;
+    settle_at_source();
+}
+
+void input_feed::settle_at_source() {
+    const auto on_answer = [this](status) {
+        --settling_;
+        if (settling_ != 0 || !closing_) return;
+        call& request = *std::exchange(closing_, nullptr);
+        request.done(request, status::ok);
+    };
+    if (settlements::pass_on(std::exchange(unsent_, {})).start(on_answer) == status::pending) ++settling_;
+}
+
+status input_feed::settle(settle_call& request) {
+    const auto found = runs_.find(request.batch);
+    if (found == runs_.end()) return status::rejected;
+    const message_run& run = *found->second;
+    const bool is_current = run.number == current_run_;
+    for (std::uint32_t position = 0; position < request.entries.count; ++position) {
+        const settle_entry entry = request.entries.copy(position);
+        request.outcomes[position].set(entry.index < run.count ? settle_result::ok : settle_result::gone);
+        if (entry.index >= run.count) continue;
+        const std::uint32_t index = run.first + entry.index;
+        const bool is_failure = is_current && is_failed_settlement(entry);
+        if (is_failure && is_forwarding_) owes_failure_ = false;
+        const bool is_own = is_failure && !is_forwarding_ && !owes_failure_;
+        const step_error_policy policy = is_own ? keys_->policy_for(entry.what == disposition::reject) : step_error_policy::fail;
+        if (policy != step_error_policy::fail) keys_->note_handled(run.source->messages.copy(index), entry.reason);
+        switch (policy) {
+            case step_error_policy::fail: unsent_.add(run.source, index, entry); break;
+            case step_error_policy::drop: unsent_.add(run.source, index, disposition::ack, "discarded"); break;
+            case step_error_policy::pass: passed_ = taken_message{run.source, index}; break;
+        }
+    }
+    if (!is_forwarding_) settle_at_source();
+    return status::ok;
+}
+
+void input_feed::cancel(call& request) {
+    if (&request == reader_)
+        reading_.request();
+    else
+        inner_.cancel(request);
+}
+
+void input_feed::give_back() {
+    source_.reset();
+    passed_.reset();
+    current_run_ = 0;
+}
+
+status input_feed::close(call& request) {
+    runs_.clear();
+    if (settling_ == 0) return status::ok;
+    closing_ = &request;
+    return status::pending;
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,64 @@
+#include "core/steps/step_keys.hpp"
+
+#include "core/points/point.hpp"
+#include "core/table_marker.hpp"
+#include "core/tombstone.hpp"
+
+namespace mqb::core {
+
+namespace {
+
+// An error can reach the sender of the message, so it omits the file's directory.
+std::string step_place_text(const middleware_definition& step) {
+    if (step.name.empty() && step.line == 0) return {};
+    std::string text = " (step ";
+    if (!step.name.empty()) text += '"' + step.name + "\" ";
+    text += "at " + step.path;
+    if (step.line != 0) text += ", " + step.file.substr(step.file.rfind('/') + 1) + ':' + std::to_string(step.line);
+    return text + ')';
+}
+
+}  // namespace
+
+step_keys::step_keys(const middleware_definition& step, const instance_context& context)
+    : error_prefix(step.type + ": "), place(step_place_text(step)), on_error(step.on_error), observed(context.observed), log_(context.log),
+      route_(context.route), path_(context.path) {}
+
+std::string step_keys::placed(std::string_view error) const {
+    std::string text{error};
+    if (text.find(" (step at ") == std::string::npos && text.find(" (step \"") == std::string::npos) text += place;
+    return text;
+}
+
+void step_keys::note_handled(const message& subject, std::string_view error) const {
+    const bool passes = on_error == step_error_policy::pass;
+    if (passes && observed) observed->note_passed_failure(subject, error);
+    if (has_logged_.exchange(true)) return;
+    const char* const effect = passes ? "; the message continues unchanged" : "; the message is discarded";
+    warn(placed(error) + effect + ", and further cases are only counted");
+}
+
+void step_keys::warn(std::string_view text) const { log_.write(log_level::warning, route_, path_, text); }
+
+admission step_condition::admit(const message& subject, std::string& error) {
+    if (!keys_->condition) return admission::enters;
+    const bool is_marker = is_table_marker(subject);
+    if (is_marker && !keys_->tests_markers) return admission::enters;
+    if (is_marker && keys_->condition->needs_payload()) return admission::bypasses;
+    const auto holds = evaluator_.holds(*keys_->condition, subject);
+    if (const expressions::mistake* const warning = evaluator_.take_warning()) keys_->warn("when: " + warning->text);
+    if (holds && *holds) return admission::enters;
+    if (holds || is_marker || is_tombstone(subject.payload, subject.metadata)) {
+        if (keys_->observed) keys_->observed->note_skipped(subject);
+        return admission::bypasses;
+    }
+    std::string reason = "when: " + holds.error().full_text();
+    if (keys_->on_error == step_error_policy::pass) {
+        keys_->note_handled(subject, keys_->error_prefix + reason);
+        return admission::bypasses;
+    }
+    error = std::move(reason);
+    return keys_->on_error == step_error_policy::drop ? admission::discarded : admission::refused;
+}
+
+}  // namespace mqb::core
