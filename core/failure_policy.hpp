@@ -11,6 +11,7 @@
 namespace mqb::core {
 
 class branch_receipts;
+class ledger_watcher;
 
 // What a permanent failure does, and a message that was presented too often.
 enum class error_policy : std::uint8_t { dead_letter, reject, stop };
@@ -49,6 +50,7 @@ struct failure_policy {
     bool retries_from_memory = true;       // false: a message that fails transiently returns to the source
     bool replies_early = false;            // a reply does not wait for the rest of its batch, if the source takes REPLY_MORE
     const branch_receipts* receipts = nullptr;
+    ledger_watcher* watcher = nullptr;
 };
 
 }  // namespace mqb::core

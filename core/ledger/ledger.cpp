@@ -2,6 +2,7 @@
 
 #include "core/broken_record.hpp"
 #include "core/ledger/ledger_ops.hpp"
+#include "core/ledger/ledger_watcher.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -151,6 +152,7 @@ status ledger::book(status answer) {
     }
     b->reset(slot.batch, slot.messages, next_sequence_++);
     b->give_ids(ids_, clock_);
+    if (policy_.watcher) b->messages = policy_.watcher->on_received(*b);
     bytes_ += b->bytes;
     bytes_per_message_ = b->bytes / slot.messages.count;
     counters_.received.add(slot.messages.count);

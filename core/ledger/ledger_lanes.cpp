@@ -1,5 +1,6 @@
 // ledger_lanes: how entries become final, and what happens to lanes that end or die.
 #include "core/ledger/ledger_ops.hpp"
+#include "core/ledger/ledger_watcher.hpp"
 
 #include <algorithm>
 
@@ -24,6 +25,7 @@ void ledger::make_final(ledger_batch& b, std::uint32_t index, fate why) {
     counter_of(counters_, why).add(1);
     counters_.in_flight.subtract(1);
     if (has_departures()) finish_departures(b, index, 1);
+    if (policy_.watcher) policy_.watcher->on_final(b, index, 1);
 }
 
 // Given entries that follow one another, each with the fate it was accepted with.
@@ -42,6 +44,7 @@ void ledger::make_range_final(ledger_batch& b, std::uint32_t from, std::uint32_t
     unrecorded_ -= count;
     counters_.in_flight.subtract(count);
     if (has_departures()) finish_departures(b, from, count);
+    if (policy_.watcher) policy_.watcher->on_final(b, from, count);
 }
 
 // The lane is no longer ours: whatever is not in a call is returned.
@@ -101,6 +104,7 @@ void ledger::release_if_done(ledger_batch& b) {
     auto take = [this](std::size_t i) {
         ledger_batch& done = *batches_[i];
         leaf_->free_batch(done.leaf);
+        if (policy_.watcher) policy_.watcher->on_released(done);
         bytes_ -= done.bytes;
         returned_held_ -= done.returned;
         for (auto& g : done.groups) leave(g);

@@ -1,5 +1,5 @@
 // command_line_state: the words that are about a state directory and the host that runs on it: status, pause, resume, reload, top,
-// tap, snapshot, dlq, checkpoint.
+// tap, trace, snapshot, dlq, checkpoint.
 #pragma once
 
 #include "host/cli/commands/checkpoint.hpp"
@@ -7,6 +7,7 @@
 #include "host/cli/commands/dlq.hpp"
 #include "host/cli/commands/dlq_edit.hpp"
 #include "host/cli/commands/live_commands.hpp"
+#include "host/cli/trace/trace_command.hpp"
 
 #include <optional>
 #include <string>
@@ -28,6 +29,7 @@ struct state_words {
     snapshot_options snapshot;
     top_options top;
     tap_options tap;
+    trace_options trace;
     place_options letters;  // of every word behind dlq
     dlq_list_options list;
     dlq_show_options show;

@@ -67,8 +67,7 @@ private:
 
     void bare(const node& root) {
         for (const entry& e : root.entries) {
-            // Earlier releases allowed a route with this name.
-            const bool is_route = (e.key == "coordinator" || e.key == "shutdown_timeout") && e.value->find("input");
+            const bool is_route = may_name_route(e.key) && e.value->find("input");
             if (is_setting(e.key) && !is_route) {
                 setting(e);
             } else if (const std::string hint = section_hint(e); !hint.empty()) {

@@ -38,7 +38,7 @@ struct settings {
     std::string state_dir;
     std::string log_level;
     std::string log_format;
-    service_setting admin = {}, metrics_addr = {}, coordinator = {};
+    service_setting admin = {}, metrics_addr = {}, coordinator = {}, journal = {}, otel = {};
 };
 
 struct route_file {

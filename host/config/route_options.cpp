@@ -1,5 +1,6 @@
 #include "host/config/route_options.hpp"
 
+#include "core/expressions/program.hpp"
 #include "host/config/editions/name_translator.hpp"
 #include "host/config/order_key.hpp"
 
@@ -40,6 +41,7 @@ constexpr std::string_view schema_text = R"({
     "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "The maximum number of sends that are started, in order, before the first is confirmed. Some outputs raise the default."},
     "commit_concurrency_limit": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 4096, "description": "The maximum number of pending acknowledgement calls to the input."},
     "order_by": {"type": "string", "description": "The ordering key: a template or `${lane}`. Messages with the same key stay in order, and different keys can be sent in parallel."},
+    "trace_key": {"type": "string", "description": "An expression, such as `order.id`, by whose value `mqbridge trace` finds a message. It needs the setting `journal`."},
     "max_deliveries": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 0, "description": "The number of delivery attempts before a message is dead-lettered. 0 means no limit."},
     "on_error": {"type": "string", "enum": ["dead_letter", "reject", "stop"], "default": "dead_letter", "description": "What happens to a message that fails permanently: it is dead-lettered, it is rejected at the input, or the route stops."},
     "dead_letters": {"type": "object", "description": "The handling of failed messages that no `dlq` middleware has taken.", "additionalProperties": false, "properties": {
@@ -137,6 +139,17 @@ void read_order(const node& value, const place& where, core::route_definition& d
     definition.order_by_is_lane = given->value->text == "${lane}";
 }
 
+void read_trace_key(const node& value, const place& where, core::route_definition& definition, findings& to) {
+    const entry* given = value.find("trace_key");
+    if (!given || given->value->what != shape::scalar) return;
+    const node& text = *given->value;
+    const std::string path = joined(where.path, given->key);
+    const auto key = core::expressions::compile(text.text, core::expressions::purpose::transform);
+    if (!key) return to.error(text.at, path, key.error().text, text.is_secret ? "" : core::expressions::excerpt(text.text, key.error()));
+    if (!key->reads_message()) return to.error(text.at, path, "does not read the message; name a field, such as order.id or meta.key");
+    definition.trace.key = text.text;
+}
+
 void read_isolation(const node& value, const json::object& parsed, const place& where, route_options& out, findings& to) {
     const reader route{parsed};
     bool is_isolated = false;
@@ -228,6 +241,7 @@ route_options read_route_options(const node& written, const place& where, core::
     if (definition.order_by) out.order_by = place{value.find("order_by")->at, joined(where.path, "order_by")};
     from.into("ordered", definition.keep_order);
     out.has_ordered = effective.contains("ordered");
+    read_trace_key(value, where, definition, to);
     read_requirements(value, where, out, definition);
     if (out.has_ordered && effective.at("ordered") == false && definition.keep_order)
         to.error(value.find("ordered")->at, joined(where.path, "ordered"), "contradicts require: [ordered]; remove one of them");

@@ -4,6 +4,7 @@
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/overrides.hpp"
 #include "host/config/route_sources.hpp"
+#include "host/config/tracing.hpp"
 #include "host/config/variables.hpp"
 
 #include <map>
@@ -64,7 +65,7 @@ settings route_set::all_settings() const {
         if (!s.state_dir.empty()) out.state_dir = s.state_dir;
         if (!s.log_level.empty()) out.log_level = s.log_level;
         if (!s.log_format.empty()) out.log_format = s.log_format;
-        for (const auto service : {&settings::admin, &settings::metrics_addr, &settings::coordinator})
+        for (const auto service : {&settings::admin, &settings::metrics_addr, &settings::coordinator, &settings::journal, &settings::otel})
             if ((s.*service).value) out.*service = s.*service;
     }
     return out;
@@ -79,6 +80,7 @@ type_names route_set::unknown_names(const known_types& known) const {
     for (const route_file& file : files)
         for (const route_shape& r : file.routes) (void)each.plan_ends(r);
     each.plan_unused();
+    (void)plan_tracing(all_settings(), each, ignored);
     return out;
 }
 

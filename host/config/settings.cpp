@@ -13,7 +13,7 @@ constexpr std::array used{"plugins",   "state_dir", "log",     "log_level",     
                           "endpoints", "env_vars",  "envVars", "shutdown_timeout_ms", "shutdown_timeout"};
 // Keys of the peer's own program: its files load here, and these have no meaning here.
 constexpr std::array unused{"history", "default_tab", "config_security", "extract_secrets", "ui_addr"};
-constexpr std::array services{"admin", "metrics_addr", "coordinator"};
+constexpr std::array services{"admin", "metrics_addr", "coordinator", "journal", "otel"};
 constexpr std::array entities{"consumers", "publishers"};
 
 template <std::size_t N>
@@ -84,11 +84,19 @@ void read_service(const entry& from, const std::string& path, settings& into, fi
     (is_address ? into.metrics_addr : from.key == "admin" ? into.admin : into.coordinator) = {from.value, {from.at, path}};
 }
 
+// An empty map turns the feature on with its defaults. These settings have the names of edition 2 in every file.
+void read_tracing(const entry& from, const std::string& path, service_setting& into, findings& to) {
+    if (from.value->what != shape::map) return to.error(from.at, path, "must be a map; write \"" + from.key + ": {}\" for the defaults");
+    into = {from.value, {.at = from.at, .path = path, .edition = 2}};
+}
+
 }  // namespace
 
 bool is_setting(std::string_view key) {
     return is_one_of(key, used) || is_one_of(key, unused) || is_one_of(key, services) || is_one_of(key, entities);
 }
+
+bool may_name_route(std::string_view key) { return key == "coordinator" || key == "shutdown_timeout" || key == "journal" || key == "otel"; }
 
 std::vector<std::string> setting_names() {
     std::vector<std::string> out{used.begin(), used.end()};
@@ -111,6 +119,8 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         to.error(from.at, path, "is not supported; write the entries as routes, each with an input and an output");
     } else if (is_one_of(key, unused)) {
         to.warning(from.at, path, "is ignored; it is accepted for compatibility with mq-bridge");
+    } else if (key == "journal" || key == "otel") {
+        read_tracing(from, path, key == "journal" ? into.journal : into.otel, to);
     } else if (is_one_of(key, services)) {
         read_service(from, path, into, to);
     } else if (key == "plugins") {

@@ -7,6 +7,8 @@ namespace mqb::config {
 
 // True for keys that are never the name of a route in the bare form of a file.
 [[nodiscard]] bool is_setting(std::string_view key);
+// The exceptions, which earlier releases allowed as names: with an input, they are routes.
+[[nodiscard]] bool may_name_route(std::string_view key);
 [[nodiscard]] std::vector<std::string> setting_names();
 // Those that load with a warning.
 [[nodiscard]] std::vector<std::string> ignored_setting_names();

@@ -3,6 +3,12 @@ add_library(mqb_state STATIC
     database.cpp
     dead_letter_source.cpp
     dead_letter_source_factory.cpp
+    journal_block.cpp
+    journal_file.cpp
+    journal_index.cpp
+    journal_markers.cpp
+    journal_search.cpp
+    journal_writer.cpp
     letter.cpp
     letter_archive.cpp
     letter_edits.cpp

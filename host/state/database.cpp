@@ -78,6 +78,8 @@ bool database::is_out_of_room() const noexcept {
 
 bool database::is_busy() const noexcept { return (code_ & 0xff) == SQLITE_BUSY; }
 
+bool database::is_damaged() const noexcept { return (code_ & 0xff) == SQLITE_CORRUPT || (code_ & 0xff) == SQLITE_NOTADB; }
+
 bool database::run(const char* sql) {
     const int code = ::sqlite3_exec(handle_, sql, nullptr, nullptr, nullptr);
     if (code != SQLITE_OK) note(code);

@@ -43,6 +43,7 @@ public:
     // The last fault was that the file system had no room.
     [[nodiscard]] bool is_out_of_room() const noexcept;
     [[nodiscard]] bool is_busy() const noexcept;  // the last failure was a lock of another connection
+    [[nodiscard]] bool is_damaged() const noexcept;
     // The last fault: "FILE: the file system is full".
     [[nodiscard]] core::failure fault() const;
     [[nodiscard]] const std::filesystem::path& file() const noexcept { return file_; }

@@ -6,5 +6,7 @@ mqb_add_python_test(chaos.amqp chaos/brokers_test.py -k amqp PLUGINS amqp CONFIG
 mqb_add_python_test(clusters.amqp chaos/clusters_test.py -k test_amqp PLUGINS amqp CONFIGURATIONS clusters)
 mqb_add_python_test(e2e.amqp_faults amqp_faults_test.py PLUGINS amqp SHARED amqp COST 20)
 mqb_add_python_test(e2e.amqp_replies amqp_replies_test.py PLUGINS amqp association SHARED amqp)
+mqb_add_python_test(e2e.amqp_trace amqp_trace_test.py PLUGINS amqp SHARED amqp)
 mqb_add_python_test(e2e.amqp_window amqp_window_test.py PLUGINS amqp http SHARED amqp COST 30)
 mqb_add_python_test(e2e.amqp_edition amqp_edition_test.py PLUGINS amqp http SHARED amqp)
+mqb_add_python_test(e2e.amqp_peek brokers/peek_test.py Rabbit PLUGINS amqp SHARED amqp)

@@ -25,6 +25,7 @@ struct config {
     std::optional<std::string> endpoint, service_name, headers, ca_file;
     std::optional<double> sample_ratio;
     std::optional<bool> parent_based;
+    bool propagate = true;
     sdk::json_value secret_files = {};  // for net::secret_watch
 
     static constexpr auto options() {
@@ -45,7 +46,10 @@ struct config {
                 .doc("The fraction of new traces that is sampled; the default is 1."),
             option("parent_based", &config::parent_based)
                 .doc("Whether a span with a parent follows the parent's sampling decision instead of the ratio. The default is `true`, "
-                     "except with the sampler `always_off`."));
+                     "except with the sampler `always_off`."),
+            option("propagate", &config::propagate)
+                .by_default(true)
+                .doc("Whether messages get the `traceparent` of their span. With `false`, they stay unchanged."));
     }
 
     // A wrong option throws bad_config. A wrong variable only adds a warning, because other programs share the environment.

@@ -28,6 +28,7 @@ public:
         if (above_ && above_.id() == operation) inner()->table->cancel(inner(), below_.id());
     }
     void settle(sdk::settle_call& call) {
+        if (call.size() != 0 && !call[0].is_final() && call[0].reason() == "span_attributes") return take_attributes(call);
         if (const auto at = batches_.find(call.batch()); at != batches_.end())
             for (const sdk::settle_entry entry : call)
                 if (entry.is_final() && entry.index() < at->second.spans.size()) end(at->second, entry.index(), outcome_of(entry));
@@ -46,6 +47,17 @@ private:
         sdk::changed_messages messages;
         std::vector<span> spans;
     };
+
+    // See the trait takes_span_attributes in docs/abi.md.
+    void take_attributes(sdk::settle_call& call) {
+        call.all_ok();
+        const auto batch = batches_.find(call.batch());
+        if (batch == batches_.end()) return;
+        std::vector<span>& spans = batch->second.spans;
+        for (const sdk::settle_entry entry : call)
+            if (entry.reply() && entry.index() < spans.size())
+                spans[entry.index()].attributes.append(sdk::metadata_view(entry.reply()->metadata));
+    }
 
     static std::string_view outcome_of(const sdk::settle_entry& entry) {
         if (entry.disposition() == MQB_NACK) return "again";
@@ -112,5 +124,5 @@ using namespace mqb::otel;
 
 MQB_PLUGIN("otel", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::with_traits<mqb::sdk::offer_middleware<"otel", config, consumer, publisher>,
-                                 R"({"keeps_payload":true,"in_comparison":"omit"})">,
+                                 R"({"keeps_payload":true,"in_comparison":"omit","takes_span_attributes":true})">,
            mqb::sdk::offer_surface);

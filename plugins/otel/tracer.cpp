@@ -1,8 +1,10 @@
 #include "tracer.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/sdk/broker/plain_headers.hpp>
 #include <mqb/sdk/utf8.hpp>
 
+#include <unistd.h>
 #include <algorithm>
 
 namespace mqb::otel {
@@ -42,15 +44,27 @@ void add_text(protozero::pbf_writer& to, protozero::pbf_tag_type field, std::str
     if (text = text.substr(0, 512); sdk::is_utf8(text)) to.add_string(field, text.data(), text.size());
 }
 
+void add_known_attribute(protozero::pbf_writer& to, protozero::pbf_tag_type field, std::string_view key, std::string_view text) {
+    text = text.substr(0, 1024);
+    if (!text.empty() && sdk::is_utf8(text)) add_attribute(to, field, key, text);
+}
+
+std::string local_host_name() {
+    std::array<char, 256> name{};
+    return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
+}
+
 }  // namespace
 
 tracer::tracer(const sdk::context& made, const config& with)
-    : host_(made.host()), is_input_(made.side() == MQB_SIDE_CONSUMER), route_(made.route()), path_(made.path()) {
+    : host_(made.host()), is_input_(made.side() == MQB_SIDE_CONSUMER), propagates_(with.propagate), route_(made.route()),
+      path_(made.path()) {
     std::vector<std::string> warnings;
     const destination where = with.where(warnings);
     if (!where.url.empty()) {
         sampler_ = with.sampling(warnings);
         to_ = exporter::of(where, with);
+        if (!where.resource.contains("host.name")) host_name_ = local_host_name();
     }
     for (const std::string& warning : warnings) host_.warning("otel: ", warning);
 }
@@ -78,6 +92,7 @@ void tracer::begin(span& made, mqb_message& of) {
     made.metadata.append_without(
         given, [&](std::string_view key) { return ++entries, key == "traceparent" || (key == "tracestate" && !has_parent); });
     made.metadata.text("traceparent", sdk::join("00-", base::to_hex(made.trace), '-', base::to_hex(made.id), made.is_open ? "-01" : "-00"));
+    if (!propagates_) return;
     if (entries < MQB_META_MAX_ENTRIES && made.metadata.buffer().size <= MQB_META_MAX_SIZE) of.metadata = made.metadata.buffer();
 }
 
@@ -114,6 +129,12 @@ void tracer::end(span& one, const mqb_message& of, std::string_view outcome) {
     add_attribute(to, attributes, "mqb.route", route_);
     add_attribute(to, attributes, "mqb.path", path_);
     add_attribute(to, attributes, "mqb.outcome", outcome);
+    add_known_attribute(to, attributes, "host.name", host_name_);
+    const sdk::message_view message(&of);
+    add_known_attribute(to, attributes, "mqb.sender_id", sdk::broker::sender_id(message).text);
+    if (const auto correlation = message.metadata().get("correlation_id"))
+        add_known_attribute(to, attributes, "messaging.message.conversation_id", correlation->value());
+    for (const sdk::metadata_entry& entry : one.attributes.view()) add_known_attribute(to, attributes, entry.key(), entry.value());
     constexpr std::string_view failures[] = {"again", "refused", "uncertain", "dead_lettered", "returned"};
     if (std::ranges::count(failures, outcome) != 0) protozero::pbf_writer(to, status).add_enum(code, code_error);
     ++count_;

@@ -14,8 +14,9 @@ struct span {
     std::array<char, 16> trace{};
     std::array<char, 8> id{}, parent{};
     std::uint64_t began_ns = 0;
-    bool is_open = false;          // it is sampled, and has not ended
-    sdk::metadata_block metadata;  // of its message from here on
+    bool is_open = false;            // it is sampled, and has not ended
+    sdk::metadata_block metadata;    // of its message from here on
+    sdk::metadata_block attributes;  // from the host
 };
 
 // Threads: one at a time.
@@ -35,7 +36,9 @@ public:
 private:
     const sdk::host_ref host_;
     const bool is_input_;
+    const bool propagates_;
     const std::string route_, path_, name_ = (is_input_ ? "process " : "send ") + route_;
+    std::string host_name_;
     sampler sampler_;
     std::shared_ptr<exporter> to_;
     std::mt19937_64 random_{std::uint64_t{std::random_device{}()} << 32 | std::random_device{}()};

@@ -2,6 +2,7 @@
 
 #include "host/cli/admin/message_preview.hpp"
 #include "host/cli/credential_mask.hpp"
+#include "host/cli/trace/trace_report.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_edits.hpp"
 #include "host/state/letter_json.hpp"
@@ -108,6 +109,14 @@ void letter_queries::remove(const state::letter_filter& filter, requests::answer
         return fmt::format(R"({{"deleted":{}}})", *count);
     };
     respond(query, std::move(give));
+}
+
+void letter_queries::trace(const std::string& value, const std::string& route, requests::answer give) {
+    if (!trace_thread_) trace_thread_.emplace();
+    trace_thread_->post([this, value, route, give = std::move(give)]() mutable {
+        std::string text = trace_report(file_.parent_path(), value, route, clean_);
+        boost::asio::post(control_, [give = std::exchange(give, nullptr), text = std::move(text)] { give(text); });
+    });
 }
 
 void letter_queries::respond(std::function<core::result<std::string>(state::letter_archive&)> query, requests::answer give) {

@@ -27,8 +27,10 @@ public:
     void restore(std::int64_t id, requests::answer give);
     // {"deleted": COUNT}
     void remove(const state::letter_filter& filter, requests::answer give);
+    // Searches the journal, whose entries refer to dead letters.
+    void trace(const std::string& value, const std::string& route, requests::answer give);
     // False if the destructor would block.
-    [[nodiscard]] bool finish_io() { return wait_for_idle(thread_); }
+    [[nodiscard]] bool finish_io() { return wait_for_idle(thread_) && (!trace_thread_ || wait_for_idle(*trace_thread_)); }
 
 private:
     void respond(std::function<core::result<std::string>(state::letter_archive&)> query, requests::answer give);
@@ -37,7 +39,8 @@ private:
     const std::filesystem::path file_;
     const scrubber& clean_;
     std::vector<std::function<void(const usage*)>> usage_waiters_;
-    state::task_thread thread_;  // the last member, so that it ends first
+    std::optional<state::task_thread> trace_thread_;  // a search waits for the writers, which must not delay the metrics
+    state::task_thread thread_;                       // the last member, so that it ends first
 };
 
 }  // namespace mqb::host::admin

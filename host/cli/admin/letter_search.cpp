@@ -2,9 +2,11 @@
 
 #include "host/cli/credential_mask.hpp"
 #include "host/state/letter_json.hpp"
+#include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/sdk/message_id.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -47,6 +49,17 @@ bool contains_folded(std::string_view text, const std::string& part) {
     return ::memmem(haystack.data(), haystack.size(), needle.data(), needle.size()) != nullptr;
 }
 
+// Credentials are masked first, so that a search cannot reveal them.
+bool metadata_contains(std::string_view block, const std::string& text, const scrubber& clean) {
+    const std::string masked = masked_metadata(block);
+    state::metadata_walk walk{masked};
+    while (const auto entry = walk.next()) {
+        const bool is_bytes = entry->type == state::metadata_type::bytes;
+        if (contains_folded(clean.clean(is_bytes ? std::string{entry->value} : state::value_text(*entry)), text)) return true;
+    }
+    return false;
+}
+
 // Visits the masked records after `cursor` until the visitor declines one or time is up, and advances `cursor` past the accepted ones.
 // Returns whether records are left.
 core::result<bool> scan_letters(state::letter_archive& archive, const std::string& route, std::int64_t& cursor,
@@ -79,7 +92,9 @@ core::result<bool> matches_search(state::letter_archive& archive, const state::l
     const auto content = archive.content(record.id);
     if (!content) return content.error();
     if (!*content) return false;
-    return contains_folded(clean.clean(content->value().payload.value_or("")), search.text);
+    const state::letter_content& message = content->value();
+    if (message.message_id == sdk::id_from_text(search.text) || metadata_contains(message.metadata, search.text, clean)) return true;
+    return contains_folded(clean.clean(message.payload.value_or("")), search.text);
 }
 
 core::result<std::string> search_letters(state::letter_archive& archive, const letter_search& search, const scrubber& clean) {

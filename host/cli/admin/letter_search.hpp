@@ -8,7 +8,7 @@ namespace mqb::host::admin {
 
 struct letter_search {
     std::string route;
-    std::string text;   // in the error or the payload, ignoring ASCII case; empty matches all
+    std::string text;   // the message id, or part of the error, the payload or a metadata value, ignoring ASCII case; empty matches all
     std::string group;  // the pattern of a group; empty matches all
     std::int64_t after = 0;
 };

@@ -2,6 +2,7 @@
 
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/logs/journal.hpp"
+#include "host/cli/trace/route_tracing.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/signal_guard.hpp"
 
@@ -108,6 +109,7 @@ int run_plan(std::vector<config::planned_route> plan, const plan_surroundings& i
         all->run();
     }
     ignore_late_signals();
+    close_journal();
     return tell(all->reports());
 }
 

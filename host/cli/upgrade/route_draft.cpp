@@ -36,7 +36,7 @@ std::vector<element*> routes_in(element& top) {
     if (is_lone_route(top)) return {&top};
     std::vector<element*> routes = top.members();
     std::erase_if(routes, [](element* entry) {
-        if (entry->key == "coordinator" || entry->key == "shutdown_timeout") return entry->find("input") == nullptr;
+        if (config::may_name_route(entry->key)) return entry->find("input") == nullptr;
         return entry->what != config::shape::map || config::is_setting(entry->key);
     });
     return routes;

@@ -83,6 +83,24 @@ class Otel(bridge.Case):
         times = [int.from_bytes(one[0], "little") for one in (process[7], send[7], send[8], process[8])]
         self.assertEqual(times, sorted(times))
 
+    def test_O04_one_setting_traces_all_routes(self):
+        orders = ({"message_id": f"order-{n}", "payload": {"n": n}, "metadata": {"message_id": f"order-{n}"}} for n in range(2))
+        self.write("in", "".join(json.dumps(order) + "\n" for order in orders))
+        routes = {name: {"input": {"file": {"path": "in"}}, "steps": [{"name": "positive", "filter": "n > 0"}], "isolate": name == "b",
+                         "output": {"file": {"path": name + "-${payload:n}"}}} for name in "ab"}
+        running = self.start("run", "--drain", self.write("routes.json", json.dumps({"otel": {"url": self.url}, "routes": routes})))
+        self.assertEqual(running.end(), 0, running.text)
+        spans = [attributes(span[9]) for span in self.collector.spans]
+        keys = ("route", "sender_id", "outcome", "step.name", "destination.name", "src.file_record")
+        self.assertCountEqual([tuple(span.get("mqb." + key) for key in keys) for span in spans],
+                              [(name, "order-0", "filtered", "positive", None, "0") for name in "ab"] +
+                              [(name, "order-1", "delivered", None, name + "-1", "1") for name in "ab"])
+        self.assertEqual({(span["mqb.source.name"], span["host.name"], span["messaging.system"]) for span in spans}, {("in", os.uname().nodename, "mqbridge")})
+
+    def test_O04_without_propagation_messages_stay_unchanged(self):
+        self.assertEqual(self.written([{"a": "b"}], endpoint=self.url, propagate=False), [{"a": "b"}])
+        self.assertEqual(len(self.collector.spans), 2)
+
     def test_a_failure_is_an_error_of_both_spans(self):
         self.assertEqual(self.written([{}], more=[{"filter": "n > 1"}], endpoint=self.url), [])
         self.assertEqual([(attributes(span[9])["mqb.outcome"], fields(span[15][0])[3]) for span in self.collector.spans], [("refused", [2])] * 2)

@@ -1,5 +1,6 @@
 #include "payload/expanding_consumer.hpp"
 
+#include <mqb/base/part_id.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include <algorithm>
@@ -13,12 +14,6 @@ namespace {
 int weight_of(std::int32_t disposition) noexcept {
     if (disposition == MQB_ACK || disposition == MQB_REPLY) return 0;
     return disposition == MQB_REJECT ? 1 : 2;
-}
-
-constexpr std::uint64_t mixed(std::uint64_t z) noexcept {
-    z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9u;
-    z = (z ^ z >> 27) * 0x94d049bb133111ebu;
-    return z ^ z >> 31;
 }
 
 }  // namespace
@@ -39,20 +34,7 @@ void tally::add(const sdk::settle_entry& entry) noexcept {
     if (more > present) disposition = more == 1 ? MQB_REJECT : MQB_NACK;
 }
 
-// A UUID of version 8.
-sdk::message_id member_id(const std::uint8_t* whole, std::uint64_t number) noexcept {
-    std::uint64_t first = 0, second = 0;
-    for (std::size_t i = 0; i < 8; ++i) first = first << 8 | whole[i], second = second << 8 | whole[8 + i];
-    const std::uint64_t high = mixed(first ^ mixed(second + number + 1)), low = mixed(second ^ mixed(high + number + 1));
-    sdk::message_id id;
-    for (std::size_t i = 0; i < 8; ++i) {
-        id[i] = static_cast<std::uint8_t>(high >> (56 - 8 * i));
-        id[8 + i] = static_cast<std::uint8_t>(low >> (56 - 8 * i));
-    }
-    id[6] = static_cast<std::uint8_t>(0x80 | (id[6] & 0x0f));
-    id[8] = static_cast<std::uint8_t>(0x80 | (id[8] & 0x3f));
-    return id;
-}
+sdk::message_id member_id(const std::uint8_t* whole, std::uint64_t number) noexcept { return base::part_id(whole, number); }
 
 sdk::status expanding_consumer::settle(sdk::settle_call& call) {
     const part* const settled = known(call.batch());
