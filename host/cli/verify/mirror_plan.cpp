@@ -1,12 +1,10 @@
 #include "host/cli/verify/mirror_plan.hpp"
 
 #include "core/route/component_traits.hpp"
-#include "core/route/table_report.hpp"
 #include "host/cli/verify/repeatable_steps.hpp"
 #include "host/config/near_match.hpp"
 
 #include <fmt/format.h>
-#include <boost/json/serialize.hpp>
 
 #include <algorithm>
 
@@ -126,18 +124,10 @@ std::vector<mirror_routes> select_mirrors(const loaded_routes& loaded, const std
     throw verify_error{why_no_mirror(capture != loaded.routes.end() ? *capture : loaded.routes.front())};
 }
 
-core::route_definition comparing_route(const mirror_routes& mirror, const std::vector<std::string>& tables,
-                                       const config::known_types& types) {
+core::route_definition comparing_route(const mirror_routes& mirror, const config::known_types& types) {
     core::route_definition route = joined_ends(mirror, types);
     keep_repeatable_steps(route.input.middlewares, types.middlewares);
     keep_repeatable_steps(route.output.middlewares, types.middlewares);
-    const boost::json::object comparison{{"tables", boost::json::array(tables.begin(), tables.end())},
-                                         {"digests", route.input.middlewares.empty() && route.output.middlewares.empty()}};
-    for (core::endpoint_definition* const endpoint : {&route.input, &route.output}) {
-        boost::json::value options = core::table_report::parse(endpoint->config);
-        options.as_object()["comparison"] = comparison;
-        endpoint->config = boost::json::serialize(options);
-    }
     return route;
 }
 

@@ -27,9 +27,8 @@ struct mirror_routes {
 // Without names, all mirrors. Throws verify_error if there is none, or if a named route belongs to none.
 [[nodiscard]] std::vector<mirror_routes> select_mirrors(const loaded_routes& loaded, const std::vector<std::string>& names);
 
-// Throws verify_error for a step that prevents a comparison.
-[[nodiscard]] core::route_definition comparing_route(const mirror_routes& mirror, const std::vector<std::string>& tables,
-                                                     const config::known_types& types);
+// Its endpoints still need the option `comparison`. Throws verify_error for a step that prevents a comparison.
+[[nodiscard]] core::route_definition comparing_route(const mirror_routes& mirror, const config::known_types& types);
 // Connects the mirror's two ends, and reads nothing. It has only the steps that may change a row or its table.
 [[nodiscard]] core::route_definition catalog_route(const mirror_routes& mirror, const config::known_types& types);
 

@@ -14,15 +14,20 @@ namespace table_report = core::table_report;
 
 namespace {
 
+void request_comparison(core::endpoint_definition& endpoint, const boost::json::object& request) {
+    boost::json::value options = table_report::parse(endpoint.config);
+    options.as_object()["comparison"] = request;
+    endpoint.config = boost::json::serialize(options);
+}
+
 class mirror_verification {
 public:
     mirror_verification(const mirror_routes& mirror, const verify_options& options, const verify_context& context, verified_mirror& result)
-        : mirror_(mirror), options_(options), context_(context), result_(result), host_(context), progress_(mirror.capture_name()) {}
+        : mirror_(mirror), options_(options), context_(context), result_(result),
+          comparison_(comparing_route(mirror, context.loaded.types)), host_(context), progress_(mirror.capture_name()) {}
 
     void run() {
-        // A step is refused before any route runs.
-        const core::route_definition comparison = comparing_route(mirror_, options_.tables, context_.loaded.types);
-        const bool sends_markers = table_report::member(table_report::parse(comparison.input.config), "repair") == true;
+        const bool sends_markers = table_report::member(table_report::parse(comparison_.input.config), "repair") == true;
         if (options_.repair && mirror_.is_pair() && !sends_markers)
             throw verify_error{"a repair through a broker needs `repair: true` on the capture, which keeps each table's messages in order"};
         if (options_.cut_over && !host_.is_running()) drain();
@@ -90,13 +95,13 @@ private:
     }
 
     std::vector<verified_table> compare_tables(const std::vector<std::string>& names) {
-        core::route_definition route = comparing_route(mirror_, names, context_.loaded.types);
+        core::route_definition route = comparison_;
+        boost::json::object request{{"tables", boost::json::array(names.begin(), names.end())},
+                                    {"digests", route.input.middlewares.empty() && route.output.middlewares.empty()}};
+        request_comparison(route.input, request);
         // Records that wait in the broker must not put the tables of a stopped load route in doubt.
-        if (mirror_.is_pair() && host_.is_running()) {
-            boost::json::value options = table_report::parse(route.output.config);
-            options.at("comparison").as_object()["route"] = mirror_.load_name();
-            route.output.config = boost::json::serialize(options);
-        }
+        if (mirror_.is_pair() && host_.is_running()) request["route"] = mirror_.load_name();
+        request_comparison(route.output, request);
         return compare(route);
     }
 
@@ -170,6 +175,7 @@ private:
     const verify_options& options_;
     const verify_context& context_;
     verified_mirror& result_;
+    const core::route_definition comparison_;  // built first, so that a step is refused before any route runs
     mirror_host host_;
     verify_progress progress_;
 };
