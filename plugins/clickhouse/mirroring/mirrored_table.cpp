@@ -269,6 +269,10 @@ mirror::difference_counts mirrored_table::compare(const mirror::marker& /*end*/)
     return counts_;
 }
 
+std::vector<std::string> mirrored_table::extra_keys(std::size_t max_keys) {
+    return table_diff(database_, work_name_.with_suffix(diff_suffix)).extra_keys(max_keys);
+}
+
 void mirrored_table::repair(const mirror::marker& end, bool deletes) {
     const stored_table& source = work().table();
     if (find_target() == nullptr && counts_.source_rows == 0) return;

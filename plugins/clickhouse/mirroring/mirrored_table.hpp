@@ -43,6 +43,7 @@ private:
     void create_work_table(const mirror::marker& begin) override;
     void drop_work_table() override;
     mirror::difference_counts compare(const mirror::marker& end) override;
+    std::vector<std::string> extra_keys(std::size_t max_keys) override;
     void repair(const mirror::marker& end, bool deletes) override;
 
     // False if the last insert will be repeated, although a part of it may be stored.

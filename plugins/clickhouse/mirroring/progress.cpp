@@ -44,6 +44,7 @@ struct json_form<clickhouse::mirroring::table_progress> {
         visit("witness_version", value.witness_version);
         visit("has_moved_values", value.has_moved_values);
         visit("has_table", value.has_table);
+        visit("has_removed_keys", value.has_removed_keys);
     }
 };
 

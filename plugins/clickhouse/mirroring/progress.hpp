@@ -29,6 +29,7 @@ struct table_progress {
     std::uint64_t witness_version = 0;
     bool has_moved_values = false;  // the insert has a key change that is not safe to repeat
     bool has_table = false;         // it has existed, and the route has not dropped it
+    bool has_removed_keys = false;  // by a change that could cascade
 
     // A later time is never covered, so a restored server or a recreated topic may reuse positions.
     bool covers(const stream_position& message) const;

@@ -80,7 +80,7 @@ std::optional<stored_table> describe_table(server& database, const table_name& n
         else if (is_name_of(mark, column[0]) && column[1] == "UInt8")
             table.deletion_mark = column[0];
         else
-            table.columns.push_back({column[0], column[1], parse_type(column[1], database.zone())});
+            table.columns.push_back({column[0], column[1], parse_type(column[1], database.zone()), column.at(3)});
     }
     if (table.version.empty() || table.deletion_mark.empty())
         throw sdk::rejected("the table ", name.text(),

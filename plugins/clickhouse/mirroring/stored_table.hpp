@@ -18,6 +18,7 @@ struct table_name {
 struct stored_column {
     std::string name, declaration;
     column_type type;
+    std::string default_sql = {};
 };
 
 struct stored_table {

@@ -73,6 +73,15 @@ std::vector<mirror::row_difference> table_diff::list(bool includes_extra_rows) c
     return listed;
 }
 
+std::vector<std::string> table_diff::extra_keys(std::size_t max_keys) const {
+    const text_rows rows = database_.scan(sdk::join("SELECT toValidUTF8(row_key) FROM ", keys_where("in_target > in_source"),
+                                                    " ORDER BY length(row_key), row_key LIMIT ", max_keys));
+    std::vector<std::string> keys;
+    keys.reserve(rows.size());
+    for (const std::vector<std::string>& row : rows) keys.push_back(row.at(0));
+    return keys;
+}
+
 void table_diff::repair(const stored_table& work, const stored_table& target, bool deletes) const {
     const std::uint64_t version = unused_version(database_, target);
     const auto copy = [&](const stored_table& from, const std::string& columns, int mark, std::string_view condition) {

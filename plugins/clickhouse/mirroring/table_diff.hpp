@@ -21,6 +21,7 @@ public:
     // Without the sizes of the tables.
     mirror::difference_counts counts() const;
     std::vector<mirror::row_difference> list(bool includes_extra_rows) const;
+    std::vector<std::string> extra_keys(std::size_t max_keys) const;
     // Requires the same key and types.
     void repair(const stored_table& work, const stored_table& target, bool deletes) const;
 

@@ -38,6 +38,12 @@ std::string work_type(const table_editor& editor, const stored_table* target, co
     return follows_source ? replacing_type(*column, wanted) : column->declaration;
 }
 
+// A step may omit the field from some rows.
+std::string work_default(const stored_table* target, const std::string& name) {
+    const stored_column* const column = target != nullptr ? target->find(name) : nullptr;
+    return column == nullptr || column->default_sql.empty() ? "" : " DEFAULT " + column->default_sql;
+}
+
 bool is_skipped(const config& settings, const stored_table* target, const std::string& field) {
     return settings.skip_unknown_fields && !settings.allows_change("add_columns") && target != nullptr && target->find(field) == nullptr;
 }
@@ -156,7 +162,8 @@ void table_editor::fit_work_table(row_buffer& work, const stored_table* target) 
         if (is_skipped(database.settings(), target, column.name))
             work.ignore(column.name);
         else if (work.table().find(column.name) == nullptr)
-            add_to_list(actions, sdk::join("ADD COLUMN ", quoted_name(column.name), ' ', work_type(*this, target, column)));
+            add_to_list(actions, sdk::join("ADD COLUMN ", quoted_name(column.name), ' ', work_type(*this, target, column),
+                                           work_default(target, column.name)));
     }
     if (actions.empty()) return;
     limit_columns(database.settings(), work.table().columns.size());

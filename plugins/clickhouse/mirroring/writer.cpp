@@ -40,10 +40,11 @@ bool writer::dispatch(sdk::message_view message) {
         context_.database.host().count("changes_already_applied", 1);
         return false;
     }
-    note_cascades(table);
+    const bool has_new_parent = note_cascades(table);
     if (notice) table.follow(*notice);
     const bool has_effect = notice || apply(table);
-    if (position) table.progress().advance(std::move(*position));
+    if (position && has_new_parent) doubt_late_children(*position);
+    if (position) advance(table, std::move(*position));
     changed_.insert(&table);
     return has_effect;
 }
@@ -87,15 +88,38 @@ mirrored_table& writer::current_table() {
 }
 
 // The source reads its foreign keys from the catalog, which can be ahead of the log. So only a snapshot proves that one is gone.
-void writer::note_cascades(mirrored_table& table) {
+// Returns whether there is a new one.
+bool writer::note_cascades(mirrored_table& table) {
     const incoming& item = context_.item;
     table_progress& progress = table.progress();
-    if (!item.source().key || item.source().cascades == progress.cascades) return;
+    if (!item.source().key || item.source().cascades == progress.cascades) return false;
+    const bool has_new =
+        std::ranges::any_of(item.source().cascades, [&](const cascade& link) { return std::ranges::count(progress.cascades, link) == 0; });
     if (item.change().is_snapshot) progress.cascades.clear();
     for (const cascade& link : item.source().cascades) {
         if (std::ranges::count(progress.cascades, link) == 0) progress.cascades.push_back(link);
         children_[link.table].insert(&progress);
     }
+    return has_new;
+}
+
+// A parent's delete in another partition can arrive before the first message that names the foreign key.
+void writer::doubt_late_children(const stream_position& position) {
+    const auto is_elsewhere = [&](const stream_position& last) { return last.partition != position.partition; };
+    for (const auto& [key, parent] : tables_)
+        if (parent.progress.has_removed_keys && std::ranges::any_of(parent.progress.positions, is_elsewhere))
+            doubt_children(parent.progress, [](const cascade&) { return true; });
+}
+
+// The truncates and markers of a table that has markers rely on one partition.
+void writer::advance(mirrored_table& table, stream_position position) {
+    table_progress& progress = table.progress();
+    const std::size_t partitions = progress.positions.size();
+    progress.advance(std::move(position));
+    if (progress.positions.size() < 2 || !table.subject().record.is_announced) return;
+    if (progress.positions.size() > partitions || context_.item.change().action == operation::truncate)
+        context_.follower.doubt(table.subject(),
+                                "its changes come through several partitions, which keep no order; see docs/mirror-through-kafka.md");
 }
 
 bool writer::apply(mirrored_table& table) {
@@ -103,6 +127,8 @@ bool writer::apply(mirrored_table& table) {
     const incoming& item = context_.item;
     const changes::change& change = item.change();
     if (change.action == operation::none) return false;
+    if (change.server == changes::origin::mysql && !table.progress().has_removed_keys)
+        table.progress().has_removed_keys = item.is_removal() || !item.metadata("mysql.old_key").empty();
     if (children_.contains(table.progress().table)) doubt_children(table.progress(), std::bind_front(&writer::triggers, this));
     const bool awaits_snapshot =
         !change.is_snapshot && table.subject().record.is_announced && !item.metadata("cdc.snapshot_pending").empty();

@@ -26,7 +26,9 @@ private:
     bool dispatch(sdk::message_view message);
     bool is_ignored();
     mirrored_table& current_table();
-    void note_cascades(mirrored_table& table);
+    bool note_cascades(mirrored_table& table);
+    void doubt_late_children(const stream_position& position);
+    void advance(mirrored_table& table, stream_position position);
     bool apply(mirrored_table& table);
     void doubt_children(const table_progress& parent, const std::function<bool(const cascade&)>& is_triggered);
     bool triggers(const cascade& link) const;

@@ -205,6 +205,15 @@ class Mirror(clickhouse_server.Case):
         self.source.sql("TRUNCATE t")
         self.assertIn("is cut over", self.command("run", "--drain", code=1))
 
+    def test_X02_a_repair_keeps_the_default_of_an_omitted_field(self):
+        self.fill()
+        self.sql(f"CREATE TABLE t (id Int32, v Nullable(Int32) DEFAULT -7, {ENGINE} ORDER BY id")
+        self.configure(steps=[{"transform": 'id % 2 == 0 ? $root : omit($root, ["v"])'}])
+        self.follow()
+        self.sql("INSERT INTO t VALUES (3, 0, 9e18, 1)")
+        self.verify("--repair")
+        self.assertEqual(self.sql("SELECT count() FROM t FINAL WHERE v = -7"), [(10,)])
+
     def test_X03_migrations_need_no_operator(self):
         self.fill()
         self.follow()
@@ -228,7 +237,7 @@ class Mirror(clickhouse_server.Case):
         self.follow("DELETE FROM t WHERE id = 1")
         for table in ("t", "mqb_mirror_positions"):
             self.sql(f"EXCHANGE TABLES old_{table} AND {table}")
-        self.assertIn("as after a restore", self.follow())
+        self.assertRegex(self.follow(), r'(?s)as after a restore.*deletes 1 rows .*: {"id":1}')
         self.assert_equal_rows()
 
     def test_cascades_are_repaired_and_a_table_without_a_key_is_set_aside(self):
@@ -247,6 +256,21 @@ class Mirror(clickhouse_server.Case):
         for table in "ptu":
             self.assert_equal_rows(table=table)
         self.assertIn("bag: the source table has no primary key", self.command("check", "--connect", code=1))
+
+    def test_X04_a_child_that_arrives_after_the_delete_of_its_parent_is_in_doubt(self):
+        self.source = self.enterContext(binlog_servers.LoggingServer())
+        capture = {"mysql_cdc": {"url": self.source.url(), "consume": "capture_all", "column_types": True}}
+        self.write("routes.json", json.dumps({"c": {"input": capture, "output": {"file": {"path": "changes", "format": "json"}}}}))
+        self.source.sql("CREATE TABLE p (id int PRIMARY KEY)")
+        self.follow("CREATE TABLE t (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES p (id) ON DELETE CASCADE)")
+        self.follow("INSERT INTO p VALUES (1)", "INSERT INTO t VALUES (1)", "DELETE FROM p")
+        changes = (self.folder / "changes").read_text().splitlines(keepends=True)
+        for table in "pt":
+            self.write(table, "".join(line for line in changes if json.loads(line)["metadata"]["cdc.table"] == table))
+            place = {"mqb.src.kafka_topic": table, "mqb.src.kafka_partition": "0"}
+            self.configure(source={"file": {"path": table, "format": "envelope_json"}}, steps=[{"metadata": {"set": place}}], ordered=False)
+            log = self.follow()
+        self.assertIn(".t is in doubt: a foreign key's cascade", log)
 
 
 if __name__ == "__main__":

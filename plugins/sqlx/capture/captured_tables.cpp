@@ -117,7 +117,7 @@ void captured_tables::check_former_name(const text_rows& present_name, snapshots
     if (layouts_) {
         check_all(tables, engine);
         for (const auto& row : present_name)
-            engine.repair({row[0], row[1]}, mirror::pass_cause::changed_rows, "it was changed under another name");
+            engine.repair({row[0], row[1]}, mirror::pass_cause::missed_changes, "it was changed under another name");
         return;
     }
     schema_.add_new(tables);
@@ -132,6 +132,7 @@ void captured_tables::reach(lsn position, snapshots::engine& engine) {
 }
 
 void captured_tables::repair_all(mirror::pass_cause cause, const std::string& reason, snapshots::engine& engine) {
+    if (layouts_ && cause == mirror::pass_cause::rewound_source) layouts_->announce_rewind(reason, engine);
     for (const published_table& table : selection_.tables()) engine.repair(table.id, cause, reason);
 }
 

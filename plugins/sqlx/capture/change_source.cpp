@@ -149,6 +149,7 @@ void change_source::start_stream() {
     const std::string slot = has_pending_name_ ? slot_.pending_name() : config_.slot_name;
     stream_.emplace(config_, slot, *replication_, selection_.value(), backlog_, settled_end_, slot_position_, history_, partial_,
                     incarnations_.get());
+    if (config_.repair) stream_->on_transaction = std::bind_front(&rewind_watch::note_transaction, &rewinds_);
 }
 
 void change_source::stop_stream() noexcept {
@@ -224,6 +225,7 @@ void change_source::serve() {
     if (!is_reading_) return;
     database_->require_alive();
     if (stream_) stream_->report();
+    if (stream_ && rewinds_.has_unsaved_commit() && reached_.is_due(milliseconds(1000))) save_reached();
     if (config_.snapshot_at_start && !has_start_snapshot_) {
         engine_->request({});
         has_start_snapshot_ = true;
@@ -244,6 +246,7 @@ void change_source::report_warnings() {
             if (config_.repair) gap_ = mirror::pass_cause::lost_changes;
         }
     }
+    if (stream_ && rewinds_.has_diverged(stream_->received())) gap_ = mirror::pass_cause::rewound_source;
     repair_gap();
 }
 

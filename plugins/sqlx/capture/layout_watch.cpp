@@ -113,7 +113,7 @@ void layout_watch::note_catalog(const published_table& table, const table_shape&
     laid_out_table& mirrored = tables_.at(name);
     if (mirrored.oid != table.oid || mirrored.root != table.root || mirrored.is_removed) {
         leave_root(mirrored, engine);
-        engine.repair(table.id, mirror::pass_cause::changed_rows, "it was replaced or moved");
+        engine.repair(table.id, mirror::pass_cause::missed_changes, "it was replaced or moved");
         mirrored.oid = table.oid;
         mirrored.root = table.root;
         mirrored.is_removed = false;
@@ -180,6 +180,12 @@ void layout_watch::reach(lsn position, snapshots::engine& engine) {
     }
     std::erase_if(readings_, [&](const auto& entry) { return entry.second.position <= position; });
     save();
+}
+
+void layout_watch::announce_rewind(const std::string& reason, snapshots::engine& engine) const {
+    const mirror::marker notice{.kind = mirror::marker_kind::doubt, .causes = {mirror::pass_cause::rewound_source}, .reason = reason};
+    for (const auto& [name, table] : tables_)
+        if (!table.is_removed && table.root.name.empty()) engine.announce({table.id.schema, table.id.name}, notice);
 }
 
 // Partitions that are captured one by one would each repeat the edits of their root.

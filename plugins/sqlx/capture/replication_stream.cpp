@@ -73,6 +73,7 @@ void replication_stream::add_message(const replication_event& event, change_enco
 // Settled messages are skipped only in the first transaction. After an earlier one has been redelivered, they must follow it again.
 void replication_stream::begin_transaction(const replication_event& event) {
     is_in_transaction_ = true;
+    if (on_transaction) on_transaction(event.commit, event.time_us);
     is_repeated_ = event.commit < history_.end && event.time_us <= history_.latest_time_us;
     if (is_repeated_) return;
     history_ = {0, std::max(history_.latest_time_us, event.time_us)};

@@ -51,6 +51,9 @@ public:
     // Every transaction that was committed before this position has been read.
     lsn received() const noexcept { return received_; }
 
+    // Gets the commit position and time of each transaction, also of a repeated one.
+    std::function<void(lsn, std::int64_t)> on_transaction;
+
 private:
     void handle(const replication_event& event, change_encoder& encoder);
     void begin_transaction(const replication_event& event);

@@ -28,14 +28,35 @@ bool rewind_watch::may_be_rewound(connection& database, const replication_slot::
     std::uint32_t timeline = 0;
     lsn position = 0;
     std::string start;
-    std::istringstream(record_.load()) >> timeline >> position >> start;
+    last_commit_ = 0;
+    awaits_repeat_ = false;
+    std::istringstream(record_.load()) >> timeline >> position >> start >> last_commit_ >> last_time_us_;
     if (start == server_start_) return false;
     const bool is_behind = position > 0 && (max_start_position(database) < position || order.timeline_at(position - 1) != timeline);
-    return is_behind || (has_lost_slot(slot) && !slot.was_invalidated);
+    const bool is_suspect = is_behind || (has_lost_slot(slot) && !slot.was_invalidated);
+    if (is_suspect) last_commit_ = 0;
+    awaits_repeat_ = last_commit_ != 0 && slot.position <= last_commit_;
+    return is_suspect;
+}
+
+void rewind_watch::note_transaction(lsn commit, std::int64_t time_us) noexcept {
+    if (commit == last_commit_ && time_us == last_time_us_) awaits_repeat_ = false;
+    if (awaits_repeat_ || commit <= last_commit_) return;
+    last_commit_ = commit;
+    last_time_us_ = time_us;
+}
+
+bool rewind_watch::has_diverged(lsn position) noexcept {
+    if (!awaits_repeat_ || position <= last_commit_) return false;
+    awaits_repeat_ = false;
+    last_commit_ = 0;
+    return true;
 }
 
 void rewind_watch::save(lsn position, const stream_order& order) {
-    record_.save(sdk::join(order.timeline_at(position - 1), ' ', position, ' ', server_start_));
+    if (awaits_repeat_) return;
+    record_.save(sdk::join(order.timeline_at(position - 1), ' ', position, ' ', server_start_, ' ', last_commit_, ' ', last_time_us_));
+    saved_commit_ = last_commit_;
 }
 
 }  // namespace mqb::sqlx

@@ -15,6 +15,16 @@ bool can_become_unlogged(connection& database, const table_id& table) {
     return database.rows(query).empty();
 }
 
+// A partition that was attached before may have lost rows while it was detached.
+mirror::pass_cause cause_of_attachment(const table_shape& before, const table_shape& after) {
+    constexpr std::string_view prefix = "attached ";
+    for (const auto& [key, transaction] : after) {
+        if (!key.starts_with(prefix) || !before.contains("file " + key.substr(prefix.size()))) continue;
+        if (!before.contains(key) || before.at(key) != transaction) return mirror::pass_cause::missed_changes;
+    }
+    return mirror::pass_cause::changed_rows;
+}
+
 }  // namespace
 
 // The record is a JSON object with a member for each table, and one that maps the selection to `last_older_oid_`.
@@ -59,7 +69,8 @@ void schema_watch::check(std::span<const published_table> tables, snapshots::eng
         if (known == shapes_.end() || present.empty()) continue;
         for (const schema_change& change : compare_shapes(known->second, present)) respond(table.id, change, engine);
         if (has_attached_rows(database_, known->second, present))
-            respond(table.id, {schema_change::effect::stale_values, "a partition was attached"}, engine);
+            respond(table.id,
+                    {schema_change::effect::stale_values, "a partition was attached", cause_of_attachment(known->second, present)}, engine);
         if (layouts_ != nullptr) layouts_->note_catalog(table, known->second, present, engine);
         if (known->second != present) must_save = true;
         known->second = std::move(present);
@@ -135,6 +146,7 @@ void schema_watch::respond(const table_id& table, const schema_change& change, s
     if (policy != schema_change_action::warn)
         throw sdk::bad_config(problem, "The position is kept: continue once with on_schema_change: warn, then ", repair);
     host_.warning(problem, "To deliver them again, ", repair);
+    if (!settings_.on_schema_change) engine.doubt(table, change.description);
 }
 
 void schema_watch::check_removed(std::span<const published_table> captured) {

@@ -41,8 +41,7 @@ public:
             if (key.starts_with("column ")) check_added(column_shape(text));
         }
         const bool is_explained = std::ranges::any_of(changes_, [](const schema_change& change) { return change.result != effect::none; });
-        if (is_rewritten_)
-            changes_.push_back({is_explained ? effect::none : effect::unknown, "its file was replaced", cause::lost_changes});
+        if (is_rewritten_) changes_.push_back({is_explained ? effect::none : effect::unknown, "its file was replaced"});
         return changes_;
     }
 

@@ -4,6 +4,7 @@
 #include "mysql/access.hpp"
 #include "mysql/captured_tables.hpp"
 #include "mysql/change_stream.hpp"
+#include "snapshot/read_view.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
@@ -59,20 +60,13 @@ public:
     // The checkpoint names the first server, which counts only if this one has taken over from it.
     std::string origin() override {
         const std::string present = mysql::origin_of(session_->origin);
-        const bool continues = pin().empty();
+        const bool continues = load_start().empty();
         return start_ && (continues || start_->context->last_origin == present) ? mysql::origin_of(session_->origin, *start_) : present;
     }
 
     std::string pin() override {
-        if (settings_.consume == capture_mode::snapshot) return {};
-        start_ = route_position();
-        if (!start_) return "the route has no saved position here; use its state directory, or run the route";
-        try {
-            session_->require_history(*start_, log_cancellation_);
-        } catch (const mysql::history_lost& error) {
-            return sdk::join("the binary log does not continue at the route's position: ", error.what());
-        }
-        return {};
+        const std::string obstacle = load_start();
+        return obstacle.empty() && start_ ? await_visible_commits() : obstacle;
     }
 
     std::optional<std::string> copy_progress() override {
@@ -114,6 +108,29 @@ public:
     }
 
 private:
+    // Returns why the log cannot be read from there.
+    std::string load_start() {
+        if (settings_.consume == capture_mode::snapshot) return {};
+        start_ = route_position();
+        if (!start_) return "the route has no saved position here; use its state directory, or run the route";
+        try {
+            session_->require_history(*start_, log_cancellation_);
+        } catch (const mysql::history_lost& error) {
+            return sdk::join("the binary log does not continue at the route's position: ", error.what());
+        }
+        return {};
+    }
+
+    // With semi-synchronous replication, the route can settle a commit that no query sees yet. Returns why one remains.
+    std::string await_visible_commits() {
+        const mysql::log_coordinates end = session_->origin.log_end();
+        const snapshots::stream_point point{.offset = end.offset, .file = end.file, .gtids = start_.value().gtids.text()};
+        support::interrupter cancellation;
+        const auto view = tables().make_view(tables().connect_for_snapshot(cancellation), {});
+        if (await_standby([&] { return view->open(point).empty(); })) return {};
+        return "a commit may be waiting for a synchronous standby; verify again later";
+    }
+
     std::optional<mysql::position> route_position() {
         const std::string text = saved_position_.load();
         return text.empty() ? std::nullopt : std::optional(mysql::position::parse(text));

@@ -97,7 +97,7 @@ public:
             return sdk::join("cannot copy ", subject, " to read the changes in flight: ", error.what(), advice);
         }
         load_tables();
-        return {};
+        return await_visible_commits();
     }
 
     std::optional<std::string> copy_progress() override {
@@ -155,6 +155,21 @@ private:
 
     bool has_log() const noexcept { return settings_.consume != capture_mode::snapshot; }
     std::string answer_to(std::string_view query) { return database_->rows(database_->sql(query)).at(0).at(0); }
+
+    // The route can settle a commit that no query sees until a synchronous standby has confirmed it. Returns why one may remain.
+    std::string await_visible_commits() {
+        const statement query = database_->sql(
+            "SELECT pid, backend_xid, xact_start FROM pg_stat_activity WHERE current_setting('synchronous_standby_names') <> '' "
+            "AND datname = current_database() AND (wait_event = 'SyncRep' OR (state IS NULL AND backend_xid IS NOT NULL))");
+        const text_rows waiting = database_->rows(query);
+        const auto have_ended = [&] {
+            const text_rows present = database_->rows(query);
+            return std::ranges::find_first_of(present, waiting) == present.end();
+        };
+        if (await_standby(have_ended)) return {};
+        return "a commit may be waiting for a synchronous standby; verify again later, and grant pg_read_all_stats to rule out open "
+               "transactions";
+    }
 
     // The route saves a table's new shape after the pass that it calls for, so the shapes must be loaded before the progress.
     void load_tables() {

@@ -3,6 +3,8 @@
 
 #include "snapshot/engine.hpp"
 
+#include <thread>
+
 namespace mqb::sqlx::comparing {
 
 enum class log_state : std::uint8_t { has_more, waiting, ended };
@@ -40,6 +42,16 @@ public:
     // Whether the route has settled the log that was last read.
     virtual bool has_route_caught_up() = 0;
 };
+
+// Polls for as long as a healthy standby may take to confirm a commit. Returns the last result.
+inline bool await_standby(const std::function<bool()>& is_confirmed) {
+    const auto deadline = broker::clock::now() + std::chrono::seconds(3);
+    while (!is_confirmed()) {
+        if (broker::clock::now() > deadline) return false;
+        std::this_thread::sleep_for(milliseconds(20));
+    }
+    return true;
+}
 
 // With these, a capture's stream reports every migration to its engine instead of stopping.
 template <class Settings>

@@ -41,13 +41,11 @@ void append_definitions(std::string& to, std::string_view member, const auto& de
     to += ']';
 }
 
-// After the schema and the table, each entry lists the referring and the referenced columns.
 std::string parents_json(const table_definition& table) {
     std::string json = "[";
     for (const cascading_key& key : table.foreign_keys) {
         separate(json);
-        append(json, '[', json_string(key.schema), ',', json_string(key.table), ',');
-        append(json, json_strings(key.columns), ',', json_strings(key.referenced), ']');
+        append(json, '[', json_string(key.schema), ',', json_string(key.table), ']');
     }
     return json + ']';
 }

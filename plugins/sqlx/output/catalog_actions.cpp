@@ -111,6 +111,9 @@ std::vector<mirror::finding> serve_catalog_action(sdk::host_ref host, const conf
         findings.push_back({mirror::finding::level::warning, sdk::join("the source has ", count, " tables, and the mirror stops after ",
                                                                        options.max_destinations, "; raise max_destinations")});
     if (std::optional<mirror::finding> cycles = schema::check_key_cycles(database)) findings.push_back(std::move(*cycles));
+    // A route can work despite a finding, as if the table gets no rows. Without `repair`, its check keeps its exit code.
+    if (!options.repair)
+        for (mirror::finding& found : findings) found.severity = mirror::finding::level::note;
     return findings;
 }
 

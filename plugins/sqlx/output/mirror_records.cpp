@@ -24,13 +24,14 @@ std::string mirror_records::label_of(mirror::entry_kind kind) const {
     return sdk::join(kind == mirror::entry_kind::record ? "table-state " : "table-verdict ", path_);
 }
 
-std::string mirror_records::row_id(mirror::entry_kind kind, const std::string& key) const {
-    return broker::hex_of(sdk::stamp_hash_of(sdk::join(label_of(kind), '\n', route_, '\n', key)).data());
+std::string mirror_records::row_id(const std::string& label, const std::string& key) const {
+    return broker::hex_of(sdk::stamp_hash_of(sdk::join(label, '\n', route_, '\n', key)).data());
 }
 
-std::vector<std::string> mirror_records::load(mirror::entry_kind kind) {
+std::vector<std::string> mirror_records::load(mirror::entry_kind kind) { return load_entries(label_of(kind)); }
+
+std::vector<std::string> mirror_records::load_entries(const std::string& label) {
     if (!has_table_) return {};
-    const std::string label = label_of(kind);
     statement query = database_->sql("SELECT source_table FROM ");
     query << mirror_table_name << " WHERE route = " << value{type::text, route_} << " AND source = " << value{type::text, label}
           << " AND target IS NULL";
@@ -41,19 +42,23 @@ std::vector<std::string> mirror_records::load(mirror::entry_kind kind) {
 
 void mirror_records::save(mirror::entry_kind kind, const std::string& key, const std::string& json) {
     if (!has_table_) return;
+    const std::string label = label_of(kind);
+    const std::string id = row_id(label, key);
+    idle_database().query(upsert_of(label, id, json));
+}
+
+statement mirror_records::upsert_of(const std::string& label, const std::string& id, const std::string& json) const {
     const std::array<std::string, 1> key_columns{"id"};
     const std::array<std::string, 1> changed{"source_table"};
-    const std::string id = row_id(kind, key);
-    const std::string label = label_of(kind);
     statement upsert = database_->sql("INSERT INTO ");
     upsert << mirror_table_name << " (id, route, source, source_table) VALUES (" << value{type::text, id} << ", "
            << value{type::text, route_} << ", " << value{type::text, label} << ", " << value{type::text, json} << ")"
            << database_->language.upsert_clause(key_columns, changed);
-    idle_database().query(upsert);
+    return upsert;
 }
 
 void mirror_records::erase(mirror::entry_kind kind, const std::string& key) {
-    const std::string id = row_id(kind, key);
+    const std::string id = row_id(label_of(kind), key);
     statement removal = database_->sql("DELETE FROM ");
     removal << mirror_table_name << " WHERE id = " << value{type::text, id};
     idle_database().query(removal);

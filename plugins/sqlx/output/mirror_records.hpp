@@ -26,6 +26,11 @@ public:
     void save(mirror::entry_kind kind, const std::string& key, const std::string& json) override;
     void erase(mirror::entry_kind kind, const std::string& key) override;
 
+    // The entries of topic_guard, which share the transactions of the rows. The statement borrows its arguments.
+    std::vector<std::string> load_order() { return load_entries(order_label_); }
+    [[nodiscard]] std::string order_id(const std::string& table) const { return row_id(order_label_, table); }
+    [[nodiscard]] statement order_upsert(const std::string& id, const std::string& json) const { return upsert_of(order_label_, id, json); }
+
     // What the positions of all routes say about the writers of a table. The arguments are `cdc.source` and SCHEMA.TABLE.
     mirror::table_survey survey(const table_description& table, std::string_view source, std::string_view source_table);
     [[nodiscard]] std::string reset_advice() const;
@@ -36,9 +41,12 @@ public:
 private:
     connection& idle_database();
     [[nodiscard]] std::string label_of(mirror::entry_kind kind) const;
-    [[nodiscard]] std::string row_id(mirror::entry_kind kind, const std::string& key) const;
+    [[nodiscard]] std::string row_id(const std::string& label, const std::string& key) const;
+    std::vector<std::string> load_entries(const std::string& label);
+    [[nodiscard]] statement upsert_of(const std::string& label, const std::string& id, const std::string& json) const;
 
     std::string route_, path_;
+    std::string order_label_ = "topic-order " + path_;
     connection* database_ = nullptr;
     batch_writer* writer_ = nullptr;
     bool has_table_ = false;

@@ -57,6 +57,7 @@ void mirror_tables::open(const output_context& output) {
     context_.emplace(mirror_context{output, records_, mappers_, cancellation_, owner_, is_sequential_});
     records_.open(output.database, &output.writer);
     follower_.open();
+    topics_.open(records_);
 }
 
 void mirror_tables::close() noexcept {
@@ -204,8 +205,9 @@ bool mirror_tables::follow(const outgoing& item) {
     return true;
 }
 
-void mirror_tables::save_row_counts() {
+void mirror_tables::stage(std::vector<statement>& statements) {
     records_.bypass_writer([this] { follower_.save_row_counts(); });
+    if (!statements.empty()) topics_.stage(records_, statements);
 }
 
 // A work table remains if its pass was abandoned, or its table was dropped or renamed.
@@ -244,7 +246,10 @@ bool mirror_tables::doubt(std::string_view reason, doubt_kind kind) {
     if (subject_ == nullptr) return false;
     const mirror::table_record& stored = subject_->record;
     const bool is_covered = kind == doubt_kind::row && stored.state() == mirror::table_state::copying;
-    if (!is_covered) follower_.doubt(*subject_, reason);
+    if (is_covered)
+        follower_.miss_change(*subject_);
+    else
+        follower_.doubt(*subject_, reason);
     return true;
 }
 

@@ -21,7 +21,9 @@ public:
     // For a message that names its source table. False: it is ignored, and has added no rows.
     bool map(const outgoing& item);
     // Before the writer submits a transaction.
-    void save_row_counts();
+    void stage(std::vector<statement>& statements);
+    // It is committed.
+    void confirm() noexcept { topics_.confirm(); }
     // The table of the message that is being mapped may differ from its source. False: there is none.
     bool doubt(std::string_view reason, doubt_kind kind);
     // For the writer's refusals. True: the message can succeed on a new connection, and this one must end.

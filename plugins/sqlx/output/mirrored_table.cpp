@@ -98,12 +98,14 @@ mirror::difference_counts mirrored_table::compare(const mirror::marker& end) {
     }
     differences_ = std::make_unique<repair::table_diff>(*session_, session_->require_table(name_), work, "", former_key);
     const mirror::pass_result counts = differences_->count();
-    return {counts.rows, counts.rows - counts.missing + counts.extra, counts.missing, counts.extra, counts.different};
+    return {counts.rows,      counts.rows - counts.missing + counts.extra, counts.missing, counts.extra,
+            counts.different, !differences_->tables().key.empty()};
 }
 
 void mirrored_table::repair(const mirror::marker& end, bool deletes) {
+    const bool keeps_rows = !deletes && differences_->count().extra != 0;
     affected_children_ = repair::repair_table(*differences_, deletes ? repair::extra_rows::remove : repair::extra_rows::keep);
-    schema_follower_on(*session_, context_.output).end(name_, item_.message, end);
+    schema_follower_on(*session_, context_.output).end(name_, item_.message, end, keeps_rows);
 }
 
 }  // namespace mqb::sqlx

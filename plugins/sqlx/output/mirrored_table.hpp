@@ -33,6 +33,7 @@ public:
     void create_work_table(const mirror::marker& begin) override;
     void drop_work_table() override;
     mirror::difference_counts compare(const mirror::marker& end) override;
+    std::vector<std::string> extra_keys(std::size_t max_keys) override { return differences_->extra_keys(max_keys); }
     void repair(const mirror::marker& end, bool deletes) override;
 
     std::optional<table_description> describe() const;

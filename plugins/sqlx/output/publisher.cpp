@@ -91,17 +91,19 @@ void publisher::open() {
     batch_writer::outcomes report;
     report.written = [this](const bulk::row& row) {
         if (mirror_logs_) mirror_logs_->confirm();
+        if (tables_) tables_->confirm();
         confirmed(row.ticket, row.shape->kind == row_shape::form::skip ? unwritten_outcome(message_of(row.ticket)) : MQB_DELIVERED);
     };
     report.submitting = [this](broker::ticket last, std::vector<statement>& statements) {
-        if (tables_) tables_->save_row_counts();
+        if (tables_) tables_->stage(statements);
         if (mirror_logs_) mirror_logs_->stage(last, statements);
     };
     report.refused = [this](broker::ticket number, const std::string& reason) {
         const std::optional<sdk::message_view> message = message_of(number);
         if (tables_ && message && tables_->absorb_refusal(message.value(), reason))
             throw sdk::disconnected("a table has refused a change, so the changes of the others are sent again");
-        refuse(number, reason);
+        const std::optional<sdk::message_view> refused_message = message_of(number);
+        refuse(number, refused_message ? types_.with_field_type(reason, refused_message->metadata()) : reason);
     };
     report.duplicate = [this](broker::ticket number) { skip_duplicate(number); };
     report.failed = [this](broker::ticket number, const std::string& reason) {

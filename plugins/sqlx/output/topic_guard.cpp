@@ -1,7 +1,25 @@
 #include "topic_guard.hpp"
 
 #include "record_fingerprint.hpp"
-#include "sql/json_fields.hpp"
+
+template <>
+struct mqb::mirror::json_form<mqb::sqlx::topic_guard::place> {
+    static void members(auto& place, const auto& visit) {
+        visit("position", place.position);
+        visit("partition", place.partition);
+    }
+};
+
+template <>
+struct mqb::mirror::json_form<mqb::sqlx::topic_guard::table> {
+    static void members(auto& table, const auto& visit) {
+        visit("name", table.name);
+        visit("change", table.rows.change);
+        visit("barrier", table.rows.barrier);
+        visit("removal", table.removal);
+        visit("dependent_change", table.dependent_change);
+    }
+};
 
 namespace mqb::sqlx {
 
@@ -18,25 +36,7 @@ std::optional<std::int64_t> record_number(const outgoing& item, std::string_view
 
 std::size_t fingerprint_of(std::string_view text, std::size_t seed) { return std::hash<std::string_view>{}(text) + 31 * seed; }
 
-std::size_t key_fingerprint(std::string_view key, const void* table) { return fingerprint_of(key, std::hash<const void*>{}(table)); }
-
 bool restarts_table(const outgoing& item, bool has_key) { return !has_key && !item.metadata("cdc.snapshot_restart").empty(); }
-
-// The Kafka key of the row to which the change refers. Empty if a column is missing.
-std::string referenced_key(const outgoing& item, const sdk::json_value& own_names, const sdk::json_value& parent_names) {
-    if (own_names.items.size() != parent_names.items.size()) return {};
-    json_fields parser;
-    const std::span<const json_field> fields = parser.read_object(item.reader.values().row);
-    std::string key = "{";
-    for (std::size_t i = 0; i < own_names.items.size(); ++i) {
-        const auto field = std::ranges::find(fields, own_names.items[i].text, &json_field::name);
-        if (field == fields.end()) return {};
-        if (i > 0) key += ',';
-        append_json_string(key, parent_names.items[i].text);
-        key.append(":").append(field->raw);
-    }
-    return key + '}';
-}
 
 }  // namespace
 
@@ -45,6 +45,27 @@ bool topic_guard::ordering::admit(const place& record, bool is_barrier) {
     change.raise_to(record);
     if (is_barrier) barrier.raise_to(record);
     return true;
+}
+
+void topic_guard::open(mirror_records& records) {
+    if (is_loaded_) return;
+    for (const std::string& json : records.load_order()) {
+        table stored = mirror::from_json_form<table>(json, "the stored order of a table in mqb_mirror_positions");
+        stored.restored_change = stored.rows.change;
+        tables_[stored.name] = stored;
+    }
+    is_loaded_ = true;
+}
+
+void topic_guard::stage(const mirror_records& records, std::vector<statement>& statements) {
+    staged_.insert(changed_.begin(), changed_.end());
+    changed_.clear();
+    staged_rows_.clear();
+    for (const table* const subject : staged_) {
+        std::string json = mirror::to_json_form(*subject);
+        if (sdk::is_utf8(json)) staged_rows_[records.order_id(subject->name)] = std::move(json);
+    }
+    for (const auto& [id, json] : staged_rows_) statements.push_back(records.order_upsert(id, json));
 }
 
 void topic_guard::check_marker(const outgoing& item) const {
@@ -59,8 +80,10 @@ void topic_guard::check_marker(const outgoing& item) const {
 }
 
 topic_guard::table& topic_guard::table_named(std::string_view source, std::string_view schema, std::string_view name) {
-    name_.assign(source).append(1, '\0').append(schema).append(1, '.').append(name);
-    return tables_[name_];
+    name_.assign(source).append(1, '\n').append(schema).append(1, '.').append(name);
+    table& named = tables_[name_];
+    if (named.name.empty()) named.name = name_;
+    return named;
 }
 
 void topic_guard::read_parents(const outgoing& item, table& child) {
@@ -72,8 +95,6 @@ void topic_guard::read_parents(const outgoing& item, table& child) {
     } catch (const std::runtime_error& error) { throw sdk::rejected("the metadata cdc.parents is malformed: ", error.what()); }
     child.parent_names = names;
     child.parents.clear();
-    child.only_reference.clear();
-    if (list.items.size() == 1) child.only_reference = list.items.front().items;
     for (const sdk::json_value& parent : list.items)
         if (parent.items.size() >= 2) child.parents.push_back(&table_named(item.change.source, parent.items[0].text, parent.items[1].text));
 }
@@ -92,6 +113,7 @@ bool topic_guard::admit_cascades(const outgoing& item, table& subject) {
         if (std::exchange(ancestor.visit, visits_) == visits_) continue;
         if (record_.is_behind(ancestor.removal)) return false;
         ancestor.dependent_change.raise_to(record_);
+        changed_.insert(&ancestor);
         ancestors.insert(ancestors.end(), ancestor.parents.begin(), ancestor.parents.end());
     }
     return true;
@@ -115,50 +137,12 @@ bool topic_guard::can_cascade(const outgoing& item) const {
     return item.change.server == changes::origin::mysql && config_.policy().deletes != delete_policy::ignore;
 }
 
-void topic_guard::note_deleted_key(const outgoing& item, const table& subject) {
-    constexpr std::size_t max_keys = 65'536;
-    const std::string_view key = item.metadata(broker::keys::key);
-    if (key.empty()) return;
-    if (item.change.action == changes::operation::insert) deleted_keys_.erase(key_fingerprint(key, &subject));
-    if (item.change.action != changes::operation::remove || item.metadata("mysql.foreign_key_checks") == "false") return;
-    if (deleted_keys_.size() == max_keys) deleted_keys_.clear();
-    deleted_keys_[key_fingerprint(key, &subject)] = record_.position;
-}
-
-// Empty unless the change writes a row whose parent a later change has deleted. With several parents, another may still remove the row.
-std::string topic_guard::parent_deleted_at(const outgoing& item, const table& child) const {
-    const bool writes_row = item.change.action == changes::operation::insert || item.change.action == changes::operation::update;
-    if (!writes_row || child.only_reference.size() != 4 || !item.metadata("cdc.snapshot_pending").empty()) return {};
-    const table* const parent = child.parents.front();
-    if (!record_.is_behind(parent->removal)) return {};
-    try {
-        const std::string key = referenced_key(item, child.only_reference[2], child.only_reference[3]);
-        const auto deleted = deleted_keys_.find(key_fingerprint(key, parent));
-        return deleted != deleted_keys_.end() && record_.position < deleted->second ? deleted->second : "";
-    } catch (const sdk::failure&) { return {}; }  // the mapper decodes the row with the target's types
-}
-
-bool topic_guard::confirms_orphan(const outgoing& item, table& child) {
-    const std::string_view key = item.metadata(broker::keys::key);
-    if (child.parents.empty() || key.empty()) return false;
-    auto& [latest_position, suspect] = child.partitions[record_.partition];
-    const bool is_repeated = record_.position < latest_position;  // then the parent's delete is repeated too
-    if (is_repeated || suspect.key == key) suspect = {};
-    if (is_repeated) return false;
-    latest_position = record_.position;
-    if (!suspect.key.empty()) return suspect.parent_deleted_at < record_.position;
-    suspect.parent_deleted_at = parent_deleted_at(item, child);
-    if (!suspect.parent_deleted_at.empty()) suspect.key = key;
-    return false;
-}
-
 std::string_view topic_guard::damage_of(const outgoing& item, table& subject, bool has_key) {
     if (restarts_table(item, has_key) && record_.is_behind(subject.insertion))
         return "has no key, and the first row of its snapshot would remove later rows from other partitions";
+    if (item.change.action == changes::operation::remove || item.change.action == changes::operation::truncate) subject.insertion = {};
     if (!has_key && item.change.action == changes::operation::insert) subject.insertion.raise_to(record_);
-    if (!can_cascade(item)) return {};
-    note_deleted_key(item, subject);
-    return confirms_orphan(item, subject) ? "has missed a cascade, because a row arrived after the delete of its parent" : "";
+    return {};
 }
 
 std::string_view topic_guard::risk_of(const outgoing& item, table& subject, bool has_key) {
@@ -167,7 +151,10 @@ std::string_view topic_guard::risk_of(const outgoing& item, table& subject, bool
                        : "has no key, and its changes arrive out of order from several partitions";
     if (can_cascade(item) && !admit_cascades(item, subject))
         return "takes part in a cascade, whose changes arrive out of order from several topics or partitions";
-    if (!has_key && !item.change.is_snapshot && is_repeat(item)) return "has no key, and its capture has repeated a change";
+    if (has_key || item.change.is_snapshot) return {};
+    if (is_repeat(item)) return "has no key, and its capture has repeated a change";
+    if (record_.partition != subject.restored_change.partition && record_.position <= subject.restored_change.position)
+        return "has no key, and a change may repeat one that another partition delivered before the route started";
     return {};
 }
 
@@ -179,7 +166,8 @@ topic_guard::finding topic_guard::check_change(const outgoing& item, bool has_ke
     if (!offset || change.source.size() + change.position.size() + change.schema.size() + change.table.size() > max_name_bytes) return {};
     if (tables_.size() > max_entries) {
         tables_.clear();
-        deleted_keys_.clear();
+        changed_.clear();
+        staged_.clear();
     }
     if (next_offsets_.size() > max_entries) next_offsets_.clear();
     const auto partition = static_cast<std::size_t>(record_number(item, "mqb.src.kafka_partition").value_or(0));
@@ -188,6 +176,7 @@ topic_guard::finding topic_guard::check_change(const outgoing& item, bool has_ke
     std::int64_t& next_offset = next_offsets_[record_.partition];
     if (*offset < next_offset) return {};  // a retry
     table& subject = table_named(change.source, change.schema, change.table);
+    changed_.insert(&subject);
     if (can_cascade(item)) read_parents(item, subject);
     const std::string_view damage = damage_of(item, subject, has_key);
     if (damage.empty()) next_offset = *offset + 1;

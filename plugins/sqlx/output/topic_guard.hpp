@@ -1,19 +1,22 @@
 // Notices that a mirror's records arrive from Kafka in an order that would leave it different from its source.
 #pragma once
 
+#include "mirror/json_form.hpp"
+#include "mirror_records.hpp"
 #include "options/config.hpp"
 #include "outgoing.hpp"
 
 #include <map>
-#include <unordered_map>
+#include <set>
 #include <unordered_set>
 
 namespace mqb::sqlx {
 
 // Changes of different rows can be applied in any order. A barrier is a change that affects other rows too: a truncate, the first
 // snapshot row of a table without a key, or the removal of a MySQL key, which can cascade. A change that crosses one can be harmless, so
-// the route stops only for a row that is known to be lost or orphaned.
-// The guard compares the `cdc.position` of the records that this process has read. It ignores all other messages. Threads: one.
+// the route stops only for a row that is known to be lost.
+// The guard compares the `cdc.position` of the records from Kafka, and ignores all other messages.
+// Invariant: the stored places of a table are never behind its committed rows. Threads: one.
 class topic_guard {
 public:
     struct finding {
@@ -29,10 +32,21 @@ public:
     // For a change that the table does not have yet.
     finding check_change(const outgoing& item, bool has_key);
 
+    // For each connection.
+    void open(mirror_records& records);
+    // Adds the changed places to a transaction. The statements are valid until the next call.
+    void stage(const mirror_records& records, std::vector<statement>& statements);
+    // That transaction is committed.
+    void confirm() noexcept { staged_.clear(); }
+
 private:
+    template <class Value>
+    friend struct mirror::json_form;
+
     struct place {
         // An earlier position in the same partition is a repeat, which the later ones follow again.
         bool is_behind(const place& other) const { return partition != other.partition && position < other.position; }
+        bool empty() const noexcept { return position.empty(); }
         void raise_to(const place& other) {
             if (position < other.position) *this = other;
         }
@@ -47,24 +61,15 @@ private:
         place change;
         place barrier;
     };
-    // A row that has arrived after the delete of its parent. Until its partition passes that position, its own delete can follow.
-    struct orphan {
-        std::string key;
-        std::string parent_deleted_at;
-    };
-    struct table_partition {
-        std::string latest_position;
-        orphan suspect;
-    };
     struct table {
+        std::string name;
         ordering rows;
-        place insertion;
+        place restored_change;   // the latest one before this process
+        place insertion;         // of a row that is known to exist, so it is not stored
         place removal;           // of a key
         place dependent_change;  // of a table to which it cascades
         std::string parent_names;
         std::vector<table*> parents;
-        std::vector<sdk::json_value> only_reference;  // the entry of `cdc.parents`, if there is just one
-        std::map<std::size_t, table_partition> partitions;
         std::uint64_t visit = 0;
     };
 
@@ -74,20 +79,19 @@ private:
     bool is_barrier(const outgoing& item, bool has_key) const;
     bool is_repeat(const outgoing& item);
     bool can_cascade(const outgoing& item) const;
-    void note_deleted_key(const outgoing& item, const table& subject);
-    std::string parent_deleted_at(const outgoing& item, const table& child) const;
-    bool confirms_orphan(const outgoing& item, table& child);
     std::string_view damage_of(const outgoing& item, table& subject, bool has_key);
     std::string_view risk_of(const outgoing& item, table& subject, bool has_key);
 
     const config& config_;
     std::map<std::string, table> tables_;
-    std::map<std::size_t, std::int64_t> next_offsets_;           // by partition
-    std::unordered_set<std::size_t> recent_, earlier_;           // fingerprints of changes without a key
-    std::unordered_map<std::size_t, std::string> deleted_keys_;  // positions by the fingerprint of table and key
+    std::map<std::size_t, std::int64_t> next_offsets_;  // by partition
+    std::unordered_set<std::size_t> recent_, earlier_;  // fingerprints of changes without a key
+    std::set<const table*> changed_, staged_;
+    std::map<std::string, std::string> staged_rows_;  // entries by their ids, in the order of locking
     place record_;
     std::string name_;
     std::uint64_t visits_ = 0;
+    bool is_loaded_ = false;
 };
 
 }  // namespace mqb::sqlx

@@ -58,6 +58,7 @@ void work_mapper::plan(const outgoing& item, table_mapper& original) {
     }
     const outgoing own{item.ticket, item.turn, item.message, reader_.read(item.message), reader_, item.row_type};
     actions_ = planner_.plan(own);
+    if (std::ranges::count(actions_, row_action::insert) != 0) work_.require_cells(planner_.row());
     output_.writer.ignore_foreign_keys(planner_.bypasses_cascades(own));
 }
 

@@ -193,6 +193,18 @@ std::vector<mirror::row_difference> table_diff::list(bool includes_extra) const 
     return listed.take();
 }
 
+std::vector<std::string> table_diff::extra_keys(std::size_t max_keys) const {
+    const std::string key = syntax::of(database_.language).list("t", tables_.key);
+    statement query = database_.sql(sdk::join("SELECT mqb_id, mqb_source, mqb_target, mqb_columns, ", key, " FROM ", tables_.suspects,
+                                              " t WHERE mqb_source = 0 ORDER BY ", key, " LIMIT ", max_keys));
+    query.has_message_values = true;
+    difference_list listed(tables_);
+    database_.query(query, [&](columns, values row) { listed.add(row); });
+    std::vector<std::string> keys;
+    for (mirror::row_difference& row : listed.take()) keys.push_back(std::move(row.key));
+    return keys;
+}
+
 // The upsert is one lookup for each change on every server.
 void table_diff::excuse(const table_description& changed) {
     const syntax& sql = syntax::of(database_.language);

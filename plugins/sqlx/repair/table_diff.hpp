@@ -32,6 +32,8 @@ public:
     mirror::pass_result count() const;
     // Only multisets still need their work table for it.
     std::vector<mirror::row_difference> list(bool includes_extra) const;
+    // The first ones, as JSON objects. It needs a key.
+    std::vector<std::string> extra_keys(std::size_t max_keys) const;
     // Forgets the differences of the rows in a table with the columns of table_pair::identity.
     void excuse(const table_description& changed);
     // Forgets the differences of the rows that an earlier comparison of the same columns does not have.

@@ -21,6 +21,26 @@ const column& required_column(const table_description& target, std::string_view 
     return *found;
 }
 
+// 'TEXT', which PostgreSQL follows with a cast. MariaDB prints some characters as `?`, and a strict session refuses its zero dates.
+bool is_string_constant(std::string_view sql) {
+    if (!sql.starts_with('\'') || has_any_part(sql, {"\\", "?", "-00"})) return false;
+    std::size_t end = sql.find('\'', 1);
+    while (end != std::string_view::npos && sql.substr(end).starts_with("''")) end = sql.find('\'', end + 2);
+    return end != std::string_view::npos && (end + 1 == sql.size() || sql.substr(end).starts_with("'::"));
+}
+
+// Empty unless the default is a constant. MySQL prints a string without quotes, so it can look like a number.
+std::string default_clause(const column& original) {
+    const std::string& sql = original.default_sql;
+    const bool is_scalar = original.kind == type::integer || original.kind == type::number || original.kind == type::boolean;
+    const bool is_constant = is_string_constant(sql) || (is_scalar && (is_json_number(sql) || sql == "true" || sql == "false"));
+    return is_constant && !original.is_generated ? " DEFAULT " + sql : "";
+}
+
+bool has_computed_default(const column& original) {
+    return original.has_default && !original.is_generated && !original.default_sql.starts_with("NULL") && default_clause(original).empty();
+}
+
 bool changes_children(const foreign_key& reference) {
     return has_any_part(reference.on_update + reference.on_delete, {"CASCADE", "SET NULL"});
 }
@@ -97,8 +117,8 @@ void work_table::create_on_server(connection& database, std::span<const std::str
     std::vector<std::string> parts;
     parts.reserve(table_.columns.size());
     for (const column& member : table_.columns)
-        parts.push_back(
-            sdk::join(language.quote(member.name), ' ', type_for(language, member), member.is_nullable ? " NULL" : " NOT NULL"));
+        parts.push_back(sdk::join(language.quote(member.name), ' ', type_for(language, member),
+                                  member.is_nullable ? " NULL" + default_clause(member) : " NOT NULL"));
     if (!table_.primary_key.empty()) parts.push_back("PRIMARY KEY " + language.name_list(table_.primary_key));
     parts.insert(parts.end(), constraints.begin(), constraints.end());
 
@@ -162,12 +182,16 @@ void work_table::fit(connection& database, const table_description& target, std:
         const column* const original = target.find(member.name);
         if (original == nullptr || type_for(language, *original) == type_for(language, member)) continue;
         std::string edit = syntax::of(language).type_change(language.quote(member.name), type_for(language, *original));
+        if (edit.starts_with("MODIFY") && member.is_nullable) edit += default_clause(*original);
         if (!edit.empty()) edits.push_back(std::move(edit));
     }
     const auto include = [&](std::string_view name) {
         const column* const original = target.find(name);
         if (original == nullptr || fitted.has_column(*original)) return;
-        edits.push_back(sdk::join("ADD COLUMN ", language.quote(original->name), ' ', type_for(language, *original), " NULL"));
+        if (has_computed_default(*original) && !run_once(database, sdk::join("SELECT 1 FROM ", table_.sql_name, " LIMIT 1")).empty())
+            refuse_omission(original->name);
+        edits.push_back(sdk::join("ADD COLUMN ", language.quote(original->name), ' ', type_for(language, *original), " NULL",
+                                  default_clause(*original)));
         fitted.append_column(*original);
     };
     for (const json_field& field : fields) include(field.name);
@@ -178,6 +202,16 @@ void work_table::fit(connection& database, const table_description& target, std:
     if (life_ == lifetime::durable && !edits.empty()) fitted.table_ = database.require_table(table_.location.text());
     table_ = std::move(fitted.table_);
     target_version_ = target.version;
+    computed_.clear();
+    for (std::size_t index = 0; index < table_.columns.size(); ++index) {
+        const column* const original = target.find(table_.columns[index].name);
+        if (original != nullptr && has_computed_default(*original)) computed_.push_back(index);
+    }
+}
+
+void work_table::refuse_omission(std::string_view name) {
+    throw sdk::rejected("some rows omit the column ", broker::quoted(name),
+                        ", whose default a comparison cannot repeat; write that field in all rows or in none, or drop the default");
 }
 
 std::string work_table::type_for(const dialect& language, const column& original) const {
@@ -195,6 +229,7 @@ void work_table::append_column(const column& original) {
                               .is_nullable = std::ranges::count(table_.primary_key, original.name) == 0,
                               .element_kind = original.element_kind,
                               .base_type = original.base_type,
+                              .default_sql = original.is_generated ? "" : original.default_sql,
                               .collation = original.collation});
 }
 

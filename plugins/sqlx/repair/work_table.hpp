@@ -21,7 +21,8 @@ std::vector<std::string> work_key(const config& options, const table_description
 // A mirror's session, but with hours for each statement. `cancellation` must outlive it, and serve no other connection.
 std::unique_ptr<connection> connect_for_comparison(const config& options, support::interrupter& cancellation);
 
-// Invariant: it has only those columns of its target that the route writes, with their types. They are the ones that are compared.
+// Invariant: it has only those columns of its target that the route writes, with their types and constant defaults.
+// They are the ones that are compared.
 // Each call needs an idle connection. Errors: those of the connection.
 class work_table {
 public:
@@ -38,6 +39,11 @@ public:
     // Adds the target's columns for the fields and `extra_column`, and follows the types that have changed.
     void fit(connection& database, const table_description& target, std::span<const json_field> fields,
              const std::optional<std::string>& extra_column = {});
+    // For each row that is inserted after fit(). Throws rejected if it omits a column whose default the work table cannot repeat.
+    void require_cells(const auto& row) const {
+        for (const std::size_t index : computed_)
+            if (!row.has(index)) refuse_omission(table_.columns[index].name);
+    }
 
     const table_description& description() const noexcept { return table_; }
     lifetime life() const noexcept { return life_; }
@@ -46,11 +52,13 @@ private:
     work_table(table_description table, lifetime life) : table_(std::move(table)), life_(life) {}
     void create_on_server(connection& database, std::span<const std::string> constraints);
     std::string type_for(const dialect& language, const column& original) const;
+    [[noreturn]] static void refuse_omission(std::string_view name);
     bool has_column(const column& original) const;
     void append_column(const column& original);
 
     table_description table_;
     lifetime life_;
+    std::vector<std::size_t> computed_;          // the columns with such a default
     std::optional<std::string> target_version_;  // whose types it has
 };
 

@@ -17,8 +17,16 @@ std::string_view marker_entry(sdk::message_view message, std::string_view key) {
 // After other passes, a type or a key that differs from the source's is the operator's choice.
 bool may_follow_migration(const mirror::marker& content) {
     using enum mirror::pass_cause;
-    return std::ranges::any_of(content.causes,
-                               [](auto cause) { return cause == changed_rows || cause == replaced_table || cause == lost_changes; });
+    return std::ranges::any_of(content.causes, [](auto cause) {
+        return cause == changed_rows || cause == replaced_table || cause == lost_changes || cause == missed_changes;
+    });
+}
+
+// Whether the cast can round a value or drop a part of it, as from a timestamp to a date.
+bool can_lose_values(const sql_type& current, const sql_type& wanted) {
+    if (current.is_array || wanted.is_array || current.group == wanted.group || current.group == family::boolean) return false;
+    if (wanted.group == family::timestamp) return current.group != family::date;
+    return wanted.is_number() || wanted.group == family::boolean || wanted.group == family::date || wanted.group == family::time;
 }
 
 // One marker and its table. Except for open(), the functions need the table to exist.
@@ -63,7 +71,7 @@ public:
         return {table(), pass_reason_, has_other_key_};
     }
 
-    // A column whose old values cannot be cast becomes text, which holds both them and the new ones.
+    // A column whose old values cannot be cast exactly becomes text, which holds both them and the new ones until the guards have decided.
     void prepare_types() {
         for (const std::string& field : migrated_fields()) {
             const sql_type wanted = model_.column_for(field).declared;
@@ -72,20 +80,22 @@ public:
                 continue;
             }
             const auto conversion = [&] { migration_->convert(column_of(field), wanted); };
-            if (!refusal_of(conversion)) continue;
+            const bool must_wait = is_lossy(field, wanted) && !migration_->is_empty();
+            if (!must_wait && !refusal_of(conversion)) continue;
             const sql_type text = indexable(text_type(database_.language), column_of(field));
             if (type_of_column(database_.language, column_of(field)) == text) continue;
-            if (!refusal_of([&] { migration_->convert(column_of(field), text); })) refusal_of(conversion);
+            if (!refusal_of([&] { migration_->convert(column_of(field), text); }) && !must_wait) refusal_of(conversion);
         }
     }
 
-    void finish_types() {
+    void finish_types(bool keeps_rows) {
         for (const std::string& field : migrated_fields()) {
             if (!model_.has_other_kind(column_of(field), field)) continue;
             const sql_type wanted = model_.column_for(field).declared;
             const std::optional<std::string> refusal = refusal_of([&] {
                 const bool is_encoded = wanted.group == family::json || wanted.group == family::binary || wanted.group == family::bits;
                 if (is_encoded) throw sdk::rejected("a cast could change its values");
+                if (keeps_rows && is_lossy(field, wanted)) throw sdk::rejected("a cast could change the rows that only the target has");
                 migration_->convert(column_of(field), wanted);
             });
             if (refusal)
@@ -128,6 +138,10 @@ private:
         const column* const found = table().find(field);
         if (found == nullptr) throw sdk::rejected("the table ", table().sql_name, " has no column ", broker::quoted(field));
         return *found;
+    }
+
+    bool is_lossy(const std::string& field, const sql_type& wanted) const {
+        return database_.language.traits.enforces_types && can_lose_values(type_of_column(database_.language, column_of(field)), wanted);
     }
 
     sql_type indexable(const sql_type& wanted, const column& target) const {
@@ -255,10 +269,10 @@ table_description schema_follower::prepare_repair(const std::string& name, sdk::
     return followed.table();
 }
 
-void schema_follower::end(const std::string& name, sdk::message_view message, const mirror::marker& content) const {
+void schema_follower::end(const std::string& name, sdk::message_view message, const mirror::marker& content, bool keeps_rows) const {
     followed_table followed(*this, name, message, content);
     if (!followed.open()) return;
-    followed.finish_types();
+    followed.finish_types(keeps_rows);
     followed.finish_key();
 }
 

@@ -31,7 +31,8 @@ struct schema_follower {
     // that key, the table has no primary key until end().
     table_description prepare_repair(const std::string& name, sdk::message_view message, const mirror::marker& content) const;
     // Once the rows are equal: sets the key and the types that the old rows have prevented.
-    void end(const std::string& name, sdk::message_view message, const mirror::marker& content) const;
+    // `keeps_rows`: the table has rows that its source lacks, whose values no cast may change.
+    void end(const std::string& name, sdk::message_view message, const mirror::marker& content, bool keeps_rows) const;
     // Returns whether the table is gone. It stays without `drop_tables`.
     bool drop(const std::string& name) const;
 };

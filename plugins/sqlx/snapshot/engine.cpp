@@ -131,8 +131,17 @@ public:
     void read_again(const table_id& table) override {
         list_tables();
         if (schedule_.find(table.text()) == nullptr) return;
-        passes_.read_again(table.text(), mirror::pass_cause::changed_rows, "a statement has changed its rows without logging them");
+        passes_.read_again(table.text(), mirror::pass_cause::missed_changes, "a statement has changed its rows without logging them");
         replan();
+    }
+
+    void doubt(const table_id& table, const std::string& event) override {
+        if (!options_.copies_all) return;
+        list_tables();
+        const std::string reason =
+            event + ", which the delivered rows do not show; run `mqbridge snapshot`, and set on_schema_change: snapshot";
+        for (const std::string& name : parts_of(table)) schedule_.amend(name, [&](table_progress& state) { state.doubt = reason; });
+        schedule_.save();
     }
 
     void created(const table_id& table) override {
@@ -408,7 +417,11 @@ private:
         const std::string name = schedule_.queue().front();
         const table_id id = table_id::parse(name);
         std::optional<table_query> table;
-        if (view_->lock(id)) table = source_.describe_table(view_->database(), id);
+        try {
+            if (view_->lock(id)) table = source_.describe_table(view_->database(), id);
+        } catch (const sql_error& error) {
+            if (error.answer != sdk::status::retry) throw;  // the description can need the lock of another table
+        }
         if (!table || !overlay_.fits(table->definition)) {
             postpone_for_table(name);
             return false;

@@ -56,6 +56,8 @@ public:
     virtual std::vector<std::string> request(std::span<const std::string> names) = 0;
     // Likewise, but ignores an unknown table.
     virtual void read_again(const table_id& table) = 0;
+    // A statement has outdated the delivered rows. If all rows are wanted, the table is durably in doubt until it is read again.
+    virtual void doubt(const table_id& /*table*/, const std::string& /*event*/) {}
     // The stream has shown the creation of this table, so it carries all of its rows.
     virtual void created(const table_id& table) = 0;
 

@@ -23,10 +23,12 @@ void inherit_causes(mirror::marker& opening, const pass_progress& earlier) {
 // A pass may change nothing in the mirror, so it does not stand in for a first snapshot that was omitted.
 void request_pass(schedule& tables, const std::string& table, const pass_progress& pass) {
     const bool lacks_snapshot = tables.at(table).lacks_snapshot;
+    const std::string doubt = mirror::decode_marker(pass.opening).purpose == pass_purpose::compare ? tables.at(table).doubt : "";
     tables.request(table);
     tables.amend(table, [&](table_progress& state) {
         state.pass = pass;
         state.lacks_snapshot = lacks_snapshot;
+        state.doubt = doubt;
     });
 }
 
@@ -321,7 +323,7 @@ bool passes::finish(const std::string& table, const pass_progress& pass, const r
     if (options_.logs_cascades || !pass.misses_cascades) return false;
     for (const auto& [child, listed] : schedule_.listing())
         if (child != table && keys.ancestors(child).contains(table))
-            repair(child, pass_cause::changed_rows, "it may have missed cascades from " + table);
+            repair(child, pass_cause::missed_changes, "it may have missed cascades from " + table);
     return true;
 }
 
@@ -334,6 +336,10 @@ mirror::table_report passes::report_of(const std::string& table) const {
         entry.pass = result->second.pass;
         entry.reason = result->second.reason;
         entry.result = result->second;
+    }
+    if (!state.doubt.empty()) {
+        entry.state = mirror::table_state::in_doubt;
+        entry.reason = state.doubt;
     }
     if (state.unread.empty()) return entry;
     entry.rows_read = state.rows_read;

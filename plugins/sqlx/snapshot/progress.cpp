@@ -81,6 +81,7 @@ void append_table(std::string& text, const progress::value_type& entry) {
     if (table.lacks_snapshot) text.append(R"(,"no_snapshot":true)");
     append_unless_default(text, "defined", table.is_defined);
     append_unless_default(text, "wanted_pass", table.wanted_pass);
+    append_unless_default(text, "doubt", table.doubt);
     if (!table.unread.empty()) {
         append_json_string(text.append(R"(,"snapshot":)"), table.snapshot_id);
         append_list(text.append(R"(,"key":)"), table.key, append_json_string);
@@ -111,6 +112,7 @@ table_progress parse_table(const sdk::json_value& entry) {
     table.lacks_snapshot = entry.find("no_snapshot") != nullptr;
     read_if_present(entry, "defined", table.is_defined);
     read_if_present(entry, "wanted_pass", table.wanted_pass);
+    read_if_present(entry, "doubt", table.doubt);
     if (table.unread.empty()) return table;
     read_if_present(entry, "pass", table.pass);
     read_if_present(entry, "rows_read", table.rows_read);

@@ -120,6 +120,7 @@ void schedule::request(const std::string& table) {
     state.is_requested = true;
     state.lacks_snapshot = false;
     state.pass = {};
+    state.doubt.clear();
     state.rows_read = 0;
     replace(table, state);
 }

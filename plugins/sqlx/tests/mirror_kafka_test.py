@@ -130,7 +130,7 @@ class KeyedByRow(Case):
         self.write("records", "".join(line + "\n" for line in lines))
         self.drain(routes.file("records", format="json"), self.kafka.output(self.name, partition=partition, message_id_header="never"))
 
-    def load(self, first, second):
+    def load(self, first, second, restarts=False):
         self.publish(first, 0)
         target = self.target.table("${metadata:cdc.table}", columns="auto", format="debezium", mirror=True, auto_create_table=True)
         route = routes.route(self.kafka.input(self.name, source_metadata=True), target, require=["ordered"])
@@ -138,6 +138,9 @@ class KeyedByRow(Case):
         running = self.start("run", path, "--state-dir", "load", "--on-route-failure", "exit")
         running.state = "load"
         self.until(lambda: running.wait_a_moment() and self.status(running).get("received") == len(first))
+        if restarts:
+            self.stop(running)
+            running = self.start("run", path, "--state-dir", "load")
         self.publish(second, 1)
         return running
 
@@ -146,9 +149,9 @@ class KeyedByRow(Case):
         self.assertEqual(running.end(), 1, running.text)
         self.assertRegex(running.text, problem + ".*key_metadata: cdc.schema")
 
-    def load_until(self, first, second, query, rows):
+    def load_until(self, first, second, query, rows, restarts=False):
         """Returns the log."""
-        running = self.load(first, second)
+        running = self.load(first, second, restarts)
 
         def has_rows():
             running.wait_a_moment()
@@ -181,18 +184,32 @@ class KeyedByRow(Case):
         log = self.load_until(lines, lines, "SELECT count(*) FROM visits", [(4,)])
         self.assertRegex(log, "in doubt.*has repeated a change.*trust_topic_order")
 
-    def test_X04_a_row_behind_a_truncate_leaves_a_doubt(self):
+    def test_X04_so_does_one_that_is_repeated_after_a_restart(self):
+        self.source.sql("CREATE TABLE clicks (n INT)")
+        self.capture("clicks")
+        self.source.sql("INSERT INTO clicks VALUES (1)")
+        lines = self.capture("clicks")
+        self.assertRegex(self.load_until(lines, lines, "SELECT count(*) FROM clicks", [(2,)], restarts=True), "in doubt.*may repeat")
+
+    def test_X04_a_row_behind_a_truncate_leaves_a_doubt_also_after_a_restart(self):
         self.source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
         self.capture("t")
         self.source.sql("TRUNCATE t")
         lines = self.capture("t")
-        log = self.load_until(lines[1:], lines[:1], "SELECT id FROM t", [(1,)])
+        log = self.load_until(lines[1:], lines[:1], "SELECT id FROM t", [(1,)], restarts=True)
         self.assertRegex(log, "in doubt.*t was truncated.*key_metadata: cdc.schema")
 
-    def test_X04_a_child_that_outlives_its_parent_stops_the_route(self):
+    def test_X04_a_child_that_outlives_its_parent_leaves_a_doubt_also_after_a_restart(self):
         self.create_family()
         self.delete_parents(self.source)
-        self.assert_stops(*self.capture_family(), "child has missed a cascade")
+        log = self.load_until(*self.capture_family(), "SELECT count(*) FROM child", [(20,)], restarts=True)
+        self.assertRegex(log, "in doubt.*child takes part in a cascade.*key_metadata: cdc.schema")
+
+    def test_a_child_that_a_truncate_removes_does_not_stop_the_route(self):
+        self.create_family()
+        self.source.sql("INSERT INTO parent VALUES (1), (2)", "INSERT INTO child VALUES (1, 1)", "TRUNCATE child")
+        self.source.sql("DELETE FROM parent WHERE id = 1", "INSERT INTO child VALUES (2, 2)")
+        self.load_until(*self.capture_family(), "SELECT id FROM child", [(2,)])
 
     def test_a_delete_that_cascades_to_no_row_can_overtake_children(self):
         self.create_family()

@@ -289,20 +289,32 @@ class Postgres(Migrations, routes.Case):
         self.assert_equal("t")
 
     def test_X02_restored_files_are_told_from_a_restart(self):
+        self.restore_files("SELECT pg_switch_wal()", WRITE)
+
+    def test_X02_restored_files_are_noticed_after_they_have_passed_the_position(self):
+        self.restore_files("SELECT pg_switch_wal()", WRITE, "CHECKPOINT", restarts=True)
+
+    def restore_files(self, *statements, restarts=False):
+        self.configure({"drop_tables": True})
         self.apply("t", PLAIN, FILL)
         self.catch_up()
         files = (self.source.folder / "private").resolve()
         with self.source.down("kill"):
             self.run_tool("cp", "-a", files, self.folder / "backup")
         self.apply("t", "INSERT INTO t " + rows(10, 900))
+        self.apply("later", PLAIN, FILL)
         self.catch_up()
         self.assertNotIn("back in time", self.log)
         with self.source.down():
             shutil.rmtree(files)
             self.run_tool("cp", "-a", self.folder / "backup", files)
-        self.apply("t", "SELECT pg_switch_wal()", WRITE)
+        self.apply("t", *statements)
+        if restarts:
+            self.source.stop()
+            self.source.start()
         self.catch_up()
         self.assertIn("891 rows that the source lacks were kept", self.log)
+        self.assertIn("later", self.target_tables())
 
     def test_X05_a_partition_that_is_published_by_itself_leaves_a_doubt(self):
         self.apply("t", "ALTER PUBLICATION mirror SET (publish_via_partition_root = false)", *self.partitioned)

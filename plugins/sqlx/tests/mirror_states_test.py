@@ -128,6 +128,26 @@ class States(Mirror):
         self.command(0, "verify", "--repair")
         self.assertEqual(self.ids(), TEN)
 
+    def test_X05_no_cast_changes_a_row_that_only_the_target_has(self):
+        self.options = {"on_delete": "ignore"}
+        self.source.sql("CREATE TABLE c (id INT PRIMARY KEY, price TEXT)", "INSERT INTO c VALUES (1, '1.26'), (2, '2.5')")
+        self.catch_up()
+        change = "ALTER price TYPE DECIMAL(3,1) USING price::decimal" if self.source.is_postgres else "MODIFY price DECIMAL(3,1)"
+        self.source.sql("DELETE FROM c WHERE id = 1", f"ALTER TABLE c {change}")
+        log = self.catch_up()
+        self.assertCountEqual(self.target.sql("SELECT price FROM c"), [("1.26",), ("2.5",)])
+        self.assertIn("a cast could change the rows that only the target has", log)
+
+    def test_X02_a_repair_keeps_the_default_of_an_omitted_field(self):
+        self.steps = [{"transform": 'id % 2 == 0 ? $root : omit($root, ["n"])'}]
+        self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT DEFAULT -7)")
+        self.target.sql("CREATE TABLE b (id INT PRIMARY KEY, n INT DEFAULT (extract(YEAR FROM now())))")
+        self.catch_up()
+        self.target.sql("DELETE FROM a WHERE id = 3")
+        report = self.bridge("verify", *self.arguments(), "--repair").stdout
+        self.assertEqual((self.ids("a WHERE n = -7"), self.ids("b WHERE n > 0")), (TEN[::2],) * 2)
+        self.assertIn('some rows omit the column "n"', report)
+
 
 class StatesOfMySql(States):
     source_type = mirror_test.MySql
@@ -293,6 +313,39 @@ class Guards(Mirror):
         self.assertEqual((self.ids(), self.ids("a WHERE n = 1")), ([*TEN, 11], TEN))
         self.command(0, "verify", "--repair")
         self.assertEqual(self.ids(), TEN)
+
+    def test_X02_maintenance_that_removes_no_rows_deletes_none_and_other_deletes_are_listed(self):
+        self.source.sql("CREATE TABLE c (id INT PRIMARY KEY)", "INSERT INTO c SELECT id FROM a")
+        self.catch_up()
+        self.target.sql("INSERT INTO a VALUES (11, 0)", "INSERT INTO b VALUES (11, 0)")
+        self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT USING n + 1", "VACUUM FULL b")
+        self.assertIn("another writer", self.catch_up())
+        self.source.sql("DELETE FROM c WHERE id < 3")
+        self.drop_slots()
+        self.assertRegex(self.catch_up(), r'deletes 2 rows of the table public.c .*: {"id":1}, {"id":2}\n')
+        self.assertEqual((self.ids(), self.ids("b"), self.ids("a WHERE n = 1")), ([*TEN, 11], [*TEN, 11], TEN))
+
+    def test_X05_a_rewrite_without_a_key_is_repaired_but_does_not_double_an_archive(self):
+        rewrite = "ALTER TABLE c ALTER n TYPE INT USING n + 1"
+        self.source.sql("CREATE TABLE c AS TABLE a", "ALTER TABLE c REPLICA IDENTITY FULL")
+        self.catch_up()
+        self.source.sql(rewrite, "DELETE FROM c WHERE id = 1")
+        self.catch_up()
+        self.options = {"on_delete": "ignore"}
+        self.source.sql(rewrite)
+        log = self.catch_up()
+        self.assertEqual((self.ids("c"), self.ids("c WHERE n = 1")), (TEN[1:],) * 2)
+        self.assertIn("c is in doubt: it has no key", log)
+        self.command(3, "verify", "--repair")
+        self.target.sql("UPDATE c SET n = 2")
+        self.command(0, "verify")
+
+    def test_X07_a_working_route_without_repair_passes_its_check(self):
+        self.options = {"repair": False, "max_columns": 2}
+        self.source.sql("CREATE TABLE unused (id INT PRIMARY KEY, a INT, b INT)")
+        self.catch_up()
+        self.lose_position()
+        self.assertIn("raise max_columns", self.command(0, "check", "--connect", "--strict"))
 
 
 class Cascades(Mirror):

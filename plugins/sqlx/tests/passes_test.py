@@ -88,6 +88,17 @@ class Passes:
         positions = [metadata["cdc.position"] for _, metadata, _ in self.messages()]
         self.assertEqual(positions, sorted(set(positions)))
 
+    def test_X04_without_column_types_a_migration_leaves_a_doubt_until_a_snapshot(self):
+        self.create(2)
+        self.finish()
+        self.sql("ALTER TABLE {t} ADD c INT NOT NULL DEFAULT 7")
+        self.finish()
+        running = self.run_route()
+        self.until(lambda: self.table_status(running).get("state") == "in_doubt")
+        self.assertIn("on_schema_change: snapshot", self.table_status(running)["reason"])
+        self.request(running)
+        self.until(lambda: self.table_status(running).get("state") == "in_step")
+
     def test_turning_repair_on_defines_the_tables_and_copies_nothing(self):
         self.create(2)
         self.finish()
@@ -189,6 +200,18 @@ class Postgres(Passes, routes.Case):
 
     def capture(self, tables, **options):
         return self.server.capture(slot_name=self.name, publication=self.name, publication_tables=tables, **options)
+
+    def test_X03_a_snapshot_forms_no_deadlock_with_a_migration_of_two_tables(self):
+        for suffix in "ab":
+            self.sql(f"CREATE TABLE {{t}}{suffix} (id INT PRIMARY KEY)", f"INSERT INTO {{t}}{suffix} VALUES (1)")
+        self.sql("CREATE PUBLICATION {t} FOR TABLE {t}a, {t}b")
+        with contextlib.closing(self.server.session()) as migration:
+            migration.cursor().execute(f"SET deadlock_timeout = '500ms'; BEGIN; ALTER TABLE {self.name}b ADD v INT DEFAULT 2")
+            running = self.run_route("--drain", suffixes="ab", consume="snapshot")
+            self.until(lambda: self.sql("SELECT 1 FROM pg_locks WHERE relation = '{t}a'::regclass"))
+            migration.cursor().execute(f"ALTER TABLE {self.name}a ADD v INT DEFAULT 1; COMMIT")
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(self.since_last_begin(), [(1, 1), (1, 2)])
 
 
 class MySql(Passes, routes.Case):

@@ -10,6 +10,7 @@ import threading
 import bridge
 import mirror_test
 import routes
+import servers
 
 ACCOUNTS, COMPARISONS, RATE = (200_000, 10, 300) if routes.LONG else (3000, 2, 50)
 # TPC-B on the even accounts, so that it does not overwrite the differences that are planted in the odd ones.
@@ -76,6 +77,19 @@ class Common:
         self.assert_differences([("items", "different", "it's", 1000), ("items", "missing", "it's", 2501), ("notes", "extra", 2)])
         self.assertEqual(self.saved_state(), before)
 
+    def test_x02_a_commit_that_waits_for_a_standby_is_no_difference(self):
+        self.fill("items", "id INT PRIMARY KEY", "{}", 3)
+        self.copy()
+        with concurrent.futures.ThreadPoolExecutor() as writers, contextlib.ExitStack() as standby:
+            standby.callback(self.require_standby, False)
+            self.require_standby(True)
+            writers.submit(self.source.sql, "INSERT INTO items VALUES (4)")
+            self.until(lambda: self.source.sql(self.waiting_commits))
+            self.copy()
+            self.assertEqual(self.target.sql("SELECT count(*) FROM items"), [(4,)])
+            self.assertIn("synchronous standby", self.verify(1)["items"]["reason"])
+        self.verify(0)
+
     def test_x02_digests_miss_no_value(self):
         for number, (declared, value, _) in enumerate(self.near_values):
             self.fill(f"t{number}", f"id INT PRIMARY KEY, v {declared}", f"1, {value}", 1)
@@ -107,6 +121,7 @@ class Common:
 class PostgreSql(Common, routes.Case):
     server = mirror_test.Postgres
     created_tables = "SELECT last_value, is_called FROM audit.creations"
+    waiting_commits = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
     near_values = (
         ("bigint", "1", "4294967296"),
         ("int", "0", "NULL"),
@@ -138,6 +153,12 @@ class PostgreSql(Common, routes.Case):
         self.lose_log()
         for server in (self.source, self.target):
             server.sql("DROP PUBLICATION IF EXISTS mirror", "DROP SCHEMA public CASCADE", "CREATE SCHEMA public")
+
+    def require_standby(self, is_required):
+        name = "absent" if is_required else ""
+        self.source.sql(f"ALTER SYSTEM SET synchronous_standby_names = '{name}'", "SELECT pg_reload_conf()")
+        self.until(lambda: self.source.sql("SHOW synchronous_standby_names") == [(name,)])
+        self.source.sql("CHECKPOINT", "CHECKPOINT")  # the checkpointer applies the setting between two of them
 
     def await_idle_slots(self):
         self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
@@ -213,6 +234,7 @@ class PostgreSql(Common, routes.Case):
 class MySql(Common, routes.Case):
     server = mirror_test.MySql
     created_tables = "SHOW GLOBAL STATUS LIKE 'Com_create%table'"
+    waiting_commits = "SELECT 1 FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'"
     near_values = (
         ("INT", "0", "NULL"),
         ("FLOAT", "1", "1.0000001"),
@@ -238,6 +260,12 @@ class MySql(Common, routes.Case):
 
         self.source.sql("FLUSH BINARY LOGS")
         self.until(is_purged)
+
+    def require_standby(self, is_required):
+        if servers.CURRENT:
+            self.skipTest("MySQL needs a plugin for it")
+        self.source.sql("SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL rpl_semi_sync_master_timeout = 600000")
+        self.source.sql(f"SET GLOBAL rpl_semi_sync_master_enabled = {is_required}")
 
     def replace_families(self, stop):
         with contextlib.closing(self.source.session()) as session:

@@ -55,6 +55,7 @@ void clear_removals(table_record& record) {
     record.may_be_archive = record.may_be_archive || record.has_seen_removal;
     record.has_seen_removal = false;
     record.skipped_deletes = 0;
+    record.may_lack_deletes = false;
 }
 
 void note_provenance(table_record& record, const table_survey& survey) {
@@ -76,6 +77,9 @@ void note_causes(table_record& record, const marker& notice) {
     if (has_cause(notice, pass_cause::rewound_source)) record.is_rewound = true;
     const bool has_gap = record.is_rewound || has_cause(notice, pass_cause::lost_changes) || notice.kind == marker_kind::doubt;
     if (has_gap) record.may_be_archive = true;
+    if (has_gap || has_cause(notice, pass_cause::missed_changes)) record.may_lack_deletes = true;
+    if (follows_rewrite(notice) || has_cause(notice, pass_cause::replaced_table) || has_cause(notice, pass_cause::lost_changes))
+        record.is_migrated = true;
     if (has_cause(notice, pass_cause::replaced_table) || has_cause(notice, pass_cause::removed_partition)) record.has_seen_removal = true;
 }
 
@@ -100,7 +104,7 @@ table_record owner_of_target(const std::map<std::string, follower::table>& table
 // A table that cannot be repaired still gets the values that a statement has changed, as it does from a capture without markers.
 bool is_written_directly(const table_record& record, const marker& begin, const table_survey& survey) {
     if (begin.purpose == pass_purpose::copy) return true;
-    return !record.refusal.empty() && survey.has_key && is_unrequested(begin) && has_cause(begin, pass_cause::changed_rows);
+    return !record.refusal.empty() && survey.has_key && is_unrequested(begin) && follows_rewrite(begin);
 }
 
 // An operator who asks for a snapshot has not asked for deletes.
@@ -108,6 +112,33 @@ marker as_repair(marker copy) {
     copy.purpose = pass_purpose::repair;
     std::erase(copy.causes, pass_cause::request);
     return copy;
+}
+
+// A pass also completes the migration of an earlier one that was refused.
+marker with_open_migration(marker end, const table_record& record) {
+    if (record.is_migrated) end.causes.push_back(pass_cause::changed_rows);
+    return end;
+}
+
+// A source that went back in time lacks the columns that were added since.
+marker without_unsafe_drops(marker notice, const table_record& record) {
+    if (record.is_rewound) std::erase_if(notice.edits, [](const column_edit& edit) { return edit.action == column_edit::kind::drop; });
+    return notice;
+}
+
+// A row without a key is not logged, because only all its values identify it.
+std::string deletion_text(const table_record& record, const marker& end, const difference_counts& counts, target_table& target) {
+    constexpr std::size_t max_keys = 100, max_bytes = 3000;
+    std::string text = sdk::join("a repair deletes ", counts.extra, " rows of ", title_of(record), " that its source lacks");
+    if (!end.reason.empty()) text += sdk::join(" (", end.reason, ')');
+    if (!counts.has_key) return text + "; they have no key";
+    std::uint64_t listed = 0;
+    for (const std::string& key : target.extra_keys(max_keys)) {
+        if (text.size() > max_bytes) break;
+        text.append(listed == 0 ? ": " : ", ").append(key);
+        ++listed;
+    }
+    return listed < counts.extra ? sdk::join(text, " and ", counts.extra - listed, " more") : text;
 }
 
 }  // namespace
@@ -281,6 +312,7 @@ void follower::set_aside(table& subject, std::string_view reason, bool wants_pas
     table_record& record = subject.record;
     record.is_fresh = false;
     record.wants_pass = wants_pass;
+    record.may_lack_deletes = true;
     ++record.revision;
     const std::string text = storable_reason(reason);
     if (std::exchange(record.obstacle, text) == text) return;
@@ -289,7 +321,8 @@ void follower::set_aside(table& subject, std::string_view reason, bool wants_pas
 
 void follower::doubt(table& subject, std::string_view reason) {
     table_record& record = subject.record;
-    if (record.wants_pass && !record.doubt.empty() && record.has_late_doubt == record.has_work_table) {
+    const bool was_noted = std::exchange(record.may_lack_deletes, true);
+    if (was_noted && record.wants_pass && !record.doubt.empty() && record.has_late_doubt == record.has_work_table) {
         ++record.revision;
         subject.has_unsaved_counts = true;
         return;
@@ -311,9 +344,14 @@ void follower::doubt_all(std::string_view reason) {
     for_each([&](table& subject) {
         if (!subject.record.pass.empty()) fail_pass(subject, reason, true);
         add_doubt(subject, reason, true);
+        subject.record.may_lack_deletes = true;
         subject.record.may_be_archive = true;
         save(subject);
     });
+}
+
+void follower::miss_change(table& subject) {
+    if (!subject.record.is_fresh && !std::exchange(subject.record.may_lack_deletes, true)) save(subject);
 }
 
 void follower::note_reload(table& subject) {
@@ -418,6 +456,7 @@ void follower::migrate(table& subject, const marker& notice, target_table& targe
             set_aside(subject, "its key has changed", true);
     }
     if (is_known && !record.is_dropped) add_doubt(subject, "a migration has arrived for a second time", true);
+    if (is_known && is_drop && !record.is_dropped) record.may_lack_deletes = true;
     if (!is_known && (is_drop || !notice.edits.empty())) migrations.push_back(hash);
     if (migrations.size() > max_remembered) migrations.erase(migrations.begin());
     record.migrations = std::move(migrations);
@@ -431,7 +470,7 @@ definition_outcome follower::define(table& subject, const marker& notice, target
         if (!notice.edits.empty()) add_doubt(subject, record.refusal, false);
         return {};
     }
-    definition_outcome outcome = target.define(notice);
+    definition_outcome outcome = target.define(without_unsafe_drops(notice, record));
     if (!outcome.pass_reason.empty() && notice.kind == marker_kind::define) add_doubt(subject, outcome.pass_reason, true);
     if (outcome.has_other_key) record.has_seen_removal = true;
     return outcome;
@@ -500,6 +539,7 @@ void follower::begin_copy(table& subject, const marker& notice, target_table& ta
     }
     record.may_be_archive = survey.has_rows;
     if (record.is_fresh && !has_other_key) return;
+    record.may_lack_deletes = true;
     if (survey.is_ahead) record.is_rewound = true;
     if (!record.refusal.empty()) return add_doubt(subject, record.refusal, false);
     if (has_other_key) record.is_replaced = true;
@@ -541,14 +581,21 @@ void follower::conclude(table& subject, const marker& notice, target_table& targ
     require_no_cut_over();
     const bool keeps_rows = keeps_extra_rows(policy_, record);
     const bool is_complete = !has_lost_rows(record, notice);
+    const bool is_requested = has_cause(notice, pass_cause::request);
     const bool is_routine = record.purpose != pass_purpose::copy && notice.causes == std::vector{pass_cause::schedule};
-    if (is_routine && is_complete && !keeps_rows && counts.extra != 0) suspect_other_writer(record);
+    const bool has_extra_rows = is_complete && !keeps_rows && counts.extra != 0;
+    if (is_routine && has_extra_rows) suspect_other_writer(record);
+    if (has_extra_rows && record.rows == provenance::mirror && !is_requested && !explains_extra_rows(record, counts))
+        record.rows = provenance::mixed;
     const repair_decision decision = decide_repair(policy_, record, notice, counts);
     pass_result result{.reason = decision.reason, .rows = counts.source_rows, .missing = counts.missing, .different = counts.different};
     (keeps_rows ? result.kept : result.extra) = counts.extra;
     const bool was_equal = result.missing + result.extra + result.different == 0;
     if (decision.scope != repair_scope::nothing) {
-        target.repair(notice, decision.scope == repair_scope::everything);
+        const bool deletes = decision.scope == repair_scope::everything;
+        if (deletes && !is_requested) environment_.warn(deletion_text(record, notice, counts, target));
+        target.repair(with_open_migration(notice, record), deletes);
+        if (result.reason.empty()) record.is_migrated = false;
         resume_changes(record);
     } else if (result.reason.empty() && !was_equal) {
         result.reason = "a comparison has found " + counts_text(result);

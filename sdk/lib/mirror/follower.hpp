@@ -32,6 +32,8 @@ public:
     virtual void drop_work_table() = 0;
     // Throws rejected if the work table is gone.
     virtual difference_counts compare(const marker& end) = 0;
+    // Follows compare(), for a table with a key. Each key is a JSON object.
+    virtual std::vector<std::string> extra_keys(std::size_t max_keys) = 0;
     // Follows compare(), also if no row differs. Changes the rows that differ.
     virtual void repair(const marker& end, bool deletes) = 0;
 
@@ -114,6 +116,8 @@ public:
     void miss_removal(table& subject, std::string_view reason);
     // Likewise for all tables and work tables, including those that only the input knows.
     void doubt_all(std::string_view reason);
+    // A change has not found its row during a pass, which makes up for it.
+    void miss_change(table& subject);
     // The table was emptied for a snapshot that has no markers.
     void note_reload(table& subject);
     // The tables that the route has a record of.

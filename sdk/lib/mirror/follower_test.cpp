@@ -34,6 +34,7 @@ struct scripted_table final : target_table {
     void create_work_table(const marker& /*begin*/) override {}
     void drop_work_table() override {}
     difference_counts compare(const marker& /*end*/) override { return counts; }
+    std::vector<std::string> extra_keys(std::size_t /*max_keys*/) override { return {}; }
     void repair(const marker& /*end*/, bool deletes) override {
         if (repair_error) throw sdk::failure(repair_error.value(), "no room");
         effects += deletes ? "delete" : "upsert";
@@ -68,7 +69,7 @@ struct follower_fixture {
         notice.causes = {cause};
         send(marker_kind::begin);
     }
-    std::string pass(pass_cause cause = pass_cause::changed_rows, pass_purpose purpose = pass_purpose::repair) {
+    std::string pass(pass_cause cause = pass_cause::missed_changes, pass_purpose purpose = pass_purpose::repair) {
         begin(cause, purpose);
         return send(marker_kind::end);
     }
@@ -91,7 +92,7 @@ struct follower_fixture {
 TEST_CASE_FIXTURE(follower_fixture, "a pass goes to the work table, changes go to both, and its repeat does nothing") {
     copy();
     CHECK(status().state == table_state::in_step);
-    begin(pass_cause::changed_rows);
+    begin(pass_cause::missed_changes);
     const row_message row{row_message::kind::snapshot_row, notice.pass};
     CHECK(status().state == table_state::copying);
     CHECK_FALSE(route->route(table(), row).table);
@@ -169,6 +170,10 @@ TEST_CASE_FIXTURE(follower_fixture, "only an operator deletes rows that may be t
         copy();
         CHECK(pass(pass_cause::schedule) == "upsert");
     }
+    SUBCASE("a migration that removes no rows") {
+        copy();
+        CHECK(pass(pass_cause::changed_rows) == "upsert");
+    }
     SUBCASE("a rewound source") {
         copy();
         begin(pass_cause::rewound_source);
@@ -214,7 +219,7 @@ TEST_CASE_FIXTURE(follower_fixture, "deleting more than half needs a confirmatio
     copy();
     target.counts.extra = 6;
     CHECK(pass(pass_cause::request).empty());
-    CHECK(pass(pass_cause::changed_rows).empty());
+    CHECK(pass(pass_cause::missed_changes).empty());
     SUBCASE("confirmed") { notice.allows_mass_delete = true; }
     SUBCASE("a partition") { begin(pass_cause::removed_partition); }
     SUBCASE("a skipped truncate") {

@@ -35,6 +35,7 @@ struct difference_counts {
     std::uint64_t missing = 0;
     std::uint64_t extra = 0;
     std::uint64_t different = 0;
+    bool has_key = true;  // otherwise a changed row is one missing and one extra row
 };
 
 enum class repair_scope : std::uint8_t { nothing, without_deletes, everything };
@@ -45,6 +46,8 @@ struct repair_decision {
 };
 
 bool has_cause(const marker& pass, pass_cause cause);
+// Whether the pass follows a statement that may have changed the values of rows.
+bool follows_rewrite(const marker& pass);
 bool is_foreign(const table_record& record, std::string_view origin);
 // Why a source with this origin must not repair, alter or drop the table. Empty if it may.
 std::string source_refusal(const repair_policy& policy, const table_record& record, const table_survey& survey, std::string_view origin);
@@ -52,6 +55,8 @@ std::string source_refusal(const repair_policy& policy, const table_record& reco
 bool keeps_extra_rows(const repair_policy& policy, const table_record& record);
 // Whether rows of the open pass have not arrived, and neither a filter nor the operator accounts for them.
 bool has_lost_rows(const table_record& record, const marker& end);
+// Whether something that the route has seen can have left the extra rows. Otherwise they are from another writer.
+bool explains_extra_rows(const table_record& record, const difference_counts& counts);
 // Why only an operator may delete the table's rows. Empty if the route may.
 std::string_view deletion_refusal(const repair_policy& policy, const table_record& record);
 // For a pass from a source that is not refused.

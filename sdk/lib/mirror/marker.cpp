@@ -11,8 +11,8 @@ struct json_form<marker_kind> {
 
 template <>
 struct json_form<pass_cause> {
-    static constexpr std::array names{"request",           "schedule",     "changed_rows",  "replaced_table",
-                                      "removed_partition", "lost_changes", "rewound_source"};
+    static constexpr std::array names{"request",           "schedule",     "changed_rows",   "replaced_table",
+                                      "removed_partition", "lost_changes", "rewound_source", "missed_changes"};
 };
 
 template <>

@@ -44,6 +44,7 @@ enum class pass_cause : std::uint8_t {
     removed_partition,  // an archive keeps its rows
     lost_changes,       // a gap in the log, or a lost position
     rewound_source,     // the source went back in time
+    missed_changes,     // as changed_rows, but rows may also have been deleted, as by a cascade
 };
 
 struct column_edit {

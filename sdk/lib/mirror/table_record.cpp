@@ -32,6 +32,8 @@ struct json_form<table_record> {
         visit("wants_pass", value.wants_pass);
         visit("is_rewound", value.is_rewound);
         visit("is_replaced", value.is_replaced);
+        visit("is_migrated", value.is_migrated);
+        visit("may_lack_deletes", value.may_lack_deletes);
         visit("has_seen_removal", value.has_seen_removal);
         visit("skipped_deletes", value.skipped_deletes);
         visit("pass", value.pass);

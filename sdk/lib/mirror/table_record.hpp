@@ -40,6 +40,8 @@ struct table_record {
     bool wants_pass = false;
     bool is_rewound = false;
     bool is_replaced = false;
+    bool is_migrated = false;           // its columns may await their types
+    bool may_lack_deletes = false;      // it has or may have missed changes
     bool has_seen_removal = false;      // a statement that removes rows, which was not applied
     std::uint64_t skipped_deletes = 0;  // at least
 

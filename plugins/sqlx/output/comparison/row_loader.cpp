@@ -31,6 +31,7 @@ void row_loader::add(field_span fields, std::span<const std::string> json_nulls,
     declare(kept_);
     builder_.set_source(server);
     builder_.assign_row(kept_, json_nulls, row_);
+    work_.require_cells(row_);
     const std::shared_ptr<const row_shape>& shape = statements_->shape(row_action::insert, row_, row_);
     cells_.clear();
     for (const row_shape::parameter& parameter : shape->parameters) cells_.push_back(row_.cells[parameter.column]);

@@ -178,6 +178,7 @@ private:
     void create_change_table() {
         table_description identity = target_;
         identity.columns = differences_->tables().identity();
+        for (column& member : identity.columns) member.has_default = false;  // a change may omit any column
         changes_.emplace(context_.host, config_, database_, new_table_name(), identity, std::vector<std::string>());
         changes_->declare(fields_for(identity.columns));
     }
