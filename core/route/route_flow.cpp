@@ -114,7 +114,7 @@ void running_route::received(status answer) {
 
 void running_route::take_off() {
     if (keyed_) {
-        if (receive_.messages.empty()) return input_->top().free_batch(receive_.batch);
+        if (receive_.messages.empty()) return source_->free_batch(receive_.batch);
         keyed_->add({receive_.batch, receive_.messages, next_sequence_++, in_.observer ? clock_.now_steady() : 0});
         queued_ += receive_.messages.count;
         return;
@@ -308,7 +308,7 @@ void running_route::let_go_of_all() {
     let_go_of_again();
     if (keyed_ && queued_ != 0) {
         queued_ = 0;
-        for (void* batch : keyed_->drop_waiting()) input_->top().free_batch(batch);
+        for (void* batch : keyed_->drop_waiting()) source_->free_batch(batch);
     }
     const auto let_go_unsent = [this](flight& f) {
         ++under_way_;
@@ -579,9 +579,9 @@ void running_route::let_go(flight& f) {
     if (f.unsettled != 0 && gap_ == order_gap::none) gap_ = order_gap::open;
     if (keyed_) {
         for (const std::uint32_t index : f.index) keyed_->finish(f.sequence, index);
-        if (keyed_->release(f.sequence)) input_->top().free_batch(f.batch);
+        if (keyed_->release(f.sequence)) source_->free_batch(f.batch);
     } else if (!f.share || --f.share->flights == 0) {
-        input_->top().free_batch(f.batch);
+        source_->free_batch(f.batch);
     }
     f.share.reset();
     f.slot = nullptr;
