@@ -1,6 +1,7 @@
 #include "host/cli/routes/tap_point.hpp"
 
 #include <algorithm>
+#include <random>
 #include <utility>
 
 namespace mqb::host {
@@ -10,6 +11,8 @@ namespace {
 using tapped_kind = core::point_event_kind;
 
 constexpr std::size_t max_sampler_bytes = 2 << 20;
+// Of all taps in one status. A byte can take six on the wire, and the host ends a process whose line exceeds 64 MiB.
+constexpr std::size_t max_supplied_bytes = 2 << 20;
 constexpr std::size_t max_relayed_samples = 1024;
 constexpr std::size_t max_entered_samples = 100;
 
@@ -152,8 +155,18 @@ tap_batches tap_point::supply(const tap_orders& orders) {
     const std::lock_guard lock{mutex_};
     tap_batches batches;
     if (orders.empty() && samplers_.empty()) return batches;
-    for (auto& [tap, one] : samplers_)
-        if (!one.batch.samples.empty()) batches[tap] = one.take();
+    std::vector<std::uint64_t> waiting;
+    for (const auto& [tap, one] : samplers_)
+        if (!one.batch.samples.empty()) waiting.push_back(tap);
+    thread_local std::minstd_rand turns;
+    std::ranges::shuffle(waiting, turns);  // so that no tap is always left for the next status
+    std::size_t supplied_bytes = 0;
+    for (const std::uint64_t tap : waiting) {
+        if (supplied_bytes >= max_supplied_bytes) break;
+        sampler& one = samplers_.at(tap);
+        supplied_bytes += one.bytes;
+        batches[tap] = one.take();
+    }
     std::erase_if(samplers_, [&](const auto& entry) { return !orders.contains(entry.first); });
     for (const auto& [tap, order] : orders) samplers_[tap].order = order;
     update_subscriptions();
