@@ -2,7 +2,7 @@
 #pragma once
 
 #include "avro/schema.hpp"
-#include "schema_file.hpp"
+#include "types/schema_file.hpp"
 
 #include <mqb/sdk/option.hpp>
 #include <mqb/sdk/status.hpp>
@@ -27,7 +27,7 @@ constexpr auto ambiguous_union_option(union_rule Config::*member) {
 struct declared_schema {
     // Throws bad_config.
     declared_schema(const std::string& path, union_rule rule) try
-        : text(schema_registry::read_schema_text(path)), parsed({{"", text}}), ambiguous_union(rule) {
+        : text(types::read_schema_text(path)), parsed({{"", text}}, avro::json_style::any_year), ambiguous_union(rule) {
     } catch (const schema_registry::invalid& error) {
         throw sdk::bad_config("schema_file: ", path, ": is not an Avro schema: ", error.what());
     }

@@ -32,15 +32,15 @@ avro::column derived_schemas::columns_for(const message_kind& kind, const shared
     return merged;
 }
 
-shared_file_schema derived_schemas::encode(message_kind& kind, const json::node& row, shared_file_schema current, bool is_only_file,
-                                           std::string& record) {
+shared_file_schema derived_schemas::encode(message_kind& kind, const json::node& row, const types::json_nulls& nulls,
+                                           shared_file_schema current, bool is_only_file, std::string& record) {
     const std::scoped_lock lock(mutex_);
     if (is_only_file) current = only_file_;
     const bool is_merged = kind.latest && (!current || current == kind.latest);
-    if (!is_merged || !avro::try_encode_row(kind.latest->root, row, record)) {
+    if (!is_merged || !avro::try_encode_row(kind.latest->root, row, nulls, record)) {
         avro::column root = columns_for(kind, current, is_only_file);
         avro::widen(root, row);
-        avro::encode_row(root, row, record);
+        avro::encode_row(root, row, nulls, record);
         if (current && current->root == root) {
             kind.latest = current;
         } else if (!kind.latest || kind.latest->root != root) {

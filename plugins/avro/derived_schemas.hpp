@@ -34,8 +34,8 @@ public:
 
     std::shared_ptr<message_kind> kind_of(std::string_view notation);
     // Appends the row to `record`, and returns the schema that it needs. `current` is that of the open file, or null.
-    shared_file_schema encode(message_kind& kind, const json::node& row, shared_file_schema current, bool is_only_file,
-                              std::string& record);
+    shared_file_schema encode(message_kind& kind, const json::node& row, const types::json_nulls& nulls, shared_file_schema current,
+                              bool is_only_file, std::string& record);
 
 private:
     avro::column columns_for(const message_kind& kind, const shared_file_schema& current, bool is_only_file);

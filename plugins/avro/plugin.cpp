@@ -13,8 +13,10 @@ namespace mqb::avro_format {
 namespace {
 
 struct format_reader : reader {
-    format_reader(const format& owner, sdk::byte_source source, std::uint64_t position)
-        : reader(source, position, owner.options().max_block_bytes) {}
+    format_reader(format& owner, sdk::byte_source source, std::uint64_t position)
+        : reader(source, position, owner.options().max_block_bytes) {
+        warn = std::bind_front(&format::warn, &owner);
+    }
 };
 
 using format_offer = sdk::offer_format<"avro", format_config, format, format_reader, writer>;

@@ -5,7 +5,7 @@ namespace mqb::avro_format {
 namespace {
 
 schema_registry::avro::schema schema_in(const container_reader& file) try {
-    return schema_registry::avro::schema({{"", file.schema()}});
+    return schema_registry::avro::schema({{"", file.schema()}}, schema_registry::avro::json_style::any_year);
 } catch (const schema_registry::invalid& error) { throw sdk::rejected("the file's schema is invalid: ", error.what()); }
 
 }  // namespace
@@ -38,7 +38,9 @@ void reader::read_record(sdk::format_batch& batch) {
     unread_.remove_prefix(record.size);
     ++position_;
     if (position_ <= start_) return;
-    if (batch.wants_types()) set_types(batch, types_.notation(schema_.root(), record.details));
+    if (batch.wants_types()) set_types(batch, types_.notation(schema_.root(), record.details, json_));
+    if (const std::string warning = types_.take_warning(); !warning.empty()) warn(warning);
+    if (record.details.has_counts && !std::exchange(has_reported_counts_, true)) warn(schema_registry::avro::count_warning);
     if (record.is_utf8)
         batch.add(json_, position_);
     else

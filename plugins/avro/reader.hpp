@@ -5,6 +5,8 @@
 
 #include "avro/to_types.hpp"
 
+#include <functional>
+
 namespace mqb::avro_format {
 
 // A position is the number of a record, from 1. `unread_` begins with the record after `position_`. Threads: one at a time.
@@ -13,6 +15,8 @@ public:
     reader(sdk::byte_source source, std::uint64_t position, std::size_t max_block_bytes);
 
     void read(sdk::format_batch& batch);
+
+    std::function<void(std::string_view)> warn = [](std::string_view) {};
 
 private:
     bool open_next_block();
@@ -28,6 +32,7 @@ private:
     std::string_view unread_;
     std::string json_;
     std::string batch_types_;
+    bool has_reported_counts_ = false;
 };
 
 }  // namespace mqb::avro_format

@@ -22,7 +22,9 @@ public:
 
     void convert(std::string_view payload, std::string& result) override try {
         const schema_registry::record_details details = avro::decode(schema_.parsed.root(), payload, result);
-        if (gives_types_) notation_ = types_.notation(schema_.parsed.root(), details);
+        if (gives_types_) notation_ = types_.notation(schema_.parsed.root(), details, result);
+        if (const std::string warning = types_.take_warning(); !warning.empty()) warn(warning);
+        if (details.has_counts && !std::exchange(has_reported_counts_, true)) warn(std::string(avro::count_warning));
     } catch (const schema_registry::invalid& error) {
         throw sdk::rejected("the payload is not a record of schema_file: ", error.what(), advice_for(payload));
     }
@@ -32,6 +34,7 @@ public:
 private:
     declared_schema schema_;
     bool gives_types_;
+    bool has_reported_counts_ = false;
     avro::decoded_types types_;
     std::string_view notation_;
 };

@@ -32,9 +32,17 @@ bool is_envelope(const json::node& row) {
 }  // namespace
 
 format::format(format_config options, const sdk::format_settings& settings)
-    : options_(std::move(options)), codec_(codec_for(settings.side == MQB_SIDE_CONSUMER ? "none" : settings.compression)),
-      derived_(options_, settings), needs_envelopes_(options_.connect_schema == true) {
+    : options_(std::move(options)), settings_(settings),
+      codec_(codec_for(settings.side == MQB_SIDE_CONSUMER ? "none" : settings.compression)), derived_(options_, settings),
+      needs_envelopes_(options_.connect_schema == true) {
     if (options_.schema_file) declared_.emplace(*options_.schema_file, options_.ambiguous_union);
+}
+
+void format::warn(std::string_view text) {
+    constexpr std::size_t max_remembered = 100;
+    const std::scoped_lock lock(mutex_);
+    if (warnings_.size() == max_remembered) warnings_.clear();
+    if (warnings_.emplace(text).second) settings_.warn(sdk::join(text, " (logged once)"));
 }
 
 shared_schema format::schema_for(const std::string& connect_text) {
@@ -89,10 +97,11 @@ sdk::append_result writer::append_envelope(std::string_view payload) {
 sdk::append_result writer::append_derived(json::node row, std::string_view notation) {
     const std::shared_ptr<message_kind> kind = format_.derived().kind_of(notation);
     std::string rewritten;
-    const std::string_view plain = kind->stated.plain_payload(row.raw, rewritten);
+    types::json_nulls nulls;
+    const std::string_view plain = kind->stated.plain_payload(row.raw, rewritten, &nulls);
     if (!rewritten.empty()) row = parse(plain);
     std::string record;
-    shared_file_schema schema = format_.derived().encode(*kind, row, derived_, is_only_file_, record);
+    shared_file_schema schema = format_.derived().encode(*kind, row, nulls, derived_, is_only_file_, record);
     document_.clear();
     if (derived_ && derived_ != schema && derived_->text != schema->text) return sdk::append_result::needs_new_file();
     derived_ = std::move(schema);

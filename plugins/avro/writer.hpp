@@ -7,6 +7,7 @@
 #include "avro/to_types.hpp"
 
 #include <atomic>
+#include <set>
 
 namespace mqb::avro_format {
 
@@ -28,15 +29,19 @@ public:
     shared_schema schema_for(const std::string& connect_text);
     [[nodiscard]] bool needs_envelopes() const noexcept { return needs_envelopes_; }
     void require_envelopes() noexcept { needs_envelopes_ = true; }
+    // Many files give the same warning, which is logged once.
+    void warn(std::string_view text);
 
 private:
     format_config options_;
+    sdk::format_settings settings_;
     block_codec codec_;
     std::optional<declared_schema> declared_;
     derived_schemas derived_;
     std::atomic<bool> needs_envelopes_;
     std::mutex mutex_;
     shared_schema latest_;
+    std::set<std::string> warnings_;
 };
 
 // The first accepted record sets `file_`, and without a declared schema either `connect_` or `derived_`. A refused record changes nothing.

@@ -19,6 +19,7 @@ struct format : table {
 
     std::uint64_t max_row_group_bytes;
     std::atomic<bool> has_warned_of_types = false;
+    std::atomic<bool> has_warned_of_nulls = false;
 };
 
 struct format_reader : reading::file_reader {
@@ -27,6 +28,7 @@ struct format_reader : reading::file_reader {
 
     void read(sdk::format_batch& batch) {
         file_reader::read(batch);
+        if (!null_warning().empty() && !owner.has_warned_of_nulls.exchange(true)) owner.warn(null_warning());
         if (approximated_columns().empty() || owner.has_warned_of_types.exchange(true)) return;
         owner.warn(sdk::join("the values of the Parquet columns ", column_list(approximated_columns()),
                              " are passed on as binary data or strings, because messages have no such types"));

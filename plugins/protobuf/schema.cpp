@@ -5,6 +5,7 @@
 #include "protobuf_source/editions.hpp"
 #include "protobuf_source/known_files.hpp"
 #include "protobuf_source/source.hpp"
+#include "types/schema_file.hpp"
 
 #include <filesystem>
 
@@ -15,14 +16,14 @@ namespace {
 using file_list = std::vector<const pb::FileDescriptor*>;
 
 std::string read_source(const config& options, const std::string& name) {
-    if (name == options.schema_file) return protobuf_json::read_schema_file("schema_file", name);
+    if (name == options.schema_file) return types::read_schema_file("schema_file", name);
     std::vector<std::filesystem::path> directories(options.import_paths.begin(), options.import_paths.end());
     directories.push_back(std::filesystem::path(options.schema_file).parent_path());
     directories.emplace_back(".");
     for (const std::filesystem::path& directory : directories) {
         const std::filesystem::path path = directory / name;
         std::error_code ignored;
-        if (std::filesystem::exists(path, ignored)) return protobuf_json::read_schema_file("schema_file", path.string());
+        if (std::filesystem::exists(path, ignored)) return types::read_schema_file("schema_file", path.string());
     }
     if (const auto built_in = protobuf_json::known_proto_file(name)) return *built_in;
     throw sdk::bad_config("schema_file: cannot find the import '", name, "'; add the directory in which that path starts to import_paths");
@@ -38,7 +39,7 @@ pb::FileDescriptorProto parse_file(const config& options, const std::string& nam
 file_list load_files(pb::DescriptorPool& pool, const config& options) {
     const protobuf_json::log_silencer quiet;
     if (!options.schema_file.ends_with(".proto"))
-        return protobuf_json::build_descriptor_set(pool, protobuf_json::read_schema_file("schema_file", options.schema_file));
+        return protobuf_json::build_descriptor_set(pool, types::read_schema_file("schema_file", options.schema_file));
     const protobuf_json::file_finder find = [&options](const std::string& name) { return parse_file(options, name); };
     return {&protobuf_json::build_file(pool, options.schema_file, find)};
 }

@@ -1,7 +1,7 @@
 #include "config.hpp"
 
 #include "avro/derived/schema_printer.hpp"
-#include "schema_file.hpp"
+#include "types/schema_file.hpp"
 
 namespace mqb::schema_registry {
 
@@ -59,7 +59,7 @@ void config::check(std::uint32_t side) const {
     (void)read_schema_file();
 }
 
-std::string config::read_schema_file() const { return schema_file ? read_schema_text(*schema_file) : std::string(); }
+std::string config::read_schema_file() const { return schema_file ? types::read_schema_text(*schema_file) : std::string(); }
 
 std::string config::subject_for(std::string_view topic_name, record_parts part, std::string_view record) const {
     if (subject) return *subject;

@@ -20,28 +20,29 @@ std::uint32_t deriving_encoder::encode(const std::string& topic, const std::stri
     const auto first_version = [notation](std::string_view) { return version{types::schema(notation.empty() ? "{}" : notation)}; };
     version& current = *versions_.get(version_key_, first_version);
     std::string rewritten;
-    const json::node row = parse(current.stated.plain_payload(json, rewritten));
-    if (current.id && avro::try_encode_row(current.root, row, body)) return *current.id;
+    types::json_nulls nulls;
+    const json::node row = parse(current.stated.plain_payload(json, rewritten, &nulls));
+    if (current.id && avro::try_encode_row(current.root, row, nulls, body)) return *current.id;
 
     if (current.root.type.kind != types::type_kind::object) throw invalid("a schema is derived only for a JSON object; set schema_file");
     try {
-        return encode_new_version(current, topic, subject, row, body);
+        return encode_new_version(current, topic, subject, row, nulls, body);
     } catch (const invalid& error) {
         // The subject may have a later version, whose types the inferred fields must adopt.
         if (!registry_.recheck(subject, error.what())) throw;
     }
-    return encode_new_version(current, topic, subject, row, body);
+    return encode_new_version(current, topic, subject, row, nulls, body);
 } catch (const types::type_error& error) { throw invalid(error.what()); }
 
 std::uint32_t deriving_encoder::encode_new_version(version& current, const std::string& topic, const std::string& subject,
-                                                   const json::node& row, std::string& body) {
+                                                   const json::node& row, const types::json_nulls& nulls, std::string& body) {
     avro::column root = current.root;
     avro::widen(root, row);
     avro::keep_compatible(root, current.root);
     if (has_inferred_types(root)) adopt_registered_types(root, subject);
     avro::widen(root, row);
     std::string record;
-    avro::encode_row(root, row, record);
+    avro::encode_row(root, row, nulls, record);
     current.id = registry_.get(derivation{topic, record_parts::value, avro::print_schema(root, names_)}).id;
     current.root = std::move(root);
     body += record;

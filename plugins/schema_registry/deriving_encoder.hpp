@@ -29,7 +29,7 @@ private:
 
     // Changes nothing if it throws.
     std::uint32_t encode_new_version(version& current, const std::string& topic, const std::string& subject, const json::node& row,
-                                     std::string& body);
+                                     const types::json_nulls& nulls, std::string& body);
     json::node parse(std::string_view json);
     void adopt_registered_types(avro::column& root, const std::string& subject);
 

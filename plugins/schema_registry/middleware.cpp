@@ -68,6 +68,7 @@ std::optional<payload::byte_block> consumer::rewrite(const mqb_message& of, std:
         const registered_schema& schema = schemas_.get(schema_id_of(record));
         const record_details details = decode(schema, record);
         write_details(metadata, schema.id, details, metadata_, gives_types_ ? schema.converter->result_types() : "");
+        if (gives_types_) log_warning(host(), schema);
         metadata = metadata_.view();
         block.append(json_);
     } else if (!record.empty()) {

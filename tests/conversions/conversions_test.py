@@ -9,12 +9,13 @@ from decimal import Decimal
 import manual_page
 import typed_files
 import typed_tables
-from type_table import CREATED, EDGES, LACKED_EDGES, NESTED, READ, VALUES
+from type_table import CREATED, EDGES, LACKED_EDGES, NESTED, READ, VALUES, JsonNull
 
 import binlog_servers
 import bridge
 import clickhouse_server
 import databases
+from parquet_oracles import duckdb
 from schema_registry_test import Registry
 
 FILTERED_ID = 0
@@ -33,6 +34,8 @@ FROM_TEXT = dict.fromkeys(("json", *NESTED), json.loads) | {
 
 def comparable(kind, value):
     """Undoes what a client, or a column of a substitute type, does to the form of a value."""
+    if kind == "json" and value == "null":
+        return JsonNull
     if isinstance(value, str) and kind in FROM_TEXT:
         value = FROM_TEXT[kind](value)
     if isinstance(value, float):
@@ -171,6 +174,47 @@ class Conversions(bridge.Case):
 
     def test_mariadb_changes(self):
         self.assert_converts_changes(self.mariadb)
+
+    def run_routes(self, routes):
+        done = self.bridge("run", self.write("routes.json", json.dumps({"edition": 2, "routes": routes})), "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stderr
+
+    def stored_rows(self, endpoint, *steps):
+        """The only row of each target, by its system."""
+        paths = {target: self.path_of(target) for target in self.targets}
+        self.run_routes({path.name: {"input": endpoint, "steps": steps, "output": target.output(path)} for target, path in paths.items()})
+        return {target.name: target.read(path, {"v": "", "j": ""})[1][0] for target, path in paths.items()}
+
+    def test_Y01_debezium_events_keep_a_negative_scale_and_a_json_null(self):
+        table = self.source_path.name
+        self.postgres.server.sql(
+            f"CREATE TABLE {table} (id int PRIMARY KEY, v numeric(5,-2), j jsonb)", f"INSERT INTO {table} VALUES (1, -9999900, 'null')"
+        )
+        capture = self.postgres.capture(self.source_path)
+        capture["postgres_cdc"] |= {"format": "debezium", "topic_prefix": "shop"}
+        for system, row in self.stored_rows(capture, {"transform": "after"}).items():
+            self.assertEqual((row["v"], row["j"]), (-9999900, "null"), system)
+
+    def test_Y01_a_zoned_time_and_a_nested_json_null_survive_steps(self):
+        duckdb.sql(f"COPY (SELECT '10:00:00+00'::timetz v, {{'j': 'null'::json}} s) TO '{self.source_path}' (FORMAT parquet)")
+        source = {"file": {"path": str(self.source_path), "format": "parquet", "resume": False}}
+        rows = self.stored_rows(source, {"transform": "{v: v, j: s.j}"}, {"transform": "omit($root, 'x')"}, {"types": {"j": "json"}})
+        (rows["Parquet"]["v"],) = duckdb.sql(f"SELECT v FROM read_parquet('{self.path_of(self.targets[0])}')").fetchall()[0]
+        for system, row in rows.items():
+            self.assertEqual((comparable("time", row["v"]), row["j"]), (dt.time(10, tzinfo=dt.UTC), "null"), system)
+
+    def test_Y01_a_list_with_both_kinds_of_null_is_reported(self):
+        duckdb.sql(f"COPY (SELECT ['null'::json] kept, ['null'::json, NULL] mixed) TO '{self.folder}/in.parquet'")
+        log = self.run_routes({"r": {"input": {"file": {"path": "in.parquet"}}, "output": {"file": {"path": "out.avro"}}}})
+        self.assertIn("has both a JSON null and NULL", log)
+        self.assertEqual(typed_files.AvroFile().read(self.folder / "out.avro", {})[1], [{"kept": ["null"], "mixed": [None, None]}])
+
+    def test_Y10_a_local_timestamp_has_no_zone_in_xml(self):
+        columns = {"id": "int64", "at": "local_timestamp"}
+        source = self.postgres.source(self.source_path, columns, [{"id": 1, "at": "2024-01-02 03:04:05"}])
+        self.run_routes({"r": {"input": source, "output": {"file": {"path": "out.xml"}}}})
+        self.assertIn("<at>2024-01-02T03:04:05</at>", (self.folder / "out.xml").read_text())
 
     def test_the_manual_has_the_table(self):
         self.assertEqual(manual_page.PATH.read_text(), manual_page.text(), "run tests/conversions/manual_page.py")

@@ -26,7 +26,8 @@ def text():
 A test sends extreme values of these [types](types.md) from each source to each output, through a filter and a rename.
 The target's own client compares the types and the values. Each plugin's page has its other types.
 
-Parquet's types are named as pyarrow reads them. Avro stands for container files and registered schemas.
+Parquet's types are named as pyarrow reads them. Avro stands for container files and registered schemas. Its `string` for `json` has
+[two attributes](../plugins/avro/README.md#types).
 
 ## From a source
 

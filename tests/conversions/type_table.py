@@ -1,6 +1,7 @@
 """The logical types, their extreme values, and what each system calls them."""
 
 import datetime as dt
+import json
 import math
 import uuid
 from decimal import Decimal
@@ -28,12 +29,22 @@ VALUES = {
     "{n: int32}": ({"n": 0}, {"n": -(2**31)}),
 }
 
+
+class JsonNull:
+    """The JSON value, whereas None is NULL."""
+
+
+def json_text(value):
+    return json.dumps(None if value is JsonNull else value)
+
+
 # Values that some systems lack.
 EDGES = {
     "NaN": ("double", math.nan),
     "Infinity": ("double", -math.inf),
     "The smallest `double`": ("double", 5e-324),
     "U+0000 in a string": ("string", "a\0b"),
+    "JSON's `null`, apart from NULL": ("json", JsonNull),
     "A date in the year 1": ("date", dt.date.min),
     "A timestamp in the year 9999": ("local_timestamp", dt.datetime.max),
 }
@@ -74,6 +85,7 @@ AVRO = {
     "time": "time-micros",
     "timestamp": "timestamp-micros",
     "local_timestamp": "local-timestamp-micros",
+    "json": "string",
     "[int64]": "array<long>",
     '{"*": string}': "map<string>",
     "{n: int32}": "record<int>",
@@ -160,7 +172,7 @@ READ = {
 }
 CREATED = {
     "Parquet": PARQUET,
-    "Avro": AVRO | {"int16": "int", "uint64": "decimal(20,0)", "json": "string"},
+    "Avro": AVRO | {"int16": "int", "uint64": "decimal(20,0)"},
     "PostgreSQL": POSTGRES | dict.fromkeys(NESTED, "jsonb") | {"uint64": "numeric(20,0)", "[int64]": "bigint[]"},
     "MariaDB": MARIADB | dict.fromkeys(("json", *NESTED), "longtext") | {"uuid": "char(36)", "timestamp": "datetime(6)"},
     "SQLite": SQLITE

@@ -9,7 +9,7 @@ import subprocess
 import uuid
 
 from google.protobuf import descriptor_pb2, message_factory
-from type_table import NESTED, READ
+from type_table import NESTED, READ, json_text
 
 from parquet_oracles import pa, pq
 from schema_registry_test import DIRECT, avro, fastavro, framed, logical, record
@@ -30,7 +30,7 @@ class Parquet:
         if kind == "uuid":
             return pa.array([value and value.bytes for value in values], pa.uuid())
         if kind == "json":
-            return pa.array([None if value is None else json.dumps(value) for value in values], pa.json_())
+            return pa.array([None if value is None else json_text(value) for value in values], pa.json_())
         without_alias = {
             "decimal(38,10)": pa.decimal128(38, 10),
             "timestamp": pa.timestamp("us", "UTC"),
@@ -58,6 +58,7 @@ def avro_schema(columns):
         "decimal(38,10)": logical("bytes", "decimal", precision=38, scale=10),
         "uuid": logical("string", "uuid"),
         "date": logical("int", "date"),
+        "json": {"type": "string", "sqlType": "JSON", "mqb.type": "json"},
         "[int64]": {"type": "array", "items": "long"},
         '{"*": string}': {"type": "map", "values": "string"},
         "{n: int32}": record("Inner", n="int"),
@@ -65,6 +66,10 @@ def avro_schema(columns):
     times = {kind: logical("long", name) for kind, name in READ["Avro"].items() if name.endswith("micros")}
     schemas = READ["Avro"] | compound | times
     return record("Row", **{name: ["null", schemas[kind]] for name, kind in columns.items()})
+
+
+def avro_row(columns, row):
+    return row | {name: json_text(row[name]) for name, kind in columns.items() if kind == "json" and row[name] is not None}
 
 
 def avro_name(schema):
@@ -89,7 +94,7 @@ class AvroFile:
 
     def source(self, path, columns, rows):
         with path.open("wb") as stream:
-            fastavro.writer(stream, avro_schema(columns), rows)
+            fastavro.writer(stream, avro_schema(columns), [avro_row(columns, row) for row in rows])
         return {"file": {"path": str(path), "format": "avro", "resume": False}}
 
     def output(self, path):
@@ -110,7 +115,7 @@ class RegisteredAvro:
     def source(self, path, columns, rows):
         schema = avro_schema(columns)
         schema_id = self.registry.register(path.name, schema)
-        records = records_input(path, [framed(schema_id, avro(schema, row)) for row in rows])
+        records = records_input(path, [framed(schema_id, avro(schema, avro_row(columns, row))) for row in rows])
         return records | {"steps": [{"schema_registry": {"url": self.registry.url()}}]}
 
     def output(self, path):

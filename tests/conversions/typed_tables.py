@@ -3,11 +3,10 @@
 import contextlib
 import datetime as dt
 import io
-import json
 import re
 import urllib.parse
 
-from type_table import NESTED, READ
+from type_table import NESTED, READ, json_text
 from typed_files import Parquet
 
 from parquet_oracles import pq
@@ -25,7 +24,7 @@ class SqlTables:
         if value is None:
             return None
         if kind == "json":
-            return json.dumps(value)
+            return json_text(value)
         return str(value) if kind == "uuid" else value
 
     def create(self, path, columns):
@@ -60,6 +59,10 @@ class SqlTables:
 class Postgres(SqlTables):
     name = "PostgreSQL"
     endpoint = "postgres"
+
+    def selection(self, name, declaration):
+        """The client would read a JSON null as None."""
+        return f"{name}::text" if declaration == "jsonb" else name
 
     def types(self, table):
         columns = f"pg_attribute WHERE attrelid = '{table}'::regclass AND attnum > 0"

@@ -152,7 +152,8 @@ shape list_of(shape element) {
 
 shape member_of(const shape& parent, std::string_view name) {
     if (parent.is(type_kind::map)) return nullable(parent.children.back());
-    if (const shape* const member = parent.find(name)) return parent.is_required ? *member : nullable(*member);
+    // `json not null` marks a JSON null in this very message, so its parent exists.
+    if (const shape* const member = parent.find(name)) return parent.is_required || member->is_any_json() ? *member : nullable(*member);
     if (parent.rest == others::typed) return empty_object(others::typed);
     return parent.rest == others::none || parent.is(type_kind::null) ? computed(type_kind::null) : shape{};
 }

@@ -6,6 +6,7 @@ import decimal
 import io
 import json
 import random
+import re
 import uuid
 
 import bridge
@@ -91,6 +92,26 @@ class Reading(AvroCase):
         ):
             self.assertEqual(self.read(content, code=1, format_options={"max_block_bytes": 9000}), [])
             self.assertIn(cause, self.last.text)
+
+    def test_y06_dates_of_any_year_are_text(self):
+        schema = record("Row", day=logical("int", "date"), at=logical("long", "timestamp-millis"))
+        rows = self.read(container(schema, [{"day": -735160, "at": 2**63 - 1}, {"day": 2932897, "at": 2**62}]))
+        self.assertEqual(rows, [{"day": "-0043-03-15", "at": "infinity"}, {"day": "+10000-01-01", "at": 2**62}])
+        self.assertIn("has its underlying integer", self.last.text)
+
+    def test_y06_a_mixed_union_is_reported_at_its_first_value(self):
+        schema = record("Row", note=["null", "string"], mixed=["null", "long", "bytes"])
+        for value, warnings in ((None, 0), (1, 1)):
+            self.read(container(schema, [{"note": "a", "mixed": value}] * 2), source_types=True)
+            self.assertEqual(len(re.findall(r"mixed\W+is a union of several types", self.last.text)), warnings)
+
+    def test_y06_json_is_read_back_as_a_value_and_fits_its_own_schema(self):
+        rows = [{"j": {"a": 1}}, {"j": "12"}, {"j": None}, {"j": None}]
+        self.store(zip(rows, [{"j": "json"}] * 3 + [{"j": "json not null"}], strict=True))
+        self.assertEqual(self.read((self.folder / "out.avro").read_bytes()), rows)
+        self.write("row.avsc", json.dumps(record("Row", **self.stored()[0])))
+        self.copy("out.avro", 'again.avro?format_options={"schema_file":"row.avsc"}')
+        self.assertEqual([row["j"] for row in self.stored("again.avro")[1]], ['{"a":1}', '"12"', None, "null"])
 
 
 class Writing(AvroCase):

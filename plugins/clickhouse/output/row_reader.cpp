@@ -29,7 +29,13 @@ typed_row row_reader::read(sdk::message_view message) {
     if (notation.empty()) return {read_object(message.text()), nullptr};
     try {
         const types::schema& schema = *schemas_.get(notation, [](std::string_view text) { return types::schema(text); });
-        return {read_object(schema.plain_payload(message.text(), plain_)), &schema.root()};
+        types::json_nulls nulls;
+        const sdk::json_value& fields = read_object(schema.plain_payload(message.text(), plain_, &nulls));
+        if (nulls.offsets.empty()) return {fields, &schema.root()};
+        marked_ = schema.root();
+        const std::string loss = types::mark_json_nulls(marked_, nulls);
+        if (!loss.empty()) throw sdk::rejected(loss, "; declare its elements as string in a `types` step");
+        return {fields, &marked_};
     } catch (const types::type_error& error) { throw sdk::rejected(error.what()); }
 }
 

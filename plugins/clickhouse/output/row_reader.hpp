@@ -26,6 +26,7 @@ private:
     json::tree_reader reader_;
     types::schema_cache<types::schema> schemas_;
     std::string plain_;
+    types::field marked_;  // the type of the last row with JSON nulls
 };
 
 }  // namespace mqb::clickhouse

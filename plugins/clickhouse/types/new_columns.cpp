@@ -1,6 +1,7 @@
 #include "new_columns.hpp"
 
 #include "sql.hpp"
+#include "types/decimal_scale.hpp"
 
 #include <mqb/base/decimal.hpp>
 #include <mqb/sdk/text.hpp>
@@ -35,8 +36,9 @@ std::string inferred_scalar(const sdk::json_value& value) {
     return roomy_decimal(number.whole_digits(), scale).value_or("Float64");
 }
 
-std::string declared_scalar(const types::value_type& type) {
+std::string declared_scalar(const types::value_type& declared) {
     using logical = types::type_kind;
+    const types::value_type type = types::without_negative_scale(declared);
     constexpr int max_fixed_bytes = 256;
     switch (type.kind) {
         case logical::boolean: return "Bool";

@@ -45,7 +45,10 @@ types::field logical_field(const column_type& type, bool has_iso_times) {
         if (key.kind == types::type_kind::json) key.kind = types::type_kind::string;
         return types::map_of(logical_field(type.children[1], has_iso_times), key);
     }
-    if (!type.is_named_tuple()) return {.type = logical_scalar(type, has_iso_times), .is_required = !type.is_nullable};
+    if (!type.is_named_tuple()) {
+        const types::value_type scalar = logical_scalar(type, has_iso_times);
+        return {.type = scalar, .is_required = !type.is_nullable && scalar.kind != types::type_kind::json};
+    }
     types::field object = types::object_of({});
     for (std::size_t index = 0; index < type.children.size(); ++index)
         add_unique_member(object, type.labels[index], logical_field(type.children[index], has_iso_times));

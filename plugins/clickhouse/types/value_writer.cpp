@@ -2,6 +2,7 @@
 
 #include "numbers.hpp"
 #include "times.hpp"
+#include "types/json_nulls.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/sdk/base64.hpp>
@@ -140,6 +141,8 @@ private:
     }
 
     void write_null(const column_type& type, const value_place& place) {
+        const bool is_json_null = place.source != nullptr && types::has_null_as_value(*place.source);
+        if (is_json_null && type.kind == type_kind::string) return write_string(type, json_value(), place);
         if (type.is_nullable || rules_.null_as_default) return write_default(type);
         if (!rules_.null_as_empty || !type.is_container())
             throw misfit(sdk::join("needs a Nullable ", place.parent == nullptr ? "column" : "type", ", or null_as_default"));

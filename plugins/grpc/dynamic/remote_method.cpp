@@ -1,6 +1,7 @@
 #include "dynamic/remote_method.hpp"
 
 #include "protobuf_json/descriptors.hpp"
+#include "types/schema_file.hpp"
 
 namespace mqb::grpc::dynamic {
 
@@ -9,7 +10,7 @@ remote_method::remote_method(sdk::host_ref host, channel& link, const config& se
         if (settings.descriptor_set_path) host.warning("descriptor_set_path has no effect with descriptor_set_bytes");
         load({bytes->begin(), bytes->end()});
     } else if (settings.descriptor_set_path) {
-        load(protobuf_json::read_schema_file("descriptor_set_path", settings.descriptor_set_path.value()));
+        load(types::read_schema_file("descriptor_set_path", settings.descriptor_set_path.value()));
     }
     if (method_ && settings.reflection) host.warning("reflection has no effect with a descriptor set");
 }

@@ -128,12 +128,15 @@ private:
     }
 
     void write_json(std::string_view text, json_row& row) {
-        if (const base::scanned_json scanned = base::scan_json(text); !scanned) {
+        const base::scanned_json scanned = base::scan_json(text);
+        if (!scanned) {
             write_string(text, row);
             reject(row, "is not valid JSON: " + scanned.fault() + "; the payload has it as a string");
             return;
         }
+        const std::size_t start = row.json.size();
         json::append_on_one_line(row.json, base::without_byte_order_mark(text));
+        if (scanned.value == "null") row.json_nulls.push_back(row.json.find('n', start));
     }
 
     void write_decimal(parquet::ByteArray value, json_row& row) const {

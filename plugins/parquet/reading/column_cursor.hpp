@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace parquet {
 class ColumnReader;
@@ -16,6 +17,7 @@ namespace mqb::parquet_format::reading {
 struct json_row {
     std::string json;
     std::string rejection;                     // names the first value that is invalid for its type
+    std::vector<std::size_t> json_nulls;       // the offsets of the nulls that are the values of JSON columns
     std::set<std::string> nanosecond_columns;  // the paths of INT96 columns that have had more than microseconds, in any row so far
 };
 

@@ -3,6 +3,7 @@
 #include "file_types.hpp"
 #include "row_assembler.hpp"
 #include "source_file.hpp"
+#include "types/json_nulls.hpp"
 #include "types/notation.hpp"
 
 #include <mqb/sdk/utf8.hpp>
@@ -14,6 +15,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 namespace mqb::parquet_format::reading {
 namespace {
@@ -99,6 +101,7 @@ public:
 
     std::shared_ptr<parquet::FileMetaData> footer() const { return reader_->metadata(); }
     const std::vector<std::string>& approximated_columns() const noexcept { return approximated_; }
+    const std::string& null_warning() const noexcept { return null_warning_; }
 
 private:
     [[noreturn]] void report_damage(std::string_view place, const std::exception& error) const {
@@ -206,10 +209,20 @@ private:
         if (has_changed) {
             file_types described = nearest_types_of(*footer()->schema(), row_.nanosecond_columns);
             notation_ = types::notation_of(described.root);
+            row_type_ = std::move(described.root);
             approximated_ = std::move(described.approximated);
             nanosecond_count_ = row_.nanosecond_columns.size();
         }
-        if (has_changed || batch.empty()) batch.set_types(notation_);
+        const bool had_json_nulls = std::exchange(has_json_nulls_, !row_.json_nulls.empty());
+        if (has_json_nulls_) return state_json_nulls(batch);
+        if (has_changed || had_json_nulls || batch.empty()) batch.set_types(notation_);
+    }
+
+    void state_json_nulls(sdk::format_batch& batch) {
+        types::field marked = row_type_;
+        std::string warning = types::mark_json_nulls(marked, {row_.json, row_.json_nulls});
+        if (null_warning_.empty()) null_warning_ = std::move(warning);
+        batch.set_types(types::notation_of(marked));
     }
 
     void close_group() {
@@ -232,7 +245,10 @@ private:
     std::int64_t row_in_group_ = 0;
     std::uint64_t position_ = 0;
     json_row row_;
+    types::field row_type_;
     std::string notation_;
+    std::string null_warning_;
+    bool has_json_nulls_ = false;       // in the last row
     std::size_t nanosecond_count_ = 0;  // of the INT96 columns that have nanoseconds in `notation_`
     std::vector<std::string> approximated_;
 };
@@ -249,5 +265,7 @@ void file_reader::read(sdk::format_batch& batch) { state_->read(batch); }
 std::shared_ptr<parquet::FileMetaData> file_reader::footer() const { return state_->footer(); }
 
 const std::vector<std::string>& file_reader::approximated_columns() const noexcept { return state_->approximated_columns(); }
+
+const std::string& file_reader::null_warning() const noexcept { return state_->null_warning(); }
 
 }  // namespace mqb::parquet_format::reading

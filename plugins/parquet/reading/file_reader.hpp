@@ -21,6 +21,8 @@ public:
     std::shared_ptr<parquet::FileMetaData> footer() const;
     // The paths of the columns whose types a batch has got only approximately.
     const std::vector<std::string>& approximated_columns() const noexcept;
+    // Empty until the types of a row have failed to express a JSON null.
+    const std::string& null_warning() const noexcept;
 
 private:
     class state;

@@ -88,7 +88,10 @@ private:
     }
 
     types::field field_of(const parquet::arrow::SchemaField& column) {
-        if (column.is_leaf()) return {.type = leaf_type(*schema_.Column(column.column_index)), .is_required = !column.field->nullable()};
+        if (column.is_leaf()) {
+            const value_type scalar = leaf_type(*schema_.Column(column.column_index));
+            return {.type = scalar, .is_required = !column.field->nullable() && scalar.kind != type_kind::json};
+        }
         const arrow::Type::type shape = column.field->type()->id();
         if (shape == arrow::Type::LIST) return types::list_of(field_of(column.children.at(0)));
         if (shape != arrow::Type::MAP) return object_of(column.children);

@@ -80,6 +80,7 @@ void row_assembler::skip_rows(std::int64_t count) {
 void row_assembler::next_row(json_row& row) {
     row.json.clear();
     row.rejection.clear();
+    row.json_nulls.clear();
     for (const auto& column : columns_)
         if (column->repetition() != 0) column->fail("a row starts inside a list");
     write_object(root_, row);

@@ -1,5 +1,7 @@
 #include "writing/schema.hpp"
 
+#include "types/decimal_scale.hpp"
+
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -34,7 +36,7 @@ types::field written_types(const field& column) {
 }  // namespace
 
 value_type storable_type(const types::field& described) {
-    value_type type = described.type;
+    value_type type = types::without_negative_scale(described.type);
     if (type.kind == type_kind::unknown || (type.is_nested() && described.children.empty())) return {type_kind::null};
     if (type.kind == type_kind::decimal && (type.width == 0 || type.width > max_wide_precision)) return {type_kind::string};
     if (type.kind != type_kind::time || type.form != types::encoding::utc) type.form = types::encoding::plain;

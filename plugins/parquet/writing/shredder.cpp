@@ -62,7 +62,8 @@ void shredder::clear() {
     bytes_ = 0;
 }
 
-void shredder::add(const json::node& row) {
+void shredder::add(const json::node& row, const types::json_nulls* nulls) {
+    nulls_ = nulls;
     if (root_.children.empty()) throw misfit("has no field, and no column is known yet; declare the columns in format_options.schema");
     const std::uint64_t previous_bytes = bytes_;
     try {
@@ -77,7 +78,8 @@ void shredder::add(const json::node& row) {
 void shredder::add_value(column_buffer& column, const json::node& value, std::uint32_t slot) {
     const field& definition = *column.definition;
     bytes_ += sizeof slot;
-    if (is_null_in(definition, value)) {
+    const bool is_json_null = definition.type.kind == type_kind::json && nulls_ != nullptr && nulls_->contains(value.raw);
+    if (is_null_in(definition, value) && !is_json_null) {
         if (definition.is_required) throw misfit("is null or empty, but format_options.schema declares it not null");
         return;
     }

@@ -3,6 +3,7 @@
 
 #include "config.hpp"
 #include "json/document.hpp"
+#include "types/json_nulls.hpp"
 #include "writing/column_buffer.hpp"
 
 namespace mqb::parquet_format {
@@ -15,7 +16,7 @@ public:
     shredder(shared_schema schema, unknown_field_policy unknown_fields);
 
     // Adds the whole row, or throws misfit and adds nothing.
-    void add(const json::node& row);
+    void add(const json::node& row, const types::json_nulls* nulls = nullptr);
     void adopt(shared_schema wider);
     void clear();
 
@@ -33,6 +34,7 @@ private:
     shared_schema schema_;
     unknown_field_policy unknown_fields_;
     column_buffer root_;
+    const types::json_nulls* nulls_ = nullptr;  // of the row that is being added
     std::uint64_t bytes_ = 0;
     std::uint64_t object_count_ = 0;
 };

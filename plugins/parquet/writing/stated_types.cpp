@@ -107,13 +107,13 @@ const types::field* field_at(const types::field& parent, std::string_view path) 
 stated_types::stated_types(std::string_view text, const field& schema)
     : notation_(text), root_(types::parse_notation(text, types::metadata_key)) {
     keep_encoded_forms(root_, schema);
-    has_encodings_ = types::has_encodings(root_);
+    needs_decoding_ = types::needs_decoding(root_);
 }
 
-std::string_view stated_types::plain_payload(std::string_view payload, std::string& scratch) const {
-    if (!has_encodings_) return payload;
+std::string_view stated_types::plain_payload(std::string_view payload, std::string& scratch, types::json_nulls& nulls) const {
+    if (!needs_decoding_) return payload;
     scratch.clear();
-    types::append_plain(scratch, payload, root_);
+    types::append_plain(scratch, payload, root_, &nulls);
     return scratch;
 }
 

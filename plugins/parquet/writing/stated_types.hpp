@@ -2,6 +2,7 @@
 #pragma once
 
 #include "json/document.hpp"
+#include "types/json_nulls.hpp"
 #include "writing/schema.hpp"
 
 namespace mqb::parquet_format {
@@ -25,7 +26,7 @@ public:
 
     const std::string& notation() const noexcept { return notation_; }
     // `payload` itself, or its plain form in `scratch`. Throws types::type_error.
-    std::string_view plain_payload(std::string_view payload, std::string& scratch) const;
+    std::string_view plain_payload(std::string_view payload, std::string& scratch, types::json_nulls& nulls) const;
     // `row` gives the order of new columns if the types describe only some of its members. Throws misfit at max_fields.
     merged_columns merge_into(field& schema, const json::node& row, merge_rules rules) const;
     // The name of the type at the path of a misfit, or empty.
@@ -36,7 +37,7 @@ public:
 private:
     std::string notation_;
     types::field root_;
-    bool has_encodings_ = false;
+    bool needs_decoding_ = false;
 };
 
 }  // namespace mqb::parquet_format

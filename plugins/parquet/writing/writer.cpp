@@ -36,6 +36,7 @@ sdk::append_result writer::append(std::string_view payload, std::string_view not
 }
 
 json::node writer::read_row(std::string_view payload, std::string_view notation) {
+    nulls_.offsets.clear();
     if (notation.empty()) {
         stated_.reset();
         return document_.read(payload);
@@ -44,7 +45,7 @@ json::node writer::read_row(std::string_view payload, std::string_view notation)
         stated_ = table_.types_of(notation);
         has_new_types_ = true;
     }
-    return document_.read(stated_->plain_payload(payload, plain_payload_));
+    return document_.read(stated_->plain_payload(payload, plain_payload_, nulls_));
 }
 
 std::string writer::refusal_of(const misfit& error) const {
@@ -59,13 +60,13 @@ bool writer::add(const json::node& row) {
         has_new_types_ = false;
     }
     try {
-        rows_.add(row);
+        rows_.add(row, &nulls_);
         return true;
     } catch (const misfit&) {
         if (table_.unknown_fields() != unknown_field_policy::infer) throw;
     }
     if (!adopt(table_.widen_for(row))) return false;
-    rows_.add(row);
+    rows_.add(row, &nulls_);
     return true;
 }
 

@@ -37,6 +37,7 @@ private:
     std::shared_ptr<stated_types> stated_;  // of the last row; null if it had none
     bool has_new_types_ = false;            // the schema of `rows_` may not include `stated_`
     std::string plain_payload_;
+    types::json_nulls nulls_;  // of the last row
     shredder rows_;
     std::optional<file_encoder> file_;
     std::optional<shredder> slice_;

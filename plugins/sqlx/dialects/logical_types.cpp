@@ -3,7 +3,7 @@
 #include "dialects.hpp"
 #include "sql/capacity.hpp"
 #include "sql/type_mapping.hpp"
-#include "types/notation.hpp"
+#include "types/decimal_scale.hpp"
 
 #include <bit>
 
@@ -102,7 +102,7 @@ types::value_type payload_type_of(const dialect& language, std::string_view decl
 }
 
 std::optional<sql_type> column_type_for(const types::field& field, const dialect& target) {
-    const types::value_type& logical = field.type;
+    const types::value_type logical = types::without_negative_scale(field.type);
     switch (logical.kind) {
         case type_kind::unknown:
         case type_kind::null: return {};
@@ -117,7 +117,7 @@ std::optional<sql_type> column_type_for(const types::field& field, const dialect
         case type_kind::binary: return translated_from_postgres(target, "bytea");
         case type_kind::uuid: return translated_from_postgres(target, "uuid");
         case type_kind::date: return make_type(target, "date");
-        case type_kind::time: return time_column_for("time", logical.scale, target);
+        case type_kind::time: return time_column_for(logical.form == types::encoding::utc ? "timetz" : "time", logical.scale, target);
         case type_kind::timestamp: return time_column_for("timestamptz", logical.scale, target);
         case type_kind::local_timestamp: return time_column_for("timestamp", logical.scale, target);
         case type_kind::interval: return make_type(target, target == postgres_dialect() ? "interval" : target.text.json_type);

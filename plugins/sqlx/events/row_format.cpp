@@ -10,13 +10,13 @@ namespace mqb::sqlx::events {
 namespace {
 
 // No field is required, because a delete or an update can omit columns.
-std::string row_notation(const table_definition& table, server_kind server, timestamp_format timestamps) {
+types::field captured_row_type(const table_definition& table, server_kind server, timestamp_format timestamps) {
     const dialect& language = server == server_kind::postgres ? postgres_dialect() : mariadb_dialect();
     std::vector<types::field> members;
     members.reserve(table.columns.size());
     for (const column_definition& column : table.columns)
         members.push_back({column.name, payload_type_of(language, column.resolved_type(), timestamps == timestamp_format::rfc3339)});
-    return types::notation_of(types::object_of(std::move(members)));
+    return types::object_of(std::move(members));
 }
 
 }  // namespace
@@ -39,8 +39,9 @@ row_format::row_format(std::shared_ptr<message_writer> writer, table_definition 
     if (!table().root_name.empty())
         table_metadata_.text(names_.prefix + "root_schema", table().root_schema).text(names_.prefix + "root_table", table().root_name);
     table_metadata_.append(table_metadata(settings_, writer_->stream(), table()).view());
-    if (settings_.source_types)
-        table_metadata_.text(types::metadata_key, row_notation(table(), writer_->stream().server, settings_.timestamps));
+    if (!settings_.source_types) return;
+    row_type_ = captured_row_type(table(), writer_->stream().server, settings_.timestamps);
+    notation_ = types::notation_of(row_type_);
 }
 
 void row_format::add(const change& event) {
@@ -98,6 +99,7 @@ sdk::metadata_block& row_format::begin_message(const change& event, operation wh
     const std::string_view key = key_.empty() || row.empty() ? std::string_view() : encode_key(row);
     sdk::metadata_block& metadata = writer_->begin(table(), what, event.position, key);
     metadata.text(names_.operation, operation_name(what)).append(table_metadata_.view()).text(names_.position, event.position.text);
+    if (settings_.source_types) add_types(metadata, row);
     if (!key.empty()) metadata.text(names_.key, key).text(broker::keys::key, key);
     if (settings_.transaction_id && what != operation::read) {
         if (writer_->stream().server == server_kind::postgres)
@@ -126,12 +128,27 @@ void row_format::add_old_row(sdk::metadata_block& metadata, values row) {
     add_json_nulls(keys::old_json_nulls, row);
 }
 
-void row_format::add_json_nulls(std::string_view name, values row) {
+void row_format::add_types(sdk::metadata_block& metadata, values row) {
+    find_json_nulls(row);
+    if (json_nulls_.empty()) {
+        metadata.text(types::metadata_key, notation_);
+        return;
+    }
+    types::field marked = row_type_;
+    for (const std::size_t index : json_nulls_) marked.children[index].is_required = true;
+    metadata.text(types::metadata_key, types::notation_of(marked));
+}
+
+void row_format::find_json_nulls(values row) {
     json_nulls_.clear();
     for (std::size_t i = 0; i < row.size(); ++i) {
         if (row[i].kind != type::json) continue;
         if (base::trim(row[i].data).starts_with('n')) json_nulls_.push_back(i);
     }
+}
+
+void row_format::add_json_nulls(std::string_view name, values row) {
+    find_json_nulls(row);
     writer_->add_column_names(name, table(), json_nulls_);
 }
 

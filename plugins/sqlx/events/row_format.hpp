@@ -2,6 +2,7 @@
 #pragma once
 
 #include "message_writer.hpp"
+#include "types/type.hpp"
 
 namespace mqb::sqlx::events {
 
@@ -25,6 +26,8 @@ private:
     void add_new_row(const change& event);
     sdk::metadata_block& begin_message(const change& event, operation what, values row);
     void add_old_row(sdk::metadata_block& metadata, values row);
+    void add_types(sdk::metadata_block& metadata, values row);
+    void find_json_nulls(values row);
     void add_json_nulls(std::string_view name, values row);
     // Both are valid until the next call of either.
     std::string_view encode_key(values row);
@@ -34,6 +37,8 @@ private:
     const format_settings& settings_;
     metadata_names names_;
     sdk::metadata_block table_metadata_;
+    types::field row_type_;  // this and its notation only with source_types
+    std::string notation_;
     std::vector<std::size_t> key_;  // in the order of the columns
     std::vector<std::size_t> json_nulls_;
 };

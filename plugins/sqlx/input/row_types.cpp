@@ -46,6 +46,9 @@ void row_types::follow(const dialect& language, columns names, values row, std::
             known = {source.name, source.declared_type, declared, declared};
             has_changed = true;
         }
+        const bool has_json_null = row[i].kind == type::json && base::trim(row[i].data) == "null";
+        has_changed = has_changed || has_json_null != known.has_json_null;
+        known.has_json_null = has_json_null;
         if (language.traits.enforces_types) continue;
         const types::value_type stored = stored_type_of(row[i], source.kind, known.declared);
         has_changed = has_changed || stored != known.current;
@@ -68,7 +71,7 @@ void row_types::write_notation(std::string_view omitted) {
     std::vector<types::field> members;
     for (const typed_column& known : columns_) {
         const bool is_unique = std::ranges::count(columns_, known.name, &typed_column::name) == 1;
-        if (is_unique && known.name != omitted) members.push_back({known.name, known.current});
+        if (is_unique && known.name != omitted) members.push_back({known.name, known.current, known.has_json_null});
     }
     notation_ = types::notation_of(types::object_of(std::move(members)));
 }

@@ -23,6 +23,7 @@ private:
         std::string name, declaration;
         types::value_type declared;
         types::value_type current;  // differs where an SQLite value contradicts its column
+        bool has_json_null = false;
     };
 
     types::value_type declared_type_of(const dialect& language, const column& source) const;

@@ -35,7 +35,8 @@ void table_rows::warn_of_json_null(columns names, values row) {
         if (!base::trim(row[i].data).starts_with("null")) continue;
         has_warned_of_json_null_ = true;
         host_.warning("the column ", broker::quoted(names[i].name),
-                      " holds a JSON null, which an SQL output stores as NULL; a capture with `consume: snapshot` keeps the two apart");
+                      " holds a JSON null, which an SQL output stores as NULL; a capture with `consume: snapshot` keeps the two apart, as "
+                      "does source_types");
     }
 }
 
@@ -106,8 +107,10 @@ std::string_view table_rows::encode(columns names, values row) {
         identity_ = connect_encoder_->encode(names, row.first(row.size() - invisible_.size()));
         return identity_;
     }
-    warn_of_json_null(names, row);
-    if (settings_.source_types) types_.follow(database_->language, names, row, omitted_);
+    if (settings_.source_types)
+        types_.follow(database_->language, names, row, omitted_);
+    else
+        warn_of_json_null(names, row);
     const std::string_view payload = encode_with(payload_encoder_, names, row);
     const values printed = database_->library_row();
     identity_ = payload;

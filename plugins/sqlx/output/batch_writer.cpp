@@ -1,5 +1,7 @@
 #include "batch_writer.hpp"
 
+#include "schema/typed_fields.hpp"
+
 #include "dialects/mariadb_transaction.hpp"
 #include "exactly_once/stamped_transaction.hpp"
 #include "row_probe.hpp"
@@ -22,10 +24,22 @@ std::set<const table_description*> tables_written_by(std::span<const bulk::row> 
 }
 
 // The first statement of a message binds all its values, so it is the one that fails on a value that PostgreSQL cannot read.
+// MySQL names the column of a bad value only in its text, as PostgreSQL does during COPY.
+std::string with_column_note(const row_shape& shape, const std::string& error) {
+    if (!shape.table) return error;
+    for (const column& target : shape.table->columns) {
+        const bool is_named = error.find(sdk::join('`', target.name, "` at row")) != std::string::npos ||
+                              error.find(sdk::join('\'', target.name, "' at row")) != std::string::npos ||
+                              error.ends_with(sdk::join(", column ", target.name));
+        if (is_named) return error + schema::column_note(target);
+    }
+    return error;
+}
+
 std::string refusal_reason(const row_shape& shape, const sql_error& error) {
-    if (error.parameter == 0 || error.parameter > shape.parameters.size()) return error.what();
+    if (error.parameter == 0 || error.parameter > shape.parameters.size()) return with_column_note(shape, error.what());
     const column& target = shape.table->columns[shape.parameters[error.parameter - 1].column];
-    return sdk::join("column ", broker::quoted(target.name), ": ", error.what());
+    return sdk::join("column ", broker::quoted(target.name), ": ", error.what(), schema::column_note(target));
 }
 
 }  // namespace

@@ -49,7 +49,7 @@ const changes::row_values& change_planner::decode(const outgoing& item) const {
 
 field_span change_planner::fields_of(const outgoing& item, const changes::row_values& decoded) {
     const field_span selected = selection_.apply(item, fields_.read_object(decoded.row), decoded.key);
-    return typed_.apply(selected, item.row_type.get(), table_.get());
+    return typed_.apply_to_payload(selected, item.row_type.get(), table_.get());
 }
 
 // A field without a column may belong to one that was just added. The transaction would notice that too, but has to reconnect.

@@ -3,6 +3,7 @@
 #include "dialects/postgres_text.hpp"
 #include "sql/capacity.hpp"
 #include "sql/literals.hpp"
+#include "types/nested_values.hpp"
 
 #include <mqb/base/hex.hpp>
 
@@ -84,6 +85,12 @@ void append_array_element(std::string& literal, value element) {
     literal += '"';
 }
 
+std::string_view typed_json(const json_field& field, std::string_view column_title, std::string& scratch) try {
+    scratch.clear();
+    types::append_as_typed_json(scratch, field.raw, *field.declared);
+    return scratch;
+} catch (const types::type_error& error) { throw sdk::rejected("in the value for ", column_title, ", ", error.what()); }
+
 }  // namespace
 
 void field_converter::adopt(const table_description& table) {
@@ -125,6 +132,10 @@ value field_converter::convert(const json_field& field, std::size_t column_index
 
 value field_converter::to_column(const json_field& field, const target& to, std::string& scratch) {
     const value given = field.parsed;
+    if (to.kind == type::json && declared_ != nullptr && declared_->type.is_nested() && !given.is_null()) {
+        const std::string_view json = typed_json(field, to.title, scratch);
+        return json == "null" ? value{} : to_json(json, to);
+    }
     if (to.kind == type::json) return to_json(field.raw, to);
     if (to.has_numeric_affinity && given.kind == type::text) {
         if (given.data.empty() && is_source_text(to)) return given;

@@ -5,6 +5,8 @@
 #include "sql/type_mapping.hpp"
 #include "table_model.hpp"
 
+#include <set>
+
 namespace mqb::sqlx::schema {
 
 namespace {
@@ -40,6 +42,26 @@ types::field without_columns_of(const source_table& source, types::field row) {
     return row;
 }
 
+// A null for each member of the type that the payload omits, as Protobuf does with a field that is not set.
+std::vector<json_field> omitted_fields(const sample& row, const config& settings, const dialect& language) {
+    std::vector<json_field> omitted;
+    if (!row.row_type || row.row_type->type.kind != types::type_kind::object) return omitted;
+    std::set<std::string> names;
+    for (const json_field& field : row.fields) names.insert(lower_case(field.name));
+    if (settings.extra_column) names.insert(lower_case(*settings.extra_column));
+    for (const types::field& member : row.row_type->children) {
+        const bool is_selected = settings.fields.empty() || std::ranges::count(settings.fields, member.name) != 0;
+        if (!is_selected || names.size() >= settings.max_columns || !language.name_problem(member.name).empty()) continue;
+        if (names.insert(lower_case(member.name)).second) omitted.push_back({member.name, {}, "null", &member});
+    }
+    return omitted;
+}
+
+// The types of one table's rows differ in `not null` where a row has a JSON null.
+bool needs_same_columns(const types::field& left, const types::field& right) {
+    return left.name == right.name && left.type == right.type && std::ranges::equal(left.children, right.children, needs_same_columns);
+}
+
 }  // namespace
 
 table_builder::table_builder(sdk::host_ref host, const config& settings, connection& database, std::string table_name,
@@ -58,6 +80,9 @@ table_description table_builder::create(const sample& row) {
     for (const json_field& field : row.fields)
         if (outline.find(field.name) == nullptr) plan_addition(outline, field, steps);
     if (steps.is_empty()) throw sdk::rejected("cannot create the table ", name_, " from a message without values");
+    std::vector<json_field> omitted;
+    if (row.change.action == changes::operation::record) omitted = omitted_fields(row, config_, database_.language);
+    for (const json_field& field : omitted) plan_addition(outline, field, steps);
 
     drain_();
     std::vector<new_column> definitions;
@@ -111,6 +136,7 @@ void table_builder::read_declarations(const sample& row) {
     const bool is_same_table = definition == definition_ && std::ranges::equal(row.change.columns, connect_columns_);
     static const types::field undeclared;
     const types::field& event_type = row.change.row_types != nullptr ? *row.change.row_types : undeclared;
+    if (row.row_type != row_type_ && row.row_type && row_type_ && needs_same_columns(*row.row_type, *row_type_)) row_type_ = row.row_type;
     if (is_same_table && row.row_type == row_type_ && event_type == event_type_) return;
     source_ = definition.empty() ? source_table::from_connect_schema(row.change.columns) : source_table::parse(definition);
     if (row.row_type) source_.apply_types(*row.row_type, database_.language);

@@ -4,6 +4,8 @@
 #include "types/plain_values.hpp"
 #include "types/time_offset.hpp"
 
+#include <mqb/sdk/broker/destination.hpp>
+
 namespace mqb::sqlx::schema {
 
 namespace {
@@ -24,7 +26,37 @@ void require_offset(const json_field& field, const types::value_type& declared) 
                         " has no offset from UTC; declare it as `timestamp as utc` or `local_timestamp` in a `types` step");
 }
 
+// The server would take 240102 for a date.
+void require_unit(const json_field& field, const types::value_type& declared) {
+    const bool is_temporal = declared.kind >= types::type_kind::date && declared.kind <= types::type_kind::local_timestamp;
+    if (!is_temporal || declared.form != types::encoding::plain || !is_json_number(field.raw)) return;
+    throw sdk::rejected("the field '", field.name, "' of type ", declared.name(),
+                        " is a number without a unit; declare one such as `as ms` or `as days` in a `types` step");
+}
+
+std::string type_note_start(std::string_view role, std::string_view name) {
+    return sdk::join(" (the ", role, ' ', sdk::broker::quoted(name), " has the type ");
+}
+
+void keep_json_null(json_field& field, const table_description* table) {
+    const column* const target = table != nullptr ? table->find(field.name) : nullptr;
+    if (target != nullptr && target->kind == type::json) field.parsed = {type::json, "null"};
+}
+
 }  // namespace
+
+std::string column_note(const column& target) { return sdk::join(type_note_start("column", target.name), target.declared_type, ')'); }
+
+std::string message_types::with_field_type(const std::string& refusal, sdk::metadata_view metadata) try {
+    const std::shared_ptr<const types::field> root = read(metadata);
+    if (!root) return refusal;
+    const std::string folded = lower_case(refusal);
+    for (const types::field& member : root->children) {
+        const bool is_named = folded.find(type_note_start("column", lower_case(member.name))) != std::string::npos;
+        if (is_named) return sdk::join(refusal, type_note_start("field", member.name), member.type.name(), ')');
+    }
+    return refusal;
+} catch (const sdk::failure&) { return refusal; }
 
 std::shared_ptr<const types::field> message_types::read(sdk::metadata_view metadata) try {
     const std::string_view notation = types::notation_in(metadata);
@@ -42,15 +74,36 @@ std::span<const json_field> typed_fields::apply(std::span<const json_field> fiel
         const types::field* const declared = member_type(*root, field.name, position);
         if (declared == nullptr || declared->type.kind == types::type_kind::unknown) continue;
         field.declared = declared;
-        require_offset(field, declared->type);
-        // Sessions use UTC, so such a time is right with or without its offset.
-        if (field.parsed.is_null() || declared->type.form == types::encoding::utc || !types::has_encodings(*declared)) continue;
-        if (keeps_encoding(field, table))
-            field.declared = nullptr;
-        else
-            decode(field);
+        if (!field.parsed.is_null()) make_plain(field, table);
     }
     return fields_;
+}
+
+std::span<const json_field> typed_fields::apply_to_payload(std::span<const json_field> fields, const types::field* root,
+                                                           const table_description* table) {
+    if (root == nullptr) return fields;
+    apply(fields, root, table);
+    for (json_field& field : fields_)
+        if (field.parsed.is_null() && field.declared != nullptr && types::has_null_as_value(*field.declared)) keep_json_null(field, table);
+    return fields_;
+}
+
+void typed_fields::make_plain(json_field& field, const table_description* table) try {
+    const types::field& declared = *field.declared;
+    require_offset(field, declared.type);
+    require_unit(field, declared.type);
+    // Sessions use UTC, so such a time is right with or without its offset.
+    if (declared.type.form == types::encoding::utc || !types::has_encodings(declared)) return;
+    if (keeps_encoding(field, table)) {
+        field.declared = nullptr;
+        return;
+    }
+    decode(field);
+    if (field.parsed.is_null()) keep_json_null(field, table);
+} catch (const sdk::failure& failed) {
+    const column* const target = table != nullptr ? table->find(field.name) : nullptr;
+    if (target == nullptr) throw;
+    throw sdk::failure(failed.answer, failed.what() + column_note(*target));
 }
 
 // Whether the column was made for the encoded value: a number for a count since 1970, or text for hexadecimal digits.
@@ -65,7 +118,10 @@ bool typed_fields::keeps_encoding(const json_field& field, const table_descripti
 
 void typed_fields::decode(json_field& field) try {
     std::string& plain = texts_.emplace_back();
-    types::append_plain(plain, field.raw, *field.declared);
+    if (field.declared->type.is_nested())
+        types::append_plain(plain, field.raw, types::with_zoned_times_as_text(*field.declared));
+    else
+        types::append_plain(plain, field.raw, *field.declared);
     const value parsed = sql_value_of(document_.read(plain));
     field.raw = plain;
     field.parsed = {parsed.kind, texts_.emplace_back(parsed.data)};

@@ -9,11 +9,16 @@
 
 namespace mqb::sqlx::schema {
 
+// The end of an error about a value for this column.
+std::string column_note(const column& target);
+
 // Shared by the tables of an output. Threads: one. Errors: rejected.
 class message_types {
 public:
     // Null if the message has none. The same pointer means the same types.
     std::shared_ptr<const types::field> read(sdk::metadata_view metadata);
+    // Adds the type of the field if the server's refusal ends with the column_note() of its column.
+    std::string with_field_type(const std::string& refusal, sdk::metadata_view metadata);
 
 private:
     types::schema_cache<types::field> roots_;
@@ -26,8 +31,12 @@ public:
 
     // Both pointers can be null. The result is valid until the next call, and while `fields` and `root` are.
     std::span<const json_field> apply(std::span<const json_field> fields, const types::field* root, const table_description* table);
+    // The same for the message's own row. Only its nulls can be JSON values by their types, unlike those of an old row.
+    std::span<const json_field> apply_to_payload(std::span<const json_field> fields, const types::field* root,
+                                                 const table_description* table);
 
 private:
+    void make_plain(json_field& field, const table_description* table);
     bool keeps_encoding(const json_field& field, const table_description* table) const;
     void decode(json_field& field);
 

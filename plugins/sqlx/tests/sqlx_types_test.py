@@ -1,6 +1,7 @@
 """The types that tables and captures give their rows, and the columns and values that an output makes of a message's types."""
 
 import json
+import re
 import unittest
 import uuid
 
@@ -102,6 +103,19 @@ class Tables:
         self.assertIn("has no offset", error)
         self.assertEqual(len(self.texts(self.name)), 1)
 
+    def test_Y01_nested_values_have_the_forms_of_their_types(self):
+        types = {"id": "int32", "h": {"n": ["int32"], "b": "boolean", "s": "string"}}
+        values = {"n": ["1", " 007", ""], "b": "0", "s": "1"}, "", {"n": ["1.5"]}
+        (error,) = self.write_typed(*((types, {"id": n, "h": value}) for n, value in enumerate(values)), auto_create_table=True)
+        self.assertRegex(error, r'column "h" \(.+"n" has a string .* int32')
+        (_, full), (_, blank) = self.texts(self.name)
+        self.assertEqual((json.loads(full), blank), ({"n": [1, 7, None], "b": False, "s": "1"}, "None"))
+
+    def test_Y01_a_field_that_is_never_set_gets_its_column(self):
+        types = {"id": "int32", "unset": "date", "unlisted": "date"}
+        self.assertEqual(self.write_typed((types, {"id": 1}), auto_create_table=True, fields=["id", "unset"]), [])
+        self.assertEqual(list(self.columns(self.name).items())[1:], [("unset", "date")])
+
     def test_an_existing_column_keeps_its_encoding(self):
         self.server.sql(f"CREATE TABLE {self.name} (n BIGINT, h TEXT, u {self.blob})")
         types = {"n": "timestamp as ms", "h": "binary as hex", "u": "uuid"}
@@ -124,6 +138,16 @@ class Servers(Tables):
         patterns = r"time\(6\).*field .t. .*time\(ns\)", "smallint.*uint64", r"\(2\).*string", 'field "d".*date as days'
         for error, pattern in zip(errors, patterns, strict=True):
             self.assertRegex(error, pattern)
+
+    def test_Y01_refusals_of_the_server_and_of_decoding_name_both_types(self):
+        self.server.sql(f"CREATE TABLE {self.name} (d DATE)")
+        cases = [("int64", 1704164645123), ("string", "soon"), ("timestamp", LOCAL), ("timestamp", 240102), ("timestamp as ms", True)]
+        errors = self.write_typed(*(({"d": kind}, {"d": value}) for kind, value in cases))
+        self.assertCountEqual(
+            [re.search("type .?(int64|string|timestamp)|$", error)[1] for error in errors], [kind[:9] for kind, _ in cases]
+        )
+        for error in errors:
+            self.assertIn('the column "d" has the type date', error)
 
     def test_snapshots_and_changes_have_the_types_of_the_table(self):
         expected = self.create_source()
@@ -204,6 +228,14 @@ class PostgreSql(Servers, Case):
         self.assertNotIn("the wrong row", self.run_edition_2(**route))
         self.server.sql(f"UPDATE {self.name} SET b = 2")
         self.assertIn("the wrong row", self.run_edition_2(**route))
+
+    def test_the_json_null_of_a_new_row_does_not_apply_to_the_old_row(self):
+        self.server.sql(f"CREATE TABLE {self.name} AS SELECT 1 a, NULL::jsonb j", f"ALTER TABLE {self.name} REPLICA IDENTITY FULL")
+        route = {"input": self.capture(), "output": self.server.table(self.name + "_copy", create=True, mirror=True)}
+        self.run_edition_2(**route)
+        self.server.sql(f"UPDATE {self.name} SET j = 'null'")
+        self.run_edition_2(**route)
+        self.assertEqual(self.texts(self.name + "_copy"), [["1", "null"]])
 
     def test_a_declared_number_in_a_string_gives_no_warning(self):
         source = file(self.write("in.jsonl", '{"n":"007","b":"1"}\n'), format="lines")

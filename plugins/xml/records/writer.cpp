@@ -40,12 +40,20 @@ record_writer::record_writer(record_format& format, sdk::byte_sink sink) : forma
     sink_.write(head);
 }
 
-sdk::append_result record_writer::append(std::string_view payload) {
+sdk::append_result record_writer::append(std::string_view payload, std::string_view notation) {
     try {
-        convert(payload);
-    } catch (const sdk::failure& failure) { return sdk::append_result::refused(failure.what()); }
+        convert(plain_form(payload, notation));
+    } catch (const sdk::failure& failure) { return sdk::append_result::refused(failure.what()); } catch (const types::type_error& error) {
+        return sdk::append_result::refused(error.what());
+    }
     sink_.write(line_);
     return sdk::append_result::accepted();
+}
+
+std::string_view record_writer::plain_form(std::string_view payload, std::string_view notation) {
+    if (notation.empty() || payload.size() > format_.options().max_bytes) return payload;
+    const auto& known = schemas_.get(notation, [](std::string_view text) { return types::schema(text); });
+    return known->plain_payload(payload, plain_);
 }
 
 void record_writer::convert(std::string_view payload) {

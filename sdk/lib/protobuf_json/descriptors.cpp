@@ -2,8 +2,6 @@
 
 #include <mqb/sdk/status.hpp>
 
-#include <filesystem>
-#include <fstream>
 #include <map>
 
 namespace mqb::protobuf_json {
@@ -35,17 +33,6 @@ std::vector<const pb::FileDescriptor*> build_descriptor_set(pb::DescriptorPool& 
     files.reserve(sources.size());
     for (const pb::FileDescriptorProto& source : set.file()) files.push_back(&build_file(pool, source.name(), find));
     return files;
-}
-
-std::string read_schema_file(std::string_view option, const std::string& path) {
-    std::error_code problem;
-    const std::uintmax_t size = std::filesystem::file_size(path, problem);
-    if (problem) throw sdk::bad_config(option, ": cannot read '", path, "': ", problem.message());
-    if (size > (64U << 20)) throw sdk::bad_config(option, ": '", path, "' is larger than 64 MiB");
-    std::string bytes(size, '\0');
-    if (!std::ifstream(path, std::ios::binary).read(bytes.data(), static_cast<std::streamsize>(size)))
-        throw sdk::bad_config(option, ": cannot read '", path, "'; check its permissions");
-    return bytes;
 }
 
 }  // namespace mqb::protobuf_json

@@ -17,7 +17,5 @@ using file_finder = std::function<pb::FileDescriptorProto(const std::string& nam
 const pb::FileDescriptor& build_file(pb::DescriptorPool& pool, const std::string& name, const file_finder& find, int depth = 0);
 // Takes a serialized FileDescriptorSet, whose files may be in any order.
 std::vector<const pb::FileDescriptor*> build_descriptor_set(pb::DescriptorPool& pool, const std::string& bytes);
-// An error starts with `option`.
-std::string read_schema_file(std::string_view option, const std::string& path);
 
 }  // namespace mqb::protobuf_json

@@ -32,11 +32,13 @@ using schema_set = std::vector<schema_text>;
 
 // What the JSON form of a record does not express. Each part may be empty.
 struct record_details {
-    std::string_view name;    // of the record's type; the codec owns it
-    std::string types;        // see type_hints.hpp
-    std::string original;     // Protobuf: the record, in a form that only this process reads
-    std::size_t branch = 0;   // Avro: of a union at the root
-    bool has_counts = false;  // Avro: a date or a time has no text form, and is its underlying integer
+    std::string_view name;                     // of the record's type; the codec owns it
+    std::string types;                         // see type_hints.hpp
+    std::string original;                      // Protobuf: the record, in a form that only this process reads
+    std::size_t branch = 0;                    // Avro: of a union at the root
+    bool has_counts = false;                   // Avro: a date or a time has no text form, and is its underlying integer
+    std::vector<std::size_t> json_nulls = {};  // Avro: the offsets of the nulls that are the values of JSON fields
+    std::string_view mixed_union = {};  // Avro: the name of a field whose value comes from a union of several types; the codec owns it
 };
 
 // They may come from another schema or format, or from a payload that has been edited since.

@@ -5,7 +5,7 @@ target_include_directories(mqb_type_model PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURR
 target_compile_features(mqb_type_model PUBLIC cxx_std_20)
 target_link_libraries(mqb_type_model PUBLIC mqb::base PRIVATE mqb::sdk)
 
-add_library(mqb_types STATIC connect_schema.cpp connect_types.cpp plain_values.cpp)
+add_library(mqb_types STATIC connect_schema.cpp connect_types.cpp json_nulls.cpp nested_values.cpp plain_values.cpp schema_file.cpp)
 add_library(mqb::types ALIAS mqb_types)
 target_link_libraries(mqb_types PUBLIC mqb_type_model PRIVATE mqb::sdk mqb::json)
 set_target_properties(mqb_type_model mqb_types PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

@@ -1,6 +1,6 @@
 #include "types/connect_types.hpp"
 
-#include "types/notation.hpp"
+#include "types/decimal_scale.hpp"
 
 #include <algorithm>
 
@@ -47,14 +47,13 @@ constexpr connect_counterpart connect_logical_types[] = {
     {"io.debezium.data.Uuid", {type_kind::uuid}},
 };
 
-// The model has no negative scale, so such a value stays its unscaled bytes.
 value_type connect_decimal_type(const connect_schema& schema) noexcept {
     constexpr int usual_digits = 38;
-    const int scale = schema.integer_parameter("scale").value_or(-1);
-    if (scale < 0 || scale > max_decimal_digits) return {type_kind::binary};
+    const auto scale = schema.integer_parameter("scale");
+    if (!scale) return {type_kind::binary};
     int digits = schema.integer_parameter(connect_precision).value_or(0);
-    if (digits <= 0) digits = scale <= usual_digits / 2 ? usual_digits : usual_digits + scale;
-    return {type_kind::decimal, std::clamp(digits, scale, max_decimal_digits), scale, encoding::unscaled};
+    if (digits <= 0) digits = *scale <= usual_digits / 2 ? usual_digits : usual_digits + std::min(*scale, max_decimal_digits);
+    return unscaled_decimal(digits, *scale);
 }
 
 }  // namespace

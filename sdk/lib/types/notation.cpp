@@ -1,5 +1,7 @@
 #include "types/notation.hpp"
 
+#include "types/decimal_scale.hpp"
+
 #include <mqb/base/text.hpp>
 
 #include <algorithm>
@@ -83,18 +85,19 @@ int number_after(std::string_view name, char mark) {
     return number;
 }
 
-value_type parse_decimal_name(std::string_view name, const std::string& place) {
+value_type parse_decimal_name(std::string_view name, bool is_unscaled, const std::string& place) {
     const value_type type{type_kind::decimal, number_after(name, '('), number_after(name, ',')};
-    const bool is_in_range = type.width >= 1 && type.width <= max_decimal_digits && type.scale >= 0 && type.scale <= type.width;
+    const bool has_valid_scale = (type.scale >= 0 && type.scale <= type.width) || (is_unscaled && implied_zeros(type.scale) != 0);
+    const bool is_in_range = type.width >= 1 && type.width <= max_decimal_digits && has_valid_scale;
     if (is_in_range && type.name() == name) return type;
     throw type_error(place + ": write \"decimal(P,S)\" in quotes, with a precision P from 1 to " + std::to_string(max_decimal_digits) +
                      " and a scale S from 0 to P");
 }
 
-value_type parse_type_name(const std::string& name, const std::string& place) {
+value_type parse_type_name(const std::string& name, bool is_unscaled, const std::string& place) {
     const auto* const found = std::ranges::find(named_types, name, &named_type::name);
     if (found != std::end(named_types)) return found->type;
-    if (name.starts_with("decimal")) return parse_decimal_name(name, place);
+    if (name.starts_with("decimal")) return parse_decimal_name(name, is_unscaled, place);
     const value_type fixed{type_kind::binary, number_after(name, '(')};
     if (fixed.width > 0 && fixed.width <= max_fixed_bytes && fixed.name() == name) return fixed;
     std::string names;
@@ -127,7 +130,7 @@ field parse_scalar(std::string_view text, const std::string& place) {
     std::string& ending = has_encoding ? form : name;
     field scalar{.is_required = ending.ends_with(not_null)};
     if (scalar.is_required) ending.resize(ending.size() - not_null.size());
-    scalar.type = parse_type_name(name, place);
+    scalar.type = parse_type_name(name, form == "unscaled", place);
     if (has_encoding) scalar.type.form = parse_encoding(form, scalar.type, place);
     return scalar;
 }

@@ -2,6 +2,7 @@
 
 #include "json/document.hpp"
 #include "json/text.hpp"
+#include "types/decimal_scale.hpp"
 #include "types/infinity.hpp"
 #include "types/time_offset.hpp"
 
@@ -67,6 +68,10 @@ bool append_from_unscaled(std::string& to, const json::node& value, const value_
     if (!size) return false;
     bytes.resize(*size);
     base::append_scaled(to, base::twos_complement_text(bytes), *scale);
+    if (type.scale > max_decimal_digits && *scale == type.scale) {  // the places of a negative scale that has lost its sign
+        const std::size_t last = to.find_last_not_of('0');
+        if (to[last] == '.') to.resize(last);
+    }
     return true;
 }
 
@@ -85,8 +90,9 @@ bool append_from_flag(std::string& to, std::string_view text) {
 
 void append_in_utc(std::string& to, const json::node& value, type_kind kind) {
     to += value.raw;
-    if (kind == type_kind::timestamp && lacks_offset(value.string())) to.insert(to.end() - 1, 'Z');
-    if (kind != type_kind::timestamp && value.raw.ends_with("Z\"")) to.erase(to.end() - 2);
+    const bool keeps_zone = kind == type_kind::timestamp || kind == type_kind::string;
+    if (keeps_zone && lacks_offset(value.string())) to.insert(to.end() - 1, 'Z');
+    if (!keeps_zone && value.raw.ends_with("Z\"")) to.erase(to.end() - 2);
 }
 
 bool append_day(std::string& to, std::int64_t days) {
@@ -160,11 +166,12 @@ bool append_scalar(std::string& to, const json::node& value, const value_type& t
     }
 }
 
-// The path to a value, as a chain on the stack.
+// The path to a value, as a chain on the stack. Its root may have a place for the JSON nulls.
 struct value_path {
     const value_path* parent = nullptr;
     std::string_view name = {};
     std::optional<std::size_t> index = {};
+    json_nulls* nulls = parent != nullptr ? parent->nulls : nullptr;
 
     std::string text() const {
         const std::string outer = parent != nullptr ? parent->text() : "";
@@ -189,7 +196,9 @@ void append_entries(std::string& to, const json::node& map, const field& describ
     for (const json::node entry : map) {
         const std::string quoted = json::string_of(entry.name);
         std::string key;
-        append_value(key, {.raw = quoted, .text = entry.name, .kind = sdk::json_kind::text}, described.children.front(), path);
+        value_path key_path = path;
+        key_path.nulls = nullptr;
+        append_value(key, {.raw = quoted, .text = entry.name, .kind = sdk::json_kind::text}, described.children.front(), key_path);
         json::begin_member(to, json::unquoted(key));
         append_value(to, entry, described.children.back(), {&path, entry.name});
     }
@@ -213,11 +222,17 @@ void append_fields(std::string& to, const json::node& object, const field& descr
     to += '}';
 }
 
+bool is_json_null(const json::node& value, const field& described) {
+    if (value.is_null()) return has_null_as_value(described);
+    return described.type.form == encoding::text && base::trim(value.text) == "null";
+}
+
 void append_value(std::string& to, const json::node& value, const field& described, const value_path& path) {
     const type_kind kind = described.type.kind;
     if (kind == type_kind::list && value.is_array()) return append_elements(to, value, described.children.front(), path);
     if (kind == type_kind::map && value.is_object()) return append_entries(to, value, described, path);
     if (kind == type_kind::object && value.is_object()) return append_fields(to, value, described, path);
+    if (path.nulls != nullptr && is_json_null(value, described)) path.nulls->offsets.push_back(to.size());
     if (described.type.form == encoding::plain || value.is_null()) {
         to += value.raw;
         return;
@@ -233,26 +248,40 @@ bool has_encodings(const field& root) noexcept {
     return root.type.form != encoding::plain || std::ranges::any_of(root.children, has_encodings);
 }
 
+bool needs_decoding(const field& root) noexcept {
+    return root.type.form != encoding::plain || has_null_as_value(root) || std::ranges::any_of(root.children, needs_decoding);
+}
+
+field with_zoned_times_as_text(field root) {
+    if (root.type.kind == type_kind::time && root.type.form == encoding::utc)
+        root.type = {.kind = type_kind::string, .form = encoding::utc};
+    for (field& child : root.children) child = with_zoned_times_as_text(std::move(child));
+    return root;
+}
+
 field without_encodings(field root) {
+    root.type = without_negative_scale(root.type);
     root.type.form = encoding::plain;
     for (field& child : root.children) child = without_encodings(std::move(child));
     return root;
 }
 
-void append_plain(std::string& to, std::string_view json, const field& root) {
+void append_plain(std::string& to, std::string_view json, const field& root, json_nulls* nulls) {
     try {
         json::document parsed;
-        append_value(to, parsed.read(json), root, {.name = root.name});
+        append_value(to, parsed.read(json), root, {.name = root.name, .nulls = nulls});
+        if (nulls != nullptr) nulls->payload = to;
     } catch (const sdk::failure& error) { throw type_error(error.what()); }
 }
 
 schema::schema(std::string_view notation)
-    : encoded_(parse_notation(notation, metadata_key)), plain_(without_encodings(encoded_)), has_encodings_(has_encodings(encoded_)) {}
+    : encoded_(with_zoned_times_as_text(parse_notation(notation, metadata_key))), plain_(without_encodings(encoded_)),
+      needs_decoding_(needs_decoding(encoded_)) {}
 
-std::string_view schema::plain_payload(std::string_view payload, std::string& scratch) const {
-    if (!has_encodings_) return payload;
+std::string_view schema::plain_payload(std::string_view payload, std::string& scratch, json_nulls* nulls) const {
+    if (!needs_decoding_) return payload;
     scratch.clear();
-    append_plain(scratch, payload, encoded_);
+    append_plain(scratch, payload, encoded_, nulls);
     return scratch;
 }
 

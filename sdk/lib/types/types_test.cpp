@@ -53,6 +53,13 @@ TEST_CASE("each encoding gives the plain form") {
           R"({"x":1.50,"m":{"1970-01-02":false}})");
 }
 
+TEST_CASE("an unscaled decimal can have a negative scale, also in Debezium's unsigned form") {
+    CHECK(plain_form(R"x("decimal(5,-2) as unscaled")x", R"("DA==")") == "1200");
+    CHECK(plain_form(R"x("decimal(5,2046) as unscaled")x", R"("AA==")") == "0");
+    CHECK(schema(R"x("decimal(5,2046) as unscaled")x").root().type.name() == "decimal(7,0)");
+    CHECK_THROWS_AS(rewritten(R"x("decimal(5,-2)")x"), type_error);
+}
+
 TEST_CASE("a value without its encoding is refused") {
     CHECK_THROWS_WITH(plain_form(R"({"a":[{"b":"boolean as number"}]})", R"({"a":[{},{"b":2}]})"),
                       doctest::Contains("\"a[1].b\" has a number that is not of its type \"boolean as number\""));

@@ -32,7 +32,7 @@ public:
         return decode_counted(counted, to);
     }
 
-    std::string_view result_types() override { return types_.notation(root(), last_record_); }
+    std::string_view result_types() override { return types_.notation(root(), last_record_, last_json_); }
     std::string schema_types() const override { return types::notation_of(types_of(root())); }
 
     void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
@@ -44,6 +44,9 @@ public:
     }
 
     std::string_view take_warning() override {
+        warning_ = types_.take_warning();
+        if (!warning_.empty()) return warning_;
+        if (last_record_.has_counts && !std::exchange(has_reported_counts_, true)) return avro::count_warning;
         if (length_ != bytes_length::unknown || std::exchange(has_warned_, true)) return {};
         return "records of the schema \"bytes\" are taken to begin with their length, which Confluent's clients treat as data; set "
                "avro_bytes_length to false for those clients, or else to true";
@@ -57,6 +60,9 @@ private:
         record_details details = avro::decode(root(), body, to);
         last_record_.branch = details.branch;
         last_record_.has_counts = details.has_counts;
+        last_record_.mixed_union = details.mixed_union;
+        last_record_.json_nulls = details.json_nulls;
+        if (!details.json_nulls.empty()) last_json_ = to;
         return details;
     }
 
@@ -64,8 +70,10 @@ private:
     avro::typed_encoder encoder_{schema_.root()};
     avro::decoded_types types_;
     record_details last_record_;
+    std::string last_json_;  // of the last record with JSON nulls
+    std::string warning_;
     bytes_length length_;
-    bool has_warned_ = false;
+    bool has_warned_ = false, has_reported_counts_ = false;
 };
 
 class connect_codec final : public avro_codec {

@@ -1,8 +1,13 @@
 // From Avro's binary encoding to JSON.
 #include "logical_types.hpp"
+#include "to_types.hpp"
 #include "type_hints.hpp"
 #include "wire.hpp"
 
+#include "json/text.hpp"
+#include "types/plain_values.hpp"
+
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/utf8.hpp>
 #include <mqb/sdk/uuid.hpp>
@@ -31,7 +36,9 @@ public:
         const std::size_t available = in_.rest().size();
         root_name_ = root.branch_name();
         read(root, 0);
-        return {{root_name_, hints_.text(), {}, root_branch_, has_counts_}, available - in_.rest().size(), is_utf8_};
+        return {{root_name_, hints_.text(), {}, root_branch_, has_counts_, std::move(json_nulls_), mixed_union_},
+                available - in_.rest().size(),
+                is_utf8_};
     }
 
 private:
@@ -47,7 +54,10 @@ private:
             case kind::float64: return read_float<double>();
             case kind::bytes: return put_bytes(what, in_.bytes(in_.varint()));
             case kind::fixed: return put_bytes(what, in_.bytes(what.size));
-            case kind::string: read_string(); return;
+            case kind::string:
+                if (what.is_json_value) return read_json(what);
+                read_string();
+                return;
             case kind::enumeration: return sdk::append_json_text(to_, what.symbols[in_.index(what.symbols.size(), "enum symbol")]);
             case kind::choice: return read_choice(what, depth);
             case kind::record: return read_record(what, depth + 1);
@@ -60,6 +70,7 @@ private:
         const std::size_t index = in_.index(choice.inner.size(), "union branch");
         const type& branch = *choice.inner[index];
         if (choice.is_struct && branch.kind != kind::null) return read_union_struct(choice, index, depth + 1);
+        if (choice.is_mixed && depth != 0 && branch.kind != kind::null) mixed_union_ = field_name_;
         const std::size_t start = to_.size();
         read(branch, depth);
         if (depth == 0) {
@@ -115,8 +126,29 @@ private:
         const std::int64_t value = in_.varint();
         if (what.kind == kind::int32 && !std::in_range<std::int32_t>(value)) throw invalid("an int has more than 32 bits");
         if (what.logical == meaning::none) return put_number(value);
+        const std::size_t start = to_.size();
         append_temporal(to_, what, value);
-        if (to_.back() != '"') has_counts_ = true;
+        if (to_.back() == '"') return;
+        if (!what.has_any_year || what.logical == meaning::time || !replace_count(what, start)) has_counts_ = true;
+    }
+
+    // Replaces the number from `start` on by its date or timestamp. False: it has no text form.
+    bool replace_count(const type& what, std::size_t start) try {
+        std::string text;
+        types::append_plain(text, std::string_view(to_).substr(start), types_of(what, true));
+        to_.resize(start);
+        to_ += text;
+        return true;
+    } catch (const types::type_error&) { return false; }
+
+    void read_json(const type& what) {
+        const base::scanned_json scanned = base::scan_json(in_.bytes(in_.varint()));
+        if (!scanned) throw invalid("a field of the type json is not valid JSON: " + scanned.fault());
+        if (scanned.value == "null") {
+            json_nulls_.push_back(to_.size());
+            hints_.add_type(position_, what.branch_name());
+        }
+        json::append_on_one_line(to_, scanned.value);
     }
 
     template <class Float>
@@ -165,6 +197,7 @@ private:
         for (const field& one : what.fields) {
             to_ += one.json_prefix;
             const json_path::step step(position_, one.name);
+            field_name_ = one.name;
             read(*one.what, depth);
         }
         to_ += '}';
@@ -193,6 +226,9 @@ private:
     json_path position_;
     hint_writer hints_;
     std::string_view root_name_;
+    std::string_view field_name_ = "$";  // of the field that was begun last
+    std::string_view mixed_union_;
+    std::vector<std::size_t> json_nulls_;
     std::size_t root_branch_ = 0;
     bool has_counts_ = false;
     bool is_utf8_ = true;

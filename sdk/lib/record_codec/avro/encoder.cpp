@@ -4,6 +4,8 @@
 #include "type_hints.hpp"
 #include "wire.hpp"
 
+#include "types/connect_schema.hpp"
+
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/uuid_text.hpp>
 
@@ -161,7 +163,10 @@ private:
             case kind::float64: return write_float<double>(value);
             case kind::bytes:
             case kind::fixed: return write_bytes(what, value);
-            case kind::string: put_counted(value.text); return value.is(json_kind::text);
+            case kind::string:
+                if (what.is_json_value && !is_default_) return write_json(value);
+                put_counted(value.text);
+                return value.is(json_kind::text);
             case kind::enumeration: {
                 const auto symbol = std::ranges::find(what.symbols, value.text);
                 append_varint(to_, symbol - what.symbols.begin());
@@ -169,6 +174,13 @@ private:
             }
             default: return false;
         }
+    }
+
+    bool write_json(const json_value& value) {
+        std::string text;
+        types::append_connect_value(text, value);
+        put_counted(text);
+        return true;
     }
 
     void put_counted(std::string_view bytes) {

@@ -61,6 +61,7 @@ void read_logical_type(const sdk::json_value& from, type& to) {
     // These two keep the name `string`, which hints use.
     if (to.kind == kind::string && name == "uuid") to.logical = meaning::uuid;
     if (to.kind == kind::string && text_at(from, "sqlType") == "JSON") to.logical = meaning::json;
+    to.is_json_value = to.logical == meaning::json && text_at(from, "mqb.type") == "json";
 }
 
 void read_connect_properties(const sdk::json_value& from, type& to) {
@@ -134,6 +135,7 @@ const type* schema::read(const sdk::json_value& from, const std::string& space) 
                     choice.preference.push_back(i);
         find_contested_forms(choice);
         const bool is_optional = choice.inner.size() == 2 && std::ranges::count(choice.inner, kind::null, &type::kind) == 1;
+        choice.is_mixed = choice.inner.size() > 1 && !is_optional;
         choice.is_struct = style_ == json_style::connect && !is_optional;
         return &choice;
     }
@@ -150,6 +152,7 @@ const type* schema::read(const sdk::json_value& from, const std::string& space) 
     type& made = types_.emplace_back();
     made.kind = primitive(name).value_or(name == "array" ? kind::array : kind::map);
     made.name = name;
+    made.has_any_year = style_ == json_style::any_year;
     if (is_container) made.inner.push_back(read(required(from, name == "array" ? "items" : "values"), space));
     if (style_ == json_style::connect)
         read_connect_properties(from, made);
@@ -172,7 +175,7 @@ const type* schema::read_named(const sdk::json_value& from, avro::kind what, std
     if (what == kind::fixed) {
         made.size = required(from, "size").as_integer<std::int32_t>().value_or(-1);
         if (made.size < 0 || made.size > std::int64_t{max_json_bytes}) throw invalid("the size of `" + made.name + "` is invalid");
-        if (style_ == json_style::plain) read_logical_type(from, made);
+        if (style_ != json_style::connect) read_logical_type(from, made);
     } else if (what == kind::enumeration) {
         for (const sdk::json_value& symbol : required(from, "symbols", json_kind::array).items) made.symbols.push_back(symbol.text);
     } else {

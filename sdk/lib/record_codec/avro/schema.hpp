@@ -13,8 +13,9 @@ namespace mqb::schema_registry::avro {
 enum class kind { null, boolean, int32, int64, float32, float64, bytes, string, record, enumeration, array, map, choice, fixed };
 enum class meaning { none, decimal, uuid, json, date, time, timestamp, local_timestamp };
 
-// As Kafka Connect's JSON converter writes values: logical types keep their underlying form, and see `is_pair` and `is_struct`.
-enum class json_style { plain, connect };
+// `any_year`: like `plain`, but dates and timestamps are text also outside the years 1 to 9999.
+// `connect`: as Kafka Connect's JSON converter writes values: logical types keep their underlying form, and see `is_pair` and `is_struct`.
+enum class json_style { plain, any_year, connect };
 
 namespace json_forms {
 inline constexpr unsigned number = 1, string = 2, object = 4;
@@ -37,9 +38,12 @@ struct type {
     std::string declared_name;  // of a record, an enum or a fixed
     std::string connect_name;   // with which Debezium marks its own logical types
     meaning logical = meaning::none;
-    int precision = 0;      // of a decimal
-    int scale = 0;          // digits after the point, of a decimal or of seconds
-    std::int64_t size = 0;  // of a fixed
+    int precision = 0;           // of a decimal
+    int scale = 0;               // digits after the point, of a decimal or of seconds
+    std::int64_t size = 0;       // of a fixed
+    bool has_any_year = false;   // see json_style
+    bool is_json_value = false;  // a string that a derived schema has for the type `json`; a payload has the value instead of its text
+    bool is_mixed = false;       // a union of several types besides null
     std::vector<field> fields;
     std::vector<std::string> symbols;
     std::vector<const type*> inner;       // the items, the values or the branches

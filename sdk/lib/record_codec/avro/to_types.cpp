@@ -1,7 +1,13 @@
 #include "to_types.hpp"
 
+#include "type_hints.hpp"
+
+#include "json/document.hpp"
 #include "types/connect_types.hpp"
+#include "types/decimal_scale.hpp"
 #include "types/plain_values.hpp"
+
+#include <mqb/sdk/broker/destination.hpp>
 
 #include <algorithm>
 #include <set>
@@ -25,7 +31,7 @@ public:
             case kind::record: return map_record(what, depth);
             case kind::array: return types::list_of(map(*what.inner[0], depth + 1));
             case kind::map: return types::map_of(map(*what.inner[0], depth + 1));
-            default: return {.type = map_scalar(what), .is_required = true};
+            default: return {.type = map_scalar(what), .is_required = !what.is_json_value};
         }
     }
 
@@ -67,13 +73,17 @@ private:
         switch (what.logical) {
             case meaning::decimal: return {type_kind::decimal, what.precision, what.scale};
             case meaning::uuid: return {type_kind::uuid};
-            case meaning::json: return {.kind = type_kind::json, .form = types::encoding::text};
+            case meaning::json:
+                if (what.is_json_value) return {type_kind::json};
+                return {.kind = type_kind::json, .form = types::encoding::text};
             case meaning::date: return map_temporal(type_kind::date, what.scale);
             case meaning::time: return map_temporal(type_kind::time, what.scale);
             case meaning::timestamp: return map_temporal(type_kind::timestamp, what.scale);
             case meaning::local_timestamp: return map_temporal(type_kind::local_timestamp, what.scale);
             case meaning::none: break;
         }
+        const bool has_scale_beyond_avro = what.connect_name == types::connect_decimal && what.kind == kind::bytes && what.precision > 0;
+        if (has_scale_beyond_avro) return types::unscaled_decimal(what.precision, what.scale);
         if (const auto marked = types::connect_logical_type(what.connect_name)) return *marked;
         switch (what.kind) {
             case kind::boolean: return {type_kind::boolean};
@@ -105,13 +115,41 @@ void keep_needed_encodings(types::field& source, const types::field& target) {
     }
 }
 
+// Without these hints, a union would take its branch `null`.
+void hint_json_nulls(const json::node& value, const types::json_nulls& nulls, json_path& position, hint_writer& hints) {
+    if (nulls.contains(value.raw)) hints.add_type(position, "string");
+    std::size_t index = 0;
+    for (const json::node child : value) {
+        const auto step = value.is_object() ? json_path::step(position, child.name) : json_path::step(position, index);
+        hint_json_nulls(child, nulls, position, hints);
+        ++index;
+    }
+}
+
+std::string hints_for(const types::json_nulls& nulls) {
+    if (nulls.offsets.empty()) return {};
+    json::document parsed;
+    json_path position;
+    hint_writer hints;
+    hint_json_nulls(parsed.try_read(nulls.payload), nulls, position, hints);
+    return hints.text();
+}
+
 }  // namespace
 
 types::field types_of(const type& root, bool has_counts) { return type_mapper(has_counts).map(root, 0); }
 
-std::string_view decoded_types::notation(const type& root, const record_details& record) {
-    if (bytes_ > types::max_cached_schema_bytes) *this = {};
+std::string_view decoded_types::notation(const type& root, const record_details& record, std::string_view json) {
+    if (!record.mixed_union.empty() && !std::exchange(has_reported_union_, true))
+        warning_ = sdk::join("the field ", sdk::broker::quoted(record.mixed_union),
+                             " is a union of several types, so an output stores its values as JSON, which does not show their branches: "
+                             "bytes become a base64 string, and 1.0 becomes 1; to choose one type, declare it in a `types` step");
+    if (bytes_ > types::max_cached_schema_bytes) {
+        notations_.clear();
+        bytes_ = 0;
+    }
     const type* const branch = root.kind == kind::choice ? root.inner[record.branch] : &root;
+    if (!record.json_nulls.empty()) return notation_with_nulls(*branch, record, json);
     std::string& text = notations_[{branch, record.has_counts}];
     if (text.empty()) {
         text = types::notation_of(types_of(*branch, record.has_counts));
@@ -120,18 +158,29 @@ std::string_view decoded_types::notation(const type& root, const record_details&
     return text;
 }
 
+std::string_view decoded_types::notation_with_nulls(const type& branch, const record_details& record, std::string_view json) {
+    types::field marked = types_of(branch, record.has_counts);
+    std::string warning = types::mark_json_nulls(marked, {json, record.json_nulls});
+    if (!warning.empty() && warning_.empty() && !std::exchange(has_reported_nulls_, true)) warning_ = std::move(warning);
+    marked_notation_ = types::notation_of(marked);
+    return marked_notation_;
+}
+
 void typed_encoder::encode(std::string_view json, std::string& to, encoding_hints hints) try {
     if (hints.notation.empty()) return avro::encode(root_, json, to, hints);
     hints.is_exact = true;
     const auto find_encodings = [this](std::string_view notation) {
         types::field source = types::parse_notation(notation, types::metadata_key);
         keep_needed_encodings(source, types_of(root_));
-        return types::has_encodings(source) ? std::optional(std::move(source)) : std::nullopt;
+        return types::needs_decoding(source) ? std::optional(std::move(source)) : std::nullopt;
     };
     const std::optional<types::field>& encodings = *encodings_.get(hints.notation, find_encodings);
     if (!encodings) return avro::encode(root_, json, to, hints);
     std::string plain;
-    types::append_plain(plain, json, *encodings);
+    types::json_nulls nulls;
+    types::append_plain(plain, json, *encodings, &nulls);
+    const std::string null_hints = hints_for(nulls);
+    if (hints.types.empty()) hints.types = null_hints;
     avro::encode(root_, plain, to, hints);
 } catch (const types::type_error& error) { throw invalid(error.what()); }
 

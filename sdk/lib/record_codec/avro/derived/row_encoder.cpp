@@ -40,11 +40,12 @@ bool has_inferred_kind(const column& target, const json::node& value) {
 // A function that returns false may have written something. `problem` then describes the value.
 class row_encoder {
 public:
-    explicit row_encoder(std::string& to) noexcept : to_(to) {}
+    row_encoder(std::string& to, const types::json_nulls& nulls) noexcept : to_(to), nulls_(nulls) {}
 
     bool write(const column& target, const json::node& value) {
         if (++values_ > max_json_bytes / 8 || to_.size() > max_json_bytes) throw invalid("the record is larger than 64 MiB");
-        const bool is_null = target.takes_as_null(value);
+        const bool is_json_null = target.type.kind == type_kind::json && nulls_.contains(value.raw);
+        const bool is_null = target.takes_as_null(value) && !is_json_null;
         if (target.type.kind == type_kind::unknown) return is_null || fail(target, value);
         if (!target.is_required) append_varint(to_, is_null ? 0 : 1);
         if (is_null) return !target.is_required || fail(target, value);
@@ -162,6 +163,7 @@ private:
     }
 
     std::string& to_;
+    const types::json_nulls& nulls_;
     std::size_t values_ = 0;  // a null column takes no bytes here, but at least 8 when it is decoded
     std::string path_;
     types::value_type failed_type_;
@@ -170,15 +172,15 @@ private:
 
 }  // namespace
 
-bool try_encode_row(const column& root, const json::node& row, std::string& to) {
+bool try_encode_row(const column& root, const json::node& row, const types::json_nulls& nulls, std::string& to) {
     const std::size_t start = to.size();
-    const bool fits = row_encoder(to).write(root, row);
+    const bool fits = row_encoder(to, nulls).write(root, row);
     if (!fits) to.resize(start);
     return fits;
 }
 
-void encode_row(const column& root, const json::node& row, std::string& to) {
-    row_encoder writer(to);
+void encode_row(const column& root, const json::node& row, const types::json_nulls& nulls, std::string& to) {
+    row_encoder writer(to, nulls);
     if (!writer.write(root, row)) throw invalid(writer.problem());
 }
 

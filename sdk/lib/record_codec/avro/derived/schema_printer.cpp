@@ -35,7 +35,7 @@ std::string scalar_schema(const types::value_type& scalar, std::string_view name
         case type_kind::floating: return scalar.width == 32 ? R"("float")" : R"("double")";
         case type_kind::decimal:
             return sdk::join(R"({"type":"bytes","logicalType":"decimal","precision":)", scalar.width, R"(,"scale":)", scalar.scale, '}');
-        case type_kind::json: return R"({"type":"string","sqlType":"JSON"})";
+        case type_kind::json: return R"({"type":"string","sqlType":"JSON","mqb.type":"json"})";
         case type_kind::binary:
             if (scalar.width == 0) return R"("bytes")";
             return sdk::join(R"({"type":"fixed","name":")", name, R"(","size":)", scalar.width, '}');
