@@ -7,12 +7,12 @@ namespace mqb::core {
 std::string_view metrics_factory::schema() const noexcept {
     return R"({
   "type": ["object", "null"],
-  "x-mqb-traits": {"keeps_payload": true, "warning": "exports nothing; every route is counted without it, and metrics_addr serves the metrics", "in_comparison": "omit"},
+  "x-mqb-traits": {"keeps_payload": true, "warning": "exports nothing; every route is counted without it, and metrics_addr serves the metrics. To count by content, use the step \"metric\"", "in_comparison": "omit"},
   "x-mqb-surface": {
-    "summary": "Has no effect; every route has metrics.",
+    "summary": "Has no effect; see `metric`.",
     "without_effect": true
   },
-  "description": "Accepted for compatibility with mq-bridge and has no effect. Every route always collects metrics.",
+  "description": "Accepted for compatibility with mq-bridge and has no effect. Every route always collects metrics, and the step `metric` adds your own.",
   "properties": {},
   "additionalProperties": false
 })";

@@ -33,6 +33,8 @@ constexpr equivalent middleware_equivalents[] = {
     {"mapping mutation bloblang remap jq jmespath map", R"("transform")"},
     {"dedupe dedup", R"("deduplication")"},
     {"rate_limit throttle", R"("limiter")"},
+    {"logger logging print debug", R"("log")"},
+    {"log_to_metric counter gauge histogram prometheus", R"("metric")"},
     {"sleep", R"("delay")"},
     {"compress decompress", R"("compression")"},
     {"encrypt decrypt", R"("encryption")"},

@@ -1,6 +1,7 @@
 #include "host/config/exactly_once.hpp"
 
 #include "core/expressions/program.hpp"
+#include "core/middlewares/telemetry/steps.hpp"
 #include "core/middlewares/types/types_step.hpp"
 #include "core/route/route_chain.hpp"
 #include "core/route/stamp_roles.hpp"
@@ -29,6 +30,7 @@ bool keeps(const core::middleware_definition& middleware, core::side which, std:
     if (middleware.made_by) return false;
     if (std::ranges::find(replayable_builtins, middleware.type) != replayable_builtins.end()) return true;
     if (core::is_types_step(middleware.type, types.middlewares)) return true;
+    if (core::is_log_step(middleware.type, types.middlewares) || core::is_metric_step(middleware.type, types.middlewares)) return true;
     core::promises inner;
     inner.flags = core::promises::acknowledges | flag | unassigned;
     inner.dispositions = bit(core::disposition::ack) | bit(core::disposition::nack) | bit(core::disposition::reject);

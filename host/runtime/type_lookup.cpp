@@ -1,6 +1,7 @@
 #include "host/runtime/type_lookup.hpp"
 
 #include "core/middlewares/builtin.hpp"
+#include "core/middlewares/telemetry/steps.hpp"
 #include "core/middlewares/types/types_step.hpp"
 #include "core/structural/fanout.hpp"
 #include "core/structural/null.hpp"
@@ -103,8 +104,10 @@ void look_up(const config::type_names& names, loading::plugin_catalogue& in, con
         look_up_one(name, to.endpoints, to.missing_endpoints, to.broken_endpoints, [&] { return in.find_endpoint(name); });
     for (const std::string& name : names.middlewares)
         look_up_one(name, to.middlewares, to.missing_middlewares, to.broken_middlewares, [&] { return in.find_middleware(name); });
-    // A plugin or an application may have had this name before the host did.
+    // A plugin or an application may have had these names before the host did.
     if (to.missing_middlewares.erase("types") != 0) to.middlewares.add("types", std::make_shared<core::types_factory>());
+    if (to.missing_middlewares.erase("log") != 0) to.middlewares.add("log", core::make_log_factory());
+    if (to.missing_middlewares.erase("metric") != 0) to.middlewares.add("metric", core::make_metric_factory());
     for (const std::string& name : names.handlers)
         look_up_one(name, to.handlers, to.missing_handlers, to.broken_handlers, [&] { return in.find_handler(name); });
     for (const std::string& name : names.stores)

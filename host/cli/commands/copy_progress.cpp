@@ -86,6 +86,14 @@ void progress_line::write_recovery(std::string_view route, std::string_view text
     put(text_);
 }
 
+void progress_line::write_uncollapsed(core::log_level level, std::string_view route, std::string_view endpoint,
+                                      std::string_view text) noexcept {
+    const std::lock_guard lock{mutex_};
+    if (!text_.empty()) put(erase_line);
+    log_.write_uncollapsed(level, route, endpoint, text);
+    put(text_);
+}
+
 void progress_line::write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept {
     const std::lock_guard lock{mutex_};
     if (!text_.empty()) put(erase_line);

@@ -36,6 +36,9 @@ public:
 
     [[nodiscard]] core::log_level lowest() const noexcept override { return log_.lowest(); }
     void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override;
+    void write_uncollapsed(core::log_level level, std::string_view route, std::string_view endpoint,
+                           std::string_view text) noexcept override;
+    [[nodiscard]] std::string without_secrets(std::string_view text) const override { return log_.without_secrets(text); }
     void write_recovery(std::string_view route, std::string_view text) noexcept override;
 
 private:

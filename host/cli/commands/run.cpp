@@ -1,4 +1,5 @@
 #include "host/cli/admin/host_requests.hpp"
+#include "host/cli/admin/step_metrics.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
@@ -135,6 +136,9 @@ int run(const run_options& options) {
         if (loaded.helpers.admin) {
             const auto listening = opened->listener.emplace(std::move(loaded.helpers.admin), all.control(), opened->requests, log).listen();
             if (!listening) throw listen_error{listening.error().text};
+            opened->requests.start_recording();
+        } else {
+            admin::warn_of_unserved_metrics(all, log);
         }
         if (options.watch) opened->reloads.watch();
         interfaces = opened.get();

@@ -16,7 +16,7 @@ config::known_types all_types(const plugin_options& options) {
     add_built_in(out);
     loading::plugin_catalogue catalogue = open_catalogue(options);
     config::type_names names;
-    names.middlewares.insert("types");
+    names.middlewares.insert(replaceable_steps.begin(), replaceable_steps.end());
     for (const loading::catalogue_entry& e : catalogue.list(false)) {
         if (e.state == loading::file_state::unusable)
             std::cerr << "warning: " << e.file.string() << " is omitted from the schema: " << e.why << '\n';

@@ -82,6 +82,7 @@ void line_logger::write_uncollapsed(core::log_level level, std::string_view rout
         const clock::time_point now = clock::now();
         tell_old(now);
         put(now, e);
+        if (!endpoint.empty()) return;  // a step writes a line for each message, which would displace the events
         recent_.insert_or_assign(std::move(e), repetition{now, 0});  // for recent_warnings
     } catch (...) {
         // As in write.
