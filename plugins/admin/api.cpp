@@ -41,7 +41,7 @@ std::optional<std::int64_t> id_in(const std::string& text) {
 
 constexpr std::array<std::string_view, 6> action_paths{"/api/pause", "/api/resume",  "/api/replay",
                                                        "/api/edit",  "/api/restore", "/api/delete"};
-constexpr std::array<std::string_view, 3> letter_paths{"/api/letters", "/api/letter", "/api/groups"};
+constexpr std::array<std::string_view, 5> message_paths{"/api/letters", "/api/letter", "/api/groups", "/api/tap", "/api/trace"};
 
 bool is_valid_utf8(const json::value& content) {
     boost::system::error_code invalid;
@@ -60,6 +60,8 @@ bool resembles_selection(std::string name) {
 bool is_known_parameter(std::string_view path, std::string_view name) {
     if (name == "route") return true;
     if (path == "/api/letters") return name == "after" || name == "search" || name == "group";
+    if (path == "/api/tap") return name == "at" || name == "show" || name == "session";
+    if (path == "/api/trace") return name == "value";
     if (path == "/api/pause" || path == "/api/resume" || path == "/api/groups") return false;
     return name == "id" || (name == "all" && path == "/api/delete");
 }
@@ -84,8 +86,31 @@ std::optional<std::string> check_parameters(const boost::urls::url_view& url, js
     return std::nullopt;
 }
 
+// A condition is not offered, because it could test the credentials that samples mask.
+std::optional<std::string> add_tap_arguments(const boost::urls::url_view& url, json::object& command) {
+    command["count"] = 5;
+    command["max_bytes"] = 8 << 10;
+    for (const char* name : {"at", "show"})
+        if (url.params().contains(name)) command[name] = parameter(url, name);
+    if (!url.params().contains("session")) return std::nullopt;
+    const std::optional<std::int64_t> session = id_in(parameter(url, "session"));
+    if (!session) return "The parameter session must be the number from the previous response.";
+    command["session"] = *session;
+    return std::nullopt;
+}
+
+std::optional<std::string> add_trace_arguments(const boost::urls::url_view& url, json::object& command) {
+    const std::string value = parameter(url, "value");
+    if (value.empty()) return "Name the id or the key of a message with value=TEXT.";
+    command["value"] = value;
+    return std::nullopt;
+}
+
 // Copies the parameters and the body into the request for the host. Returns the problem if they are not valid.
 std::optional<std::string> add_arguments(const boost::urls::url_view& url, const std::string& body, json::object& command) {
+    const std::string path = url.path();
+    if (path == "/api/tap") return add_tap_arguments(url, command);
+    if (path == "/api/trace") return add_trace_arguments(url, command);
     json::array ids;
     for (const auto& argument : url.params()) {
         const std::string name(argument.key);
@@ -97,7 +122,6 @@ std::optional<std::string> add_arguments(const boost::urls::url_view& url, const
         command.emplace(name, *id);
         if (name == "id") ids.emplace_back(*id);
     }
-    const std::string path = url.path();
     if ((path == "/api/edit" || path == "/api/restore") && ids.size() != 1) return "Select one dead letter with id=ID.";
     if (path == "/api/delete" && ids.empty() && parameter(url, "all") != "true")
         return "Select dead letters with id=ID, or all of the route's with all=true.";
@@ -145,7 +169,8 @@ void api::handle(const request& one, const responder& respond) const {
         return ask({{"do", "health"}}, respond,
                    [route, is_strict](json::object& health) { return readiness_of(health, route, is_strict); });
     }
-    if (!is_action && std::ranges::count(letter_paths, path) == 0) return handle_public(one, path, respond);
+    if (path == "/api/history") return ask({{"do", "history"}, {"route", route}}, respond, as_json);
+    if (!is_action && std::ranges::count(message_paths, path) == 0) return handle_public(one, path, respond);
 
     if (auto refusal = access_.check_token(one)) return respond(std::move(*refusal));
     json::object question{{"do", path.substr(std::string_view("/api/").size())}, {"route", route}};
@@ -162,7 +187,7 @@ void api::handle_public(const request& one, std::string_view path, const respond
     for (const page_file& file : page_files)
         if (path == file.path) return respond({200, std::string(file.content), file.content_type});
     if (path == "/metrics")
-        return ask({{"do", "details"}}, respond, [](json::object& details) {
+        return ask({{"do", "details"}, {"with_step_metrics", true}}, respond, [](json::object& details) {
             return response{200, exposition_of(std::move(details)), "text/plain; version=0.0.4; charset=utf-8"};
         });
     if (path != "/routes" && path != "/api/details" && path != "/api/topology")

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <charconv>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -29,9 +30,23 @@ std::string number_text(const value& number) {
     return {text.data(), std::to_chars(text.data(), text.data() + text.size(), number.get_double(), std::chars_format::fixed).ptr};
 }
 
+// An older host lacks some lists.
+const boost::json::array& items_of(const value& owner, std::string_view key) {
+    static const boost::json::array none;
+    const value* const list = owner.as_object().if_contains(key);
+    return list != nullptr ? list->as_array() : none;
+}
+
+std::vector<std::string> bucket_labels(const value& bounds) {
+    std::vector<std::string> labels;
+    for (const value& bound : bounds.as_array()) labels.push_back(label("le", number_text(bound)));
+    labels.push_back(label("le", "+Inf"));
+    return labels;
+}
+
 class exposition {
 public:
-    explicit exposition(const value& details) : host_(details.at("host")) {
+    explicit exposition(const value& details) : host_(details.at("host")), step_metrics_(items_of(details, "step_metrics")) {
         for (const auto& route : details.at("routes").as_object())
             if (route.value().as_object().contains("details")) routes_.push_back({label("route", route.key()), &route.value()});
     }
@@ -48,10 +63,12 @@ public:
         each_route("dead_letter_bytes", "gauge", "Size of the records in the dead-letter store.", "/details/dead_letters/bytes");
         each_route("dead_letter_limit_bytes", "gauge", "Size of stored dead letters at which the route pauses.",
                    "/details/dead_letters/max_bytes");
+        write_points();
         write_events();
         write_tables();
         write_histogram("message_latency_seconds", "Time from the receipt of a message to its outcome at the output.", "latency");
         write_histogram("send_duration_seconds", "Time that the output took for one batch.", "send_duration");
+        write_step_metrics();
         return std::move(text_);
     }
 
@@ -62,8 +79,14 @@ private:
     };
 
     void family(std::string_view name, std::string_view type, std::string_view help) {
-        name_ = sdk::join("mqbridge_", name);
-        text_ += sdk::join("# HELP ", name_, ' ', help, "\n# TYPE ", name_, ' ', type, '\n');
+        begin_family(sdk::join("mqbridge_", name), type, help);
+    }
+
+    void begin_family(std::string_view full_name, std::string_view type, std::string_view help) {
+        name_ = full_name;
+        text_ += sdk::join("# HELP ", name_, ' ');
+        for (const char character : help) text_.append(character == '\\' ? 2 : 1, character);
+        text_ += sdk::join("\n# TYPE ", name_, ' ', type, '\n');
     }
 
     void sample(std::initializer_list<std::string_view> labels, const value& number, std::string_view suffix = {}) {
@@ -116,6 +139,59 @@ private:
         each_route("in_flight_bytes", "gauge", "Size of the messages that the route holds in memory.", "/in_flight_bytes");
     }
 
+    void write_points() {
+        std::vector<std::pair<std::string, const value*>> points;
+        for (const route_entry& route : routes_) {
+            for (const value& point : items_of(*route.status, "points")) {
+                std::string labels = sdk::join(route.label, ',', label("step", point.at("path").as_string()));
+                for (const char* key : {"name", "type"}) labels += sdk::join(',', label(key, point.at(key).as_string()));
+                points.emplace_back(std::move(labels), &point);
+            }
+        }
+        const auto write_count = [&](std::string_view key, std::string_view help) {
+            family(sdk::join("step_", key, "_total"), "counter", help);
+            for (const auto& [labels, point] : points) sample({labels}, point->at(key));
+        };
+        write_count("received", "Messages that reached an input, a step, a branch or an output.");
+        write_count("passed", "Messages that it passed on or delivered, including skipped ones.");
+        write_count("skipped", "Messages that did not meet its condition.");
+        write_count("dropped", "Messages that it filtered or discarded.");
+        write_count("failed", "Attempts that failed there.");
+    }
+
+    void write_step_metric_count(std::string_view key, std::string_view help) {
+        family(sdk::join("metric_", key, "_total"), "counter", help);
+        for (const value& metric : step_metrics_)
+            sample({label("route", metric.at("route").as_string()), label("metric", metric.at("name").as_string())}, metric.at(key));
+    }
+
+    void write_series_of(const value& metric) {
+        const std::vector<std::string> bounds = bucket_labels(metric.at("bounds"));
+        for (const value& series : metric.at("series").as_array()) {
+            std::string labels = label("route", metric.at("route").as_string());
+            for (const auto& own : series.at("labels").as_object()) labels += sdk::join(',', label(own.key(), own.value().as_string()));
+            if (metric.at("type") == "histogram")
+                histogram_samples(labels, bounds, series.at("buckets"), series.at("value"));
+            else
+                sample({labels}, series.at("value"));
+        }
+    }
+
+    // Routes can share a metric, whose samples must stand together.
+    void write_step_metrics() {
+        write_step_metric_count("overflows", "Updates of a metric step whose label values exceeded max_series.");
+        write_step_metric_count("errors", "Messages for which a metric step had no usable value.");
+        std::map<std::string_view, std::vector<const value*>> by_name;
+        for (const value& metric : step_metrics_) by_name[metric.at("name").as_string()].push_back(&metric);
+        for (const auto& [name, metrics] : by_name) {
+            std::string_view help = "Recorded by a metric step.";
+            for (const value* metric : metrics)
+                if (!metric->at("help").as_string().empty()) help = metric->at("help").as_string();
+            begin_family(name, metrics.front()->at("type").as_string(), help);
+            for (const value* metric : metrics) write_series_of(*metric);
+        }
+    }
+
     void write_events() {
         family("events_total", "counter", "Named counters of endpoints and middlewares.");
         for (const route_entry& route : routes_)
@@ -153,20 +229,25 @@ private:
 
     void write_histogram(std::string_view name, std::string_view help, std::string_view key) {
         family(name, "histogram", help);
-        std::vector<std::string> bounds;
-        for (const value& bound : host_.at("details").at("bucket_bounds").as_array()) bounds.push_back(label("le", number_text(bound)));
-        bounds.push_back(label("le", "+Inf"));
+        const std::vector<std::string> bounds = bucket_labels(host_.at("details").at("bucket_bounds"));
         for (const route_entry& route : routes_) {
             const value& histogram = route.status->at("details").at(key);
-            std::uint64_t count = 0;
-            for (std::size_t i = 0; i < bounds.size(); ++i)
-                sample({route.label, bounds[i]}, count += histogram.at("buckets").at(i).to_number<std::uint64_t>(), "_bucket");
-            sample({route.label}, histogram.at("sum"), "_sum");
-            sample({route.label}, count, "_count");
+            histogram_samples(route.label, bounds, histogram.at("buckets"), histogram.at("sum"));
         }
     }
 
+    void histogram_samples(std::string_view labels, const std::vector<std::string>& bounds, const value& buckets, const value& sum) {
+        std::uint64_t count = 0;
+        for (std::size_t i = 0; i < bounds.size(); ++i) {
+            count += buckets.at(i).to_number<std::uint64_t>();
+            sample({labels, bounds[i]}, count, "_bucket");
+        }
+        sample({labels}, sum, "_sum");
+        sample({labels}, count, "_count");
+    }
+
     const value& host_;
+    const boost::json::array& step_metrics_;
     std::vector<route_entry> routes_;  // without replays, whose counters are short-lived
     std::string name_, text_;
 };

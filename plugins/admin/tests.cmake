@@ -1,4 +1,5 @@
 mqb_add_python_test(e2e.metrics metrics_test.py PLUGINS admin http)
+mqb_add_python_test(e2e.log_and_metric log_and_metric_test.py PLUGINS admin)
 mqb_add_python_test(e2e.admin_access admin_access_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.live_commands live_commands_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.live_page live_page_test.py PLUGINS admin http memory sqlx)

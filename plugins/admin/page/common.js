@@ -1,14 +1,17 @@
 // The state, elements, formats and requests that the parts of the live page share.
+/** @type {(id: string) => HTMLElement} */
 const byId = (id) => document.getElementById(id);
+const dialogById = /** @type {(id: string) => HTMLDialogElement} */ (byId);
+const inputById = /** @type {(id: string) => HTMLInputElement} */ (byId);
+
+/** @type {PageState} */
 const page = {
   token: sessionStorage.getItem("token") ?? "",
   status: null,
   topology: null,
   topologyKey: "",
-  history: new Map(), // by route
   rows: new Map(), // by route
   selected: new URLSearchParams(location.hash.slice(1)).get("route"),
-  diagramKey: "",
 };
 
 // Elements and formats
@@ -18,7 +21,9 @@ function fill(node, attributes, children) {
   node.append(...children);
   return node;
 }
+/** @type {(tag: string, attributes?: object, ...children: (Node | string)[]) => HTMLElement} */
 const html = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
+/** @type {(tag: string, attributes?: object, ...children: (Node | string)[]) => SVGElement} */
 const svg = (tag, attributes = {}, ...children) => fill(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
 
 function setText(node, text) {
@@ -48,6 +53,15 @@ function age(time) {
   return `${Math.floor(seconds / length)} ${unit}`;
 }
 
+/** @param {Preview} message */
+function payloadNotes(message) {
+  const form = "payload_base64" in message ? "base64" : message.payload === null && "null";
+  return [size(message.size), message.truncated && "truncated", form].filter(Boolean).join(", ");
+}
+
+/** @param {unknown} error */
+const errorText = (error) => (error instanceof Error ? error.message : String(error));
+
 // Requests
 
 async function request(path, parameters = {}, method = "GET", body = null) {
@@ -64,7 +78,7 @@ async function request(path, parameters = {}, method = "GET", body = null) {
 }
 
 function notify(text, isError = false) {
-  const banner = byId(byId("letter").open ? "letter-notice" : "notice");
+  const banner = document.querySelector("dialog[open] .banner") ?? byId("notice");
   setText(banner, text);
   banner.classList.toggle("error", isError);
 }
@@ -80,11 +94,22 @@ async function guarded(action) {
 function setToken(token) {
   page.token = token;
   sessionStorage.setItem("token", token);
-  byId("letter").close();
+  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
 }
 
+/** Returns whether the page has the token, and asks for it otherwise. @param {string} purpose */
+function requireToken(purpose) {
+  if (page.token) return true;
+  notify(`${page.topology?.has_token ? "Enter the token" : "Set admin.token"} to ${purpose}.`);
+  byId("token").focus();
+  return false;
+}
+
+/** @param {string} id @param {string} type @param {(event: Event) => unknown} action */
 function on(id, type, action) {
   byId(id).addEventListener(type, (event) => guarded(() => action(event)));
 }
 
-export { age, button, byId, compact, duration, guarded, html, notify, on, page, request, setText, setToken, size, svg, whole };
+export { age, compact, duration, errorText, payloadNotes, size, whole };
+export { button, byId, dialogById, html, inputById, on, setText, svg };
+export { guarded, notify, page, request, requireToken, setToken };

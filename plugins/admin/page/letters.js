@@ -1,5 +1,5 @@
 // The dead letters of the selected route: the list, its search and groups, and the dialog that shows and edits one.
-import { button, byId, guarded, html, notify, on, page, request, setText, size, whole } from "./common.js";
+import { button, byId, guarded, html, notify, on, page, payloadNotes, request, setText, whole } from "./common.js";
 
 const IDS_PER_REQUEST = 500;
 const MAX_SELECTED = 10000;
@@ -13,6 +13,12 @@ const storedCount = (route) => page.status.routes[route]?.details.dead_letters?.
 const selection = () => ({ route: list.route, search: list.search, group: list.group });
 const isFiltered = () => Boolean(list.search || list.group);
 const counted = (count) => `${whole(count)} dead ${count === 1 ? "letter" : "letters"}`;
+
+// The error of a step ends with its place, as in `(step "total" at steps[2], routes.yaml:14)`.
+function placeOf({ error, endpoint }) {
+  const [, name, path] = error.match(/\(step (?:"([^"]*)" )?at ([^,()]+)[^()]*\)$/) ?? [];
+  return name ?? path ?? endpoint;
+}
 
 // The list
 
@@ -59,6 +65,13 @@ function changeList(changes) {
   return showLetters();
 }
 
+export async function goToLetters(search) {
+  byId("search").value = search;
+  byId("search").focus();
+  await changeList({ search, group: "" });
+  byId("search").scrollIntoView();
+}
+
 function drawList({ letters, more, next }, groups) {
   const focused = document.activeElement.closest("#letters, #groups") && document.activeElement.ariaLabel;
   list.next = next;
@@ -90,7 +103,7 @@ function drawLetter(letter) {
     button("Replay", `Replay dead letter ${letter.id}`, () => replay(letter.route, [letter.id])),
     button("Delete", `Delete dead letter ${letter.id}`, () => confirm(`Delete dead letter ${letter.id} permanently?`) && remove(letter.route, [letter.id])),
   ];
-  const place = letter.source.edited_at ? `${letter.endpoint} · edited` : letter.endpoint;
+  const place = letter.source.edited_at ? `${placeOf(letter)} · edited` : placeOf(letter);
   const cells = [String(letter.id), new Date(letter.last_at).toLocaleString(), place].map((text) => html("td", {}, text));
   return html("tr", {}, ...cells, html("td", { class: "error" }, letter.error.slice(0, 300)), html("td", {}, ...actions));
 }
@@ -162,8 +175,7 @@ async function actOnSelection(verb, action) {
 // The dialog
 
 function showPayload(id, title, message) {
-  const notes = [size(message.size), message.truncated && "truncated", "payload_base64" in message && "base64", message.payload === null && "null"];
-  setText(byId(`${id}-title`), `${title} (${notes.filter(Boolean).join(", ")})`);
+  setText(byId(`${id}-title`), `${title} (${payloadNotes(message)})`);
   setText(byId(id), message.payload ?? message.payload_base64 ?? "");
 }
 
@@ -186,7 +198,7 @@ async function loadLetter(id) {
   opened = await request("letter", { id });
   const { record, original, metadata } = opened;
   setText(byId("letter-title"), `Dead letter ${id}`);
-  setText(byId("letter-error"), `${record.class} at ${record.endpoint}, attempts: ${record.attempts}. ${record.error}`);
+  setText(byId("letter-error"), `${record.class} at ${placeOf(record)}, attempts: ${record.attempts}. ${record.error}`);
   showPayload("payload", original ? "Edited payload" : "Payload", opened);
   if (original) showPayload("original", "Original payload", original);
   byId("before-edit").hidden = !original;
@@ -197,7 +209,7 @@ async function loadLetter(id) {
   setEditing(false);
 }
 
-async function openLetter(id) {
+export async function openLetter(id) {
   await loadLetter(id);
   setText(byId("letter-notice"), "");
   byId("letter").showModal();

@@ -14,6 +14,8 @@ from routes import route
 PROTECTED = [
     ("GET", "/api/letters?route=r"),
     ("GET", "/api/letter?id=1"),
+    ("GET", "/api/tap?route=r&at=output"),
+    ("GET", "/api/trace?value=x"),
     *(("POST", f"/api/{one}?route=r") for one in ("pause", "resume", "replay")),
 ]
 

@@ -1,14 +1,17 @@
 """The live page in headless Chromium."""
 
 import contextlib
+import json
 import os
+import re
 import shutil
 import sqlite3
+import urllib.parse
 
 import bridge
 import operations
 from operations import TOKEN, copying, with_middlewares
-from routes import route
+from routes import file, route
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.keys import Keys
@@ -88,6 +91,21 @@ class Page(operations.Case):
         self.unlock()
         self.wait_for_text("#letters td:first-child", *"12345678")
 
+    def serve_orders(self, **options):
+        """Ten steps and a switch. Of four orders, one is filtered, one fails, and one takes each branch."""
+        steps = [{"filter": "id != null"}] * 7
+        steps += [{"name": "paid", "filter": "paid"}, {"name": "total", "transform": "set($root, 'total', price * 2)"}]
+        steps += [{"when": "price > 5", "metadata": {"set": {"size": "large"}}}]
+        output = {"switch": {"metadata_key": "size", "cases": {"large": file("large")}, "default": file("out")}}
+        orders = [("unpaid", False, 1), (MARKUP, True, "x"), ("small", True, 1), ("large", True, 9)]
+        self.append(json.dumps({"id": key, "paid": paid, "price": price}) for key, paid, price in orders)
+        self.serve({"r": route(copying()["input"], output, steps=steps, **options)})
+        self.wait_for_route(received=len(self.lines("in")), in_flight=0)
+
+    def find(self, value):
+        self.browser.find_element("id", "wanted").clear()
+        self.browser.find_element("id", "wanted").send_keys(value, Keys.ENTER)
+
     def use_phone(self):
         screen = {"width": 390, "height": 844, "deviceScaleFactor": 1, "mobile": False}
         self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", screen)
@@ -99,6 +117,89 @@ class Page(operations.Case):
         editor.clear()
         editor.send_keys(payload)
         self.click("#save-replay")
+
+    def test_Q13_the_diagram_wraps_and_has_counts_and_the_guarantee(self):
+        self.serve_orders()
+        self.open()
+        expected = {
+            "steps[7]": ["3 passed", "1 dropped"],
+            "steps[8]": ["2 passed", "1 failed"],
+            "steps[9]": ["2 passed", "1 skipped"],
+            "output.switch.cases.large": ["1 passed"],
+            "dead_letters": ["1 stored"],
+        }
+        self.assertEqual({path: self.texts(f"[data-path='{path}'] .counts span") for path in expected}, expected)
+        self.assertEqual(self.texts(".failing strong"), ["total"])
+        self.assertRegex(self.texts("#guarantee")[0], "^at.least.once")
+        overflowing = "return [...document.querySelectorAll('.box')].filter((box) => box.getBoundingClientRect().right > innerWidth)"
+        self.assertEqual(self.browser.execute_script(overflowing), [])
+        self.use_phone()
+        self.assertEqual(self.browser.execute_script(overflowing), [])
+
+    def test_Q13_the_page_opens_with_history_and_calls_a_route_idle(self):
+        self.append(["x"])
+        self.serve({"r": copying(), "quiet": route({"memory": {"topic": "t"}}, {"null": {}})})
+        self.wait_for_route(delivered=1)
+        self.until(lambda: any(sample["p50"] for sample in json.loads(self.get("/api/history?route=r").text)["samples"]))
+        self.open()
+        self.until(lambda: self.texts("#plots figure:last-child path[d^=M]"))  # only the host has seen that latency
+        self.press("/", "quiet", Keys.ENTER)
+        self.wait_for_text("#limit", "Idle: the route is waiting for messages.")
+        self.assertEqual((self.texts("[aria-selected=true] .rate"), self.texts(".limit")), (["idle"], []))
+
+    def test_Q13_samples_need_the_token_and_stay_text(self):
+        self.serve_orders()
+        self.open()
+        self.click("[data-path='steps[8]']")
+        self.wait_for_text("#notice", "Enter the token to see samples.")
+        self.unlock()
+        self.wait_for_text("#notice", "")  # the list of routes has the focus now
+        self.press(Keys.TAB * 11, Keys.ENTER)
+        self.wait_for_text("#samples[open] h2", "Samples at total")
+        order = json.dumps({"id": MARKUP, "paid": True, "price": 2**60}, separators=(",", ":"))
+        self.until(lambda: self.append([order]) and self.texts("#sample-list li"))
+        self.assertEqual(self.texts("#sample-list li:first-child .pane > pre"), [order, f'{order[:-1]},"total":{2**61}}}'])
+        self.assertEqual(self.texts("#sample-list li:first-child mark"), [f',"total":{2**61}'])
+        self.assertEqual(self.texts("body img, body script"), [])
+        self.press(Keys.TAB, Keys.TAB, Keys.SPACE)
+        self.until(lambda: self.append([order, '{"id":1,"paid":true}']) and self.texts("#sample-list li"))
+        self.assertEqual(set(self.texts("#sample-list .state")), {"failed"})
+        self.press(Keys.ESCAPE)
+        self.wait_for_text("#sample-list li")
+        self.assertEqual(self.browser.switch_to.active_element.get_attribute("data-path"), "steps[8]")
+
+    def test_Q13_a_step_leads_to_its_dead_letters(self):
+        self.append(["no JSON"])
+        self.serve_orders()
+        self.open()
+        self.unlock()
+        self.until(lambda: sorted(self.texts("#letters td:nth-child(3)")) == ["steps[0]", "total"])
+        self.click("[data-path='steps[8]']")
+        self.until(self.browser.find_element("id", "step-letters").is_displayed)
+        self.activate("Dead letters of this step")
+        self.wait_for_text("#letters td:nth-child(3)", "total")
+
+    def test_Q13_a_message_is_found_in_the_journal_and_the_dead_letters(self):
+        self.settings["journal"] = {}
+        self.serve_orders(trace_key="id")
+        for value in ("unpaid", MARKUP):
+            path = "/api/trace?value=" + urllib.parse.quote(value)
+            self.until(lambda path=path: re.search('"(filtered|dead_lettered)"', self.get(path, operations.AUTHORIZED).text))
+        self.open()
+        self.unlock()
+        self.find("unpaid")
+        self.wait_for_text("#findings .state", "filtered")
+        self.assertIn("paid (steps[7])", self.texts("#findings dd"))
+        self.press(Keys.ESCAPE)
+        self.find(MARKUP)
+        self.wait_for_text("#findings .state", "dead lettered")
+        self.assertIn(MARKUP, self.texts("#findings dd"))
+        self.assertEqual(self.texts("body img, body script"), [])
+        self.press(Keys.ESCAPE)
+        self.find("onerror")
+        self.wait_for_text("#findings button", "Dead letter 1")
+        self.activate("Open dead letter 1")
+        self.wait_for_text("#letter[open] h2", "Dead letter 1")
 
     def test_X02_tables_are_counted_and_listed_unless_they_are_in_step(self):
         self.serve({"r": copying()})
@@ -136,7 +237,7 @@ class Page(operations.Case):
     def test_the_limit_is_named_and_marked_in_the_diagram(self):
         self.open_pipeline()
         self.click("[aria-label='Fed by webhook']")
-        self.until(lambda: "limited by input (file)" in self.texts("#limit")[0])
+        self.until(lambda: self.append(["{}"]) and "limited by input (file)" in self.texts("#limit")[0])
         self.assertEqual(self.texts("#diagram .limit strong"), ["file"])
 
     def test_N13_a_replay_fails_again_until_the_payload_is_edited(self):
@@ -188,7 +289,7 @@ class Page(operations.Case):
         running = self.serve({"r": copying()})
         self.open()
         self.wait_for_text("#state", "running")
-        self.assertEqual(self.texts("#diagram .box strong"), ["file", "state directory", "file"])
+        self.assertEqual(self.texts("#diagram .box strong"), ["file", "file", "state directory"])
         self.until(lambda: self.append(["x"] * 5) and self.texts("#plots figcaption span")[-1] not in ("p99 \N{EN DASH}", ""))
         self.wait_for_text("[data-counter=delivered]", f"{len(self.lines('in')):,}")
         self.assertFalse(self.browser.find_element("id", "pause").is_enabled())
