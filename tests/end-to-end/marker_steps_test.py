@@ -29,6 +29,10 @@ class BuiltIn(Markers):
         self.assert_passes({"transform": {"mapping": {"b": "$.a"}, "on_tombstone": "filter"}}, is_reshaped=True)
         self.assert_passes({"lookup": {"from": {"static": "1"}, "into": "b"}}, is_reshaped=True)
 
+    def test_a_marker_enters_a_step_whatever_its_condition(self):
+        self.assert_passes({"when": "a[0] == 2", "transform": "{b: a}"}, is_reshaped=True)
+        self.assert_passes({"when": "a[0] == 2", "limiter": {"messages_per_second": 1000}})
+
     def test_X02_the_rows_of_a_repair_are_no_duplicates(self):
         rows = [{"message_id": number, "payload": {"a": 1}} for number in (1, 2, 3)]
         rows[2]["metadata"] = {"cdc.pass": "1"}

@@ -65,6 +65,11 @@ class BuiltIn(KeysCase):
                 self.assertEqual(self.drain(document, 'text\n{"v":1}\n'), [{"v": 1}])
                 self.assertRegex("".join(self.new_errors()), r"^\w+: when: the payload is not structured JSON.*\(step at ")
 
+    def test_a_tombstone_skips_a_step_whose_condition_reads_the_payload(self):
+        tombstone = {"message_id": 1, "payload": "", "metadata": {"mqb.kafka.tombstone": "true"}}
+        document = {"input": {"file": {"path": "in"}}, "steps": [DOUBLE | {"when": "on"}], "output": {"file": {"path": "out"}}}
+        self.assertEqual(len(self.drain(document, as_lines([tombstone]))), 1)
+
     def test_options_of_the_step_apply_first(self):
         step = {"on_error": "pass", "filter": {"expression": "error('no')", "on_error": "drop"}}
         self.assertEqual(self.drain(route(steps=[step])), [])
