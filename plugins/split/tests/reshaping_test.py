@@ -36,7 +36,7 @@ class Split(Case):
     def test_F06_an_empty_array_is_filtered_and_anything_else_is_a_dead_letter(self):
         got = self.run_through(["[]", '{"a":1}', "[1,", "7", "[1] [2]", "", "[8]"], {"split": {}})
         self.assertEqual(([row["payload"] for row in got], self.ledger["filtered"], self.ledger["dead_lettered"]), (["8"], 1, 5))
-        self.assertIn("split: the payload is not a JSON array", self.errors())
+        self.assertIn("split: the payload is not a JSON array", [bridge.without_step(error) for error in self.errors()])
 
     def test_a_malformed_object_does_not_end_the_array_early(self):
         payloads = ['{"a":[{[1]],2,3]}', '{"a":[{{}],2,3]}', '{"a":[{1],2,3]}', '{"a":[{ },{ "b":1}]}']
