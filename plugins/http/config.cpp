@@ -1,5 +1,6 @@
 #include "config.hpp"
 
+#include "client/allowed_hosts.hpp"
 #include "client/paged_source.hpp"
 #include "http_pages/placeholders.hpp"
 #include "net/headers.hpp"
@@ -70,6 +71,19 @@ void config::check_client() const {
     if (path && boost::urls::url_view(first_url).encoded_path().size() > 1)
         throw sdk::bad_config("url already has a path; remove `path` or the path in url");
     http_sink::settings::check_client(server());
+    if (url_from.is_set()) check_url_from();
+    if (!url_from.is_set() && !allowed_hosts.empty()) throw sdk::bad_config("allowed_hosts: needs url_from");
+}
+
+void config::check_url_from() const {
+    if (!url_from.has_tokens()) throw sdk::bad_config("url_from: expected a template such as ${payload:link}");
+    if (url.has_tokens() || !server().other_hosts.empty())
+        throw sdk::bad_config("url_from: needs one fixed server in url, not a template or a list");
+    if (boost::urls::url_view(configured_url(*this)).encoded_path().size() > 1)
+        throw sdk::bad_config("url_from: a message can name any path of the server, so remove the configured path");
+    if (joins_messages() || stream_response_to || allow_metadata_override)
+        throw sdk::bad_config("url_from cannot be used with format, batch_format, stream_response_to or allow_metadata_override");
+    (void)http::allowed_hosts(configured_url(*this), allowed_hosts, tls.required);
 }
 
 net::listen_address config::address() const { return net::listen_address::parse(url, "http", path); }

@@ -81,6 +81,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
     bool reply_needs_address = false;
     sdk::child_field stream_response_to;
+    sdk::name_field url_from;
+    std::vector<std::string> allowed_hosts;
 
     static constexpr std::string_view listener_only =
         R"([{"with":{"mode":"poll"},"text":"has no effect with mode: poll"},{"with":{"mode":"sse"},"text":"has no effect with mode: sse"}])";
@@ -276,6 +278,14 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
             output_option("allow_metadata_override", &config::allow_metadata_override)
                 .by_default(false)
                 .doc("Lets the metadata `http_method`, `http_path` and `http_query` replace a configured method, path or query."),
+            output_option("url_from", &config::url_from)
+                .not_empty()
+                .doc("A template for the whole URL of each request, such as `${payload:link}`. It must lead to the server of `url` or to "
+                     "one "
+                     "of `allowed_hosts`."),
+            output_option("allowed_hosts", &config::allowed_hosts)
+                .doc("The other servers to which `url_from` and its redirects may lead, as `HOST`, `*.DOMAIN` or `http://HOST:PORT`. The "
+                     "default scheme is `https`. They get no credentials or custom headers."),
             output_option("forward_method", &config::forward_method)
                 .by_default(true)
                 .warns(R"([{"with":{"method":"*"},"without":["allow_metadata_override"],"text":"has no effect with method"}])")
@@ -326,6 +336,7 @@ private:
     void check_listener() const;
     void check_pages() const;
     void check_client() const;
+    void check_url_from() const;
 };
 
 // The URL of an endpoint without a template, with the option `path`.

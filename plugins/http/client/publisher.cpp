@@ -40,11 +40,63 @@ private:
         if (sink_.schema_) sink_.schema_->save();
         request.is_stream = sink_.stream_target_ != nullptr;
         request.keeps_headers = needs_response() || request.is_stream;
+        if (sink_.builder_->link_hosts()) return request_link();
         request.may_leave_curl = true;
         return step::send();
     }
 
+    step request_link() {
+        trusted_headers_ = std::move(request.headers);
+        request.keeps_headers = true;
+        return send_to(sink_.builder_->link_of(message(0)));
+    }
+
+    // Any header from the options or the metadata can be a credential.
+    step send_to(allowed_url target) {
+        request.url = std::move(target.text);
+        is_anonymous = !target.is_trusted;
+        request.headers.clear();
+        for (const sdk::metadata_entry header : trusted_headers_->view()) {
+            const std::string_view name = header.key();
+            const bool is_public = name == "accept" || name == "content-encoding" || name == "content-type" || name == "user-agent";
+            if (target.is_trusted || is_public) request.headers.entry(header);
+        }
+        return step::send();
+    }
+
+    bool is_redirected() const noexcept {
+        const int status = response.status;
+        const bool is_redirect = status == 301 || status == 302 || status == 303 || status == 307 || status == 308;
+        return is_redirect && (request.method == "GET" || request.method == "HEAD") && response.headers.view().get("location");
+    }
+
+    step follow_redirect() try {
+        constexpr int max_redirects = 10;
+        if (++redirects_ > max_redirects) throw sdk::rejected("the server has redirected a request more than ", max_redirects, " times");
+        return send_to(sink_.builder_->link_hosts()->of_redirect(request.url, net::value_of(response.headers.view(), "location")));
+    } catch (const sdk::failure& error) { return step::reject(error.what()); }
+
+    // The usual rules assume one server, whose failure holds back all messages.
+    bool fails_alone() const noexcept {
+        const config& settings = sink_.session_.settings();
+        if (is_cancelled() || lacks_token()) return false;
+        if (response.failure == http_client::fault::not_connected) return is_anonymous || !settings.wait_in_outage;
+        return is_anonymous && !response.is_success() && (response.status == 0 || !settings.pass_through_status);
+    }
+
+    step fail_message() {
+        const config& settings = sink_.session_.settings();
+        const bool is_retryable = response.status == 0 || settings.is_retryable(response.status);
+        if (!is_retryable || std::ranges::count(settings.reject_statuses, response.status) != 0)
+            return step::reject(describe_failure(*this));
+        if (response.status == 0 && response.failure != http_client::fault::not_connected) return step::incomplete();
+        retry(0, describe_failure(*this));
+        return step::confirm();
+    }
+
     step evaluate() override {
+        if (trusted_headers_ && is_redirected()) return follow_redirect();
+        if (trusted_headers_ && fails_alone()) return fail_message();
         if (relay_ && !relay_->error().empty()) {
             const bool is_final = relay_->is_final() && !is_cancelled();
             return is_final ? step::reject(relay_->error()) : step::uncertain(relay_->error());
@@ -104,6 +156,8 @@ private:
 
     request_sink& sink_;
     std::unique_ptr<response_relay> relay_;
+    std::optional<sdk::metadata_block> trusted_headers_;  // only with url_from: the headers for the server of `url`
+    int redirects_ = 0;
 };
 
 request_sink::request_sink(const sdk::context& context, session& client)

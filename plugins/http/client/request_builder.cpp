@@ -59,11 +59,13 @@ std::string_view guessed_content_type(std::string_view payload) noexcept {
 
 request_builder::request_builder(sdk::host_ref host, const config& with, const net::secret_watch& secrets, formats::format* format)
     : host_(host), settings_(with), secrets_(secrets), method_(net::upper_case(with.method.value_or(""))), fixed_url_(configured_url(with)),
-      url_(host, "url", with.url), left_out_(host), format_(format), coding_(request_coding(with, format)),
-      joined_type_(joined_content_type(with, format)) {
+      url_(host, "url", with.url), link_(host, "url_from", with.url_from), left_out_(host), format_(format),
+      coding_(request_coding(with, format)), joined_type_(joined_content_type(with, format)) {
     net::assign_lower_case(id_header_, with.message_id_header);
     is_path_open_ = is_query_open_ = with.allow_metadata_override;
-    if (const auto url = boost::urls::parse_uri(fixed_url_)) {
+    if (link_.is_templated()) {
+        link_hosts_.emplace(fixed_url_, with.allowed_hosts, with.tls.required);
+    } else if (const auto url = boost::urls::parse_uri(fixed_url_)) {
         is_path_open_ = is_path_open_ || (!with.path && url->encoded_path().size() <= 1);
         is_query_open_ = is_query_open_ || !url->has_query();
     }
@@ -107,7 +109,7 @@ void request_builder::compress(http_client::request& to, std::string& storage) {
 }
 
 bool request_builder::selects_target(sdk::message_view message) const noexcept {
-    if (url_.is_templated()) return true;
+    if (url_.is_templated() || link_hosts_) return true;
     if (is_path_open_ && message.metadata().get(keys::path)) return true;
     const std::string_view method = net::value_of(message.metadata(), keys::method);
     return is_method_open() && !method.empty() && method != "POST";

@@ -1,6 +1,8 @@
 // Makes requests from messages. No value of a message can change the host, leave the configured path or add a header line.
+// With url_from, the caller replaces the URL with link_of().
 #pragma once
 
+#include "client/allowed_hosts.hpp"
 #include "config.hpp"
 #include "content_coding.hpp"
 #include "mapping.hpp"
@@ -29,6 +31,11 @@ public:
     const std::vector<refusal>& refusals() const noexcept { return refusals_; }
     // The hosts of a templated URL, if it lists several.
     const std::optional<http_sink::server>& rendered_servers() const noexcept { return rendered_servers_; }
+
+    // Empty without url_from.
+    const std::optional<allowed_hosts>& link_hosts() const noexcept { return link_hosts_; }
+    // Throws rejected.
+    allowed_url link_of(sdk::message_view message) { return link_hosts_->of_message(link_.of(message)); }
 
     // True if the message chooses the resource or the method of its request.
     bool selects_target(sdk::message_view message) const noexcept;
@@ -65,7 +72,8 @@ private:
     std::string id_header_;
     bool is_path_open_ = false, is_query_open_ = false;
     bool forwards_credentials_ = false, has_warned_of_forwarding_ = false;
-    sdk::broker::destination url_;
+    sdk::broker::destination url_, link_;
+    std::optional<allowed_hosts> link_hosts_;
     std::vector<custom_header> custom_headers_;
     sdk::broker::omissions left_out_;
     formats::format* const format_;
