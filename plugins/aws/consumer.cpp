@@ -194,6 +194,13 @@ bool consumer::record(const std::uint64_t& of, const sdk::settle_entry& entry) {
     return true;
 }
 
+// An open poll would receive the message again, and after a stop it would stay hidden. Only a drain's polls are short enough to wait for.
+void consumer::give_back(const std::uint64_t& of) {
+    if (state_.drains)
+        for (service::call& poll : std::exchange(polls_, {})) finish_poll(poll);
+    release(of, 0);
+}
+
 void consumer::release(std::uint64_t receipt, std::uint64_t delay_seconds) {
     constexpr std::uint64_t max_delay_seconds = 6 * 3600;  // all timeouts of a message may add up to 12 hours
     if (auto held = held_.extract(receipt))

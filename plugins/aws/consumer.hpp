@@ -32,7 +32,7 @@ private:
     bool is_drained() override;
     bool record(const std::uint64_t& of, const sdk::settle_entry& entry) override;
     void reply(const std::uint64_t& /*of*/, sdk::message_view /*question*/, sdk::message_view /*answer*/) override {}
-    void give_back(const std::uint64_t& of) override { release(of, 0); }
+    void give_back(const std::uint64_t& of) override;
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 

@@ -3,3 +3,4 @@ mqb_add_python_test(conformance.aws_server brokers/database_kit_test.py -k test_
 mqb_add_python_test(chaos.aws chaos/databases_test.py -k test_aws PLUGINS aws CONFIGURATIONS long)
 mqb_add_python_test(e2e.aws_faults brokers/aws_faults_test.py Sqs PLUGINS aws)
 mqb_add_python_test(e2e.aws_surface brokers/broker_surfaces_test.py Surfaces.test_aws PLUGINS aws)
+mqb_add_python_test(e2e.aws_peek brokers/peek_test.py Sqs PLUGINS aws)

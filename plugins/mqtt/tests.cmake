@@ -7,3 +7,4 @@ mqb_add_python_test(e2e.mqtt_replies mqtt_replies_test.py PLUGINS mqtt associati
 mqb_add_python_test(e2e.mqtt_window mqtt_window_test.py PLUGINS mqtt COST 30)
 mqb_add_python_test(e2e.mqtt_surface brokers/broker_surfaces_test.py Surfaces.test_mqtt PLUGINS mqtt)
 mqb_add_python_test(e2e.mqtt_positions brokers/broker_positions_test.py Mqtt PLUGINS mqtt)
+mqb_add_python_test(e2e.mqtt_peek brokers/peek_test.py Mqtt PLUGINS mqtt)

@@ -81,6 +81,7 @@ void config::check(std::uint32_t side) const {
     if (reads && !stream && !no_jetstream) throw sdk::bad_config("stream: is required on an input, unless no_jetstream is true");
     if (durable && (subscriber_mode || no_jetstream))
         throw sdk::bad_config("durable: cannot be combined with subscriber_mode or no_jetstream");
+    if (browse && !subscriber_mode) throw sdk::bad_config("browse: needs resume: false");
     if (reads && wants_work_queue() && (subscriber_mode || start_policy() != "all"))
         throw sdk::bad_config(
             "stream_retention: a work queue delivers every message to one consumer; remove subscriber_mode, start and deliver_policy");

@@ -24,6 +24,7 @@ struct config : broker::settings, broker::header_settings {
     std::optional<reply_subject_policy> reply_subject;
     std::vector<std::string> stream_subjects;
     bool no_jetstream, subscriber_mode, deduplicate, shared, tls_handshake_first, stream_timestamp, pipeline_ordered, pending_first;
+    bool browse = false;
     std::int64_t stream_max_messages, stream_max_bytes;
     int prefetch_count, ack_wait_ms, stream_replicas;
 
@@ -66,6 +67,12 @@ struct config : broker::settings, broker::header_settings {
                        .by_default(false)
                        .consumer_only()
                        .doc("Receives every message without a durable consumer or queue group, and stores no position."),
+                   option("browse", &config::browse)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc(
+                           "With `subscriber_mode`, leaves the server unchanged: the stream must exist and keep acknowledged messages, and "
+                           "the temporary consumer is deleted at a stop."),
                    option("durable", &config::durable)
                        .consumer_only()
                        .doc("The durable consumer, which competing inputs share. The default is derived from the stream and the subject."),

@@ -243,7 +243,9 @@ void consumer::close() noexcept {
     try {
         // Unless the route stops, it still delivers the messages that it has taken.
         if (!inbox_.empty()) gaps_->detach(unsettled(is_stopping()));
-        if (connection_ && is_stopping()) {
+        if (config_.browse && jetstream_) {
+            if (!inbox_.empty() && is_stopping()) jetstream_->delete_consumer(consumer_.name);
+        } else if (connection_ && is_stopping()) {
             if (jetstream_) return_read_ahead();
             connection_->round_trip();
             if (jetstream_) store_marks();

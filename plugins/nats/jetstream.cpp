@@ -235,10 +235,13 @@ stream_info jetstream::require_stream(std::uint32_t side) {
     const std::string& name = *config_.stream;
     json_value info = request("STREAM.INFO." + name);
     const bool is_new = number_at(info, "error.err_code") == JSStreamNotFoundErr;
-    if (is_new) info = request("STREAM.CREATE." + name, stream_config());
+    if (is_new && !config_.browse) info = request("STREAM.CREATE." + name, stream_config());
     require(info, "stream");
     stream_info stream = read_stream(info);
     stream.is_new = is_new;
+    if (config_.browse && !stream.has_limits_retention)
+        throw sdk::bad_config("the stream \"", name, "\" has ", stream.is_work_queue ? "work-queue" : "interest",
+                              " retention, so a consumer could remove its messages; use `mqbridge tap` on its route, or `nats stream get`");
     const bool reads = side == MQB_SIDE_CONSUMER;
     for (const std::string& subject : config_.subject.names()) {
         const auto matches = [&](const std::string& one) { return overlap(one, subject); };
@@ -317,7 +320,7 @@ consumer_info jetstream::require_consumer(bool from_start) {
     consumer_info found = read_consumer(info);
     found.is_new = is_new;
     if (is_new && found.filters.empty() && config_.subject.list.size() > 1) {
-        request("CONSUMER.DELETE." + *config_.stream + '.' + found.name);
+        delete_consumer(found.name);
         throw sdk::bad_config("subject: a list needs NATS 2.10 or later with JetStream; use a wildcard, or one route for each subject");
     }
     if (at(info, "config.ack_policy").text != "explicit" || !at(info, "config.deliver_subject").text.empty())
@@ -329,6 +332,8 @@ consumer_info jetstream::require_consumer(bool from_start) {
                               listed(config_.subject.names()));
     return found;
 }
+
+void jetstream::delete_consumer(const std::string& name) { request("CONSUMER.DELETE." + *config_.stream + '.' + name); }
 
 // The server does not respond to a request that it denies. A malformed one has no effect, and shows a denial without a timeout.
 bool jetstream::may_request(const std::string& operation) {

@@ -40,7 +40,7 @@ class jetstream {
 public:
     jetstream(connection& on, const config& with) : on_(on), config_(with) {}
 
-    // Creates it if it is missing, and checks that the endpoint's subjects are in it.
+    // Creates it if it is missing, except with `browse`, and checks that the endpoint's subjects are in it.
     stream_info require_stream(std::uint32_t side);
     stream_info stream();
     // Whether the stream has messages, and all have one of the input's subjects.
@@ -49,6 +49,7 @@ public:
     bool may_store(const std::string& subject);
     // An existing consumer is checked and never changed. `from_start` overrides where a new one starts.
     consumer_info require_consumer(bool from_start);
+    void delete_consumer(const std::string& name);
     // The identity that the consumer's description records for its stream. If it has none, it gets that of another consumer,
     // or else `current`.
     std::string pin_identity(const std::string& consumer_name, const std::string& current);

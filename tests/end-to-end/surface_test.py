@@ -103,6 +103,20 @@ class Surface(bridge.Case):
         self.assertEqual(common - known, set(), "these common options do not exist in edition 2")
         if component["kind"] == "endpoint" and self.plugin != "host":
             self.check_new_routes(name, component["sides"])
+            if "consumer" in component["sides"]:
+                self.check_peek(component["schema"])
+
+    def check_peek(self, schema):
+        rules = schema["x-mqb-surface"].get("peek", [])
+        self.assertTrue(any({"settle", "effect", "refuse"} & set(rule) for rule in rules), "the input does not say how it is peeked")
+        for rule in rules:
+            self.assertLessEqual(set(rule), {"when", "set", "compute", "remove", "settle", "live", "needs_path", "effect", "refuse"})
+            self.assertLessEqual({*rule.get("set", {}), *rule.get("compute", {})}, set(schema["properties"]))
+            for name in rule.get("remove", []):
+                option = schema
+                for part in name.split("."):
+                    option = option["properties"][part]
+                self.assertNotIn("default", option, name)
 
     def check_names(self, component, side, rows):
         own = rows_of(self.succeed("describe", selector_of(component), f"--{side}", "--edition", "1"))

@@ -1,0 +1,57 @@
+// The output of `peek`: selects messages and prints them as `tap` does.
+#pragma once
+
+#include "core/expressions/evaluator.hpp"
+#include "core/registry.hpp"
+#include "host/runtime/scrubber.hpp"
+
+#include <atomic>
+#include <optional>
+
+namespace mqb::host {
+
+// Threads: the route's while it runs; finish, is_finished and is_busy from any.
+class peek_printer {
+public:
+    struct settings {
+        std::optional<core::expressions::program> condition;
+        std::uint64_t limit = 0;
+        std::size_t max_bytes = 0;
+        bool json = false;
+        bool is_deferred = false;  // prints only at flush(), so that a pager cannot prolong the time for which messages are held
+    };
+
+    peek_printer(settings chosen, const scrubber& clean) : settings_(std::move(chosen)), clean_(clean) {}
+
+    void add(const core::message_list& messages);
+    void flush();
+
+    void finish() noexcept { is_ended_ = true; }
+    // It is inside add(), where a pager can block it for longer than a route may take to stop.
+    [[nodiscard]] bool is_busy() const noexcept { return is_busy_; }
+    // It takes no more messages: after finish(), at the limit, or because standard output has failed.
+    [[nodiscard]] bool is_finished() const noexcept { return is_ended_ || printed_ >= settings_.limit || write_error_ != 0; }
+    [[nodiscard]] std::uint64_t printed() const noexcept { return printed_; }
+    [[nodiscard]] int write_error() const noexcept { return write_error_; }
+    // Empty if the condition had a result for every message.
+    [[nodiscard]] std::string condition_warning() const;
+
+private:
+    bool selects(const core::message& message);
+    [[nodiscard]] std::string line_of(const core::message& message) const;
+
+    settings settings_;
+    const scrubber& clean_;
+    core::expressions::evaluator evaluator_;
+    std::string lines_;
+    std::string first_condition_error_;
+    std::uint64_t condition_errors_ = 0;
+    std::atomic<std::uint64_t> printed_ = 0;
+    std::atomic<bool> is_ended_ = false, is_busy_ = false;
+    std::atomic<int> write_error_ = 0;  // an errno
+};
+
+// The printer must outlive it.
+[[nodiscard]] std::shared_ptr<core::endpoint_factory> printing_output(peek_printer& printer);
+
+}  // namespace mqb::host
