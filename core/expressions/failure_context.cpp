@@ -32,7 +32,8 @@ std::string quotation(std::string_view source, std::uint32_t offset, std::uint32
         // A node starts inside the parentheses of its first operand.
         if (next.is(")") && open_parentheses == 0) text = '(' + text;
         if (next.is(")") && open_parentheses > 0) --open_parentheses;
-        const bool follows_value = (previous.what == word::name && !previous.is("in")) || previous.is("#") || previous.is("]");
+        const bool follows_keyword = previous.is("in") || previous.is("and") || previous.is("or") || previous.is("not");
+        const bool follows_value = (previous.what == word::name && !follows_keyword) || previous.is("#") || previous.is("]");
         is_subscript = next.is("[") && follows_value;
         previous = next;
     }

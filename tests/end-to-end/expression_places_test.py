@@ -35,6 +35,7 @@ class Failures(bridge.Case):
                 ("map(all, map(#.items, (#.price + 1) * #.qty))", "in `(#.price + 1) * #.qty`, at all[0].items[1]"),
                 ("sumBy(all[0].items, #.qty)", "at all[0].items[1]"),
                 ("reduce(all[0].items, 0, (sum, x) => sum - x['qty'])", "in `sum - x['qty']`, at all[0].items[1]"),
+                ("map(all, #.id + (true and ['a secret'] == 1))", 'in `#.id + (true and ["…"] == 1)`, at all[0]'),
                 ("find(all, #.id)", "at all[0]"),
                 ("map(all, hmac('a', 'a secret' + #.id))", 'in `"…" + #.id`, at all[0]')):
             with self.subTest(source):

@@ -75,6 +75,18 @@ class Steps(Trying):
             self.assertNotRegex(text, "secret|[\x1b\x7f\x9b]")
         self.assert_tests_pass(1)
 
+    def test_credentials_in_variables_are_masked(self):
+        self.write(".env", "API_TOKEN=a-long-secret\nUNUSED_PASSWORD=postgres\n")
+        self.write("more.env", "DB_PASSWORD='other\"secret'\n")
+        self.route({"transform": "{a: a, b: '${API_TOKEN}', c: env('DB_PASSWORD')}"})
+        self.assertEqual(self.delivered('{"a":"postgres"}', "--env-file", "more.env", "--save", "t"),
+                         ['{"a":"postgres","b":"***","c":"***"}'])
+        self.assertNotIn("secret", (self.folder / "r.test.yaml").read_text())
+
+    def test_a_wait_beyond_the_end_is_reported(self):
+        self.route({"delay": {"delay": "2h"}})
+        self.assertIn("still holds messages", self.attempt("a").stdout)
+
     def test_watching_survives_an_error_and_keeps_standard_input(self):
         self.route({"transform": {"expression_file": "a.expr"}})
         output = self.write("output", "")
@@ -102,6 +114,18 @@ class Samples(Trying):
                 self.assertEqual(self.delivered(sample, "--limit", 1, name=name), ["2"])
                 (self.folder / name).unlink()
                 self.assertEqual(os.listdir(self.folder), ["r.yaml"])
+
+    def test_an_unreadable_record_does_not_hide_the_others(self):
+        self.route({"transform": "a"})
+        report = self.report("a,b\n1,x\n2\n3,z\n", name="s.csv")
+        self.assertEqual([message["steps"][-1]["payload"] for message in report["messages"]], ['"1"', '"3"'])
+        warning, = report["warnings"]
+        self.assertIn("line 3", warning)
+        self.assertIn("line 3", self.attempt("a,b\n1,x\n" + "2\n" * 2000, name="s.csv", code=2).stderr)
+
+    def test_records_have_the_metadata_that_the_input_adds(self):
+        self.route({"transform": "meta['mqb.src.file_path']"}, input={"file": {"path": "in.csv", "source_metadata": True}})
+        self.assertIn("s.csv", self.delivered("a\n1\n", name="s.csv")[0])
 
     def test_captured_metadata_keeps_its_types(self):
         self.route({"transform": "[meta.n + 1, meta.b, meta.key, $tombstone]"})

@@ -9,8 +9,13 @@
 #include "host/cli/try/sample_case.hpp"
 #include "host/cli/try/sample_file.hpp"
 #include "host/config/document.hpp"
+#include "host/config/dotenv.hpp"
+#include "host/config/env_file.hpp"
 #include "host/config/expression_file.hpp"
 #include "host/config/route_sources.hpp"
+#include "host/config/scalar.hpp"
+
+#include <mqb/base/credential_names.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -32,6 +37,34 @@ std::vector<std::string> test_files_of(const std::string& name) {
     return paths;
 }
 
+std::string all_options_of(const core::endpoint_definition& endpoint) {
+    std::string text = endpoint.config;
+    for (const core::nested_definition& nested : endpoint.nested) text += all_options_of(nested.endpoint);
+    for (const core::middleware_definition& step : endpoint.middlewares) {
+        text += step.config;
+        for (const core::nested_definition& nested : step.nested) text += all_options_of(nested.endpoint);
+    }
+    return text;
+}
+
+// A step can copy a variable into a message, and mocks have no schema that marks secrets, so the variable's name decides.
+void add_credential_variables(loaded_routes& loaded) {
+    std::string options;
+    for (const config::planned_route& route : loaded.routes)
+        options += all_options_of(route.definition.input) + all_options_of(route.definition.output);
+    config::environment variables = config::process_environment();
+    config::findings reported_already;
+    config::read_dotenv_file(".env", variables, reported_already);
+    for (const auto& [name, value] : variables) {
+        if (value.empty() || !base::is_credential_name(name, base::credential_use::shown)) continue;
+        const std::string quoted = config::json_string(value);
+        const std::string escaped = quoted.substr(1, quoted.size() - 2);
+        if (options.find(escaped) == std::string::npos && !config::mentions_variable(options, name)) continue;
+        loaded.secrets.push_back(value);
+        if (escaped != value) loaded.secrets.push_back(escaped);
+    }
+}
+
 // As `mqbridge test` does, so that a saved test sees the same route.
 loaded_routes load_for_trial(const try_options& options) {
     config::environment variables;
@@ -39,7 +72,9 @@ loaded_routes load_for_trial(const try_options& options) {
     for (const std::string& path : test_files_of(options.file))
         if (const config::node_ptr root = config::read_document_file(path, ignored))
             for (const config::entry& variable : field_of(*root, "env_vars").entries) variables[variable.key] = variable.value->text;
-    return load_routes({options.file}, options.plugins, {variables, add_stand_ins});
+    loaded_routes loaded = load_routes({options.file}, options.plugins, {variables, add_stand_ins});
+    add_credential_variables(loaded);
+    return loaded;
 }
 
 const config::planned_route& route_to_try(const loaded_routes& loaded, const std::string& name) {

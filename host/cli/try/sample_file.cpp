@@ -1,7 +1,9 @@
 #include "host/cli/try/sample_file.hpp"
 
+#include "core/dead_letters.hpp"
 #include "host/cli/file_extension.hpp"
 #include "host/cli/testing/passive_observer.hpp"
+#include "host/cli/testing/trial.hpp"
 #include "host/cli/try/message_forms.hpp"
 #include "host/cli/try/sample_parser.hpp"
 #include "host/config/text_decoding.hpp"
@@ -20,6 +22,7 @@ namespace mqb::host {
 namespace {
 
 constexpr std::size_t max_sample_bytes = 16U << 20;
+constexpr std::size_t max_unreadable_records = 100;
 
 bool is_among(std::string_view name, std::initializer_list<std::string_view> names) { return std::ranges::count(names, name) != 0; }
 
@@ -61,19 +64,40 @@ sample_content read_text_sample(const std::string& path, const std::string& form
     return content;
 }
 
+// Keeps the errors of the records that the input cannot parse.
+class unreadable_records final : public core::dead_letter_store {
+public:
+    explicit unreadable_records(std::vector<std::string>& errors) : errors_(errors) {}
+    core::status bury(core::bury_call& call) override {
+        for (const core::dead_letter& letter : call.letters)
+            if (errors_.size() < max_unreadable_records) errors_.push_back(letter.note->error);
+        return core::status::ok;
+    }
+    void cancel(core::call&) override {}
+
+private:
+    std::vector<std::string>& errors_;
+};
+
 // Threads: the log is written by any thread, and the messages by the one that runs the route.
-class sample_collector final : public passive_observer, public core::logger {
+class sample_collector final : public passive_observer, public core::logger, public core::dead_letter_stores {
 public:
     explicit sample_collector(std::size_t limit) : limit_(limit) {}
     [[nodiscard]] bool is_full() const { return content.messages.size() == limit_; }
+    [[nodiscard]] bool has_too_many_errors() const { return errors.size() == max_unreadable_records; }
     sample_content content;
+    std::vector<std::string> errors;  // of unreadable records
 
 private:
+    std::unique_ptr<core::dead_letter_store> open(const std::string&, std::uint64_t, core::mailbox&, core::logger&) override {
+        return std::make_unique<unreadable_records>(errors);
+    }
     void on_received(const core::message_list& batch) noexcept override {
         for (std::uint32_t i = 0; i < batch.count && !is_full(); ++i) content.messages.push_back(written_form(batch.copy(i)));
     }
     core::log_level lowest() const noexcept override { return core::log_level::warning; }
     void write(core::log_level level, std::string_view, std::string_view endpoint, std::string_view text) noexcept override {
+        if (is_about_dead_letters(text)) return;
         const std::lock_guard lock{mutex_};
         if (level == lowest() && !endpoint.empty() && content.warnings.size() < limit_) content.warnings.emplace_back(text);
     }
@@ -108,19 +132,23 @@ sample_content read_with_endpoint(const boost::json::object& file_options, int e
     config::known_types types;
     core::route_definition definition = plan_reader(file_options, edition, plugins, types);
     definition.batch_size = static_cast<std::uint32_t>(limit);
+    definition.dead_letters.stop_after = 0;
     const auto collector = std::make_shared<sample_collector>(limit);
     boost::asio::io_context io;
     const auto work = boost::asio::make_work_guard(io);
-    core::route_environment environment{types.endpoints, types.middlewares, *collector, io.get_executor()};
+    core::route_environment environment{types.endpoints, types.middlewares, *collector, io.get_executor(), collector.get()};
     environment.observer = collector;
     core::route reader{std::move(definition), environment};
     bool has_ended = false;
     reader.start([&] { has_ended = true; });
     const auto is_retrying = [&] { return reader.snapshot().state == core::route_state::reconnecting; };
-    while (!has_ended && !collector->is_full() && !is_retrying()) io.run_one();
+    while (!has_ended && !collector->is_full() && !collector->has_too_many_errors() && !is_retrying()) io.run_one();
     const core::route_snapshot end = reader.snapshot();
     reader.stop();
     while (!has_ended) io.run_one();
+    const bool has_only_errors = collector->content.messages.empty() && !collector->errors.empty();
+    if (has_only_errors || collector->has_too_many_errors()) throw std::invalid_argument(collector->errors.front());
+    for (const std::string& error : collector->errors) collector->content.warnings.push_back("a record reaches no step: " + error);
     if (!collector->is_full() && end.state != core::route_state::completed) throw std::invalid_argument(end.cause);
     return std::move(collector->content);
 }
@@ -155,8 +183,9 @@ sample_content read_records(const try_options& options, const config::planned_ro
     const std::string input_format = input_option(input, "format");
     const bool has_same_format =
         input_format.empty() ? lower_case_extension(input_option(input, "path")) == '.' + format : input_format == format;
-    for (const char* key : {"csv", "format_options", "encoding", "delimiter", "on_unknown_field", "record_bytes", "length_prefix",
-                            "length_includes_rdw", "header_bytes", "footer_bytes"})
+    for (const char* key :
+         {"csv", "format_options", "encoding", "delimiter", "on_unknown_field", "record_bytes", "length_prefix", "length_includes_rdw",
+          "header_bytes", "footer_bytes", "on_wrong_size", "keep_empty_lines", "source_metadata", "source_types"})
         if (has_same_format && input.contains(key)) file_options[key] = input.at(key);
     if (input.contains("csv") && is_among(format, {"csv", "tsv"})) file_options["csv"] = input.at("csv");
     return read_with_endpoint(file_options, route.edition, options.plugins, limit);

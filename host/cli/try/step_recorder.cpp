@@ -142,15 +142,20 @@ void step_recorder::write_uncollapsed(core::log_level level, std::string_view ro
 
 try_report step_recorder::finish(const observations& seen) {
     const std::lock_guard lock{mutex_};
+    // A step that has created nothing since its last message may still be waiting, as a daily window does.
+    bool is_waiting = std::ranges::any_of(latest_, [](const auto& last) { return last.second.record->result == step_result::held; });
     latest_.clear();
     try_report report = std::exchange(report_, {});
     for (message_history& history : report.messages) {
         const auto settled = seen.settled.find(history.number.front() - 1);
         if (history.number.size() == 1) history.outcome = settled == seen.settled.end() ? "unsettled" : settled->second;
+        if (history.outcome == "unsettled") is_waiting = true;
     }
     std::ranges::sort(report.messages, {}, &message_history::number);
     if (bytes_ > max_recorded_bytes)
         report.warnings.emplace_back("later steps are not shown, because the report has reached 256 MiB; lower --limit");
+    else if (is_waiting && seen.end.state == core::route_state::running)
+        report.warnings.emplace_back("a step still holds messages after one simulated hour; a route test with until_ms can run longer");
     std::erase(report.warnings, "failed: " + secrets_.clean(seen.end.cause));
     if (seen.end.state == core::route_state::failed || seen.end.state == core::route_state::paused)
         report.error = "the route has " + std::string{core::to_text(seen.end.state)} + ": " + secrets_.clean(seen.end.cause);
