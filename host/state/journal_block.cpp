@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstring>
 #include <utility>
 
 namespace mqb::state {
@@ -36,12 +37,33 @@ bool take_varint(std::string_view& bytes, std::uint64_t& number) {
     return false;
 }
 
+// Positions are long and differ in few bytes, so these two compare a word at a time.
+constexpr std::size_t compared_bytes = 8;
+
+std::size_t common_prefix_size(std::string_view first, std::string_view second) {
+    const std::size_t limit = std::min(first.size(), second.size());
+    std::size_t size = 0;
+    while (size + compared_bytes <= limit && std::memcmp(&first[size], &second[size], compared_bytes) == 0) size += compared_bytes;
+    while (size < limit && first[size] == second[size]) ++size;
+    return size;
+}
+
+std::size_t common_suffix_size(std::string_view first, std::string_view second) {
+    const std::size_t limit = std::min(first.size(), second.size());
+    first.remove_prefix(first.size() - limit);
+    second.remove_prefix(second.size() - limit);
+    std::size_t rest = limit;
+    while (rest >= compared_bytes && std::memcmp(&first[rest - compared_bytes], &second[rest - compared_bytes], compared_bytes) == 0)
+        rest -= compared_bytes;
+    while (rest != 0 && first[rest - 1] == second[rest - 1]) --rest;
+    return limit - rest;
+}
+
 void append_difference(std::string& bytes, std::string_view previous, std::string_view text) {
-    const auto prefix = static_cast<std::size_t>(std::ranges::mismatch(text, previous).in1 - text.begin());
+    const std::size_t prefix = common_prefix_size(text, previous);
     text.remove_prefix(prefix);
     previous.remove_prefix(prefix);
-    const auto last_difference = std::mismatch(text.rbegin(), text.rend(), previous.rbegin(), previous.rend()).first;
-    const auto suffix = static_cast<std::size_t>(last_difference - text.rbegin());
+    const std::size_t suffix = common_suffix_size(text, previous);
     text.remove_suffix(suffix);
     append_varint(bytes, prefix);
     append_varint(bytes, suffix);

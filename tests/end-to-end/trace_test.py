@@ -43,7 +43,7 @@ class Case(bridge.Case):
         return " ".join(gap["reason"] for gap in self.trace("none")["gaps"])
 
     def connect(self):
-        return self.enterContext(contextlib.closing(sqlite3.connect(self.folder / "state/journal/journal.db", timeout=bridge.PATIENCE)))
+        return sqlite3.connect(self.folder / "state/journal/journal.db", timeout=bridge.PATIENCE)
 
 
 class Outcomes(Case):
@@ -127,10 +127,14 @@ class Outcomes(Case):
 class Storage(Case):
     def test_O04_the_size_is_bounded_and_old_blocks_are_indexed(self):
         self.feed(*({"n": n} for n in range(70_000)))
-        self.drain(journal={"max_bytes": "1MiB"})
-        self.assertLessEqual((self.folder / "state/journal/journal.db").stat().st_size, 1 << 20)
+        self.drain()
+        self.assertEqual(len(self.entries(1)), 1)
+        with contextlib.closing(self.connect()) as journal:
+            self.assertNotEqual(journal.execute("SELECT * FROM runs").fetchall(), [])
+        self.write("in", "{}\n")
+        self.drain(journal={"max_bytes": "1536KiB"})
+        self.assertLessEqual((self.folder / "state/journal/journal.db").stat().st_size, 1536 << 10)
         self.assertEqual([len(self.entries(n)) for n in (1, 64_000, 69_999)], [0, 1, 1])
-        self.assertNotEqual(self.connect().execute("SELECT * FROM runs").fetchall(), [])
 
     def test_O04_reloads_turn_it_on_and_off_and_old_entries_expire(self):
         self.feed({"n": 1})

@@ -208,6 +208,8 @@ void message_tracker::describe(const trail& subject, std::string_view outcome, c
     if (subject.has_shared_id) entry_.flags |= state::journal_entry::has_shared_id;
     entry_.step.clear();
     if (decider != nullptr) entry_.step.append("{").append(decider->label).append("}");
+    if (subject.destinations == described_destinations_) return;
+    described_destinations_ = subject.destinations;
     entry_.destinations.clear();
     for (const trail::destination& destination : subject.destinations) append_destination(entry_.destinations, destination);
 }

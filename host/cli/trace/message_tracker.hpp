@@ -64,6 +64,7 @@ private:
     std::string rendered_;
     trail lone_;
     state::journal_entry entry_;
+    std::vector<trail::destination> described_destinations_;  // those in entry_; most messages have the same
     state::journal_encoder encoder_;
 };
 

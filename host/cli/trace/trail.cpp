@@ -54,7 +54,7 @@ void trail::start(const core::message& message, const source_positions& position
         if (!entry->key.ends_with("id")) continue;
         if (entry->key == "correlation_id")
             assign_id_text(correlation_id, *entry);
-        else if (is_sender_id(*entry, *this))
+        else if (entry->value != sender_id && is_sender_id(*entry, *this))
             assign_id_text(sender_id, *entry);
     }
 }

@@ -16,6 +16,7 @@ struct trail {
         std::uint32_t failed = 0;
 
         [[nodiscard]] const std::string& address() const noexcept { return rendered.empty() ? point->address : rendered; }
+        bool operator==(const destination&) const = default;
     };
 
     // Reuses the memory of an earlier message.

@@ -7,11 +7,14 @@ namespace mqb::host {
 namespace {
 
 constexpr std::size_t max_followed_parts = 250'000;
+constexpr std::size_t max_spare_nodes = 16'384;
 
+// Returns the node that its last holder has left.
 template <class Map>
-void release_holder(Map& map, const typename Map::key_type& key) {
+typename Map::node_type release_holder(Map& map, const typename Map::key_type& key) {
     const auto found = map.find(key);
-    if (found != map.end() && --found->second.count == 0) map.erase(found);
+    if (found == map.end() || --found->second.count != 0) return {};
+    return map.extract(found);
 }
 
 }  // namespace
@@ -20,8 +23,16 @@ std::size_t trail_index::id_hash::operator()(const trail_id& id) const noexcept 
     return std::hash<std::string_view>{}({reinterpret_cast<const char*>(id.data()), id.size()});
 }
 
+trail_index::holders& trail_index::holders_of(const trail_id& id) {
+    if (spare_nodes_.empty()) return by_id_[id];
+    id_map::node_type node = std::move(spare_nodes_.back());
+    spare_nodes_.pop_back();
+    node.key() = id;
+    return by_id_.insert(std::move(node)).position->second;
+}
+
 void trail_index::add(trail& added) {
-    holders& same_id = by_id_[added.id];
+    holders& same_id = holders_of(added.id);
     if (++same_id.count == 1) {
         same_id.only = &added;
         return;
@@ -41,7 +52,8 @@ void trail_index::add_buffers(trail& twin) {
 }
 
 void trail_index::remove(trail& removed) {
-    release_holder(by_id_, removed.id);
+    id_map::node_type node = release_holder(by_id_, removed.id);
+    if (node && spare_nodes_.size() < max_spare_nodes) spare_nodes_.push_back(std::move(node));
     if (removed.has_shared_id)
         for (const void* const buffer : removed.buffers) release_holder(by_buffer_, buffer);
     for (const trail_id& part : std::exchange(removed.parts, {})) parts_.erase(part);

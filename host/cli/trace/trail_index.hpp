@@ -37,10 +37,14 @@ private:
         std::uint64_t number = 0;
     };
 
+    using id_map = std::unordered_map<trail_id, holders, id_hash>;
+
+    [[nodiscard]] holders& holders_of(const trail_id& id);
     void add_buffers(trail& twin);
     void expect_part(const part_origin& origin);
 
-    std::unordered_map<trail_id, holders, id_hash> by_id_;
+    id_map by_id_;
+    std::vector<id_map::node_type> spare_nodes_;  // so that a message needs no allocation
     std::unordered_map<const void*, holders> by_buffer_;
     std::unordered_map<trail_id, part_origin, id_hash> parts_;
 };
