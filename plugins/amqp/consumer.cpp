@@ -208,6 +208,9 @@ void consumer::accept(incoming& delivery) {
         const auto offset = offset_of(delivery);
         quiet_.restart();
         if (offset && !stream_.accept(delivery, *offset)) return connection_.acknowledge(delivery.tag, true);
+        // Such a reader, as in `peek`, relies on its acknowledgements removing nothing.
+        if (!offset && config_.start && !config_.queue_type && !stream_.position().is_persistent())
+            throw sdk::bad_config("start: the queue \"", queue_, "\" is not a stream; the delivered messages are requeued");
         is_stream_ = offset.has_value();  // another broker may ignore the consumer argument
     }
     subscription_.note_delivery(delivery);

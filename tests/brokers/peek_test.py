@@ -8,6 +8,7 @@ import urllib.parse
 
 import bridge
 import databases
+import proxy
 import routes
 import servers
 from routes import numbers
@@ -58,6 +59,7 @@ class Files(Case):
         self.assertIn("--when failed for 1 of the messages", self.notes)
         self.assertEqual(self.peek("in.txt", "--when", "id > 1500", "--scan", 50), [])
         self.assertIn("0 shown, 50 read; stopped at --scan", self.notes)
+        self.assert_no_peek("`idd` was absent", "in.txt", "--when", "idd == 1", code=0)
         self.assert_no_peek("--when: ", "in.txt", "--when", "id >")
 
     def test_payloads_stay_text_and_json_has_the_origin(self):
@@ -181,11 +183,11 @@ class Rabbit(Case):
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Rabbit.shared())
 
-    def fill(self, kind, count):
+    def fill(self, kind, count, **options):
         import pika
 
         self.queue = self.name + kind
-        self.send(numbers(count), self.server.output(self.queue, queue_type=kind))
+        self.send(numbers(count), self.server.output(self.queue, queue_type=kind, **options))
         self.channel = self.enterContext(pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.server.port))).channel()
         return f"{self.server.url()}?queue={self.queue}"
 
@@ -204,6 +206,14 @@ class Rabbit(Case):
         uri = self.fill("classic", 150)
         self.assertEqual(self.peek(uri, "--allow-effects", "--when", "$text == '140'", "--scan", 500), ["140"])
         self.until(lambda: self.channel.queue_declare(self.queue, passive=True).method.message_count == 150)
+
+    def test_a_queue_is_not_consumed_as_a_stream_if_the_broker_ignores_the_offset(self):
+        self.fill("classic", 3, queue_arguments={"x-message-ttl": 3_600_000})
+        front = self.enterContext(proxy.Proxy())
+        front.target = self.server.port
+        front.rewrite = lambda data: data.replace(b"x-stream-offset", b"x-unknown-field")
+        self.assert_no_peek("is not a stream", f"{self.server.url(port=front.port)}?queue={self.queue}&queue_type=stream", code=1)
+        self.until(lambda: self.channel.queue_declare(self.queue, passive=True).method.message_count == 3)
 
     def test_Q01_a_stream_needs_no_flag(self):
         uri = self.fill("stream", 300) + "&queue_type=stream"
