@@ -6,6 +6,7 @@
 #include "protobuf_json/encoder.hpp"
 #include "protobuf_json/payload_adapter.hpp"
 #include "protobuf_json/printer.hpp"
+#include "types/json_nulls.hpp"
 
 #include <utility>
 
@@ -26,18 +27,20 @@ public:
         const auto message = printer_.parse(schema_.type, payload);
         protobuf_json::printed_message printed = printer_.print(*message, style_);
         result = std::move(printed.json);
+        if (!notation_.empty()) result_types_ = types::with_all_nulls_marked(notation_, result, marked_notation_);
         if (printed.omits_data && !std::exchange(has_reported_omission_, true))
             warn(sdk::join("the JSON omits fields that ", schema_.type.full_name(),
                            " lacks, or values that JSON cannot express; check that record_name and schema_file match the producer's"));
     } catch (const protobuf_json::error& error) { throw sdk::rejected(error.what()); }
 
-    std::string_view result_types() const override { return notation_; }
+    std::string_view result_types() const override { return result_types_; }
 
 private:
     const schema schema_;
     const protobuf_json::json_style style_;
     protobuf_json::printer printer_{schema_.pool};
-    std::string notation_;
+    std::string notation_, marked_notation_;
+    std::string_view result_types_;  // one of the two
     bool has_reported_omission_ = false;
 };
 

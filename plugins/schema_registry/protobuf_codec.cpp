@@ -11,6 +11,7 @@
 #include "protobuf_source/known_files.hpp"
 #include "protobuf_source/source.hpp"
 #include "type_hints.hpp"
+#include "types/json_nulls.hpp"
 #include "wire.hpp"
 
 #include <google/protobuf/util/json_util.h>
@@ -81,7 +82,7 @@ public:
         wire_reader in(body);
         const pb::Descriptor& type = read_type(in);
         const protobuf_json::log_silencer quiet;
-        const protobuf_json::printed_message printed = print(*parse(type, in.rest()));
+        protobuf_json::printed_message printed = print(*parse(type, in.rest()));
         to += printed.json;
         decoded_ = &type;
         hint_writer hints;
@@ -93,12 +94,13 @@ public:
         } else if (printed.hidden_parts != 0) {
             details.types = hints_overflow;
         }
+        json_with_nulls_ = printed.json.find("null") != std::string::npos ? std::move(printed.json) : std::string();
         return details;
     }
 
     std::string_view result_types() override {
         if (!notations_.contains(decoded_)) notations_.emplace(decoded_, protobuf_json::decoded_types(*decoded_, style_));
-        return notations_.at(decoded_);
+        return types::with_all_nulls_marked(notations_.at(decoded_), json_with_nulls_, marked_notation_);
     }
 
     void encode(std::string_view json, std::string& to, const encoding_hints& hints) override {
@@ -240,6 +242,8 @@ private:
     const bool is_type_fixed_;
     const protobuf_json::json_style style_;
     std::map<const pb::Descriptor*, std::string> notations_;
+    std::string json_with_nulls_;  // the last decoded record, if it may have any
+    std::string marked_notation_;
     std::map<const pb::Descriptor*, protobuf_json::payload_adapter> adapters_;
     std::size_t schema_hash_ = 0;
     std::string written_indexes_;

@@ -53,11 +53,11 @@ struct consumer::split_batch final : payload::expanding_batch {
     void mark() noexcept override { source_batch::mark(), marked_given_ = given; }
     void go_back() noexcept override { source_batch::go_back(), given = marked_given_, elements.clear(); }
 
-    std::vector<std::string_view> elements;       // of the message `next`; empty: not found yet
-    std::size_t given = 0;                        // of those
-    std::uint64_t contents = 0;                   // their fingerprint
-    std::optional<sdk::metadata_block> metadata;  // for the elements, if their types are not the message's
-    payload::byte_block decoded;                  // holds the elements, unless they are parts of the payload
+    std::vector<std::string_view> elements;  // of the message `next`; empty: not found yet
+    std::size_t given = 0;                   // of those
+    std::uint64_t contents = 0;              // their fingerprint
+    type_changes record_types;               // of decoded elements
+    payload::byte_block decoded;             // holds the elements, unless they are parts of the payload
 
 private:
     std::size_t marked_given_ = 0;
@@ -73,9 +73,8 @@ std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_lis
     return std::make_unique<split_batch>(batch, messages);
 }
 
-std::optional<sdk::metadata_block> consumer::element_metadata(sdk::metadata_view whole) {
+std::optional<sdk::metadata_block> consumer::element_metadata(sdk::metadata_view whole, std::string_view notation) {
     const std::string_view incoming = types::notation_in(whole);
-    std::string_view notation = decoder_ ? decoder_->record_types() : std::string_view();
     if (is_array_ && !incoming.empty())
         notation = *element_types_.get(incoming, [this](std::string_view text) { return element_types(text, reader_.path()); });
     if (notation == incoming) return std::nullopt;
@@ -83,6 +82,14 @@ std::optional<sdk::metadata_block> consumer::element_metadata(sdk::metadata_view
     metadata.append_without(whole, [](std::string_view key) { return key == types::metadata_key; });
     if (!notation.empty()) metadata.text(types::metadata_key, notation);
     return metadata;
+}
+
+// Gives `whole` the metadata for the next element.
+void consumer::apply_types(split_batch& from, mqb_message& whole, payload::part& to) {
+    std::string_view notation;
+    if (decoder_) notation = std::prev(from.record_types.upper_bound(from.given))->second;
+    const std::optional<sdk::metadata_block> metadata = element_metadata(sdk::metadata_view(whole.metadata), notation);
+    if (metadata) whole.metadata = metadata->empty() ? mqb_buffer{} : copy_into(to, sdk::view(metadata->buffer()));
 }
 
 // False: the message has none, and is settled here.
@@ -98,7 +105,7 @@ bool consumer::find_elements(split_batch& from, const mqb_message& whole, std::v
         out.push_back(error.empty() ? payload::left_out{from.next, MQB_ACK, "filtered", {}} : refused(from.next, error));
         return false;
     }
-    from.metadata = element_metadata(sdk::metadata_view(whole.metadata));
+    if (decoder_) from.record_types = decoder_->take_types();
     from.contents = payload::contents_of(sdk::metadata_view(whole.metadata), from.elements);
     if (from.given == 0) from.tallies[from.next].count = from.tallies[from.next].left = from.elements.size();
     return true;
@@ -115,8 +122,8 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
             continue;
         }
         if (from.elements.empty() && !find_elements(from, whole, out)) continue;
-        if (from.metadata) whole.metadata = from.metadata->empty() ? mqb_buffer{} : copy_into(to, sdk::view(from.metadata->buffer()));
-        for (; from.given < from.elements.size(); ++from.given) {
+        for (const std::size_t first = from.given; from.given < from.elements.size(); ++from.given) {
+            if (from.given == first || from.record_types.contains(from.given)) apply_types(from, whole, to);
             const std::string_view element = from.elements[from.given];
             const std::uint64_t size = element.size() + whole.metadata.size;
             if (to.messages.size() >= call.max_messages() || !call.fits(static_cast<std::uint32_t>(to.messages.size()), bytes, size))
@@ -128,6 +135,7 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& batch,
         }
         from.elements.clear();
         from.decoded = {};
+        from.record_types.clear();
         from.given = 0;
     }
 }

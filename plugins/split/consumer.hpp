@@ -21,7 +21,8 @@ private:
     struct split_batch;
     std::unique_ptr<payload::source_batch> open(void* batch, const mqb_list& messages) override;
     void fill(const sdk::receive_call& call, payload::source_batch& batch, payload::part& to, std::vector<payload::left_out>& out) override;
-    std::optional<sdk::metadata_block> element_metadata(sdk::metadata_view whole);
+    std::optional<sdk::metadata_block> element_metadata(sdk::metadata_view whole, std::string_view notation);
+    void apply_types(split_batch& from, mqb_message& whole, payload::part& to);
     bool find_elements(split_batch& from, const mqb_message& whole, std::vector<payload::left_out>& out);
 
     const bool is_array_;

@@ -35,16 +35,21 @@ std::string record_decoder::decode(std::string_view file, payload::byte_block& s
     const formats::batch_limits limits(1024, 1 << 20);
     formats::memory_source source(file);
     const std::unique_ptr<formats::reader> reader = format_->open_reader(source, {"the payload"});
+    types_.clear();
+    std::size_t type_bytes = 0;
     for (bool has_ended = false; !has_ended;) {
         const auto batch = batches_.open();
         has_ended = reader->read(*batch, limits);
         for (std::uint32_t i = 0; i < batch->size(); ++i) {
             const sdk::message_view record(&(*batch)[i]);
             if (const auto rejection = record.metadata().get(MQB_META_BROKEN_KEY)) return std::string(rejection->as_text().value());
-            if (sizes.empty()) types_ = types::notation_in(record.metadata());
-            if (!types_.empty() && types_ != types::notation_in(record.metadata())) types_.clear();
+            const std::string_view notation = types::notation_in(record.metadata());
+            if (types_.empty() || types_.rbegin()->second != notation) {
+                types_.emplace(sizes.size(), notation);
+                type_bytes += notation.size();
+            }
             sizes.push_back(record.text().size());
-            if (storage.size() + sizes.back() + sizes.size() * record_overhead > max_bytes_)
+            if (storage.size() + type_bytes + sizes.back() + sizes.size() * record_overhead > max_bytes_)
                 return sdk::join("the records of the payload take more than ", max_bytes_, " bytes; raise max_decoded_bytes");
             storage.append(record.text());
         }

@@ -16,7 +16,7 @@ import bridge
 import clickhouse_server
 import databases
 from parquet_oracles import duckdb
-from schema_registry_test import Registry
+from schema_registry_test import Registry, avro, framed, logical, record
 
 FILTERED_ID = 0
 EDGE_IDS = {edge: number for number, edge in enumerate(EDGES, 10)}
@@ -215,6 +215,73 @@ class Conversions(bridge.Case):
         source = self.postgres.source(self.source_path, columns, [{"id": 1, "at": "2024-01-02 03:04:05"}])
         self.run_routes({"r": {"input": source, "output": {"file": {"path": "out.xml"}}}})
         self.assertIn("<at>2024-01-02T03:04:05</at>", (self.folder / "out.xml").read_text())
+
+    def test_Y01_a_json_null_in_the_first_row_changes_no_schema(self):
+        rows = [{"id": n, "j": value} for n, value in enumerate([JsonNull, None, 1, JsonNull])]
+        source = self.targets[0].source(self.source_path, {"id": "int64", "j": "json"}, rows)
+        outputs = {self.path_of(target).name: target.output(self.path_of(target)) for target in self.targets}
+        outputs |= {kind: {"object_store": {"url": (self.folder / kind).as_uri(), "format": kind}} for kind in ("avro", "parquet")}
+        for kind in ("avro", "parquet"):
+            (self.folder / kind).mkdir()
+        self.run_routes({name: {"input": source, "output": output} for name, output in outputs.items()})
+        for target in self.targets:
+            stored = target.read(self.path_of(target), {"id": "int64", "j": "json"})[1]
+            self.assertCountEqual([row | {"j": comparable("json", row["j"])} for row in stored], rows, target.name)
+        for kind in ("avro", "parquet"):
+            self.assertEqual(len(list((self.folder / kind).rglob(f"*.{kind}"))), 1)
+
+    def decoded_rows(self, payloads, step):
+        source = typed_files.records_input(self.folder / "records", payloads) | {"steps": [step]}
+        target = self.folder / f"{next(iter(step))}.avro"
+        self.run_routes({"r": {"input": source, "steps": [{"transform": "{v: v, j: j}"}], "output": {"file": {"path": str(target)}}}})
+        return [(row["v"], row["j"]) for row in typed_files.AvroFile().read(target, {})[1]]
+
+    def test_Y01_split_gives_each_record_its_types(self):
+        rows = [{"v": b"a", "j": value} for value in (None, JsonNull, None)]
+        self.targets[0].source(self.source_path, {"v": "binary", "j": "json"}, rows)
+        stored = self.decoded_rows([self.source_path.read_bytes()], {"split": {"format": "parquet"}})
+        self.assertEqual(stored, [(b"a", None), (b"a", "null"), (b"a", None)])
+
+    def test_Y01_a_protobuf_null_differs_from_an_unset_value(self):
+        schema = 'syntax = "proto3"; import "google/protobuf/struct.proto"; message R { int32 v = 1; google.protobuf.Value j = 2; }'
+        self.write("r.proto", schema)
+        records = [b"\x08\x01\x12\x02\x08\x00", b"\x08\x02"]
+        expected = [(1, "null"), (2, None)]
+        self.assertEqual(self.decoded_rows(records, {"protobuf": {"to": "json", "schema_file": "r.proto", "record_name": "R"}}), expected)
+        registry = self.registry.registry
+        schema_id = registry.register(self.source_path.name, schema, "PROTOBUF")
+        records = [framed(schema_id, b"\0" + one) for one in records]
+        self.assertEqual(self.decoded_rows(records, {"schema_registry": {"url": registry.url()}}), expected)
+
+    def test_Y01_a_registered_date_before_the_year_1_is_reported(self):
+        registry, schema = self.registry.registry, record("Row", day=logical("int", "date"))
+        payload = framed(registry.register(self.source_path.name, schema), avro(schema, {"day": -735160}))
+        source = typed_files.records_input(self.source_path, [payload] * 2) | {"steps": [{"schema_registry": {"url": registry.url()}}]}
+        log = self.run_routes({"r": {"input": source, "output": {"file": {"path": "out.jsonl"}}}})
+        self.assertEqual(log.count("has its underlying integer"), 1)
+
+    def test_Y01_a_zone_that_a_local_timestamp_gains_is_reported(self):
+        columns = {"id": "int64", "instant": "timestamp", "at": "local_timestamp"}
+        table = self.postgres.source(self.source_path, columns, [{"id": 1, "instant": None, "at": "2024-01-02 03:04:05"}])
+        for source in (table, self.postgres.capture(self.source_path)):
+            log = self.run_routes({self.source_path.name: {"input": source, "output": {"file": {"path": "out.csv"}}}})
+            self.assertRegex(log, r"column \W+at\W.*has no time zone")
+            self.assertNotIn("instant", log)
+
+    def test_Y01_debezium_intervals_and_bits_are_reported(self):
+        table, server = self.source_path.name, self.postgres.server
+        server.sql(
+            f"CREATE TABLE {table} (id int PRIMARY KEY, i interval, b bit(9))",
+            f"INSERT INTO {table} VALUES (1, '1 second')",
+            f"CREATE TABLE {table}_postgres (LIKE {table})",
+        )
+        capture = self.postgres.capture(self.source_path)
+        capture["postgres_cdc"] |= {"format": "debezium", "topic_prefix": "shop"}
+        route = {"input": capture, "steps": [{"transform": "after"}], "output": self.postgres.output(self.path_of(self.postgres))}
+        log = self.bridge("run", self.write("routes.json", json.dumps({"edition": 2, "routes": {table: route}})), "--drain").stderr
+        self.assertEqual(list(server.sql(f"SELECT i::text FROM {table}_postgres")), [])
+        for text in ("as microseconds", "as bytes", "a number without a unit"):
+            self.assertIn(text, log)
 
     def test_the_manual_has_the_table(self):
         self.assertEqual(manual_page.PATH.read_text(), manual_page.text(), "run tests/conversions/manual_page.py")

@@ -121,6 +121,16 @@ class Transform(Case):
         steps = ["rename($root, 'tags', 't')", "merge($root, {id: id, price: price ?? 0, ratio: ratio})", "mapKeysDeep($root, #)"]
         self.assertEqual(self.through([{"transform": text} for text in steps])[0][0], ROW.replace("tags", "t"))
 
+    def test_a_json_null_is_kept_or_reported(self):
+        marked = "json not null"
+        message = '{"j":null,"l":[null],"m":{"a":null},"k":"x"}', {"j": marked, "l": [marked], "m": {"*": marked}, "k": "string"}
+        for expression in ("flattenKeys($root)", "{j: l[0]}", "{j: m.a}", "{j: k == 'x' ? j : null}", "explode($root, 'l')"):
+            self.through([{"transform": expression}], message)
+            self.assertIn("JSON null", self.log, expression)
+        for expression, kind in (("{j: j}", marked), ("omit($root, string(k))", marked), ("{j: j ?? 1}", "json")):
+            self.assertEqual(self.through([{"transform": expression}], message)[0][1]["j"], kind)
+            self.assertNotIn("JSON null", self.log, expression)
+
     def test_each_schema_has_its_own_result(self):
         required = {"a": "int8 not null", "o": {"x": "int8 not null"}}
         schemas = [required, None, {"a": "bigint"}, {"a": "float"}, required]

@@ -78,7 +78,7 @@ private:
             case op::slice: return part_of(operand(term, 0));
             case op::list: return list_of(any_operand(term, 0));
             case op::object: return of_object(term);
-            case op::coalesce: return any_operand(term, 0);
+            case op::coalesce: return of_coalesce(term);
             case op::conditional: return any_operand(term, 1);
             case op::add: return of_sum(term);
             case op::join: return computed(type_kind::string);
@@ -105,6 +105,13 @@ private:
         expressions::machine{code_, work_, nullptr}.append_json(json, constant);
         return from_literal(json);
     } catch (const expressions::mistake&) { return {}; }
+
+    // It replaces a JSON null on purpose.
+    shape of_coalesce(const node& term) {
+        shape result = any_operand(term, 0);
+        if (result.is_any_json()) result.has_lost_encoding = false;
+        return result;
+    }
 
     shape of_index(const node& term) {
         const expressions::value* const key = literal(term, 1);

@@ -60,6 +60,10 @@ private:
     expressions::machine machine_{code_, work_, nullptr};
 };
 
+bool holds_json_null(const shape& value) {
+    return (value.is_any_json() && value.is_required) || std::ranges::any_of(value.children, holds_json_null);
+}
+
 // Only the message knows the keys inside a map, a list or JSON, so those leaves get no types.
 void add_leaves(shape& flat, const std::string& prefix, const shape& object, std::string_view separator, bool enters_lists) {
     for (const shape& member : object.children) {
@@ -88,6 +92,7 @@ shape flattened(const expressions::code& code, const expressions::node& call, co
     if (!object.is(type_kind::object)) return {};
     shape flat = empty_object(std::max(object.rest, others::unlikely));
     add_leaves(flat, {}, object, separator, enters_lists);
+    flat.has_lost_encoding = holds_json_null(object);
     return flat;
 }
 

@@ -46,6 +46,8 @@ bool needs_decoding(const shape& value) {
     return is_encoded || value.has_lost_encoding || std::ranges::any_of(value.children, needs_decoding);
 }
 
+bool may_be_json_null(const shape& value) { return value.is_any_json() && (value.is_required || value.has_lost_encoding); }
+
 shape either_object(const shape& first, const shape& second) {
     shape result = empty_object(std::max(first.rest, second.rest));
     for (const shape& member : first.children) {
@@ -172,12 +174,14 @@ shape any_child_of(const shape& parent) {
 }
 
 shape nullable(shape value) {
+    if (may_be_json_null(value)) value.has_lost_encoding = true;
     value.is_required = false;
     value.is_written = false;
     return value;
 }
 
 shape thinned(shape value) {
+    if (may_be_json_null(value)) return value;
     for (shape& child : value.children) child = thinned(std::move(child));
     return nullable(std::move(value));
 }
@@ -188,6 +192,7 @@ shape either(const shape& first, const shape& second) {
     result.is_written = first.is_written && second.is_written;
     result.is_computed = first.is_computed && second.is_computed;
     result.has_lost_encoding = result.is(type_kind::unknown) && (needs_decoding(first) || needs_decoding(second));
+    if (!result.is_required && (may_be_json_null(first) || may_be_json_null(second))) result.has_lost_encoding = true;
     return result;
 }
 
@@ -212,6 +217,7 @@ shape merged(shape base, const shape& addition, bool is_deep) {
     }
     base.rest = std::max(base.rest, addition.rest);
     base.is_computed = false;
+    base.has_lost_encoding = base.has_lost_encoding || addition.has_lost_encoding;
     return base;
 }
 

@@ -25,7 +25,7 @@ struct shape {
     others rest = others::unlikely;
     std::string number = {};           // the text of a numeric literal
     std::vector<shape> children = {};  // as in types::field
-    bool has_lost_encoding = false;    // it is unknown, but one of its alternatives is encoded
+    bool has_lost_encoding = false;    // if unknown, one of its alternatives is encoded; otherwise it may hold an unmarked JSON null
 
     [[nodiscard]] bool is(type_kind kind) const noexcept { return type.kind == kind; }
     [[nodiscard]] bool is_any_json() const noexcept { return type == types::value_type{type_kind::json}; }

@@ -1,6 +1,7 @@
 // The input: one call, whose responses become messages.
 #include "dynamic/endpoints.hpp"
 #include "dynamic/method_probe.hpp"
+#include "types/json_nulls.hpp"
 #include "types/type.hpp"
 
 #include <mqb/sdk/batch_pool.hpp>
@@ -181,7 +182,9 @@ private:
             message.text("grpc.method", settings_.method_name.value());
             message.text("grpc.response_index", std::to_string(next.index));
             message.text("grpc.ack_guarantee", "none");
-            if (!notation_.empty() && next.error.empty()) message.text(types::metadata_key, notation_);
+            std::string marked;
+            if (!notation_.empty() && next.error.empty())
+                message.text(types::metadata_key, types::with_all_nulls_marked(notation_, next.payload, marked));
             queued_bytes_ -= next.bytes();
             queue_.pop_front();
         }

@@ -1,7 +1,7 @@
 #include "row_format.hpp"
 
+#include "dialects/added_zone.hpp"
 #include "dialects/dialects.hpp"
-#include "dialects/logical_types.hpp"
 #include "table_metadata.hpp"
 #include "types/notation.hpp"
 
@@ -17,6 +17,14 @@ types::field captured_row_type(const table_definition& table, server_kind server
     for (const column_definition& column : table.columns)
         members.push_back({column.name, payload_type_of(language, column.resolved_type(), timestamps == timestamp_format::rfc3339)});
     return types::object_of(std::move(members));
+}
+
+void warn_of_added_zones(message_writer& writer, const table_definition& table) {
+    const types::field row = captured_row_type(table, writer.stream().server, timestamp_format::rfc3339);
+    for (const types::field& member : row.children)
+        if (gains_zone(member.type))
+            writer.warn_once(
+                sdk::join("the column ", broker::quoted(member.name), " of ", table.schema, '.', table.name, added_zone_warning));
 }
 
 }  // namespace
@@ -39,6 +47,7 @@ row_format::row_format(std::shared_ptr<message_writer> writer, table_definition 
     if (!table().root_name.empty())
         table_metadata_.text(names_.prefix + "root_schema", table().root_schema).text(names_.prefix + "root_table", table().root_name);
     table_metadata_.append(table_metadata(settings_, writer_->stream(), table()).view());
+    if (!settings_.source_types && settings_.timestamps == timestamp_format::rfc3339) warn_of_added_zones(*writer_, table());
     if (!settings_.source_types) return;
     row_type_ = captured_row_type(table(), writer_->stream().server, settings_.timestamps);
     notation_ = types::notation_of(row_type_);

@@ -34,6 +34,14 @@ void require_unit(const json_field& field, const types::value_type& declared) {
                         " is a number without a unit; declare one such as `as ms` or `as days` in a `types` step");
 }
 
+// PostgreSQL would take Debezium's microseconds for seconds.
+void require_interval_unit(const json_field& field, const types::value_type& declared, const table_description* table) {
+    if (table == nullptr || declared != types::value_type{types::type_kind::signed_integer, 64}) return;
+    const column* const target = table->find(field.name);
+    if (target == nullptr || !target->base_type.starts_with("interval") || !is_json_number(field.raw)) return;
+    throw sdk::rejected("the field '", field.name, "' of type int64 is a number without a unit; make it a string such as '5 microseconds'");
+}
+
 std::string type_note_start(std::string_view role, std::string_view name) {
     return sdk::join(" (the ", role, ' ', sdk::broker::quoted(name), " has the type ");
 }
@@ -92,6 +100,7 @@ void typed_fields::make_plain(json_field& field, const table_description* table)
     const types::field& declared = *field.declared;
     require_offset(field, declared.type);
     require_unit(field, declared.type);
+    require_interval_unit(field, declared.type, table);
     // Sessions use UTC, so such a time is right with or without its offset.
     if (declared.type.form == types::encoding::utc || !types::has_encodings(declared)) return;
     if (keeps_encoding(field, table)) {

@@ -1,6 +1,7 @@
 #include "types/json_nulls.hpp"
 
 #include "json/document.hpp"
+#include "types/notation.hpp"
 
 #include <mqb/sdk/status.hpp>
 
@@ -14,6 +15,7 @@ struct null_usage {
     std::string_view name;  // of the nearest member of an object
     bool has_json_null = false;
     bool has_missing_value = false;
+    bool has_written_null = false;
 };
 
 using null_usages = std::map<field*, null_usage>;
@@ -22,6 +24,7 @@ void collect_nulls(field& described, std::string_view name, const json::node& va
     if (described.type.kind == type_kind::json && value.is_null()) {
         null_usage& usage = usages[&described];
         usage.name = name;
+        if (value.exists()) usage.has_written_null = true;
         if (nulls.contains(value.raw))
             usage.has_json_null = true;
         else
@@ -49,5 +52,16 @@ std::string mark_json_nulls(field& root, const json_nulls& nulls) {
     }
     return warning;
 }
+
+std::string_view with_all_nulls_marked(std::string_view notation, std::string_view payload, std::string& scratch) try {
+    if (payload.find("null") == std::string_view::npos || notation.find("\"json\"") == std::string_view::npos) return notation;
+    field root = parse_notation(notation, metadata_key);
+    json::document parsed;
+    null_usages usages;
+    collect_nulls(root, "$", parsed.try_read(payload), {}, usages);
+    for (const auto& [described, usage] : usages) described->is_required = usage.has_written_null;
+    scratch = notation_of(root);
+    return scratch;
+} catch (const type_error&) { return notation; }  // the output reports it
 
 }  // namespace mqb::types

@@ -26,5 +26,8 @@ inline bool has_null_as_value(const field& described) noexcept {
 
 // Makes the fields with these nulls `json not null`. Returns a warning if the types cannot express one, and otherwise nothing.
 std::string mark_json_nulls(field& root, const json_nulls& nulls);
+// For a source that omits missing values, so that each null of a `json` field is a JSON value. Returns `notation`,
+// or its marked form in `scratch`.
+std::string_view with_all_nulls_marked(std::string_view notation, std::string_view payload, std::string& scratch);
 
 }  // namespace mqb::types

@@ -50,6 +50,14 @@ bool rounds_more(const field_type& chosen, const field_type& usual) {
     return (chosen.kind == encoding::time || chosen.kind == encoding::timestamp) && chosen.scale < usual.scale;
 }
 
+// The types of messages cannot describe these encodings.
+void warn_of_untyped_encoding(message_writer& writer, encoding kind, const std::string& column) {
+    if (kind != encoding::duration && kind != encoding::postgres_bits && kind != encoding::mysql_bits) return;
+    const std::string_view form =
+        kind == encoding::duration ? "microseconds; set `interval_handling: string` or" : "bytes, the lowest first; set";
+    writer.warn_once(sdk::join("an output without `format: debezium` gets ", column, " as ", form, " `format: row` for such an output"));
+}
+
 }  // namespace
 
 void add_log_message(message_writer& writer, std::string_view prefix, std::string_view content, const log_position& position) {
@@ -87,8 +95,10 @@ event_format::event_format(std::shared_ptr<message_writer> writer, table_definit
         .text("__debezium.context.connectorName", connector_name(server))
         .text("__debezium.context.runId", writer_->run_id())
         .text(keys::encodings, encodings_of(fields_));
-    if (settings_.source_types)
+    if (settings_.source_types) {
         table_metadata_.text(types::metadata_key, event_notation(table(), fields_, server, settings_.connect_schema));
+        for (const column_field& field : fields_) warn_of_untyped_encoding(*writer_, field.type.kind, column_name(field));
+    }
     if (!settings_.connect_schema) return;
     const std::string_view topic = table_metadata_.view().get(keys::topic).value().value();
     key_prefix_ = types::connect_record_prefix(key_schema(topic, fields_, table().key));
