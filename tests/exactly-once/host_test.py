@@ -145,6 +145,22 @@ class Host(routes.Case):
         self.replay("--unchanged")
         self.assertEqual(self.rows(), [1, 2])
 
+    def test_messages_that_go_around_a_step_are_committed_once(self):
+        split = SPLIT | {"when": "items != null", "on_error": "pass"}
+        target = table() | {"steps": [{"when": "n % 2 == 0", "limiter": {"messages_per_second": 1000}}]}
+        self.define(source(split), target, {"n": 1}, {"items": [{"n": 2}, {"n": 3}]}, {"n": 4, "items": 0}, {"n": 5})
+        for state in ("state", "lost"):
+            self.load(state)
+            self.assertEqual((self.rows(), self.letters(state)), ([1, 2, 3, 4, 5], []))
+
+    def test_a_changed_condition_of_a_split_repeats_nothing(self):
+        rows = [{"id": n, "n": n, "items": [{"n": 10 * n}, {"n": 10 * n + 1}]} for n in (1, 2)]
+        for name, steps in (("entries", []), ("others", [BY_ID])):
+            for condition in ("n == 1", "n == 2"):
+                self.define(source(*steps, SPLIT | {"when": condition}), table(name), *rows)
+                self.load()
+                self.assertEqual(self.rows(name), [10, 11, 2])
+
     def test_replay_skips_a_partly_committed_position(self):
         self.define(source(SPLIT), table(), {"items": [{"n": 1}, {"n": -2}]})
         self.load()

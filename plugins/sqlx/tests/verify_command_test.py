@@ -79,6 +79,29 @@ class Command(Mirror):
         self.assertIn("tables: 1 repaired", self.command(0, "verify", "--repair").stdout)
         self.assertCountEqual(self.server.sql(f"SELECT * FROM {self.copy}"), [(8, 16), (9, 18), (10, 20)])
 
+    def test_a_comparison_follows_the_keys_of_steps(self):
+        step = {"when": "id > 8", "on_error": "pass", "transform": "{id: id, n: id == 9 ? error('no') : n * 2}"}
+        self.define(steps=[step])
+        self.command(0, "run", "--drain")
+        self.assertCountEqual(self.server.sql(f"SELECT * FROM {self.copy} WHERE id > 7"), [(8, 8), (9, 9), (10, 20)])
+        self.command(0, "verify")
+        self.server.sql(f"UPDATE {self.copy} SET n = 16 WHERE id = 8")
+        self.command(3, "verify")
+        self.define(steps=[step | {"when": "rand(9) > 4"}])
+        self.assertIn("a random value", self.bridge("verify", "routes.json").stderr)
+
+    def test_repair_is_no_default_if_a_row_can_go_around_a_change(self):
+        transform, limiter = {"transform": "{id: id}"}, {"limiter": {"messages_per_second": 1000}}
+        for step, is_default in (
+            (transform | {"name": "a"}, True),
+            (limiter | {"when": "id > 1"}, True),
+            (transform | {"when": "id > 1"}, False),
+            (transform | {"on_error": "drop"}, False),
+        ):
+            self.define(steps=[step])
+            explanation = self.command(0, "explain", "--resolved").stdout
+            self.assertEqual('"repair": true' in explanation, is_default, explanation)
+
     def test_X02_a_repair_says_what_it_waits_for_and_can_be_interrupted(self):
         self.define()
         ledger = self.drained_ledger()
