@@ -140,17 +140,21 @@ private:
     }
 
     void write_points() {
-        std::vector<std::pair<std::string, const value*>> points;
+        std::map<std::string, std::vector<const value*>> by_labels;  // paths can be equal once their secrets are masked
         for (const route_entry& route : routes_) {
             for (const value& point : items_of(*route.status, "points")) {
                 std::string labels = sdk::join(route.label, ',', label("step", point.at("path").as_string()));
                 for (const char* key : {"name", "type"}) labels += sdk::join(',', label(key, point.at(key).as_string()));
-                points.emplace_back(std::move(labels), &point);
+                by_labels[std::move(labels)].push_back(&point);
             }
         }
         const auto write_count = [&](std::string_view key, std::string_view help) {
             family(sdk::join("step_", key, "_total"), "counter", help);
-            for (const auto& [labels, point] : points) sample({labels}, point->at(key));
+            for (const auto& [labels, points] : by_labels) {
+                std::uint64_t count = 0;
+                for (const value* point : points) count += point->at(key).to_number<std::uint64_t>();
+                sample({labels}, count);
+            }
         };
         write_count("received", "Messages that reached an input, a step, a branch or an output.");
         write_count("passed", "Messages that it passed on or delivered, including skipped ones.");

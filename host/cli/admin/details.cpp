@@ -15,7 +15,7 @@ boost::json::object histogram_json(const histogram& values) {
     return {{"buckets", std::move(buckets)}, {"sum", values.sum_seconds.load()}};
 }
 
-boost::json::array stages_json(const station_line& line, const stage_notes& notes, bool has_details) {
+boost::json::array stages_json(const station_line& line, const stage_notes& notes, const scrubber& clean, bool has_details) {
     constexpr std::array kinds{"endpoint", "step", "store"};
     constexpr std::array flows{"away", "toward", "both", "failure"};
     boost::json::array out;
@@ -24,7 +24,7 @@ boost::json::array stages_json(const station_line& line, const stage_notes& note
         for (const station_line& branch : stage.branches)
             branches.push_back(boost::json::object{{"label", has_details || branch.how == station_line::flow::failure ? branch.label : ""},
                                                    {"flow", flows.at(static_cast<std::size_t>(branch.how))},
-                                                   {"stages", stages_json(branch, notes, has_details)}});
+                                                   {"stages", stages_json(branch, notes, clean, has_details)}});
         boost::json::array texts;
         if (has_details && !stage.when.empty()) texts.emplace_back("when " + stage.when);
         if (!stage.on_error.empty()) texts.emplace_back("on error: " + stage.on_error);
@@ -32,7 +32,7 @@ boost::json::array stages_json(const station_line& line, const stage_notes& note
             for (const std::string& note : notes.at(stage.path)) texts.emplace_back(note);
         out.push_back(boost::json::object{{"kind", kinds.at(static_cast<std::size_t>(stage.what))},
                                           {"type", stage.type},
-                                          {"path", stage.path},
+                                          {"path", clean.clean(stage.path)},
                                           {"detail", has_details ? stage.detail : ""},
                                           {"notes", std::move(texts)},
                                           {"branches", std::move(branches)}});
@@ -80,7 +80,7 @@ boost::json::object topology_of(const supervisor& routes, const scrubber& clean,
         boost::json::array& stages = out[route->name()].emplace_array();
         if (!route->plan.broken.empty()) continue;
         const stage_notes notes = has_details ? notes_of_stages(route->plan.definition, route->types->middlewares, clean) : stage_notes{};
-        stages = stages_json(outline_of(route->plan, *route->types, clean).main, notes, has_details);
+        stages = stages_json(outline_of(route->plan, *route->types, clean).main, notes, clean, has_details);
     }
     return out;
 }

@@ -65,6 +65,7 @@ class Page(operations.Case):
         self.browser.find_element("id", "token").send_keys(token, Keys.ENTER)
         if token == TOKEN:
             self.until(self.browser.find_element("id", "lock").is_displayed)
+            self.until(lambda: self.browser.execute_script("return document.activeElement.id") == "routes")  # the last step of a login
 
     def click(self, selector):
         """Finds and clicks in one step, because an update may replace the element."""
@@ -128,7 +129,8 @@ class Page(operations.Case):
             "output.switch.cases.large": ["1 passed"],
             "dead_letters": ["1 stored"],
         }
-        self.assertEqual({path: self.texts(f"[data-path='{path}'] .counts span") for path in expected}, expected)
+        for path, counts in expected.items():
+            self.wait_for_text(f"[data-path='{path}'] .counts span", *counts)
         self.assertEqual(self.texts(".failing strong"), ["total"])
         self.assertRegex(self.texts("#guarantee")[0], "^at.least.once")
         overflowing = "return [...document.querySelectorAll('.box')].filter((box) => box.getBoundingClientRect().right > innerWidth)"
@@ -153,7 +155,7 @@ class Page(operations.Case):
         self.click("[data-path='steps[8]']")
         self.wait_for_text("#notice", "Enter the token to see samples.")
         self.unlock()
-        self.wait_for_text("#notice", "")  # the list of routes has the focus now
+        self.wait_for_text("#notice", "")
         self.press(Keys.TAB * 11, Keys.ENTER)
         self.wait_for_text("#samples[open] h2", "Samples at total")
         order = json.dumps({"id": MARKUP, "paid": True, "price": 2**60}, separators=(",", ":"))

@@ -28,7 +28,7 @@ class Log(operations.Case):
     def test_P07_each_message_is_one_escaped_masked_and_bounded_line(self):
         payloads = [b"same", b"same", b"a\x1b[2J\t\xe2\x80\xa8", b"x" * 1995 + TOKEN.encode() + b"y" * 50000]
         (self.folder / "in").write_bytes(b"\n".join(payloads) + b"\n")
-        lines = ["same", "same", "a\\x1b[2J\\t\\xe2\\x80\\xa8", "x" * 1995 + "***yy…"]
+        lines = ["same", "same", "a\\x1b[2J\\t\\u2028", "x" * 1995 + "***yy…"]
         for isolate in (False, True):
             self.assertEqual(self.logged({"log": "${message:payload}"}, isolate=isolate), [("info", line) for line in lines])
 
@@ -131,6 +131,18 @@ class Metric(operations.Case):
                 'mqbridge_step_passed_total{route="r",step="output.switch.default",name="",type="file"}': 1,
             }
         )
+
+    def test_Q13_secrets_in_paths_are_masked_and_give_one_series(self):
+        self.append([TOKEN, "***"])
+        switch = {"switch": {"metadata_key": "key", "cases": {TOKEN: file("a"), "***": file("b")}}}
+        self.serve({"r": with_steps({"metadata": {"set": {"key": "${message:payload}"}}}, output=switch)})
+        self.wait_for_route(delivered=2)
+        for path in ("/metrics", "/routes", "/api/details", "/api/topology"):
+            with self.subTest(path):
+                self.assertNotIn(TOKEN, self.get(path).text)
+        labels = 'route="r",step="output.switch.cases.***",name="",type="file"'
+        self.assertEqual(self.get("/metrics").text.count(f"mqbridge_step_passed_total{{{labels}}}"), 1)
+        self.wait_for_metrics({f"mqbridge_step_passed_total{{{labels}}}": 2})
 
 
 if __name__ == "__main__":
