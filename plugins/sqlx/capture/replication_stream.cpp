@@ -2,6 +2,16 @@
 
 namespace mqb::sqlx {
 
+namespace {
+
+// Only such a transaction can prove a restore. Whether the server repeats one without changes depends on the options of the stream, and
+// saving one that has written a checkpoint would cause the next.
+bool changes_user_table(const replication_event& event) {
+    return std::ranges::any_of(event.tables, [](const relation* table) { return !table->name.starts_with("mqb_"); });
+}
+
+}  // namespace
+
 replication_stream::replication_stream(const capture_config& with, const std::string& slot, postgres& replication,
                                        table_selection& selection, backlog& messages, std::uint64_t settled_end, lsn start,
                                        settled_history history, partial_transaction resumed, wal_incarnations* incarnations)
@@ -53,6 +63,7 @@ void replication_stream::handle(const replication_event& event, change_encoder& 
             break;
         case kind::message: add_message(event, encoder); break;
         default:
+            if (on_transaction && changes_user_table(event)) on_transaction(event.commit, event.time_us);
             if (is_repeated_) break;
             if (std::ranges::any_of(event.tables, [&](const relation* table) { return selection_.admits(*table); }))
                 encoder.add_change(event);
@@ -73,7 +84,6 @@ void replication_stream::add_message(const replication_event& event, change_enco
 // Settled messages are skipped only in the first transaction. After an earlier one has been redelivered, they must follow it again.
 void replication_stream::begin_transaction(const replication_event& event) {
     is_in_transaction_ = true;
-    if (on_transaction) on_transaction(event.commit, event.time_us);
     is_repeated_ = event.commit < history_.end && event.time_us <= history_.latest_time_us;
     if (is_repeated_) return;
     history_ = {0, std::max(history_.latest_time_us, event.time_us)};

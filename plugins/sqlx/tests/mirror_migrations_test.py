@@ -294,6 +294,19 @@ class Postgres(Migrations, routes.Case):
     def test_X02_restored_files_are_noticed_after_they_have_passed_the_position(self):
         self.restore_files("SELECT pg_switch_wal()", WRITE, "CHECKPOINT", restarts=True)
 
+    def test_a_write_of_checkpoints_is_no_evidence_of_a_restore(self):
+        self.addCleanup(self.source.sql, "DROP PUBLICATION IF EXISTS narrow")
+        self.apply("t", PLAIN, FILL, "CREATE PUBLICATION narrow FOR TABLE t")
+        self.apply("mqb_checkpoints", PLAIN)
+        self.catch_up()
+        self.apply("t", WRITE)
+        self.apply("mqb_checkpoints", FILL)
+        self.catch_up()
+        with self.source.down("kill"):
+            self.configure(publication="narrow")
+        self.catch_up()
+        self.assertNotIn("back in time", self.log)
+
     def restore_files(self, *statements, restarts=False):
         self.configure({"drop_tables": True})
         self.apply("t", PLAIN, FILL)
