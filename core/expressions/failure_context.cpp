@@ -30,7 +30,7 @@ std::string quotation(std::string_view source, std::uint32_t offset, std::uint32
         text.append(is_adjacent ? "" : " ").append(shown);
         if (next.is("(")) ++open_parentheses;
         // A node starts inside the parentheses of its first operand.
-        if (next.is(")") && open_parentheses == 0) text = '(' + text;
+        if (next.is(")") && open_parentheses == 0) text.insert(0, 1, '(');
         if (next.is(")") && open_parentheses > 0) --open_parentheses;
         const bool follows_keyword = previous.is("in") || previous.is("and") || previous.is("or") || previous.is("not");
         const bool follows_value = (previous.what == word::name && !follows_keyword) || previous.is("#") || previous.is("]");
