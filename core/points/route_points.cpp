@@ -1,6 +1,7 @@
 #include "core/points/route_points.hpp"
 
 #include "core/route.hpp"
+#include "core/step_builder.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -27,6 +28,7 @@ void route_points::add_chain(const endpoint_definition& endpoint, point_role rol
 
 void route_points::add_steps(const endpoint_definition& endpoint, const point* parent) {
     for (auto step = endpoint.middlewares.rbegin(); step != endpoint.middlewares.rend(); ++step) {
+        if (&parts_of_step(*step, endpoint.middlewares).back() != &*step) continue;
         point_place place{step->path, step->name, step->type, point_role::step, points_.size(), parent};
         const point& added = points_.emplace_back(std::move(place), listeners_);
         for (const nested_definition& nested : step->nested)

@@ -180,13 +180,14 @@ private:
 };
 
 template <class Stage>
-boost::asio::awaitable<result<void>> add_step(const middleware_definition& step, const CustomMiddlewareFactory& types,
-                                              instance_context context, Stage& inner, std::vector<std::unique_ptr<Stage>>& into) {
+boost::asio::awaitable<result<void>> add_step(step_parts parts, const CustomMiddlewareFactory& types, instance_context context,
+                                              Stage& inner, std::vector<std::unique_ptr<Stage>>& into) {
     if (types.builder) {
-        auto building = types.builder->build(step, types, std::move(context), inner, into);
+        auto building = types.builder->build(parts, types, std::move(context), inner, into);
         auto built = co_await std::move(building);
         co_return built;
     }
+    const middleware_definition& step = parts.back();
     if (has_flow_keys(step)) co_return failure{status::bad_config, R"("when" and "on_error" need the built-in middlewares)"};
     auto wrapping = factory_of(step, types)->wrap(std::move(context), step.config, inner);
     auto made = co_await std::move(wrapping);
@@ -210,15 +211,22 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
                                                       "\" must be next to the source: make it the last entry of the middlewares list"};
         if (middleware->injects_faults(next->config) && !parts.definition.allows_faults)
             co_return failure{status::bad_config, next->path + ": \"" + next->type + "\" injects faults, which the route does not allow"};
-        chain_parts step_parts = parts;
-        if (!next->nested.empty() && step_traits(*next, parts.middlewares).takes_failures)
-            step_parts.dead_letters = dead_letter_role::destination;
-        auto adding =
-            add_step(*next, parts.middlewares, context_for(step_parts, next->path, next->type, next->nested, inner), *below, into);
-        const auto added = co_await std::move(adding);
-        if (!added) co_return at(next->path, added.error());
+        const step_parts whole = parts_of_step(*next, e.middlewares);
+        const middleware_definition& step = whole.back();
+        const bool is_innermost_part = next == (which == consumer_side ? &whole.back() : &whole.front());
         ++depth;
-        below = &probes.add(*into.back(), depth, point_at(parts, next->path, next->type));
+        if (is_innermost_part) {
+            chain_parts own_parts = parts;
+            if (!step.nested.empty() && step_traits(step, parts.middlewares).takes_failures)
+                own_parts.dead_letters = dead_letter_role::destination;
+            auto adding =
+                add_step(whole, parts.middlewares, context_for(own_parts, step.path, step.type, step.nested, inner), *below, into);
+            const auto added = co_await std::move(adding);
+            if (!added) co_return at(step.path, added.error());
+            below = &probes.add(*into.back(), depth, point_at(parts, step.path, step.type));
+        } else {
+            below = &probes.add(*below, depth, nullptr);  // the meter expects a probe for each definition
+        }
         const auto changed = middleware->promise(next->config, which, inner);
         if (!changed) co_return at(next->path, changed.error());
         inner = *changed;

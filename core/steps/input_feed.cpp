@@ -10,7 +10,17 @@ status input_feed::receive(receive_call& request) {
     has_held_back_ = false;
     if (!has_messages()) return read(request).start_for(request);
     offer_run(request);
-    return status::ok;
+    if (has_held_back_) ++empty_receives_;
+    return has_held_back_ && empty_receives_ >= max_empty_receives ? refuse_polling(request) : status::ok;
+}
+
+// The step waits for messages that it can get only after it has returned. It may not pass the error on, so that is also logged.
+status input_feed::refuse_polling(receive_call& request) const {
+    const std::string error = keys_->placed(keys_->error_prefix + R"(cannot take "when" or "on_error", because it does not return )"
+                                                                  "after a receive without messages; remove these keys");
+    if (empty_receives_ == max_empty_receives) keys_->warn(error);
+    request.texts.set(whole_call, error);
+    return status::rejected;
 }
 
 errand input_feed::read(receive_call& request) {

@@ -31,6 +31,8 @@ public:
     [[nodiscard]] bool has_unoffered() const noexcept { return source_ || passed_; }
     // The next message, if it goes around the step.
     [[nodiscard]] std::optional<taken_message> take_bypassing();
+    // The step is about to get a receive.
+    void begin_turn() noexcept { empty_receives_ = 0; }
     // The step has returned no messages. False if that is not the result of this feed holding them back.
     bool end_run();
     void give_back();
@@ -51,6 +53,9 @@ private:
         std::uint64_t number = 0;
     };
 
+    static constexpr unsigned max_empty_receives = 64;
+
+    status refuse_polling(receive_call& request) const;
     errand read(receive_call& request);
     void admit_all();
     void settle_at_source();
@@ -66,6 +71,7 @@ private:
     std::unordered_map<const void*, std::unique_ptr<message_run>> runs_;
     std::uint64_t run_count_ = 0;
     std::uint64_t current_run_ = 0;  // 0: none
+    unsigned empty_receives_ = 0;    // in this turn
     bool has_held_back_ = false;
     bool is_forwarding_ = false;
     bool owes_failure_ = false;

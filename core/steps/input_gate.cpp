@@ -77,6 +77,7 @@ private:
         own.max_bytes = request.max_bytes == 0 ? 0 : request.max_bytes - batch.bytes;
         own.drain = request.drain;
         const bool reads_source = !feed_.has_messages();
+        feed_.begin_turn();
         status answer = step_.receive(own);
         own.started(answer);
         if (answer == status::pending) {

@@ -22,17 +22,23 @@ result<std::shared_ptr<const step_keys>> compile_step_keys(const middleware_defi
     return std::shared_ptr<const step_keys>{std::move(keys)};
 }
 
-step_adapters<consumer> gate_around(const middleware_factory&, const std::string&, consumer& inner, instance_context& context) {
+std::shared_ptr<middleware_factory> factory_of_step(const middleware_definition& step, const CustomMiddlewareFactory& types) {
+    return step.made_by ? step.made_by : types.find(step.type);
+}
+
+step_adapters<consumer> gate_around(step_parts, const CustomMiddlewareFactory&, consumer& inner, instance_context& context) {
     return input_gate_adapters(inner, context);
 }
 
 // The gate takes any number of sends from the step, whatever the output does.
-step_adapters<publisher> gate_around(const middleware_factory& factory, const std::string& config, publisher& inner,
-                                     instance_context& context) {
+step_adapters<publisher> gate_around(step_parts parts, const CustomMiddlewareFactory& types, publisher& inner, instance_context& context) {
     promises of_gate = context.inner;
     of_gate.flags |= promises::concurrent;
-    const auto of_step = factory.promise(config, publisher_side, of_gate);
-    auto adapters = output_gate_adapters(inner, context, !context.keys->splits && of_step && of_step->has(promises::concurrent));
+    const auto is_concurrent = [&](const middleware_definition& part) {
+        const auto promised = factory_of_step(part, types)->promise(part.config, publisher_side, of_gate);
+        return promised && promised->has(promises::concurrent);
+    };
+    auto adapters = output_gate_adapters(inner, context, !context.keys->splits && std::ranges::all_of(parts, is_concurrent));
     context.inner = of_gate;
     return adapters;
 }
@@ -40,7 +46,7 @@ step_adapters<publisher> gate_around(const middleware_factory& factory, const st
 template <class Side>
 boost::asio::awaitable<result<void>> build_keyed_step(const middleware_definition& step, const CustomMiddlewareFactory& types,
                                                       instance_context context, Side& inner, std::vector<std::unique_ptr<Side>>& chain) {
-    const std::shared_ptr<middleware_factory> factory = step.made_by ? step.made_by : types.find(step.type);
+    const std::shared_ptr<middleware_factory> factory = factory_of_step(step, types);
     const component_traits traits = step_traits(step, types);
     const auto keys = compile_step_keys(step, traits, context);
     if (!keys) co_return keys.error();
@@ -53,7 +59,7 @@ boost::asio::awaitable<result<void>> build_keyed_step(const middleware_definitio
         outer_parts.insert(outer_parts.begin(), std::move(adapters.make_outer));
     };
     if (!factory->applies_step_keys()) {
-        if (has_flow_keys(step)) add(gate_around(*factory, step.config, *below, context));
+        if (has_flow_keys(step)) add(gate_around(step_parts{&step, 1}, types, *below, context));
         const bool only_relays_errors = traits.retries || traits.takes_failures || factory->stands_next_to_source();
         if (!context.keys->place.empty() && !only_relays_errors) add(naming_adapters(*below, context));
     }
@@ -65,17 +71,46 @@ boost::asio::awaitable<result<void>> build_keyed_step(const middleware_definitio
     co_return result<void>{};
 }
 
+// One gate encloses the parts, which have neither keys nor points of their own.
+template <class Side>
+boost::asio::awaitable<result<void>> build_compound_step(step_parts parts, const CustomMiddlewareFactory& types, instance_context context,
+                                                         Side& inner, std::vector<std::unique_ptr<Side>>& chain) {
+    constexpr side which = std::is_same_v<Side, consumer> ? consumer_side : publisher_side;
+    const auto keys = compile_step_keys(parts.back(), step_traits(parts.back(), types), context);
+    if (!keys) co_return keys.error();
+    context.keys = *keys;
+    step_adapters<Side> gate = gate_around(parts, types, inner, context);
+    chain.push_back(std::move(gate.inner));
+    context.observed = nullptr;
+    for (std::size_t depth = 0; depth < parts.size(); ++depth) {
+        middleware_definition part = parts[which == consumer_side ? parts.size() - 1 - depth : depth];
+        part.when.clear();
+        part.on_error = step_error_policy::fail;
+        const std::shared_ptr<middleware_factory> factory = factory_of_step(part, types);
+        instance_context part_context = context;
+        if (factory->applies_step_keys()) part_context.links = nullptr;  // with them, a stage would read ahead of the gate
+        auto building = build_keyed_step(part, types, std::move(part_context), *chain.back(), chain);
+        const auto built = co_await std::move(building);
+        if (!built) co_return built.error();
+        const auto promised = factory->promise(part.config, which, context.inner);
+        if (!promised) co_return promised.error();
+        context.inner = *promised;
+    }
+    chain.push_back(gate.make_outer(*chain.back()));
+    co_return result<void>{};
+}
+
 class keyed_step_builder final : public step_builder {
 public:
-    boost::asio::awaitable<result<void>> build(const middleware_definition& step, const CustomMiddlewareFactory& types,
-                                               instance_context context, consumer& inner,
-                                               std::vector<std::unique_ptr<consumer>>& chain) const override {
-        return build_keyed_step(step, types, std::move(context), inner, chain);
+    boost::asio::awaitable<result<void>> build(step_parts parts, const CustomMiddlewareFactory& types, instance_context context,
+                                               consumer& inner, std::vector<std::unique_ptr<consumer>>& chain) const override {
+        if (parts.size() > 1) return build_compound_step(parts, types, std::move(context), inner, chain);
+        return build_keyed_step(parts.back(), types, std::move(context), inner, chain);
     }
-    boost::asio::awaitable<result<void>> build(const middleware_definition& step, const CustomMiddlewareFactory& types,
-                                               instance_context context, publisher& inner,
-                                               std::vector<std::unique_ptr<publisher>>& chain) const override {
-        return build_keyed_step(step, types, std::move(context), inner, chain);
+    boost::asio::awaitable<result<void>> build(step_parts parts, const CustomMiddlewareFactory& types, instance_context context,
+                                               publisher& inner, std::vector<std::unique_ptr<publisher>>& chain) const override {
+        if (parts.size() > 1) return build_compound_step(parts, types, std::move(context), inner, chain);
+        return build_keyed_step(parts.back(), types, std::move(context), inner, chain);
     }
 };
 

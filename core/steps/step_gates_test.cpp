@@ -286,7 +286,39 @@ errand send_all(gate_world& world, publisher& gate) {
     co_return status::ok;
 }
 
+// Asks again until it gets messages.
+struct polling_step final : passing_consumer {
+    using passing_consumer::passing_consumer;
+    status receive(receive_call& request) override {
+        for (int attempt = 0; attempt < 1000; ++attempt)
+            if (const status answer = inner_.receive(request); answer != status::ok || request.batch) return answer;
+        return status::end;
+    }
+};
+
+errand expect_refusal(consumer& gate) {
+    for (;;) {
+        errand_call<receive_call> request;
+        request.max_messages = message_count;
+        const status answer = co_await request.started(gate.receive(request)).ended();
+        if (request.batch) gate.free_batch(request.batch);
+        if (answer == status::ok) continue;
+        CHECK(answer == status::rejected);
+        CHECK(request.texts.best(whole_call).starts_with(R"(fake: cannot take "when")"));
+        co_return answer;
+    }
+}
+
 }  // namespace
+
+TEST_CASE("an input step with keys fails if it never returns without messages") {
+    gate_world world{0};
+    random_source source{world};
+    const auto adapters = input_gate_adapters(source, world.context);
+    polling_step step{*adapters.inner};
+    const auto gate = adapters.make_outer(step);
+    world.run(expect_refusal(*gate));
+}
 
 TEST_CASE("P10 an input step with keys loses, repeats and reorders nothing") {
     for (unsigned seed = 0; seed < 300; ++seed) {

@@ -29,8 +29,6 @@ node_ptr validator_options(const typed_config& middleware) {
 
 }  // namespace
 
-bool has_schema_validator(const typed_config& middleware) { return validator_options(middleware) != nullptr; }
-
 // A message passes the list from its last entry to its first.
 void add_schema_validators(std::vector<typed_config>& middlewares) {
     std::vector<typed_config> expanded;

@@ -10,6 +10,4 @@ namespace mqb::config {
 // An added entry has the position and the path of its transform, so that errors point to what the user wrote.
 void add_schema_validators(std::vector<typed_config>& middlewares);
 
-[[nodiscard]] bool has_schema_validator(const typed_config& middleware);
-
 }  // namespace mqb::config

@@ -3,7 +3,6 @@
 #include "core/expressions/program.hpp"
 #include "core/route/component_traits.hpp"
 #include "host/config/near_match.hpp"
-#include "host/config/schema_validator.hpp"
 #include "host/config/text_place.hpp"
 
 #include <algorithm>
@@ -125,8 +124,6 @@ void refuse_step_keys(const typed_config& step, const core::middleware_definitio
 
     std::string of_bypass;
     if (!traits.id_option.empty()) of_bypass = "has to give every message its id; remove the key";
-    if (has_schema_validator(step))
-        of_bypass = R"(validates its result in a second step; set "validate: false", and add a json_schema step with its own keys)";
 
     const auto refuse = [&](const node_ptr& value, std::string_view key, std::initializer_list<std::string_view> reasons) {
         const auto* const reason = std::ranges::find_if(reasons, [](std::string_view text) { return !text.empty(); });

@@ -143,10 +143,11 @@ class Plugins(KeysCase):
         self.assertEqual(len(self.rows("packed")), 24)
         self.assertEqual(self.drain(route(input=packed | {"steps": [{"on_error": "pass", "unpack": {}}]})), rows)
 
-    def test_a_transform_that_validates_can_only_drop(self):
-        step = {"transform": {"schema": {"properties": {"n": {"minimum": 1}}}, "validate": True}}
-        self.assertIn("validate: false", self.diagnostics(route(steps=[step | {"when": "n > 0"}]), code=2))
-        self.assertEqual((self.drain(route(steps=[step | {"name": "a", "on_error": "drop"}])), self.new_errors()), ([], []))
+    def test_a_transform_and_its_validation_are_one_step(self):
+        # The result no longer meets the condition. The first schema fails in the transform, and the second in the validation.
+        for rule in ({"type": "number"}, {"maxLength": 0}):
+            options = {"expression": "merge($root, {on: false})", "schema": {"properties": {"v": rule}}, "validate": True}
+            self.assert_policies({"transform": options}, lambda row: row | {"on": False})
 
 
 class StatusEcho(http.server.BaseHTTPRequestHandler):
