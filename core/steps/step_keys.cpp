@@ -33,6 +33,7 @@ std::string step_keys::placed(std::string_view error) const {
 void step_keys::note_handled(const message& subject, std::string_view error) const {
     const bool passes = on_error == step_error_policy::pass;
     if (passes && observed) observed->note_passed_failure(subject, error);
+    if (!passes && log_.lowest() <= log_level::debug) log_.write_uncollapsed(log_level::debug, route_, path_, placed(error));
     if (has_logged_.exchange(true)) return;
     const char* const effect = passes ? "; the message continues unchanged" : "; the message is discarded";
     warn(placed(error) + effect + ", and further cases are only counted");

@@ -131,6 +131,7 @@ add_library(mqb_host STATIC
     try/case_printer.cpp
     try/case_saver.cpp
     try/command.cpp
+    try/field_notes.cpp
     try/message_changes.cpp
     try/message_forms.cpp
     try/report_printer.cpp
@@ -138,6 +139,7 @@ add_library(mqb_host STATIC
     try/sample_file.cpp
     try/sample_parser.cpp
     try/step_recorder.cpp
+    try/template_notes.cpp
     trace/message_tracker.cpp
     trace/route_map.cpp
     trace/route_tracing.cpp

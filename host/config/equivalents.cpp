@@ -66,6 +66,8 @@ constexpr equivalent key_equivalents[] = {
 }  // namespace
 
 std::string unknown_type_text(std::string_view kind, std::string_view name, std::string fallback) {
+    if (kind == "middleware" && (name == "name" || name == "when" || name == "on_error"))
+        return "the step has no type; write one, such as transform, beside \"" + std::string{name} + "\" in the same list item";
     std::span<const equivalent> table;
     if (kind == "endpoint") table = endpoint_equivalents;
     if (kind == "middleware") table = middleware_equivalents;

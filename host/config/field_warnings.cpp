@@ -1,6 +1,7 @@
 #include "host/config/field_warnings.hpp"
 
 #include "host/config/field_effects.hpp"
+#include "host/config/near_match.hpp"
 
 #include <algorithm>
 
@@ -63,9 +64,13 @@ private:
         const bool is_condition = changes_[reader].is_condition;
         const bool was_written = std::any_of(changes_.data(), changes_.data() + reader, writes_field);
 
-        if (const change* remover = remover_before(field, reader))
+        if (const change* remover = remover_before(field, reader)) {
+            const bool is_known = was_written || overlaps(field, remover->effect.read) || is_within(field, remover->effect.omitted);
+            const std::string hint = is_known ? std::string{} : did_you_mean(field, remover->effect.written);
+            if (!hint.empty()) return "which is not in the result of " + remover->step->path + hint;
             return "which the " + std::string{remover->effect.option} + " of " + remover->step->path + " has already removed. " + order() +
                    ". Run the " + (is_condition ? "step" : "filter") + " before the transform, or keep the field";
+        }
         if (was_written || is_condition || changes_[reader].effect.tests_for_null) return {};
         if (const change* creator = creator_after(field, reader))
             return "which " + creator->step->path + " creates later. " + order() +

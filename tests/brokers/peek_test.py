@@ -175,6 +175,7 @@ class Redis(Case):
         before = server.command("DUMP", "ev")
         self.assertEqual(self.peek(server.url() + "?stream=ev&group=billing"), numbers(10))
         self.assertEqual(self.peek(server.url() + "?stream=typo"), [])
+        self.assertIn('"typo" has no messages to read, or does not exist', self.notes)
         self.assertEqual((server.command("DUMP", "ev"), server.command("DBSIZE")), (before, 1))
 
 

@@ -12,6 +12,11 @@ class Plugins(Trying):
         self.assertEqual([(message["number"], message["steps"][-1]["result"]) for message in messages],
                          [("1", "replaced"), ("1.1", "dropped"), ("1.2", "delivered"), ("2", "replaced"), ("2.1", "delivered")])
 
+    def test_each_dropped_failure_has_its_error(self):
+        self.route({"on_error": "drop", "split": {"path": "items"}})
+        for message in self.report("a\nb")["messages"]:
+            self.assertIn("JSON", message["steps"][-1]["reason"])
+
     def test_Q07_no_step_connects(self):
         with socket.create_server(("127.0.0.1", 0)) as server:
             address = f"127.0.0.1:{server.getsockname()[1]}"

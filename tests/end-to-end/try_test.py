@@ -65,6 +65,34 @@ class Steps(Trying):
         self.route({"filter": "amuont > 1"})
         self.assertIn("`amuont` was absent from the first message (did you mean `amount`?)", self.attempt('{"amount":2}').stdout)
 
+    def test_absent_fields_of_a_transform_and_a_condition_are_reported(self):
+        self.route({"when": "contry == 1", "transform": "$root"}, {"transform": "{id: order_id, note: note ?? 0}"})
+        transform, condition = sorted(self.report('{"id":1,"country":1}')["warnings"], reverse=True)
+        self.assertIn("did you mean `country`", condition)
+        self.assertIn("`order_id` was absent", transform)
+        self.assertNotIn("note", transform)
+
+    def test_mistakes_in_step_keys_get_fitting_advice(self):
+        self.route({"transform": "{country: a}"}, {"when": "contry == 1", "transform": "1"})
+        self.assertIn('did you mean "country"', self.attempt('{"a":1}').stderr)
+        self.route({"name": "total"})
+        self.assertIn("the step has no type", self.attempt("1", code=2).stderr)
+
+    def test_the_value_that_leads_to_a_default_branch_is_shown(self):
+        sink = {"sink": {}}
+        for rule, note in (({"when": [{"if": "a.b == 'de'", "to": sink}]}, 'a.b is "DE"'),
+                           ({"metadata_key": "k", "cases": {"eu": sink}}, 'meta["k"] is "EU"')):
+            self.route(output={"switch": rule | {"default": sink}})
+            self.assertIn("no match: " + note, self.attempt('{"a":{"b":"DE"}}', "--metadata", "k=EU").stdout)
+
+    def test_templates_of_an_output_are_rendered(self):
+        self.route(output={"file": {"path": "out/${payload:region}.jsonl"}})
+        report = self.report('{"region":"eu"}\n{}\n{"region":"a/b"}')
+        self.assertEqual(report["messages"][0]["steps"][-1]["notes"], "path: out/eu.jsonl")
+        self.assertIn("may refuse 2 of the messages: path: ${payload:region}", report["warnings"][0])
+        self.route(output={"sink": {"url_from": "${payload:url}"}})
+        self.assertIn("not checked against allowed_hosts", self.attempt('{"url":"a"}').stdout)
+
     def test_secrets_and_control_characters_reach_neither_the_terminal_nor_a_test(self):
         self.write("token", "a-long-secret")
         self.route({"transform": "set($root, 'token', '${file:token}')"})
@@ -122,6 +150,13 @@ class Samples(Trying):
         warning, = report["warnings"]
         self.assertIn("line 3", warning)
         self.assertIn("line 3", self.attempt("a,b\n1,x\n" + "2\n" * 2000, name="s.csv", code=2).stderr)
+
+    def test_an_input_of_json_lines_refuses_a_malformed_line(self):
+        self.route(input={"file": {"path": "in.jsonl"}})
+        messages = self.report("1\n{bad\n3", "--save", "t")["messages"]
+        self.assertEqual([(message["number"], message["outcome"]) for message in messages],
+                         [("1", "delivered"), ("2", "dead_lettered"), ("3", "delivered")])
+        self.assertIn("r: 1 dead_lettered", self.attempt("{bad").stdout)
 
     def test_records_have_the_metadata_that_the_input_adds(self):
         self.route({"transform": "meta['mqb.src.file_path']"}, input={"file": {"path": "in.csv", "source_metadata": True}})

@@ -162,6 +162,20 @@ class Tap(Case):
         self.until(lambda: "counts" in (status := self.route_status()) or status["delivered"] == 33)
         self.assertNotIn("counts", self.route_status())  # such as restarts
 
+    def test_a_tap_names_a_field_that_no_message_has(self):
+        self.serve({"r": pipeline([])})
+        command = [bridge.BINARY, "tap", "r", "--state-dir", "state", "--timeout", str(bridge.PATIENCE), "--when", "qtyy == 1"]
+        notices = self.write("notices", "")
+        with open(notices, "a") as sink:
+            process = subprocess.Popen(command, cwd=self.folder, stderr=sink)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+
+        def is_reported():
+            self.feed(ORDERS)
+            return "`qtyy` was absent" in notices.read_text()
+        self.until(is_reported)
+
     def test_Q07_a_wrong_point_or_condition_is_explained(self):
         self.serve({"r": pipeline([DOUBLE | {"name": "double"}])})
         errors = {

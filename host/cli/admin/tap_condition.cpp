@@ -44,6 +44,9 @@ tap_condition::selection tap_condition::compile() {
     if (may_call_env(source_)) return {.error = "a tap cannot read the host's environment; replace env() with the value"};
     auto compiled = core::expressions::compile(source_, core::expressions::purpose::filter);
     if (!compiled) return {.error = core::expressions::with_caret(source_, compiled.error())};
+    std::vector<core::watched_field> fields;
+    core::add_watched_fields(*compiled, core::reliance::expected, false, fields);
+    field_watch_.emplace(std::move(fields));
     condition_ = std::move(*compiled);
     return {};
 }
@@ -88,6 +91,7 @@ tap_condition::selection tap_condition::select() {
         const bool is_match = holds(sample.message, result) || (sample.before && holds(*sample.before, result));
         if (is_match) result.matches.samples.push_back(std::move(sample));
     } while (next_ < candidates_.samples.size() && std::chrono::steady_clock::now() < deadline);
+    result.hint = field_watch_->take_warning();
     return result;
 }
 
@@ -102,6 +106,7 @@ bool tap_condition::holds(const sampled_message& sample, selection& result) {
     subject.id = sample.id;
     subject.metadata = borrowed_buffer(metadata);
     if (sample.payload) subject.payload = borrowed_buffer(payload);
+    field_watch_->observe(subject);
     const auto verdict = evaluator_.holds(*condition_, subject);
     if (!verdict && result.warning.empty()) result.warning = verdict.error().text;
     return verdict && *verdict;

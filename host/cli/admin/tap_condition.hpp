@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/expressions/evaluator.hpp"
+#include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "host/cli/routes/tap_point.hpp"
 #include "host/runtime/scrubber.hpp"
 
@@ -20,6 +21,7 @@ public:
         tap_batch matches = {};
         std::string warning = {};  // the first failure of an evaluation
         std::string error = {};    // why the expression is refused
+        std::string hint = {};     // names the fields that no message has had
     };
 
     tap_condition(std::string source, const scrubber& clean) : source_(std::move(source)), clean_(clean) {}
@@ -36,9 +38,10 @@ private:
 
     const std::string source_;
     const scrubber clean_;
-    // These four belong to the job while it runs.
+    // These five belong to the job while it runs.
     std::optional<core::expressions::program> condition_;
     core::expressions::evaluator evaluator_;
+    std::optional<core::absent_field_watch> field_watch_;
     tap_batch candidates_;
     std::size_t next_ = 0;
     std::future<selection> job_;  // last, so that it ends first

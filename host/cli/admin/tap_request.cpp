@@ -119,6 +119,7 @@ private:
         samples.resize(std::min(samples.size(), max_tap_messages));
         std::ranges::move(samples, std::back_inserter(ready_));
         if (warning_.empty()) warning_ = std::move(found.warning);
+        if (hint_.empty()) hint_ = std::move(found.hint);
         error_ = std::move(found.error);
     }
     void respond(const scrubber& clean) {
@@ -133,6 +134,8 @@ private:
         }
         if (!warning_.empty()) response["warning"] = state::storable_text(clean.clean(warning_), 4096);
         if (!error_.empty()) response["error"] = "when: " + state::storable_text(clean.clean(error_), 4096);
+        if (!hint_.empty()) response["hint"] = state::storable_text(clean.clean(hint_), 4096);
+        hint_.clear();
         warning_.clear();
         polls_ = 0;
         const requests::answer give = std::exchange(give_, nullptr);
@@ -148,7 +151,7 @@ private:
     int polls_ = 0;  // since the last request or response
     std::deque<tap_sample> ready_;
     bool is_incomplete_ = request_.session != 0;  // it replaces a session that has ended
-    std::string warning_, error_;
+    std::string warning_, hint_, error_;
 };
 
 tap_sessions::tap_sessions(boost::asio::io_context& control, const scrubber& clean) : timer_(control), clean_(clean) {}

@@ -34,6 +34,7 @@ public:
     void print(const boost::json::object& response) {
         if (response.contains("warning") && !std::exchange(has_warned_, true))
             std::cerr << "mqbridge tap: messages for which the condition fails are left out: " << tapped_field(response, "warning") << '\n';
+        if (response.contains("hint")) std::cerr << "mqbridge tap: --when: " << tapped_field(response, "hint") << '\n';
         if (response.at("incomplete").as_bool() && !std::exchange(is_incomplete_, true))
             std::cerr << "mqbridge tap: some messages were too frequent or too large to be examined, so matches may be missing\n";
     }

@@ -1,5 +1,7 @@
 #include "host/cli/peek/command.hpp"
 
+#include "core/route/parsed_schema.hpp"
+#include "core/route/table_report.hpp"
 #include "host/cli/commands/copy_meter.hpp"
 #include "host/cli/commands/copy_plan.hpp"
 #include "host/cli/commands/dlq_text.hpp"
@@ -199,15 +201,31 @@ private:
         return state == core::route_state::completed ? "no more are available" : "interrupted";
     }
 
+    // Some servers answer for an unknown name as they do for an empty source.
+    void note_empty_source() const {
+        namespace lenient = core::table_report;
+        const boost::json::value& schema = core::parsed_schema(plan_.types.endpoints.find(route().input.type)->schema());
+        const boost::json::object* const properties = lenient::member(schema, "properties").if_object();
+        if (properties == nullptr) return;
+        const boost::json::value options = lenient::parse(route().input.config);
+        for (const auto& property : *properties) {
+            const std::string name = lenient::text(options, property.key());
+            if (name.empty() || !lenient::text(property.value(), "x-mqb-address").starts_with("name")) continue;
+            return note(fmt::format("\"{}\" has no messages to read, or does not exist", name));
+        }
+    }
+
     int finish(const route_report& report) {
         if (printer_->is_busy()) return exit_failed;  // the route was abandoned
         printer_->flush();
         if (printer_->write_error() == EPIPE) return exit_done;
         if (printer_->write_error() != 0) return fail("standard output cannot be written", exit_failed);
         if (const std::string warning = printer_->condition_warning(); !warning.empty()) note(warning);
+        if (const std::string warning = printer_->take_field_warning(); !warning.empty()) note("--when: " + warning);
         const core::route_state state = report.snapshot.state;
         if (state != core::route_state::completed && state != core::route_state::stopped) return exit_failed;  // the log has the cause
         if (!stop_reason_.empty() && !has_connected_ && meter_.messages == 0) return fail("not connected within --timeout", exit_failed);
+        if (state == core::route_state::completed && meter_.messages == 0 && printer_->printed() == 0) note_empty_source();
         note(fmt::format("{} shown, {} read; {}", printer_->printed(), meter_.messages.load(), ending(state)));
         return exit_done;
     }

@@ -56,6 +56,13 @@ private:
 
 }  // namespace
 
+peek_printer::peek_printer(settings chosen, const scrubber& clean) : settings_(std::move(chosen)), clean_(clean) {
+    if (!settings_.condition) return;
+    std::vector<core::watched_field> fields;
+    core::add_watched_fields(*settings_.condition, core::reliance::expected, false, fields);
+    field_watch_.emplace(std::move(fields));
+}
+
 void peek_printer::add(const core::message_list& messages) {
     is_busy_ = true;
     for (std::uint32_t index = 0; index < messages.count && !is_finished(); ++index) {
@@ -86,8 +93,16 @@ std::string peek_printer::condition_warning() const {
     return fmt::format("--when failed for {} of the messages, which are not shown: {}", condition_errors_, first_condition_error_);
 }
 
+std::string peek_printer::take_field_warning() {
+    if (!field_watch_ || printed_ != 0) return {};
+    field_watch_->finish(nullptr);
+    const std::string warning = field_watch_->take_warning();
+    return warning.substr(0, warning.rfind(';'));  // without the advice on steps
+}
+
 bool peek_printer::selects(const core::message& message) {
     if (!settings_.condition) return true;
+    field_watch_->observe(message);
     const auto result = evaluator_.holds(*settings_.condition, message);
     if (result) return *result;
     if (condition_errors_ == 0) first_condition_error_ = result.error().full_text();

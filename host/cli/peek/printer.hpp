@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/expressions/evaluator.hpp"
+#include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/registry.hpp"
 #include "host/runtime/scrubber.hpp"
 
@@ -21,7 +22,7 @@ public:
         bool is_deferred = false;  // prints only at flush(), so that a pager cannot prolong the time for which messages are held
     };
 
-    peek_printer(settings chosen, const scrubber& clean) : settings_(std::move(chosen)), clean_(clean) {}
+    peek_printer(settings chosen, const scrubber& clean);
 
     void add(const core::message_list& messages);
     void flush();
@@ -35,6 +36,8 @@ public:
     [[nodiscard]] int write_error() const noexcept { return write_error_; }
     // Empty if the condition had a result for every message.
     [[nodiscard]] std::string condition_warning() const;
+    // Once, at the end. Names the fields of the condition that no message has had; empty if a message has matched.
+    [[nodiscard]] std::string take_field_warning();
 
 private:
     bool selects(const core::message& message);
@@ -43,6 +46,7 @@ private:
     settings settings_;
     const scrubber& clean_;
     core::expressions::evaluator evaluator_;
+    std::optional<core::absent_field_watch> field_watch_;  // with a condition
     std::string lines_;
     std::string first_condition_error_;
     std::uint64_t condition_errors_ = 0;

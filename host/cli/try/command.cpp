@@ -5,9 +5,11 @@
 #include "host/cli/routes/route_files.hpp"
 #include "host/cli/terminal.hpp"
 #include "host/cli/try/case_saver.hpp"
+#include "host/cli/try/field_notes.hpp"
 #include "host/cli/try/report_printer.hpp"
 #include "host/cli/try/sample_case.hpp"
 #include "host/cli/try/sample_file.hpp"
+#include "host/cli/try/template_notes.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/env_file.hpp"
@@ -93,6 +95,17 @@ bool is_rereadable(const std::string& path) {
     return path != "-" && !std::filesystem::is_other(path, missing);
 }
 
+// The trial has numbered the messages without these.
+void insert_malformed(const sample_content& sample, const core::endpoint_definition& input, const scrubber& secrets, try_report& report) {
+    for (const auto& [number, error] : sample.malformed) {
+        for (message_history& history : report.messages)
+            if (history.number.front() >= number) ++history.number.front();
+        const step_record refusal{input.path, {}, input.type, step_result::failed, secrets.clean(error)};
+        report.messages.push_back({{number}, {refusal}, "dead_lettered"});
+    }
+    std::ranges::sort(report.messages, {}, &message_history::number);
+}
+
 class try_session {
 public:
     explicit try_session(const try_options& options) : options_(options), memory_(prepare_trials(options.plugins)) {}
@@ -147,11 +160,12 @@ private:
 
     int show(const loaded_routes& loaded, const scrubber& secrets) {
         const config::planned_route& route = route_to_try(loaded, options_.route);
-        if (sample_.messages.empty() || is_rereadable(options_.sample)) sample_ = read_sample(options_, route);
+        const bool is_unread = sample_.messages.empty() && sample_.malformed.empty();
+        if (is_unread || is_rereadable(options_.sample)) sample_ = read_sample(options_, route);
         std::vector<std::string> warnings = sample_.warnings;
         test_case test = sample_case(sample_.messages, options_, route, loaded.types, warnings);
-        const auto recorder = std::make_shared<step_recorder>(test, secrets);
-        try_report report = recorder->finish(run_trial(test, loaded.types, memory_, recorder));
+        try_report report = trial_report(test, loaded.types, secrets);
+        insert_malformed(sample_, route.definition.input, secrets, report);
         for (const std::string& warning : warnings) report.warnings.push_back(secrets.clean(warning));
         std::cout << (options_.json ? try_report_json(report) : try_report_text(report, options_.full)) << std::flush;
         if (!report.error.empty() || !std::cout) return exit_failed;
@@ -159,7 +173,19 @@ private:
         return exit_done;
     }
 
+    [[nodiscard]] try_report trial_report(const test_case& test, const config::known_types& types, const scrubber& secrets) const {
+        const core::route_definition& route = test.route->definition;
+        if (test.input.empty()) return {route.name, {}, {}, {}};
+        const auto recorder = std::make_shared<step_recorder>(test, secrets);
+        try_report report = recorder->finish(run_trial(test, types, memory_, recorder));
+        add_field_notes(route.input, secrets, report);
+        add_field_notes(route.output, secrets, report);
+        add_template_notes(route, types, options_.plugins, secrets, report);
+        return report;
+    }
+
     void save(test_case test, const loaded_routes& loaded) const {
+        if (test.input.empty()) throw std::invalid_argument("--save needs a message that the input accepts");
         if (std::error_code missing; !std::filesystem::is_regular_file(options_.file, missing))
             throw std::invalid_argument("--save needs one route file, next to which it writes the test");
         std::string path = file_beside(options_.file);

@@ -57,6 +57,7 @@ std::string step_verdict(const step_record& step) {
 
 std::vector<std::string> step_details(const step_record& step, bool is_full) {
     std::vector<std::string> lines = step.log;
+    lines.insert(lines.end(), step.notes.begin(), step.notes.end());
     if (step.result != step_result::dropped && !step.reason.empty()) lines.emplace_back(bare_reason(step));
     if (!step.after) return lines;
     const bool is_first = step.result == step_result::received || step.result == step_result::created;
@@ -96,6 +97,7 @@ boost::json::object step_json(const step_record& step) {
     if (!step.source.empty()) object["source"] = valid_utf8(step.source);
     if (!step.reason.empty()) object["reason"] = valid_utf8(step.reason);
     if (!step.log.empty()) object["log"] = valid_utf8(fmt::format("{}", fmt::join(step.log, "\n")));
+    if (!step.notes.empty()) object["notes"] = valid_utf8(fmt::format("{}", fmt::join(step.notes, "\n")));
     if (!step.after) return object;
     if (!step.after->payload)
         object["payload"] = nullptr;

@@ -1,6 +1,8 @@
 #include "host/cli/try/sample_file.hpp"
 
 #include "core/dead_letters.hpp"
+#include "core/expressions/json_document.hpp"
+#include "core/route/table_report.hpp"
 #include "host/cli/file_extension.hpp"
 #include "host/cli/testing/passive_observer.hpp"
 #include "host/cli/testing/trial.hpp"
@@ -191,14 +193,38 @@ sample_content read_records(const try_options& options, const config::planned_ro
     return read_with_endpoint(file_options, route.edition, options.plugins, limit);
 }
 
+bool reads_json_lines(const config::planned_route& route) {
+    const boost::json::value input = core::table_report::parse(route.definition.input.config);
+    const std::string format = core::table_report::text(input, "format");
+    if (!format.empty() || route.edition < 2 || route.definition.input.type != "file") return format == "jsonl";
+    std::string path = core::table_report::text(input, "path");
+    while (is_among(lower_case_extension(path), {".gz", ".zst", ".lz4", ".enc"})) path.resize(path.rfind('.'));
+    return is_among(lower_case_extension(path), {".jsonl", ".ndjson"});
+}
+
+void set_aside_malformed(sample_content& content) {
+    core::expressions::json_document document;
+    std::size_t number = 0;
+    for (written_message& message : std::exchange(content.messages, {})) {
+        ++number;
+        const std::string_view fault = message.payload ? document.read(*message.payload) : std::string_view{};
+        if (fault.empty())
+            content.messages.push_back(std::move(message));
+        else
+            content.malformed[number] = fmt::format("the record is not valid JSON ({}): {}", fault, *message.payload);
+    }
+}
+
 }  // namespace
 
 sample_content read_sample(const try_options& options, const config::planned_route& route) try {
     sample_content content = read_records(options, route, options.limit + 1);
     if (content.messages.empty()) throw std::invalid_argument("has no messages");
-    if (content.messages.size() <= options.limit) return content;
-    content.messages.pop_back();
-    content.warnings.push_back(fmt::format("the sample has more messages than --limit, which is {}", options.limit));
+    if (content.messages.size() > options.limit) {
+        content.messages.pop_back();
+        content.warnings.push_back(fmt::format("the sample has more messages than --limit, which is {}", options.limit));
+    }
+    if (options.format != "lines" && options.format != "whole" && reads_json_lines(route)) set_aside_malformed(content);
     return content;
 } catch (const std::invalid_argument& error) {
     throw std::invalid_argument((options.sample == "-" ? "standard input" : options.sample) + ": " + error.what());

@@ -5,11 +5,14 @@
 #include "host/cli/try/command.hpp"
 #include "host/config/plan.hpp"
 
+#include <map>
+
 namespace mqb::host {
 
 struct sample_content {
-    std::vector<written_message> messages;  // at least one
+    std::vector<written_message> messages;  // at least one, unless all are malformed
     std::vector<std::string> warnings;
+    std::map<std::size_t, std::string> malformed = {};  // why the input refuses a record, by its number from 1
 };
 
 // The options by which the route's input reads records, such as `csv`, apply to the sample too.

@@ -12,6 +12,14 @@ constexpr std::size_t max_recorded_warnings = 50;
 
 }  // namespace
 
+std::vector<step_record*> try_report::records_at(std::string_view path) {
+    std::vector<step_record*> records;
+    for (message_history& history : messages)
+        for (step_record& record : history.steps)
+            if (record.path == path && record.result != step_result::created) records.push_back(&record);
+    return records;
+}
+
 step_recorder::step_recorder(const test_case& test, const scrubber& secrets) : secrets_(secrets) {
     report_.route = test.route->definition.name;
     note_definitions(test.route->definition.input);
@@ -104,6 +112,10 @@ void step_recorder::note_result(const core::point_event& event) {
     if (event.kind != kind::skipped && !event.continues) open_.erase(open);
     if (record.result == step_result::routed) return;
     if (!event.reason.empty()) record.reason = secrets_.clean(event.reason);
+    if (event.reason == "discarded" && !record.log.empty()) {  // `on_error: drop` has just logged the error
+        record.reason = std::move(record.log.back());
+        record.log.pop_back();
+    }
     if (event.kind == kind::left || event.kind == kind::delivered) record.after = masked_form(event.subject, secrets_);
     switch (event.kind) {
         case kind::skipped: record.result = step_result::skipped; break;

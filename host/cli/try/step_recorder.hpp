@@ -33,6 +33,7 @@ struct step_record {
     std::optional<written_message> after = {};  // if it went on or was delivered
     std::vector<std::string> log = {};
     std::string source = {};  // FILE:LINE of a step
+    std::vector<std::string> notes = {};
 };
 
 struct message_history {
@@ -47,6 +48,8 @@ struct try_report {
     std::deque<message_history> messages;
     std::vector<std::string> warnings;
     std::string error;  // why the route did not keep running
+
+    [[nodiscard]] std::vector<step_record*> records_at(std::string_view path);
 };
 
 // Messages are told apart by their ids. Threads: any.
