@@ -27,9 +27,35 @@ void hide_users(std::string& text) {
     for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at)) {
         at += 3;
         const std::size_t end = std::min(text.find_first_of(behind_authority, at), text.size());
-        const std::size_t mark = std::string_view{text}.substr(0, end).rfind('@');
-        if (mark != std::string::npos && mark > at) text.replace(at, mark - at, "***");
+        const std::size_t mark = std::string_view{text}.substr(at, end - at).rfind('@');
+        if (mark != std::string::npos && mark > 0) text.replace(at, mark, "***");
     }
+}
+
+// Where a secret may begin that the end of `text` has cut, or npos. Only its first bytes are compared: otherwise, a sender who sees
+// the errors could guess the rest byte by byte.
+std::size_t cut_secret_start(std::string_view text, std::string_view form) {
+    const std::size_t from = text.size() - std::min(text.size(), form.size());
+    const std::size_t blank = text.rfind(' ');
+    const std::size_t start = text.find(form.substr(0, shortest), from);
+    if (blank == std::string_view::npos || start > blank || form.find_first_of(" \t\r\n") != std::string_view::npos) return start;
+    return text.find(form.substr(0, shortest), blank);
+}
+
+// Errors shorten the values that they quote, and mark the cut with an ellipsis.
+void hide_cut_secrets(std::string& text, const std::vector<std::string>& forms) {
+    constexpr std::string_view ellipsis = "…";
+    std::string masked;
+    std::string_view rest = text;
+    for (std::size_t cut = rest.find(ellipsis); cut != std::string_view::npos; cut = rest.find(ellipsis)) {
+        std::size_t start = cut;
+        for (const std::string& form : forms) start = std::min(start, cut_secret_start(rest.substr(0, cut), form));
+        masked += rest.substr(0, start);
+        if (start < cut) masked += "***";
+        masked += ellipsis;
+        rest.remove_prefix(cut + ellipsis.size());
+    }
+    if (!masked.empty()) text = masked.append(rest);
 }
 
 std::shared_ptr<const std::vector<std::string>> with_forms_of(std::span<const std::string> secrets, std::vector<std::string> forms) {
@@ -63,6 +89,7 @@ std::string scrubber::clean(std::string_view text) const {
     for (const std::string& form : *forms) {
         for (std::size_t at = out.find(form); at != std::string::npos; at = out.find(form, at + 3)) out.replace(at, form.size(), "***");
     }
+    hide_cut_secrets(out, *forms);
     hide_users(out);
     return out;
 }

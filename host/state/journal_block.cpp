@@ -13,9 +13,10 @@ namespace {
 constexpr std::array entry_numbers{&journal_entry::serial,          &journal_entry::received_ms,    &journal_entry::time_ms,
                                    &journal_entry::attempts,        &journal_entry::delivery_count, &journal_entry::flags,
                                    &journal_entry::first_failure_ns};
-constexpr std::array entry_texts{
-    &journal_entry::id,      &journal_entry::sender_id, &journal_entry::correlation_id, &journal_entry::key,   &journal_entry::position,
-    &journal_entry::outcome, &journal_entry::step,      &journal_entry::destinations,   &journal_entry::route, &journal_entry::source};
+constexpr std::array entry_texts{&journal_entry::id,     &journal_entry::sender_id,       &journal_entry::correlation_id,
+                                 &journal_entry::key,    &journal_entry::position,        &journal_entry::outcome,
+                                 &journal_entry::step,   &journal_entry::destinations,    &journal_entry::route,
+                                 &journal_entry::source, &journal_entry::passed_failures, &journal_entry::masked_tags};
 constexpr std::size_t searchable_texts = 4;  // the first ones
 
 constexpr std::uint64_t number_bit(std::size_t index) { return std::uint64_t{1} << index; }
@@ -99,6 +100,8 @@ std::uint32_t journal_hash(std::string_view value) noexcept {
     for (const char byte : value) hash = (hash ^ static_cast<std::uint8_t>(byte)) * 0x100000001b3U;
     return static_cast<std::uint32_t>((hash ^ (hash >> 32)) * 0xd6e8feb86659fd93U >> 32);
 }
+
+std::string journal_tag(std::string_view value) { return std::string{"<"}.append(std::to_string(journal_hash(value))).append(">"); }
 
 std::uint64_t journal_now_ms() noexcept {
     const auto now = std::chrono::system_clock::now().time_since_epoch();

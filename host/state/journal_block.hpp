@@ -37,6 +37,8 @@ struct journal_entry {
     std::string destinations;  // JSON objects, separated by commas
     std::string route;
     std::string source;
+    std::string passed_failures;  // JSON objects, separated by commas
+    std::string masked_tags;      // the journal_tag of each id or key that is stored with a secret masked
 
     bool operator==(const journal_entry&) const = default;
 };
@@ -51,6 +53,7 @@ struct journal_block {
 
 // Hashes are stored, so this function must not change.
 [[nodiscard]] std::uint32_t journal_hash(std::string_view value) noexcept;
+[[nodiscard]] std::string journal_tag(std::string_view value);
 [[nodiscard]] std::uint64_t journal_now_ms() noexcept;
 
 class journal_encoder {

@@ -6,6 +6,7 @@ import os
 import resource
 import signal
 import sqlite3
+import struct
 import uuid
 
 import bridge
@@ -122,6 +123,57 @@ class Outcomes(Case):
         bare = {name: {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"null": {}}} for name in ("journal", "otel")}
         self.assertEqual(self.bridge("run", "--drain", self.write("bare.json", json.dumps(bare))).returncode, 0)
         self.assertIn("has no journal", self.bridge("trace", 1).stderr)
+
+    def test_a_missing_key_and_a_wrong_route_are_named(self):
+        self.feed({"n": 1})
+        self.assertIn("trace_key gave no", self.bridge("run", "--drain", self.routes(trace_key="typo")).stderr)
+        self.assertNotIn("trace_key", self.bridge("run", "--drain", self.routes()).stderr)
+        self.assertRegex(self.bridge("trace", 1, "--route", "zz").stdout, r'(?s)of the route "zz".*entries for it: r\.')
+
+    def test_a_failure_that_is_passed_on_is_recorded(self):
+        self.feed({"n": "a"}, {"n": 2})
+        self.drain(steps=[{"name": "parse", "on_error": "pass", "transform": "{n: number(n)}"}])
+        self.assertRegex(self.bridge("trace", "a").stdout, r'failed at +steps\[0\] \(transform "parse"\), and was passed on')
+        self.assertEqual(self.entries(2)[0]["passed_failures"], [])
+
+    def refuse(self, *values, secret="s3cret-0123456789"):
+        self.write("token", secret)
+        self.feed(*({"n": value} for value in values))
+        steps = [{"transform": "{n: number(n)}"}, {"metadata": {"set": {"k": "${file:token}"}}}]
+        return self.bridge("run", "--drain", self.routes(steps=steps)).stderr
+
+    def test_a_secret_is_masked_where_it_is_cut_and_in_a_key(self):
+        secret = "s3cret" + "0123456789" * 5
+        values = [secret, "y" * 25 + secret, "y" * 240 + secret]
+        log = self.refuse(*values, secret=secret)
+        found = [self.entries(value) for value in values]
+        self.assertEqual([entry["key"].lstrip("y") for (entry,) in found], ["***", "***", "***…"])
+        self.assertNotIn("s3cret", log + str(found) + self.bridge("dlq", "list").stdout)
+
+    def test_controls_are_escaped_in_the_log_and_by_commands(self):
+        value = "a\x9b\u202e"
+        for text in (self.refuse(value), self.bridge("trace", value).stdout, self.bridge("dlq", "list").stdout):
+            self.assertIn(r"a\x9b\u202e", text)
+            self.assertNotRegex(text, "[\x9b\u202e]")
+
+    def test_a_search_resolves_escapes_and_ignores_case(self):
+        self.refuse("y" * 50 + "MÜLLER gehéimnis", secret="gehéimnis")
+        found = ["refused" in self.bridge("dlq", "list", "--search", text, "routes.json").stdout for text in ("müller", "u00dc", "gehéim")]
+        self.assertEqual(found, [True, True, False])
+
+    def test_a_credential_is_masked_in_a_raw_copy_of_the_headers(self):
+        entries = [
+            (1, b"copy", b"\xffhunter22"),
+            (128, b"table", b"\x06cookieS\0\0\0\x01x"),
+            (128, b"other", b"\x03numI\0\0\0\x01"),
+            (2, b"authorization", b"hunter22"),
+        ]
+        block = b"".join(struct.pack("<HHI", kind, len(key), len(value)) + key + value for kind, key, value in entries)
+        self.refuse("a")
+        with contextlib.closing(sqlite3.connect(self.folder / "state/letters.db")) as store, store:
+            store.execute("UPDATE letters SET metadata = ?", (block,))
+        shown = json.loads(self.bridge("dlq", "show", 1, "--json").stdout)["metadata"]
+        self.assertEqual([entry["value"] == "***" for entry in shown], [True, True, False, True])
 
 
 class Storage(Case):

@@ -1,9 +1,7 @@
 #include "core/middlewares/telemetry/step_reporter.hpp"
 
 #include "core/masked_metadata.hpp"
-#include "core/text/utf8.hpp"
-
-#include <mqb/base/hex.hpp>
+#include "core/text/controls.hpp"
 
 #include <algorithm>
 
@@ -14,27 +12,6 @@ namespace {
 bool may_read_metadata(const templates::template_part& part) {
     if (part.expression) return part.expression->source().find("meta") != std::string::npos;
     return part.from == templates::token_source::metadata;
-}
-
-// Control characters, Unicode's line separators, and the overrides of the writing direction.
-bool disturbs_a_line(std::string_view character) {
-    const auto byte = [character](std::size_t index) { return static_cast<unsigned char>(character[index]); };
-    if (character.size() == 1) return byte(0) < 0x20 || byte(0) == 0x7F;
-    if (byte(0) == 0xC2) return byte(1) < 0xA0;
-    if (byte(0) != 0xE2) return false;
-    if (byte(1) == 0x80) return byte(2) >= 0xA8 && byte(2) <= 0xAE;
-    return byte(1) == 0x81 && byte(2) >= 0xA6 && byte(2) <= 0xA9;
-}
-
-void append_byte_escapes(std::string& line, std::string_view bytes) {
-    for (const char byte : bytes) {
-        switch (byte) {
-            case '\n': line += "\\n"; break;
-            case '\r': line += "\\r"; break;
-            case '\t': line += "\\t"; break;
-            default: line.append("\\x").append(base::to_hex(std::string_view{&byte, 1}));
-        }
-    }
 }
 
 }  // namespace
@@ -62,17 +39,8 @@ std::string step_reporter::safe_text(std::string_view text, std::size_t max_byte
     std::string_view rest = masked;
     if (is_partial) rest.remove_suffix(std::min(rest.size(), max_secret_bytes));
 
-    std::string line;
-    while (!rest.empty() && line.size() < max_bytes) {
-        const utf8_sequence next = first_utf8_sequence(rest);
-        const std::string_view character = rest.substr(0, next.size);
-        rest.remove_prefix(character.size());
-        if (next.is_valid && !disturbs_a_line(character))
-            line += character;
-        else
-            append_byte_escapes(line, character);
-    }
-    if (is_partial || !rest.empty()) line += "…";
+    std::string line = escaped_controls(rest, escape_style::line, max_bytes);
+    if (is_partial && !line.ends_with("…")) line += "…";
     return line;
 }
 

@@ -1,5 +1,7 @@
 #include "host/cli/admin/letter_search.hpp"
 
+#include "core/expressions/json_text.hpp"
+#include "core/expressions/text_case.hpp"
 #include "host/cli/credential_mask.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
@@ -43,10 +45,36 @@ std::string error_pattern(std::string error) {
     return pattern;
 }
 
+std::string search_form(std::string_view text) {
+    namespace characters = core::expressions;
+    std::string folded;
+    folded.reserve(text.size());
+    for (std::size_t at = 0; at < text.size();) {
+        if (static_cast<unsigned char>(text[at]) < 0x80) {
+            folded += base::to_lower(text[at]);
+            ++at;
+            continue;
+        }
+        const char32_t capital = characters::upper_case(characters::next_character(text, at));  // joins the two forms of sigma
+        characters::append_utf8(folded, characters::lower_case(capital));
+    }
+    return folded;
+}
+
 bool contains_folded(std::string_view text, const std::string& part) {
-    const std::string haystack = base::lower_case(text);
-    const std::string needle = base::lower_case(part);
+    const std::string haystack = search_form(text);
+    const std::string needle = search_form(part);
     return ::memmem(haystack.data(), haystack.size(), needle.data(), needle.size()) != nullptr;
+}
+
+// Searches the text as it is written, and with its JSON escapes resolved.
+bool content_contains(std::string_view text, const std::string& part, const scrubber& clean) {
+    const std::string masked = clean.clean(text);
+    if (contains_folded(masked, part)) return true;
+    if (masked.find('\\') == std::string::npos || !core::expressions::has_good_escapes(masked)) return false;
+    std::string plain(masked.size(), '\0');
+    plain.resize(core::expressions::unescape(masked, plain.data()));
+    return contains_folded(clean.clean(plain), part);
 }
 
 // Credentials are masked first, so that a search cannot reveal them.
@@ -55,7 +83,7 @@ bool metadata_contains(std::string_view block, const std::string& text, const sc
     state::metadata_walk walk{masked};
     while (const auto entry = walk.next()) {
         const bool is_bytes = entry->type == state::metadata_type::bytes;
-        if (contains_folded(clean.clean(is_bytes ? std::string{entry->value} : state::value_text(*entry)), text)) return true;
+        if (content_contains(is_bytes ? std::string{entry->value} : state::value_text(*entry), text, clean)) return true;
     }
     return false;
 }
@@ -94,7 +122,7 @@ core::result<bool> matches_search(state::letter_archive& archive, const state::l
     if (!*content) return false;
     const state::letter_content& message = content->value();
     if (message.message_id == sdk::id_from_text(search.text) || metadata_contains(message.metadata, search.text, clean)) return true;
-    return contains_folded(clean.clean(message.payload.value_or("")), search.text);
+    return content_contains(message.payload.value_or(""), search.text, clean);
 }
 
 core::result<std::string> search_letters(state::letter_archive& archive, const letter_search& search, const scrubber& clean) {

@@ -27,6 +27,15 @@ void add_payload(const sampled_message& message, std::size_t max_bytes, const sc
     to["payload_base64"] = state::base64(bytes);
 }
 
+// A binary value is masked before it is encoded, because base64 has three forms of a secret.
+std::string previewed_value(state::metadata_entry entry, const scrubber& clean) {
+    const bool is_binary = entry.type == state::metadata_type::bytes || entry.type > state::metadata_type::json;
+    if (!is_binary) return state::value_text(entry);
+    const std::string bytes = clean.clean(entry.value);
+    entry.value = bytes;
+    return state::value_text(entry);
+}
+
 }  // namespace
 
 boost::json::object preview_of(const sampled_message& message, std::size_t max_bytes, const scrubber& clean) {
@@ -43,7 +52,7 @@ boost::json::object preview_of(const sampled_message& message, std::size_t max_b
     state::metadata_walk walk{masked};
     while (const auto entry = walk.next())
         metadata.push_back(boost::json::object{
-            {"key", printable(entry->key)}, {"type", state::type_name(*entry)}, {"value", printable(state::value_text(*entry))}});
+            {"key", printable(entry->key)}, {"type", state::type_name(*entry)}, {"value", printable(previewed_value(*entry, clean))}});
     out["metadata"] = std::move(metadata);
     return out;
 }

@@ -1,10 +1,9 @@
 #include "host/cli/commands/dlq_text.hpp"
 
+#include "core/text/controls.hpp"
 #include "host/cli/terminal.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
-
-#include <mqb/base/hex.hpp>
 
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -73,22 +72,7 @@ std::string size_in_words(std::uint64_t bytes) {
 }
 
 std::string harmless(std::string_view text, bool keep_lines) {
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto c = static_cast<unsigned char>(text[i]);
-        const bool is_c1 = c == 0xc2 && i + 1 < text.size() && static_cast<unsigned char>(text[i + 1]) < 0xa0;
-        if (keep_lines && (c == '\n' || c == '\t'))
-            out += text[i];
-        else if (c == '\n')
-            out += "\\n";
-        else if (c < 0x20 || c == 0x7f)
-            base::append_hex(out.append("\\x"), text.substr(i, 1));
-        else if (is_c1)
-            base::append_hex(out.append("\\x"), text.substr(++i, 1));
-        else
-            out += text[i];
-    }
-    return out;
+    return core::escaped_controls(text, keep_lines ? core::escape_style::lines : core::escape_style::line);
 }
 
 letter_table::row letter_table::cells(const state::letter& l) const {

@@ -1,3 +1,4 @@
+#include "core/text/controls.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/commands/route_tools.hpp"
@@ -71,7 +72,7 @@ public:
                      "\" time=\"" + std::to_string(took.count()) +
                      (lines.empty() ? "\"/>\n" : "\"><failure message=\"" + xml_text(clean.clean(lines.front())) + "\">");
             for (const std::string& line : lines) {
-                std::cout << "      " << core::readable(clean.clean(line)) << '\n';
+                std::cout << "      " << core::escaped_controls(core::readable(clean.clean(line)), core::escape_style::lines) << '\n';
                 cases += xml_text(clean.clean(line)) + (&line == &lines.back() ? "</failure></testcase>\n" : "\n");
             }
         }

@@ -1,5 +1,6 @@
 #include "host/cli/logs/line_logger.hpp"
 
+#include "core/text/controls.hpp"
 #include "host/cli/logs/journal.hpp"
 #include "host/cli/logs/patient_write.hpp"
 #include "host/config/scalar.hpp"
@@ -203,7 +204,7 @@ std::string line_logger::line_of(clock::time_point now, const event& e, std::uin
         line += '\n';
     }
     line.insert(0, journal_prefix(descriptor_, e.level));
-    return line;
+    return core::escaped_controls(line, format_ == log_format::json ? core::escape_style::json : core::escape_style::lines);
 }
 
 }  // namespace mqb::host

@@ -1,5 +1,6 @@
 #include "host/cli/routes/report.hpp"
 
+#include "core/text/controls.hpp"
 #include "host/cli/logs/patient_write.hpp"
 #include "host/cli/routes/table_status.hpp"
 #include "host/config/scalar.hpp"
@@ -81,7 +82,7 @@ bool are_same_points(std::span<const core::point_summary> first, std::span<const
 std::string on_one_line(std::string text) {
     std::replace_if(
         text.begin(), text.end(), [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
-    return text;
+    return core::escaped_controls(text);
 }
 
 std::string aligned(const std::vector<std::vector<std::string>>& rows, std::size_t texts) {

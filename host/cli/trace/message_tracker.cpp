@@ -2,6 +2,8 @@
 
 #include "core/expressions/json_text.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace mqb::host {
@@ -43,8 +45,8 @@ const traced_point* deciding_point(const trail& subject, core::fate outcome) noe
 
 message_tracker::message_tracker(core::route_definition& route, const core::route_environment& environment, core::route_points& points,
                                  std::shared_ptr<state::journal_writer> journal)
-    : map_(route, environment, points), positions_(route, environment.endpoints), journal_(std::move(journal)),
-      is_replay_(!route.replayed_route.empty()) {
+    : log_(environment.log), map_(route, environment, points), positions_(route, environment.endpoints), journal_(std::move(journal)),
+      is_replay_(!route.replayed_route.empty()), encoder_(log_) {
     entry_.route = is_replay_ ? route.replayed_route : route.name;
     entry_.source = route.input.type;
     if (!map_.input().address.empty()) entry_.source += ' ' + map_.input().address;
@@ -56,6 +58,7 @@ message_tracker::~message_tracker() {
     if (!journal_) return;
     for (auto& [sequence, batch] : batches_) record_open(batch, state::journal_now_ms());
     if (!encoder_.empty()) journal_->push(encoder_.take());
+    warn_of_missing_key();
 }
 
 core::message_list message_tracker::on_received(const core::ledger_batch& batch) {
@@ -90,6 +93,7 @@ void message_tracker::on_final(const core::ledger_batch& batch, std::uint32_t fi
         trail& subject = tracked.trails[i];
         if (!std::exchange(subject.is_open, false)) continue;
         index_.remove(subject);
+        ++final_count_;
         entry_.serial = tracked.first_serial + i;
         if (journal_) record_final(batch, i, subject);
     }
@@ -103,11 +107,14 @@ void message_tracker::on_released(const core::ledger_batch& batch) {
 }
 
 void message_tracker::on_event(const core::point_event& event) noexcept {
-    if (event.continues) return;
     const std::lock_guard lock{mutex_};
     if (event.kind == core::point_event_kind::entered) return index_.expect_first_part(event.subject);
     if (event.kind == core::point_event_kind::left) return index_.expect_next_part(event.subject);
     trail* const source = index_.find(event.subject);
+    if (event.continues) {
+        if (source != nullptr) source->add_passed_failure(map_.at(event.where));
+        return;
+    }
     if (source != nullptr) apply(event, *source);
     if (source == nullptr || source->id != event.subject.id)
         record_alone(event, source);
@@ -121,6 +128,7 @@ void message_tracker::flush() {
     for (auto& [sequence, batch] : batches_)
         if (now_ms >= batch.next_report_ms) record_open(batch, now_ms);
     if (!encoder_.empty()) journal_->push(encoder_.take());
+    warn_of_missing_key();
 }
 
 bool message_tracker::copy_trail(const core::message& message, trail& copy) {
@@ -137,6 +145,17 @@ void message_tracker::read_key(const core::message& message, std::string& key) {
     const auto value = evaluator_.evaluate(*key_, message);
     if (value && (value->what == kind::text || value->what == kind::number || value->what == kind::bytes))
         key = value->bytes.substr(0, state::max_journal_value);
+    if (!key.empty()) is_key_checked_ = true;
+}
+
+void message_tracker::warn_of_missing_key() {
+    if (!key_ || is_key_checked_ || is_replay_ || final_count_ == 0) return;
+    is_key_checked_ = true;
+    const std::string messages = final_count_ == 1 ? "message" : fmt::format("{} messages", final_count_);
+    log_.write(core::log_level::warning, entry_.route, {},
+               fmt::format("trace_key gave no string or number for the first {}; check its field names. "
+                           "`mqbridge trace` finds a message without a key only by its ids",
+                           messages));
 }
 
 void message_tracker::apply(const core::point_event& event, trail& subject) {
@@ -206,6 +225,9 @@ void message_tracker::describe(const trail& subject, std::string_view outcome, c
     entry_.flags = 0;
     if (is_replay_) entry_.flags |= state::journal_entry::is_replay;
     if (subject.has_shared_id) entry_.flags |= state::journal_entry::has_shared_id;
+    entry_.passed_failures.clear();
+    for (const traced_point* point : subject.passed_failures)
+        entry_.passed_failures.append(entry_.passed_failures.empty() ? "{" : ",{").append(point->label).append("}");
     entry_.step.clear();
     if (decider != nullptr) entry_.step.append("{").append(decider->label).append("}");
     if (subject.destinations == described_destinations_) return;

@@ -7,6 +7,7 @@
 #include "core/ledger/ledger_watcher.hpp"
 #include "core/random_seed.hpp"
 #include "core/templates/renderer.hpp"
+#include "host/cli/trace/masking_encoder.hpp"
 #include "host/cli/trace/trail_index.hpp"
 #include "host/state/journal_writer.hpp"
 
@@ -47,7 +48,9 @@ private:
     // Completes entry_ except for its serial and times.
     void describe(const trail& subject, std::string_view outcome, const traced_point* decider);
     void write_entry();
+    void warn_of_missing_key();
 
+    core::logger& log_;
     const route_map map_;
     const source_positions positions_;
     const std::shared_ptr<state::journal_writer> journal_;
@@ -65,7 +68,9 @@ private:
     trail lone_;
     state::journal_entry entry_;
     std::vector<trail::destination> described_destinations_;  // those in entry_; most messages have the same
-    state::journal_encoder encoder_;
+    masking_encoder encoder_;
+    std::uint64_t final_count_ = 0;
+    bool is_key_checked_ = false;  // a message had a key, or the warning has been given
 };
 
 // Null if the message was delivered, or if no point is known to have decided.

@@ -7,8 +7,10 @@
 #include "host/cli/trace/trace_report.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <iostream>
+#include <set>
 
 namespace mqb::host {
 
@@ -20,16 +22,19 @@ void print_trace_row(std::string_view label, const std::string& text) {
     if (!text.empty()) std::cout << fmt::format("  {:<15} {}\n", label, harmless(text));
 }
 
+std::string trace_step(const boost::json::value& step) {
+    const std::string name = fields::text(step, "name");
+    return fmt::format("{} ({}{})", fields::text(step, "path"), fields::text(step, "type"),
+                       name.empty() ? "" : fmt::format(" \"{}\"", name));
+}
+
 std::string trace_headline(const boost::json::value& entry) {
     std::string line = fmt::format("{}  {}", fields::text(entry, "time"), fields::text(entry, "route"));
     if (fields::member(entry, "replay") == true) line += " (replay)";
     if (fields::member(entry, "part") == true) line += " (part)";
     line += ": " + fields::text(entry, "outcome");
     const boost::json::value& step = fields::member(entry, "step");
-    if (step.is_null()) return line;
-    const std::string name = fields::text(step, "name");
-    return fmt::format("{} at {} ({}{})", line, fields::text(step, "path"), fields::text(step, "type"),
-                       name.empty() ? "" : fmt::format(" \"{}\"", name));
+    return step.is_null() ? line : fmt::format("{} at {}", line, trace_step(step));
 }
 
 std::string trace_position(const boost::json::value& position) {
@@ -61,6 +66,8 @@ void print_trace_entry(const boost::json::value& entry) {
     print_trace_row("position", trace_position(fields::member(entry, "position")));
     const bool is_redelivered = fields::number(entry, "delivery_count") > 1;
     print_trace_row("attempts", fmt::format("{}{}", fields::number(entry, "attempts"), is_redelivered ? ", after a redelivery" : ""));
+    for (const boost::json::value& step : fields::items(entry, "passed_failures"))
+        print_trace_row("failed at", trace_step(step) + ", and was passed on");
     for (const boost::json::value& destination : fields::items(entry, "destinations")) print_trace_destination(destination);
     if (const boost::json::value& letter = fields::member(entry, "dead_letter"); !letter.is_null()) {
         print_trace_row("error", fields::text(letter, "error"));
@@ -69,9 +76,11 @@ void print_trace_entry(const boost::json::value& entry) {
     std::cout << '\n';
 }
 
-void print_trace(const boost::json::value& report, const std::string& value) {
+void print_trace(const boost::json::value& report, const std::string& value, const std::string& route) {
     for (const boost::json::value& entry : fields::items(report, "entries")) print_trace_entry(entry);
-    if (fields::items(report, "entries").empty()) std::cout << fmt::format("No entry has the id or key \"{}\".\n", harmless(value));
+    const std::string scope = route.empty() ? "" : fmt::format(" of the route \"{}\"", harmless(route));
+    if (fields::items(report, "entries").empty())
+        std::cout << fmt::format("No entry{} has the id or key \"{}\".\n", scope, harmless(value));
     if (fields::member(report, "more") == true) std::cout << "Only the latest entries are shown.\n";
     if (const std::string since = fields::text(report, "since"); !since.empty()) std::cout << "The journal begins at " << since << ".\n";
     for (const boost::json::value& gap : fields::items(report, "gaps")) {
@@ -80,6 +89,12 @@ void print_trace(const boost::json::value& report, const std::string& value) {
             if (const std::string time = fields::text(gap, end); !time.empty()) std::cout << ' ' << end << ' ' << time;
         std::cout << ": " << harmless(fields::text(gap, "reason")) << ".\n";
     }
+}
+
+void print_other_routes(const boost::json::value& report) {
+    std::set<std::string> routes;
+    for (const boost::json::value& entry : fields::items(report, "entries")) routes.insert(harmless(fields::text(entry, "route")));
+    if (!routes.empty()) std::cout << fmt::format("Other routes have entries for it: {}.\n", fmt::join(routes, ", "));
 }
 
 }  // namespace
@@ -105,8 +120,10 @@ int trace_message(const trace_options& options) {
                         " has no journal; add `journal: {}` at the top level of the route file. "
                         "`mqbridge dlq list --search` finds dead letters without it",
                     exit_failed);
-    if (!options.json) print_trace(report, clean.clean(options.value));
-    return fields::items(report, "entries").empty() ? exit_failed : exit_done;
+    if (!options.json) print_trace(report, clean.clean(options.value), options.route);
+    if (!fields::items(report, "entries").empty()) return exit_done;
+    if (!options.json && !options.route.empty()) print_other_routes(fields::parse(trace_report(*path, options.value, {}, clean)));
+    return exit_failed;
 }
 
 }  // namespace mqb::host

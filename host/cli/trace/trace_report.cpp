@@ -57,6 +57,7 @@ json::object entry_json(const state::journal_entry& entry) {
     shown["delivery_count"] = entry.delivery_count;
     shown["outcome"] = entry.outcome;
     shown["step"] = stored_json(entry.step);
+    shown["passed_failures"] = stored_json('[' + entry.passed_failures + ']');
     shown["destinations"] = stored_json('[' + entry.destinations + ']');
     shown["dead_letter"] = nullptr;
     return shown;

@@ -43,6 +43,7 @@ void trail::start(const core::message& message, const source_positions& position
     for (std::string* text : {&sender_id, &correlation_id, &key, &position}) text->clear();
     dropped_at = failed_at = nullptr;
     failures = 0;
+    passed_failures.clear();
     destinations.clear();
     is_split = has_shared_id = false;
     is_open = has_news = true;
@@ -65,6 +66,12 @@ void trail::add_decision(const traced_point& point, bool has_failed) {
     if (repeats_branch || point.takes_dead_letters) return;
     if (has_failed) failures = decider == &point ? failures + 1 : 1;
     decider = &point;
+    has_news = true;
+}
+
+void trail::add_passed_failure(const traced_point& point) {
+    if (std::ranges::count(passed_failures, &point) != 0) return;
+    passed_failures.push_back(&point);
     has_news = true;
 }
 

@@ -22,6 +22,7 @@ struct trail {
     // Reuses the memory of an earlier message.
     void start(const core::message& message, const source_positions& positions);
     void add_decision(const traced_point& point, bool has_failed);
+    void add_passed_failure(const traced_point& point);
     void add_send(const traced_point& point, std::string_view rendered, bool has_failed);
     // As far as the points show them. The attempts of its parts do not count.
     [[nodiscard]] std::uint32_t attempts(bool is_delivered) const noexcept;
@@ -35,7 +36,8 @@ struct trail {
     std::uint32_t delivery_count = 0;
     const traced_point* dropped_at = nullptr;
     const traced_point* failed_at = nullptr;
-    std::uint32_t failures = 0;  // in a row, at failed_at
+    std::uint32_t failures = 0;                        // in a row, at failed_at
+    std::vector<const traced_point*> passed_failures;  // steps with `on_error: pass`
     std::vector<destination> destinations;
     std::vector<trail_id> parts;  // those in the trail_index
     bool is_split = false;

@@ -1,6 +1,7 @@
 #include "host/cli/try/message_changes.hpp"
 
 #include "core/middlewares/json_view.hpp"
+#include "core/text/controls.hpp"
 #include "host/config/finding.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
@@ -121,17 +122,6 @@ std::map<std::string, std::string> payload_members(const written_message& messag
     return members;
 }
 
-std::string with_escaped_controls(std::string_view json) {
-    std::string text;
-    for (std::size_t i = 0; i < json.size(); ++i) {
-        const bool is_c1 = json[i] == '\xc2' && i + 1 < json.size() && static_cast<unsigned char>(json[i + 1]) < 0xa0;
-        if (is_c1) ++i;
-        if (is_c1 || json[i] == '\x7f')
-            text += fmt::format("\\u{:04x}", static_cast<unsigned char>(json[i]));
-        else
-            text += json[i];
-    }
-    return text;
-}
+std::string with_escaped_controls(std::string_view json) { return core::escaped_controls(json, core::escape_style::json); }
 
 }  // namespace mqb::host

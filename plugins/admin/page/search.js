@@ -23,6 +23,7 @@ function drawEntry(entry) {
     Source: entry.source,
     Position: Object.entries(entry.position).map((pair) => pair.join(" ")).join(", "),
     "Decided by": step && `${step.name || step.type} (${step.path})`,
+    "Failed, passed on": entry.passed_failures.map(({ name, type, path }) => `${name || type} (${path})`).join("\n"),
     Destinations: entry.destinations.map(destinationText).join("\n"),
     Error: letter?.error,
     Attempts: entry.attempts,

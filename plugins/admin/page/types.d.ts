@@ -86,6 +86,7 @@ interface TraceEntry {
   attempts: number;
   outcome: string;
   step: { path: string; name: string | null; type: string } | null;
+  passed_failures: { path: string; name: string | null; type: string }[];
   destinations: { path: string; type: string; address: string; delivered: number; failed: number }[];
   dead_letter: { id: number; error: string } | null;
 }
