@@ -66,7 +66,7 @@ private:
 
         if (const change* remover = remover_before(field, reader)) {
             const bool is_known = was_written || overlaps(field, remover->effect.read) || is_within(field, remover->effect.omitted);
-            const std::string hint = is_known ? std::string{} : did_you_mean(field, remover->effect.written);
+            const std::string hint = is_known || !is_condition ? std::string{} : did_you_mean(field, remover->effect.written);
             if (!hint.empty()) return "which is not in the result of " + remover->step->path + hint;
             return "which the " + std::string{remover->effect.option} + " of " + remover->step->path + " has already removed. " + order() +
                    ". Run the " + (is_condition ? "step" : "filter") + " before the transform, or keep the field";
