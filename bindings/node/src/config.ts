@@ -38,6 +38,7 @@ export interface RouteConfig {
   "send_window"?: number | bigint | Variable;
   "commit_concurrency_limit"?: number | bigint | Variable;
   "order_by"?: string;
+  "trace_key"?: string;
   "max_deliveries"?: number | bigint | Variable;
   "on_error"?: "dead_letter" | "reject" | "stop" | Variable;
   "dead_letters"?: _RouteConfigDeadLetters;
@@ -962,6 +963,7 @@ export interface _InputNats {
   "stream"?: string | null;
   "no_jetstream"?: boolean | Variable;
   "subscriber_mode"?: boolean | Variable;
+  "browse"?: boolean | Variable;
   "durable"?: string | null;
   "start"?: string;
   "deliver_policy"?: "all" | "last" | "new" | "last_per_subject" | Variable;
@@ -1731,6 +1733,8 @@ export interface _OutputHttp {
   "expect_continue"?: boolean | Variable;
   "metadata_headers"?: boolean | Variable;
   "allow_metadata_override"?: boolean | Variable;
+  "url_from"?: string;
+  "allowed_hosts"?: ReadonlyArray<string>;
   "forward_method"?: boolean | Variable | null;
   "forward_credentials"?: boolean | Variable | null;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
@@ -2691,7 +2695,8 @@ export interface _InputMiddlewareEchoGuard {
 }
 
 export interface _InputMiddlewareFilter {
-  "expression": string;
+  "expression"?: string;
+  "expression_file"?: string;
   "on_error"?: "fail" | "drop" | Variable;
 }
 
@@ -2731,6 +2736,11 @@ export interface _InputMiddlewareLineProtocol {
   "on_error"?: "fail" | "drop" | Variable;
 }
 
+export interface _InputMiddlewareLog {
+  "message": string;
+  "level"?: "debug" | "info" | "warning" | "error" | Variable;
+}
+
 export interface _InputMiddlewareLookupEntries {
   "from"?: null | "null" | OutputConfig;
   "into"?: string;
@@ -2758,6 +2768,16 @@ export interface _InputMiddlewareMetadata {
   "remove"?: ReadonlyArray<string>;
 }
 
+export interface _InputMiddlewareMetric {
+  "name": string;
+  "type"?: "counter" | "gauge" | "histogram" | Variable;
+  "value"?: number | string;
+  "labels"?: Record<string, string>;
+  "buckets"?: ReadonlyArray<number | Variable>;
+  "help"?: string;
+  "max_series"?: number | bigint | Variable;
+}
+
 export interface _InputMiddlewareOtel {
   "endpoint"?: string;
   "service_name"?: string;
@@ -2765,6 +2785,7 @@ export interface _InputMiddlewareOtel {
   "ca_file"?: string;
   "sample_ratio"?: number | Variable;
   "parent_based"?: boolean | Variable;
+  "propagate"?: boolean | Variable;
   "url"?: string;
   "tls"?: Record<string, unknown>;
 }
@@ -2840,6 +2861,7 @@ export interface _InputMiddlewareTransformMapping {
 export interface _InputMiddlewareTransform {
   "mapping"?: Record<string, string | _InputMiddlewareTransformMapping>;
   "expression"?: string;
+  "expression_file"?: string;
   "format"?: "json" | "text" | "bytes" | Variable;
   "metadata"?: Record<string, string | null>;
   "tombstone"?: boolean | string;
@@ -2930,14 +2952,16 @@ export interface StepConfig {
   "delay"?: _InputMiddlewareDelay;
   "dlq"?: _OutputMiddlewareDlq;
   "echo_guard"?: _InputMiddlewareEchoGuard;
-  "filter"?: string | _InputMiddlewareFilter;
+  "filter"?: string | _InputMiddlewareFilter | null;
   "hop_limit"?: _InputMiddlewareHopLimit | null;
   "id"?: string | _InputMiddlewareId;
   "json_schema"?: _InputMiddlewareJsonSchema | null;
   "limiter"?: _InputMiddlewareLimiter;
   "line_protocol"?: _InputMiddlewareLineProtocol;
+  "log"?: string | _InputMiddlewareLog;
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
+  "metric"?: string | _InputMiddlewareMetric;
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
@@ -2953,6 +2977,9 @@ export interface StepConfig {
   "weak_join"?: _InputMiddlewareWeakJoin;
   "window"?: _InputMiddlewareWindow;
   "xml"?: _InputMiddlewareXml;
+  "name"?: string;
+  "when"?: string | boolean;
+  "on_error"?: "fail" | "drop" | "pass";
 }
 
 export interface _InputMiddlewareCompression {
@@ -3014,14 +3041,16 @@ export interface InputMiddlewareConfig {
   "delay"?: _InputMiddlewareDelay;
   "echo_guard"?: _InputMiddlewareEchoGuard;
   "encryption"?: _InputMiddlewareEncryption;
-  "filter"?: string | _InputMiddlewareFilter;
+  "filter"?: string | _InputMiddlewareFilter | null;
   "hop_limit"?: _InputMiddlewareHopLimit | null;
   "id"?: string | _InputMiddlewareId;
   "json_schema"?: _InputMiddlewareJsonSchema | null;
   "limiter"?: _InputMiddlewareLimiter;
   "line_protocol"?: _InputMiddlewareLineProtocol;
+  "log"?: string | _InputMiddlewareLog;
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
+  "metric"?: string | _InputMiddlewareMetric;
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
@@ -3035,6 +3064,9 @@ export interface InputMiddlewareConfig {
   "weak_join"?: _InputMiddlewareWeakJoin;
   "window"?: _InputMiddlewareWindow;
   "xml"?: _InputMiddlewareXml;
+  "name"?: string;
+  "when"?: string | boolean;
+  "on_error"?: "fail" | "drop" | "pass";
 }
 
 export interface _OutputMiddlewareSchemaRegistryReferences {
@@ -3087,13 +3119,15 @@ export interface OutputMiddlewareConfig {
   "dlq"?: _OutputMiddlewareDlq;
   "echo_guard"?: _InputMiddlewareEchoGuard;
   "encryption"?: _InputMiddlewareEncryption;
-  "filter"?: string | _InputMiddlewareFilter;
+  "filter"?: string | _InputMiddlewareFilter | null;
   "hop_limit"?: _InputMiddlewareHopLimit | null;
   "json_schema"?: _InputMiddlewareJsonSchema | null;
   "limiter"?: _InputMiddlewareLimiter;
   "line_protocol"?: _InputMiddlewareLineProtocol;
+  "log"?: string | _InputMiddlewareLog;
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
+  "metric"?: string | _InputMiddlewareMetric;
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
@@ -3105,6 +3139,9 @@ export interface OutputMiddlewareConfig {
   "transform"?: string | _InputMiddlewareTransform | null;
   "types"?: Record<string, unknown> | null;
   "xml"?: _InputMiddlewareXml;
+  "name"?: string;
+  "when"?: string | boolean;
+  "on_error"?: "fail" | "drop" | "pass";
 }
 
 export interface RouteFileConfig {

@@ -43,6 +43,7 @@ RouteConfig = TypedDict("RouteConfig", {
     "send_window": "int",
     "commit_concurrency_limit": "int",
     "order_by": "_String",
+    "trace_key": "_String",
     "max_deliveries": "int",
     "on_error": "Literal['dead_letter'] | Literal['reject'] | Literal['stop']",
     "dead_letters": "_RouteConfigDeadLetters",
@@ -967,6 +968,7 @@ _InputNats = TypedDict("_InputNats", {
     "stream": "_String | None",
     "no_jetstream": "bool",
     "subscriber_mode": "bool",
+    "browse": "bool",
     "durable": "_String | None",
     "start": "_String",
     "deliver_policy": "Literal['all'] | Literal['last'] | Literal['new'] | Literal['last_per_subject']",
@@ -1736,6 +1738,8 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "expect_continue": "bool",
     "metadata_headers": "bool",
     "allow_metadata_override": "bool",
+    "url_from": "_String",
+    "allowed_hosts": "Sequence[_String]",
     "forward_method": "bool | None",
     "forward_credentials": "bool | None",
     "reject_statuses": "Sequence[int]",
@@ -2696,7 +2700,8 @@ _InputMiddlewareEchoGuard = TypedDict("_InputMiddlewareEchoGuard", {
 }, total=False)
 
 _InputMiddlewareFilter = TypedDict("_InputMiddlewareFilter", {
-    "expression": Required["_String"],
+    "expression": "_String",
+    "expression_file": "_String",
     "on_error": "Literal['fail'] | Literal['drop']",
 }, total=False)
 
@@ -2736,6 +2741,11 @@ _InputMiddlewareLineProtocol = TypedDict("_InputMiddlewareLineProtocol", {
     "on_error": "Literal['fail'] | Literal['drop']",
 }, total=False)
 
+_InputMiddlewareLog = TypedDict("_InputMiddlewareLog", {
+    "message": Required["_String"],
+    "level": "Literal['debug'] | Literal['info'] | Literal['warning'] | Literal['error']",
+}, total=False)
+
 _InputMiddlewareLookupEntries = TypedDict("_InputMiddlewareLookupEntries", {
     "from": "None | Literal['null'] | OutputConfig",
     "into": "_String",
@@ -2763,6 +2773,16 @@ _InputMiddlewareMetadata = TypedDict("_InputMiddlewareMetadata", {
     "remove": "Sequence[_String]",
 }, total=False)
 
+_InputMiddlewareMetric = TypedDict("_InputMiddlewareMetric", {
+    "name": Required["_String"],
+    "type": "Literal['counter'] | Literal['gauge'] | Literal['histogram']",
+    "value": "float | _String",
+    "labels": "Mapping[str, _String]",
+    "buckets": "Sequence[float]",
+    "help": "_String",
+    "max_series": "int",
+}, total=False)
+
 _InputMiddlewareOtel = TypedDict("_InputMiddlewareOtel", {
     "endpoint": "_String",
     "service_name": "_String",
@@ -2770,6 +2790,7 @@ _InputMiddlewareOtel = TypedDict("_InputMiddlewareOtel", {
     "ca_file": "_String",
     "sample_ratio": "float",
     "parent_based": "bool",
+    "propagate": "bool",
     "url": "_String",
     "tls": "Mapping[str, Any]",
 }, total=False)
@@ -2845,6 +2866,7 @@ _InputMiddlewareTransformMapping = TypedDict("_InputMiddlewareTransformMapping",
 _InputMiddlewareTransform = TypedDict("_InputMiddlewareTransform", {
     "mapping": "Mapping[str, _String | _InputMiddlewareTransformMapping]",
     "expression": "_String",
+    "expression_file": "_String",
     "format": "Literal['json'] | Literal['text'] | Literal['bytes']",
     "metadata": "Mapping[str, _String | None]",
     "tombstone": "bool | _String",
@@ -2935,14 +2957,16 @@ StepConfig = TypedDict("StepConfig", {
     "delay": "_InputMiddlewareDelay",
     "dlq": "_OutputMiddlewareDlq",
     "echo_guard": "_InputMiddlewareEchoGuard",
-    "filter": "_String | _InputMiddlewareFilter",
+    "filter": "_String | _InputMiddlewareFilter | None",
     "hop_limit": "_InputMiddlewareHopLimit | None",
     "id": "_String | _InputMiddlewareId",
     "json_schema": "_InputMiddlewareJsonSchema | None",
     "limiter": "_InputMiddlewareLimiter",
     "line_protocol": "_InputMiddlewareLineProtocol",
+    "log": "_String | _InputMiddlewareLog",
     "lookup": "_InputMiddlewareLookup | None",
     "metadata": "_InputMiddlewareMetadata | None",
+    "metric": "_String | _InputMiddlewareMetric",
     "metrics": "_OutputNull | None",
     "otel": "_InputMiddlewareOtel | None",
     "pack": "_OutputMiddlewarePack | None",
@@ -2958,6 +2982,9 @@ StepConfig = TypedDict("StepConfig", {
     "weak_join": "_InputMiddlewareWeakJoin",
     "window": "_InputMiddlewareWindow",
     "xml": "_InputMiddlewareXml",
+    "name": "_String",
+    "when": "_String | bool",
+    "on_error": "Literal['fail'] | Literal['drop'] | Literal['pass']",
 }, total=False)
 
 _InputMiddlewareCompression = TypedDict("_InputMiddlewareCompression", {
@@ -3019,14 +3046,16 @@ InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "delay": "_InputMiddlewareDelay",
     "echo_guard": "_InputMiddlewareEchoGuard",
     "encryption": "_InputMiddlewareEncryption",
-    "filter": "_String | _InputMiddlewareFilter",
+    "filter": "_String | _InputMiddlewareFilter | None",
     "hop_limit": "_InputMiddlewareHopLimit | None",
     "id": "_String | _InputMiddlewareId",
     "json_schema": "_InputMiddlewareJsonSchema | None",
     "limiter": "_InputMiddlewareLimiter",
     "line_protocol": "_InputMiddlewareLineProtocol",
+    "log": "_String | _InputMiddlewareLog",
     "lookup": "_InputMiddlewareLookup | None",
     "metadata": "_InputMiddlewareMetadata | None",
+    "metric": "_String | _InputMiddlewareMetric",
     "metrics": "_OutputNull | None",
     "otel": "_InputMiddlewareOtel | None",
     "protobuf": "_InputMiddlewareProtobuf",
@@ -3040,6 +3069,9 @@ InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "weak_join": "_InputMiddlewareWeakJoin",
     "window": "_InputMiddlewareWindow",
     "xml": "_InputMiddlewareXml",
+    "name": "_String",
+    "when": "_String | bool",
+    "on_error": "Literal['fail'] | Literal['drop'] | Literal['pass']",
 }, total=False)
 
 _OutputMiddlewareSchemaRegistryReferences = TypedDict("_OutputMiddlewareSchemaRegistryReferences", {
@@ -3092,13 +3124,15 @@ OutputMiddlewareConfig = TypedDict("OutputMiddlewareConfig", {
     "dlq": "_OutputMiddlewareDlq",
     "echo_guard": "_InputMiddlewareEchoGuard",
     "encryption": "_InputMiddlewareEncryption",
-    "filter": "_String | _InputMiddlewareFilter",
+    "filter": "_String | _InputMiddlewareFilter | None",
     "hop_limit": "_InputMiddlewareHopLimit | None",
     "json_schema": "_InputMiddlewareJsonSchema | None",
     "limiter": "_InputMiddlewareLimiter",
     "line_protocol": "_InputMiddlewareLineProtocol",
+    "log": "_String | _InputMiddlewareLog",
     "lookup": "_InputMiddlewareLookup | None",
     "metadata": "_InputMiddlewareMetadata | None",
+    "metric": "_String | _InputMiddlewareMetric",
     "metrics": "_OutputNull | None",
     "otel": "_InputMiddlewareOtel | None",
     "pack": "_OutputMiddlewarePack | None",
@@ -3110,6 +3144,9 @@ OutputMiddlewareConfig = TypedDict("OutputMiddlewareConfig", {
     "transform": "_String | _InputMiddlewareTransform | None",
     "types": "Mapping[str, Any] | None",
     "xml": "_InputMiddlewareXml",
+    "name": "_String",
+    "when": "_String | bool",
+    "on_error": "Literal['fail'] | Literal['drop'] | Literal['pass']",
 }, total=False)
 
 RouteFileConfig = TypedDict("RouteFileConfig", {
