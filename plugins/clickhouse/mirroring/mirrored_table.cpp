@@ -131,6 +131,7 @@ std::size_t mirrored_table::write(mirror::destinations places) {
         if (places.work_table) editor_.fit_work_table(*work_, find_target());
         encode();
     }
+    if (work_row) work_->require_repeatable(*work_row);
     if ((row && row->moves_unchanged_values()) || (work_row && work_row->moves_unchanged_values())) doubt_repeatable_move();
     std::size_t bytes = 0;
     if (row) bytes += target_->add(std::move(*row));

@@ -78,6 +78,12 @@ encoded_row row_buffer::encode(const incoming& item) const {
     return row;
 }
 
+void row_buffer::require_repeatable(const encoded_row& row) const {
+    if (row.is_deleted) return;
+    for (std::size_t index = 0; index < row.cells.size(); ++index)
+        if (row.cells[index].empty() && std::ranges::count(row.unchanged, index) == 0) table_.columns[index].require_constant_default();
+}
+
 std::size_t row_buffer::add(encoded_row row) {
     std::size_t bytes = 0;
     for (const std::string& cell : row.cells) bytes += sizeof(std::string) + cell.size();

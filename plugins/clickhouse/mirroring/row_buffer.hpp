@@ -37,6 +37,8 @@ public:
     // These throw rejected if the decoded message does not fit the table.
     encoded_row encode(const incoming& item) const;
     encoded_row encode_key(const incoming& item, const sdk::json_value& fields) const;
+    // For a work table. Throws rejected if the row omits a column with a computed default.
+    void require_repeatable(const encoded_row& row) const;
     // Returns the memory that the row takes.
     std::size_t add(encoded_row row);
     // Unchanged values have an unknown size, so an insert takes only some rows with them.

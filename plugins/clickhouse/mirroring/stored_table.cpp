@@ -54,7 +54,31 @@ std::vector<std::string> key_columns_in(std::string_view sorting_key, const stor
     return key;
 }
 
+// It has only literals, and the conversions with which a mirror writes them.
+bool is_constant(std::string_view sql) {
+    constexpr std::string_view words[] = {"NULL", "true", "false", "CAST", "base64Decode", "parseDateTime64BestEffort"};
+    while (!sql.empty()) {
+        std::size_t size = 1;
+        if (sql.front() == '\'') {
+            while (size < sql.size() && sql[size] != '\'') size += sql[size] == '\\' ? 2U : 1U;
+            ++size;
+        } else if (const std::string_view word = sql.substr(0, sql.find_first_of("' ,()[]-")); !word.empty()) {
+            const bool is_number = word.front() >= '0' && word.front() <= '9';
+            if (!is_number && std::ranges::count(words, word) == 0) return false;
+            size = word.size();
+        }
+        sql.remove_prefix(std::min(size, sql.size()));
+    }
+    return true;
+}
+
 }  // namespace
+
+void stored_column::require_constant_default() const {
+    if (is_constant(default_sql)) return;
+    throw sdk::rejected("some rows omit the column ", sdk::broker::quoted(name),
+                        ", whose default a comparison cannot repeat; write that field in all rows or in none, or drop the default");
+}
 
 const stored_column* stored_table::find(std::string_view column, std::size_t likely_index) const {
     if (likely_index < columns.size() && columns[likely_index].name == column) return &columns[likely_index];

@@ -19,6 +19,9 @@ struct stored_column {
     std::string name, declaration;
     column_type type;
     std::string default_sql = {};
+
+    // For a row of a work table that omits it. Throws rejected.
+    void require_constant_default() const;
 };
 
 struct stored_table {

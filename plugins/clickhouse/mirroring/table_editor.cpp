@@ -38,10 +38,12 @@ std::string work_type(const table_editor& editor, const stored_table* target, co
     return follows_source ? replacing_type(*column, wanted) : column->declaration;
 }
 
-// A step may omit the field from some rows.
-std::string work_default(const stored_table* target, const std::string& name) {
+// A step may omit the field from some rows, as from those that the work table has already.
+std::string work_default(server& database, const stored_table& work, const stored_table* target, const std::string& name) {
     const stored_column* const column = target != nullptr ? target->find(name) : nullptr;
-    return column == nullptr || column->default_sql.empty() ? "" : " DEFAULT " + column->default_sql;
+    if (column == nullptr || column->default_sql.empty()) return {};
+    if (has_rows(database, work)) column->require_constant_default();
+    return " DEFAULT " + column->default_sql;
 }
 
 bool is_skipped(const config& settings, const stored_table* target, const std::string& field) {
@@ -163,7 +165,7 @@ void table_editor::fit_work_table(row_buffer& work, const stored_table* target) 
             work.ignore(column.name);
         else if (work.table().find(column.name) == nullptr)
             add_to_list(actions, sdk::join("ADD COLUMN ", quoted_name(column.name), ' ', work_type(*this, target, column),
-                                           work_default(target, column.name)));
+                                           work_default(database, work.table(), target, column.name)));
     }
     if (actions.empty()) return;
     limit_columns(database.settings(), work.table().columns.size());

@@ -55,6 +55,7 @@ public:
             table_editor{database_, item_}.fit_work_table(*work_, &*target_);
             row = work_->encode(item_);
         }
+        work_->require_repeatable(row);
         add(std::move(row));
     }
 

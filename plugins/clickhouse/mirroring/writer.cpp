@@ -53,6 +53,7 @@ bool writer::dispatch(sdk::message_view message) {
 bool writer::is_ignored() {
     const incoming& item = context_.item;
     const operation action = item.change().action;
+    if (item.table().empty() && item.metadata("postgres.operation") == "message") return true;
     if (action == operation::none) return !item.source().key;  // an ALTER TABLE can add a foreign key
     if (action == operation::truncate && settings_.ignores_truncates()) {
         mirror::follower::table* const subject = context_.follower.find(item.schema(), item.table());

@@ -214,6 +214,24 @@ class Mirror(clickhouse_server.Case):
         self.verify("--repair")
         self.assertEqual(self.sql("SELECT count() FROM t FINAL WHERE v = -7"), [(10,)])
 
+    def test_X02_a_repair_does_not_compute_a_default_again(self):
+        self.fill()
+        self.sql(f"CREATE TABLE t (id Int32, v Nullable(Int64) DEFAULT rand(), {ENGINE} ORDER BY id")
+        for omitted in (1, 20):
+            self.configure(steps=[{"transform": f'id != {omitted} ? $root : omit($root, ["v"])'}])
+            self.follow()
+            before = self.sql("SELECT id, v FROM t FINAL")
+            result = self.bridge("verify", "routes.json", "--repair")
+            self.assertCountEqual(self.sql("SELECT id, v FROM t FINAL"), before)
+            self.assertIn("whose default a comparison cannot repeat", result.stdout + result.stderr)
+
+    def test_a_logical_message_is_skipped(self):
+        self.configure({"logical_messages": True})
+        self.fill()
+        self.follow()
+        self.follow("SELECT pg_logical_emit_message(true, 'p', 'x')", "DELETE FROM t WHERE id = 1")
+        self.assert_equal_rows()
+
     def test_X03_migrations_need_no_operator(self):
         self.fill()
         self.follow()

@@ -35,6 +35,9 @@ public:
     // Whether a statement that the catalog has shown is still ahead of the stream.
     bool awaits_stream() const noexcept { return layouts_ && layouts_->is_waiting(); }
     void repair_all(mirror::pass_cause cause, const std::string& reason, snapshots::engine& engine);
+    void defer_drops_while(std::function<bool()> condition) {
+        if (layouts_) layouts_->defers_drops = std::move(condition);
+    }
 
 private:
     void check_all(std::span<const published_table> tables, snapshots::engine& engine);

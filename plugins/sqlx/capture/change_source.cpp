@@ -104,6 +104,7 @@ void change_source::start_engine(const replication_slot::state& slot) {
     stream.has_source_metadata = config_.source_metadata;
     format_.emplace(host_, config_, std::move(stream), backlog_);
     tables_.emplace(host_, config_, url_, *database_, selection_.value(), records_);
+    tables_->defer_drops_while(std::bind_front(&rewind_watch::awaits_repeat, &rewinds_));
 
     snapshots::settings options;
     if (!is_finite() && !slot.is_created)

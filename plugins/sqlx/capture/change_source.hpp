@@ -61,7 +61,7 @@ private:
     capture_config config_;
     capture_records records_;
     replication_slot slot_;
-    rewind_watch rewinds_{records_.reached};
+    rewind_watch rewinds_{records_.reached, config_.publication};
     std::optional<mirror::pass_cause> gap_;                             // until its repairs are scheduled
     std::optional<std::vector<mirror::table_report>> checked_catalog_;  // of a publication that a check has removed again
     support::interrupter database_cancellation_, replication_cancellation_, snapshot_cancellation_;

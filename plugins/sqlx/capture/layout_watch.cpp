@@ -192,7 +192,8 @@ void layout_watch::announce_rewind(const std::string& reason, snapshots::engine&
 void layout_watch::edit_columns(laid_out_table& table, const column_layout& layout, snapshots::engine& engine) {
     if (table.layout == layout) return;
     std::optional<std::vector<mirror::column_edit>> edits = edits_between(table.layout, layout);
-    if (!edits || !table.root.name.empty()) {
+    const bool has_drop = edits && std::ranges::count(*edits, mirror::column_edit::kind::drop, &mirror::column_edit::action) != 0;
+    if (!edits || (has_drop && defers_drops()) || !table.root.name.empty()) {
         engine.repair(table.id, mirror::pass_cause::replaced_table, unplaced_columns);
         return skip_to(table, layout);
     }

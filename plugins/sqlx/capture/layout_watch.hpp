@@ -40,6 +40,9 @@ public:
     bool is_waiting() const noexcept { return !readings_.empty(); }
     void save();
 
+    // True while the source may turn out to be restored. A missing column is then dropped only when the stream reaches the catalog.
+    std::function<bool()> defers_drops = [] { return false; };
+
 private:
     struct reading {
         lsn position = 0;

@@ -35,7 +35,7 @@ struct capture_records {
     capture_record snapshot;     // the progress of the snapshot engine
     capture_record schema;       // a JSON object with the shapes of the tables
     capture_record layouts;      // with `repair`: a JSON array with the tables and columns that the mirror has
-    capture_record reached;      // with `repair`: a timeline and an LSN that were read, the server's start, and the last commit
+    capture_record reached;  // with `repair`: a timeline and an LSN that were read, the server's start, the last commit and its publication
 };
 
 }  // namespace mqb::sqlx

@@ -1,6 +1,7 @@
 #include "rewind_watch.hpp"
 
 #include "catalog.hpp"
+#include "sql/source_lineage.hpp"
 
 #include <sstream>
 
@@ -18,6 +19,9 @@ lsn max_start_position(connection& database) {
 
 }  // namespace
 
+rewind_watch::rewind_watch(capture_record& record, std::string_view publication)
+    : record_(record), publication_hash_(folded_id(sdk::id_from_text(publication).data())) {}
+
 bool rewind_watch::has_lost_slot(const replication_slot::state& slot) {
     return slot.follows_loss || (slot.needs_snapshot && !record_.load().empty());
 }
@@ -28,9 +32,11 @@ bool rewind_watch::may_be_rewound(connection& database, const replication_slot::
     std::uint32_t timeline = 0;
     lsn position = 0;
     std::string start;
+    std::uint64_t publication_hash = 0;
     last_commit_ = 0;
     awaits_repeat_ = false;
-    std::istringstream(record_.load()) >> timeline >> position >> start >> last_commit_ >> last_time_us_;
+    std::istringstream(record_.load()) >> timeline >> position >> start >> last_commit_ >> last_time_us_ >> publication_hash;
+    if (publication_hash != publication_hash_) last_commit_ = 0;  // this publication may omit that transaction
     if (start == server_start_) return false;
     const bool is_behind = position > 0 && (max_start_position(database) < position || order.timeline_at(position - 1) != timeline);
     const bool is_suspect = is_behind || (has_lost_slot(slot) && !slot.was_invalidated);
@@ -55,7 +61,8 @@ bool rewind_watch::has_diverged(lsn position) noexcept {
 
 void rewind_watch::save(lsn position, const stream_order& order) {
     if (awaits_repeat_) return;
-    record_.save(sdk::join(order.timeline_at(position - 1), ' ', position, ' ', server_start_, ' ', last_commit_, ' ', last_time_us_));
+    record_.save(sdk::join(order.timeline_at(position - 1), ' ', position, ' ', server_start_, ' ', last_commit_, ' ', last_time_us_, ' ',
+                           publication_hash_));
     saved_commit_ = last_commit_;
 }
 

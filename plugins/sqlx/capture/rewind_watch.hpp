@@ -12,12 +12,13 @@ namespace mqb::sqlx {
 class rewind_watch {
 public:
     // `record` must outlive it.
-    explicit rewind_watch(capture_record& record) : record_(record) {}
+    rewind_watch(capture_record& record, std::string_view publication);
 
     // Whether the route has read from another slot before this one.
     bool has_lost_slot(const replication_slot::state& slot);
     bool may_be_rewound(connection& database, const replication_slot::state& slot, const stream_order& order);
     void note_transaction(lsn commit, std::int64_t time_us) noexcept;
+    bool awaits_repeat() const noexcept { return awaits_repeat_; }
     // True once, if the stream has reached `position` without the transaction that it had to repeat.
     bool has_diverged(lsn position) noexcept;
     // Call it regularly after may_be_rewound(), with the position that the stream has reached.
@@ -27,6 +28,7 @@ public:
 
 private:
     capture_record& record_;
+    std::uint64_t publication_hash_;
     std::string server_start_;
     lsn last_commit_ = 0;
     lsn saved_commit_ = 0;

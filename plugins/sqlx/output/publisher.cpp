@@ -3,6 +3,7 @@
 #include "target_rules.hpp"
 
 #include "changes/markers.hpp"
+#include "dialects/added_zone.hpp"
 #include "drivers/drivers.hpp"
 #include "sql/query_kind.hpp"
 
@@ -274,6 +275,7 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
         return false;
     }
     outgoing item{number, turns_, message, change, reader_, {}, is_marker};
+    if (config_.mirror && change.table.empty() && item.metadata("postgres.operation") == "message") return false;
     if (config_.columns && config_.format == changes::format::row) item.row_type = types_.read(message.metadata());
     const bool has_state = tables_ && !item.source_table().empty();
     if (has_state ? tables_->map(item) : mappers_.get(mappers_.name_of(item)).map(item)) return true;
@@ -340,6 +342,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
     lookup.has_message_values = true;
     std::string_view first;
     database_->query(lookup, [&](columns names, values row) {
+        if (std::exchange(checks_zones_, false)) warn_of_added_zones(host(), database_->language, names);
         if (first.empty()) first = encoder_.encode(names, row);
     });
     sdk::metadata_block metadata;

@@ -1,6 +1,15 @@
 #include "topic_guard.hpp"
 
 #include "record_fingerprint.hpp"
+#include "sql/source_lineage.hpp"
+
+template <>
+struct mqb::mirror::json_form<mqb::sqlx::topic_guard::arrival> {
+    static void members(auto& arrival, const auto& visit) {
+        visit("fingerprint", arrival.fingerprint);
+        visit("partition", arrival.partition);
+    }
+};
 
 template <>
 struct mqb::mirror::json_form<mqb::sqlx::topic_guard::place> {
@@ -16,6 +25,7 @@ struct mqb::mirror::json_form<mqb::sqlx::topic_guard::table> {
         visit("name", table.name);
         visit("change", table.rows.change);
         visit("barrier", table.rows.barrier);
+        visit("latest", table.latest);
         visit("removal", table.removal);
         visit("dependent_change", table.dependent_change);
     }
@@ -34,7 +44,8 @@ std::optional<std::int64_t> record_number(const outgoing& item, std::string_view
     return entry ? broker::number_of(entry.value()) : std::nullopt;
 }
 
-std::size_t fingerprint_of(std::string_view text, std::size_t seed) { return std::hash<std::string_view>{}(text) + 31 * seed; }
+// The target stores the results.
+std::uint64_t fingerprint_of(std::string_view text) { return folded_id(sdk::id_from_text(text).data()); }
 
 bool restarts_table(const outgoing& item, bool has_key) { return !has_key && !item.metadata("cdc.snapshot_restart").empty(); }
 
@@ -51,7 +62,7 @@ void topic_guard::open(mirror_records& records) {
     if (is_loaded_) return;
     for (const std::string& json : records.load_order()) {
         table stored = mirror::from_json_form<table>(json, "the stored order of a table in mqb_mirror_positions");
-        stored.restored_change = stored.rows.change;
+        stored.restored = stored.latest;
         tables_[stored.name] = stored;
     }
     is_loaded_ = true;
@@ -125,12 +136,24 @@ bool topic_guard::is_barrier(const outgoing& item, bool has_key) const {
     return restarts_table(item, has_key);
 }
 
-bool topic_guard::is_repeat(const outgoing& item) {
+bool topic_guard::is_repeat(std::uint64_t fingerprint) {
     constexpr std::size_t max_recent = 65'536;
-    const std::size_t row = fingerprint_of(record_fingerprint(item, false), 0);
-    const std::size_t fingerprint = fingerprint_of(item.change.position, fingerprint_of(item.change.source, row));
     if (recent_.size() == max_recent) earlier_ = std::exchange(recent_, {});
     return earlier_.contains(fingerprint) || !recent_.insert(fingerprint).second;
+}
+
+// A capture repeats all changes up to the last one that it had sent, so the latest ones are stored. They may not have been committed, and
+// then arrive again from the same partition.
+std::string_view topic_guard::repetition_of(const outgoing& item, table& subject) {
+    constexpr std::size_t max_latest = 32;
+    const std::uint64_t fingerprint =
+        fingerprint_of(sdk::join(item.change.source, ' ', item.change.position, ' ', record_fingerprint(item, false)));
+    if (is_repeat(fingerprint)) return "has no key, and its capture has repeated a change";
+    if (record_.position == subject.rows.change.position) subject.latest.push_back({fingerprint, record_.partition});
+    if (subject.latest.size() > max_latest) subject.latest.erase(subject.latest.begin());
+    const auto earlier = std::ranges::find(subject.restored, fingerprint, &arrival::fingerprint);
+    if (earlier == subject.restored.end() || earlier->partition == record_.partition) return {};
+    return "has no key, and a change may repeat one that another partition delivered before the route started";
 }
 
 bool topic_guard::can_cascade(const outgoing& item) const {
@@ -152,10 +175,7 @@ std::string_view topic_guard::risk_of(const outgoing& item, table& subject, bool
     if (can_cascade(item) && !admit_cascades(item, subject))
         return "takes part in a cascade, whose changes arrive out of order from several topics or partitions";
     if (has_key || item.change.is_snapshot) return {};
-    if (is_repeat(item)) return "has no key, and its capture has repeated a change";
-    if (record_.partition != subject.restored_change.partition && record_.position <= subject.restored_change.position)
-        return "has no key, and a change may repeat one that another partition delivered before the route started";
-    return {};
+    return repetition_of(item, subject);
 }
 
 topic_guard::finding topic_guard::check_change(const outgoing& item, bool has_key) {
@@ -170,8 +190,8 @@ topic_guard::finding topic_guard::check_change(const outgoing& item, bool has_ke
         staged_.clear();
     }
     if (next_offsets_.size() > max_entries) next_offsets_.clear();
-    const auto partition = static_cast<std::size_t>(record_number(item, "mqb.src.kafka_partition").value_or(0));
-    record_.partition = fingerprint_of(item.metadata("mqb.src.kafka_topic"), partition);
+    const std::int64_t partition = record_number(item, "mqb.src.kafka_partition").value_or(0);
+    record_.partition = fingerprint_of(sdk::join(partition, '/', item.metadata("mqb.src.kafka_topic")));
     record_.position = change.position;
     std::int64_t& next_offset = next_offsets_[record_.partition];
     if (*offset < next_offset) return {};  // a retry

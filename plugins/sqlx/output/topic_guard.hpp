@@ -52,7 +52,7 @@ private:
         }
 
         std::string position;
-        std::size_t partition = 0;  // a hash, with the topic
+        std::uint64_t partition = 0;  // a hash, with the topic
     };
     // The latest of each that has arrived.
     struct ordering {
@@ -61,13 +61,19 @@ private:
         place change;
         place barrier;
     };
+    // Of a change without a key.
+    struct arrival {
+        std::uint64_t fingerprint = 0;
+        std::uint64_t partition = 0;
+    };
     struct table {
         std::string name;
         ordering rows;
-        place restored_change;   // the latest one before this process
-        place insertion;         // of a row that is known to exist, so it is not stored
-        place removal;           // of a key
-        place dependent_change;  // of a table to which it cascades
+        std::vector<arrival> latest;    // the last ones that raised `rows.change`
+        std::vector<arrival> restored;  // those before this process
+        place insertion;                // of a row that is known to exist, so it is not stored
+        place removal;                  // of a key
+        place dependent_change;         // of a table to which it cascades
         std::string parent_names;
         std::vector<table*> parents;
         std::uint64_t visit = 0;
@@ -77,15 +83,16 @@ private:
     void read_parents(const outgoing& item, table& child);
     bool admit_cascades(const outgoing& item, table& subject);
     bool is_barrier(const outgoing& item, bool has_key) const;
-    bool is_repeat(const outgoing& item);
+    bool is_repeat(std::uint64_t fingerprint);
+    std::string_view repetition_of(const outgoing& item, table& subject);
     bool can_cascade(const outgoing& item) const;
     std::string_view damage_of(const outgoing& item, table& subject, bool has_key);
     std::string_view risk_of(const outgoing& item, table& subject, bool has_key);
 
     const config& config_;
     std::map<std::string, table> tables_;
-    std::map<std::size_t, std::int64_t> next_offsets_;  // by partition
-    std::unordered_set<std::size_t> recent_, earlier_;  // fingerprints of changes without a key
+    std::map<std::uint64_t, std::int64_t> next_offsets_;  // by partition
+    std::unordered_set<std::uint64_t> recent_, earlier_;  // fingerprints of changes without a key
     std::set<const table*> changed_, staged_;
     std::map<std::string, std::string> staged_rows_;  // entries by their ids, in the order of locking
     place record_;

@@ -191,6 +191,23 @@ class KeyedByRow(Case):
         lines = self.capture("clicks")
         self.assertRegex(self.load_until(lines, lines, "SELECT count(*) FROM clicks", [(2,)], restarts=True), "in doubt.*may repeat")
 
+    def test_a_partition_that_lags_across_a_restart_leaves_no_doubt(self):
+        self.source.sql("CREATE TABLE views (n INT)")
+        self.capture("views")
+        self.source.sql("INSERT INTO views VALUES (1), (2)")
+        lines = self.capture("views")
+        self.assertNotIn("in doubt", self.load_until(lines[1:], lines[:1], "SELECT count(*) FROM views", [(2,)], restarts=True))
+
+    def test_a_partition_is_stored_as_its_fnv_hash(self):
+        self.source.sql("CREATE TABLE hashed (id INT PRIMARY KEY)", "INSERT INTO hashed VALUES (1), (2)")
+        lines = self.capture("hashed")
+        self.load_until(lines[1:], lines[:1], "SELECT count(*) FROM hashed", [(2,)])
+        number = 0x6C62272E07BB014262B821756295C58D
+        for byte in f"0/{self.name}".encode():
+            number = (number ^ byte) * (2**88 + 0x13B) % 2**128
+        folded = int.from_bytes((number >> 64 ^ number % 2**64).to_bytes(8, "big"), "little")
+        self.assertIn(f'"partition":{folded}', str(self.target.sql("SELECT * FROM mqb_mirror_positions")))
+
     def test_X04_a_row_behind_a_truncate_leaves_a_doubt_also_after_a_restart(self):
         self.source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
         self.capture("t")

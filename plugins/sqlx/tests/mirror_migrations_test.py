@@ -307,6 +307,60 @@ class Postgres(Migrations, routes.Case):
         self.catch_up()
         self.assertNotIn("back in time", self.log)
 
+    def test_a_narrower_publication_is_no_evidence_of_a_restore(self):
+        self.addCleanup(self.source.sql, "DROP PUBLICATION IF EXISTS narrow")
+        self.apply("t", PLAIN, FILL, "CREATE PUBLICATION narrow FOR TABLE t")
+        self.apply("other", PLAIN)
+        self.catch_up()
+        self.apply("other", FILL)
+        self.catch_up()
+        with self.source.down("kill"):
+            self.configure(publication="narrow")
+        self.catch_up()
+        self.assertNotIn("back in time", self.log)
+
+    def test_a_logical_message_is_skipped(self):
+        self.configure(logical_messages=True)
+        self.apply("t", PLAIN)
+        self.catch_up()
+        self.apply("t", "SELECT pg_logical_emit_message(true, 'p', 'x'), pg_logical_emit_message(false, 'p', '')", FILL)
+        self.catch_up()
+        self.assert_equal("t")
+
+    def lose_in_restore(self, statement):
+        """The server has passed the route's position before it starts for the last time."""
+        files = (self.source.folder / "private").resolve()
+        with self.source.down():
+            self.run_tool("cp", "-a", files, self.folder / "backup")
+        self.apply("t", statement)
+        self.catch_up()
+        with self.source.down():
+            shutil.rmtree(files)
+            self.run_tool("cp", "-a", self.folder / "backup", files)
+        self.apply("t", WRITE, "SELECT pg_switch_wal()", WRITE)
+        self.source.stop()
+        self.source.start()
+
+    def test_X02_a_restored_source_drops_no_column(self):
+        self.configure({"drop_columns": True})
+        self.apply("t", PLAIN, FILL)
+        self.catch_up()
+        self.lose_in_restore("ALTER TABLE t ADD a INT; INSERT INTO t VALUES (10, 10, 7)")
+        self.catch_up()
+        self.assertEqual(self.target.sql("SELECT * FROM t WHERE id = 10"), [(10, 10, 7)], self.log)
+
+    def test_X02_a_delete_after_an_unnoticed_restore_is_reported(self):
+        self.apply("t", PLAIN, FILL)
+        self.catch_up()
+        (checkpoints,) = self.folder.glob("state/**/slots.json")
+        earlier = checkpoints.read_bytes()
+        self.lose_in_restore("INSERT INTO t VALUES (10, 10)")
+        checkpoints.write_bytes(earlier)
+        self.catch_up()
+        self.lose_position()
+        self.catch_up()
+        self.assertRegex(self.log, "a repair deletes 1 rows.*10")
+
     def restore_files(self, *statements, restarts=False):
         self.configure({"drop_tables": True})
         self.apply("t", PLAIN, FILL)
