@@ -268,6 +268,29 @@ class Conversions(bridge.Case):
             self.assertRegex(log, r"column \W+at\W.*has no time zone")
             self.assertNotIn("instant", log)
 
+    def local_times(self, database):
+        return database.source(self.source_path, {"id": "int64", "at": "local_timestamp"}, [{"id": 1, "at": "2024-01-02 03:04:05"}])
+
+    def test_Y01_a_zone_that_edition_1_asks_for_is_not_reported(self):
+        self.local_times(self.postgres)
+        capture = self.postgres.capture(self.source_path)
+        capture["postgres_cdc"] |= {"timestamps": "rfc3339", "consume": "snapshot", "column_types": True, "publication": "chosen"}
+        routes = {"r": {"input": capture, "output": {"file": {"path": "out.jsonl"}}}}
+        log = self.bridge("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain").stderr
+        self.assertIn("03:04:05Z", (self.folder / "out.jsonl").read_text())
+        self.assertNotIn("has no time zone", log)
+
+    def test_Y01_a_zone_in_an_untyped_branch_is_reported(self):
+        branches = [{"file": {"path": name}} for name in ("out.csv", "out.avro")]
+        log = self.run_routes({"r": {"input": self.local_times(self.postgres), "output": {"fanout": branches}}})
+        self.assertIn("has no time zone", log)
+
+    def test_Y01_a_zone_from_a_lookup_is_reported(self):
+        source = self.postgres.source(self.source_path, {"id": "int64"}, [{"id": 1}, {"id": 2}])
+        lookup = {"url": self.postgres.server.url(), "table": self.source_path.name, "lookup_query": "SELECT localtimestamp AS at"}
+        log = self.run_routes({"r": {"input": source, "output": {"sqlx": lookup}}})
+        self.assertEqual(log.count("has no time zone"), 1, log)
+
     def test_Y01_debezium_intervals_and_bits_are_reported(self):
         table, server = self.source_path.name, self.postgres.server
         server.sql(

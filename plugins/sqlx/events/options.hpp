@@ -32,7 +32,7 @@ struct format_settings {
     std::optional<delete_form> deletes;
     std::optional<truncate_form> truncates;
     bool split_key_change = false, old_row = false, transaction_id = false, column_types = false, connect_schema = false;
-    bool source_types = false;
+    bool source_types = false, encoding_warnings = false;
 
     static constexpr std::string_view needs_debezium = R"([{"without":["format"],"text":"has no effect without format: debezium"},)"
                                                        R"({"with":{"format":"row"},"text":"has no effect without format: debezium"}])";
@@ -67,6 +67,9 @@ struct format_settings {
             option("source_types", &self::source_types)
                 .by_default(false)
                 .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
+            option("encoding_warnings", &self::encoding_warnings)
+                .by_default(false)
+                .doc("Warns of columns that an output may misread: local timestamps that gain `Z`, and Debezium's intervals and bits."),
             option("id_hash", &self::id_hash)
                 .by_default("fnv1a")
                 .value("fnv1a", hash_algorithm::fnv1a)

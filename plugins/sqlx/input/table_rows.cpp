@@ -4,17 +4,6 @@
 
 namespace mqb::sqlx {
 
-namespace {
-
-void warn_of_added_zones(sdk::host_ref host, const config& settings, const dialect& language, columns names) {
-    if (settings.source_types || !settings.portable_values || !language.traits.enforces_types) return;
-    for (const column& source : names)
-        if (gains_zone(payload_type_of(language, source.declared_type, settings.timestamps == timestamp_format::rfc3339)))
-            host.warning("the column ", broker::quoted(source.name), added_zone_warning);
-}
-
-}  // namespace
-
 table_rows::table_rows(sdk::host_ref host, const config& settings)
     : host_(host), settings_(settings), payload_encoder_(settings.timestamps == timestamp_format::rfc3339),
       identity_encoder_(payload_encoder_) {
@@ -121,7 +110,8 @@ std::string_view table_rows::encode(columns names, values row) {
         return identity_;
     }
     const bool is_first_row = identity_.empty();
-    if (is_first_row) warn_of_added_zones(host_, settings_, database_->language, names);
+    if (is_first_row && settings_.encoding_warnings && settings_.timestamps == timestamp_format::rfc3339)
+        warn_of_added_zones(host_, database_->language, names);
     if (settings_.source_types)
         types_.follow(database_->language, names, row, omitted_);
     else

@@ -45,7 +45,7 @@ struct config : server_settings {
     std::optional<std::string> version_column, date_order;
     std::optional<rounding_policy> on_rounding;
     std::optional<changes::guess_policy> on_unknown_encoding;
-    bool flattened = false;
+    bool flattened = false, encoding_warnings = false;
     sdk::json_value on_unknown_field, on_delete, on_truncate;  // policy() interprets them
     std::optional<std::vector<std::string>> schemas;
     std::string slot_name;
@@ -144,6 +144,9 @@ struct config : server_settings {
                 .by_default(false)
                 .consumer_only()
                 .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
+            option("encoding_warnings", &config::encoding_warnings)
+                .by_default(false)
+                .doc("Warns of columns without a time zone whose values gain `Z` from `timestamps: rfc3339`."),
             option("bits", &config::bits)
                 .by_default("base64")
                 .value("base64", bit_format::base64)

@@ -1,5 +1,7 @@
 #include "change_planner.hpp"
 
+#include "unwrapped_values.hpp"
+
 namespace mqb::sqlx {
 
 namespace {
@@ -49,7 +51,10 @@ const changes::row_values& change_planner::decode(const outgoing& item) const {
 
 field_span change_planner::fields_of(const outgoing& item, const changes::row_values& decoded) {
     const field_span selected = selection_.apply(item, fields_.read_object(decoded.row), decoded.key);
-    return typed_.apply_to_payload(selected, item.row_type.get(), table_.get());
+    const field_span typed = typed_.apply_to_payload(selected, item.row_type.get(), table_.get());
+    const bool may_guess = config_.on_unknown_encoding == changes::guess_policy::warn;
+    if (table_ && config_.format == changes::format::row && !may_guess) refuse_unwrapped_values(item, typed, *table_);
+    return typed;
 }
 
 // A field without a column may belong to one that was just added. The transaction would notice that too, but has to reconnect.

@@ -80,7 +80,8 @@ private:
     bool expects_tombstones_ = false;                 // after a delete event or a warning
     bool has_reported_duplicate_ = false;
     bool has_looked_up_ = false;
-    bool is_dry_run_ = false;  // of the control `positions`
+    bool checks_zones_ = config_.encoding_warnings && config_.timestamps == timestamp_format::rfc3339;  // until a lookup finds a row
+    bool is_dry_run_ = false;                                                                           // of the control `positions`
 };
 
 }  // namespace mqb::sqlx

@@ -70,6 +70,13 @@ class OwnEvents(Case):
         create_copy = "CREATE TABLE copied (LIKE types INCLUDING ALL)"
         self.assert_mirrors_each_type(self.server, columns, create_copy, "SELECT to_json(t) FROM {} t ORDER BY id")
 
+    def test_Y01_an_exact_mirror_of_intervals_and_bits_has_no_warning(self):
+        self.server.sql("CREATE TABLE spans (id int PRIMARY KEY, i interval, b bit(9))", "INSERT INTO spans VALUES (1, '1s', '000000001')")
+        source = self.snapshot(self.server, "spans", publication=self.name)
+        log = self.run_route(source, self.mirror(table="spans_copy", create=True), edition=2)
+        self.assertEqual(self.server.sql("TABLE spans EXCEPT TABLE spans_copy"), [])
+        self.assertNotIn("an output without", log)
+
     def test_a_text_key_matches_the_rows_of_older_events(self):
         self.server.sql("CREATE TABLE days (day date PRIMARY KEY, n int)", "INSERT INTO days VALUES ('1970-01-03', 1)")
         self.server.sql("CREATE TABLE texts (day text PRIMARY KEY, n int)", "INSERT INTO texts VALUES ('2', 0)")

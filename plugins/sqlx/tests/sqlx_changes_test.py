@@ -178,6 +178,17 @@ class Changes:
 
 
 class ServerChanges(Changes):
+    def test_Y01_debezium_bits_are_exact_or_refused(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, b BIT(16))")
+        marks = [{"__debezium.context.connectorName": "mysql"}, {"mqb.types": '{"b":"binary"}'}]
+        rows = [{"metadata": mark, "payload": json.dumps({"id": key, "b": "AQI="})} for key, mark in enumerate(marks)]
+        self.apply([*rows, event("c", 2, after={"id": 2, "b": "AQI="})], self.table(format="debezium", flattened=True, key="id"))
+        exact = "SELECT count(*) FROM {t} WHERE b = b'0000001000000001'"
+        self.assertEqual(self.sql(exact), [(3,)])
+        running = self.send_envelopes(rows, self.table(key="id"))
+        self.assertEqual((self.sql(exact), ["byte order" in error for error in self.errors(running)]), ([(3,)], [True, True]))
+        self.apply(rows, self.table(key="id", on_unknown_encoding="guess"))
+
     def test_D30_rows_with_different_fields_share_statements(self):
         names = [f"c{bit}" for bit in range(9)]
         self.sql(f"CREATE TABLE {{t}} (id {self.serial}, n INT, {', '.join(f'{name} INT DEFAULT 7' for name in names)})")
@@ -196,6 +207,14 @@ class PostgreSql(ServerChanges, Case):
 
     def watch_inserts(self):
         return lambda: self.sql("SELECT count(DISTINCT (xmin::text, cmin::text)) FROM {t}")[0][0]
+
+    def test_Y01_debezium_intervals_are_exact_or_refused(self):
+        self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, i INTERVAL)")
+        row = {"metadata": {"__debezium.context.connectorName": "postgresql"}, "payload": '{"id":1,"i":1000000}'}
+        self.apply([row], self.table(format="debezium", flattened=True, key="id"))
+        self.assertEqual(self.sql("SELECT i::text FROM {t}"), [("00:00:01",)])
+        running = self.send_envelopes([row], self.table(key="id"))
+        self.assertEqual(["without a unit" in error for error in self.errors(running)], [True])
 
     def test_D20_an_upsert_leaves_an_identity_column_alone(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, n INT GENERATED ALWAYS AS IDENTITY, v INT)")

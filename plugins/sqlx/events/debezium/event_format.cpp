@@ -95,10 +95,10 @@ event_format::event_format(std::shared_ptr<message_writer> writer, table_definit
         .text("__debezium.context.connectorName", connector_name(server))
         .text("__debezium.context.runId", writer_->run_id())
         .text(keys::encodings, encodings_of(fields_));
-    if (settings_.source_types) {
+    if (settings_.source_types)
         table_metadata_.text(types::metadata_key, event_notation(table(), fields_, server, settings_.connect_schema));
+    if (settings_.encoding_warnings)
         for (const column_field& field : fields_) warn_of_untyped_encoding(*writer_, field.type.kind, column_name(field));
-    }
     if (!settings_.connect_schema) return;
     const std::string_view topic = table_metadata_.view().get(keys::topic).value().value();
     key_prefix_ = types::connect_record_prefix(key_schema(topic, fields_, table().key));
