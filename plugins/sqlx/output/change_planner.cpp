@@ -53,7 +53,11 @@ field_span change_planner::fields_of(const outgoing& item, const changes::row_va
     const field_span selected = selection_.apply(item, fields_.read_object(decoded.row), decoded.key);
     const field_span typed = typed_.apply_to_payload(selected, item.row_type.get(), table_.get());
     const bool may_guess = config_.on_unknown_encoding == changes::guess_policy::warn;
-    if (table_ && config_.format == changes::format::row && !may_guess) refuse_unwrapped_values(item, typed, *table_);
+    if (!table_ || config_.format != changes::format::row || may_guess) return typed;
+    const std::string problem = unwrapped_value_problem(item, typed, *table_);
+    if (problem.empty()) return typed;
+    if (config_.mirror || config_.on_unknown_encoding) throw sdk::rejected(problem);
+    warn_once(problem);  // a step may have converted the value
     return typed;
 }
 

@@ -32,8 +32,8 @@ inline bool has_unknown_unit(const outgoing& item, const json_field& field) {
     return field.raw != "0" && is_json_number(field.raw) && has_debezium_metadata(item.message.metadata());
 }
 
-// Throws rejected.
-inline void refuse_unwrapped_values(const outgoing& item, std::span<const json_field> fields, const table_description& table) {
+// Describes the first field that its column may misread. Empty if there is none.
+inline std::string unwrapped_value_problem(const outgoing& item, std::span<const json_field> fields, const table_description& table) {
     for (const column& target : table.columns) {
         const std::string_view declared = target.base_type.empty() ? target.declared_type : target.base_type;
         const bool is_bits = declared.starts_with("bit(") || declared.starts_with("bit varying");
@@ -41,11 +41,12 @@ inline void refuse_unwrapped_values(const outgoing& item, std::span<const json_f
         for (const json_field& field : fields) {
             const bool is_ambiguous = is_bits ? has_unknown_byte_order(item, field) : has_unknown_unit(item, field);
             if (!is_ambiguous || table.find(field.name) != &target) continue;
-            throw sdk::rejected("the field '", field.name, is_bits ? "' has bits in an unknown byte order" : "' is a number without a unit",
-                                "; for Debezium's rows set format: debezium and flattened: true, or set on_unknown_encoding: guess for ",
-                                is_bits ? "the highest byte first" : "seconds");
+            return sdk::join("the field '", field.name, is_bits ? "' has bits in an unknown byte order" : "' is a number without a unit",
+                             "; for Debezium's rows set format: debezium and flattened: true, or set on_unknown_encoding: guess for ",
+                             is_bits ? "the highest byte first" : "seconds");
         }
     }
+    return {};
 }
 
 }  // namespace mqb::sqlx

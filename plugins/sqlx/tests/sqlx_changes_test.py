@@ -185,9 +185,10 @@ class ServerChanges(Changes):
         self.apply([*rows, event("c", 2, after={"id": 2, "b": "AQI="})], self.table(format="debezium", flattened=True, key="id"))
         exact = "SELECT count(*) FROM {t} WHERE b = b'0000001000000001'"
         self.assertEqual(self.sql(exact), [(3,)])
-        running = self.send_envelopes(rows, self.table(key="id"))
+        running = self.send_envelopes(rows, self.table(key="id", on_unknown_encoding="reject"))
         self.assertEqual((self.sql(exact), ["byte order" in error for error in self.errors(running)]), ([(3,)], [True, True]))
-        self.apply(rows, self.table(key="id", on_unknown_encoding="guess"))
+        self.assertIn("byte order", self.apply(rows, self.table(key="id")).log())
+        self.assertNotIn("byte order", self.apply(rows, self.table(key="id", on_unknown_encoding="guess")).log())
 
     def test_D30_rows_with_different_fields_share_statements(self):
         names = [f"c{bit}" for bit in range(9)]
@@ -213,7 +214,7 @@ class PostgreSql(ServerChanges, Case):
         row = {"metadata": {"__debezium.context.connectorName": "postgresql"}, "payload": '{"id":1,"i":1000000}'}
         self.apply([row], self.table(format="debezium", flattened=True, key="id"))
         self.assertEqual(self.sql("SELECT i::text FROM {t}"), [("00:00:01",)])
-        running = self.send_envelopes([row], self.table(key="id"))
+        running = self.send_envelopes([row], self.table(key="id", on_unknown_encoding="reject"))
         self.assertEqual(["without a unit" in error for error in self.errors(running)], [True])
 
     def test_D20_an_upsert_leaves_an_identity_column_alone(self):
