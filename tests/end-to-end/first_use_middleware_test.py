@@ -139,9 +139,8 @@ class Validation(Case):
                 transform = {"schema": MINIMUM, "validate": True}
                 self.assertEqual(self.drain(rows, {"transform": transform}, side=side, source="csv"), valid)
                 self.assertEqual(len(self.errors), 1)
-                self.assertTrue(
-                    bridge.without_step(self.errors[0]).endswith("json_schema: failed at $.qty: expected number greater than or equal to 0"), self.errors
-                )
+                expected = "json_schema: failed at $.qty: expected number greater than or equal to 0"
+                self.assertTrue(bridge.without_step(self.errors[0]).endswith(expected), self.errors)
                 self.assertEqual(self.drain(rows, {"transform": transform | {"on_error": "drop"}}, side=side, source="csv"), valid)
                 self.assertEqual((self.ledger["discarded"], self.ledger["dead_lettered"]), (1, 0))
 

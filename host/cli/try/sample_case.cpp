@@ -117,8 +117,10 @@ test_case sample_case(const std::vector<written_message>& messages, const try_op
 
 std::vector<std::string> reply_files(const try_options& options) {
     std::vector<std::string> paths;
-    for (const std::string& argument : options.replies)
-        if (const std::string payload = split_reply(argument).payload; payload.starts_with('@')) paths.push_back(payload.substr(1));
+    for (const std::string& argument : options.replies) {
+        const reply_argument reply = split_reply(argument);
+        if (reply.payload.starts_with('@')) paths.push_back(reply.payload.substr(1));
+    }
     return paths;
 }
 

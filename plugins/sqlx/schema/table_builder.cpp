@@ -279,8 +279,8 @@ std::optional<sql_type> table_builder::widening_for(const column_state& state, v
         // The double 0.1 seems to fit a float, but would come out as 0.10000000149 once the column is widened.
         const bool is_needed = state.wider->group == family::real || state.current.is_array || !holds(state.current, given);
         if (!is_needed) return {};
-        const bool is_futile =
-            state.source->is_logical && state.wider->group != family::real && !state.current.is_array && !holds(*state.wider, given);
+        const bool is_logical = state.source != nullptr && state.source->is_logical;
+        const bool is_futile = is_logical && state.wider->group != family::real && !state.current.is_array && !holds(*state.wider, given);
         return is_futile ? std::nullopt : state.wider;
     }
     // A Connect schema declares BIGINT UNSIGNED as a signed integer.

@@ -187,8 +187,8 @@ class ServerChanges(Changes):
         self.assertEqual(self.sql(exact), [(3,)])
         running = self.send_envelopes(rows, self.table(key="id", on_unknown_encoding="reject"))
         self.assertEqual((self.sql(exact), ["byte order" in error for error in self.errors(running)]), ([(3,)], [True, True]))
-        self.assertIn("byte order", self.apply(rows, self.table(key="id")).log())
-        self.assertNotIn("byte order", self.apply(rows, self.table(key="id", on_unknown_encoding="guess")).log())
+        self.assertIn("byte order", self.apply(rows, self.table(key="id")).text)
+        self.assertNotIn("byte order", self.apply(rows, self.table(key="id", on_unknown_encoding="guess")).text)
 
     def test_D30_rows_with_different_fields_share_statements(self):
         names = [f"c{bit}" for bit in range(9)]
