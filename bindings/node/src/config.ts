@@ -744,6 +744,7 @@ export interface _InputMariadb {
   "timestamps"?: "text" | "rfc3339" | Variable | null;
   "portable_values"?: boolean | Variable | null;
   "source_types"?: boolean | Variable | null;
+  "encoding_warnings"?: boolean | Variable | null;
   "bits"?: "base64" | "number" | Variable | null;
   "connect_record"?: "with_schema" | "without_schema" | Variable;
   "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
@@ -928,6 +929,7 @@ export interface _InputMysqlCdc {
   "truncates"?: "event" | "skip" | Variable | null;
   "column_types"?: boolean | Variable | null;
   "source_types"?: boolean | Variable | null;
+  "encoding_warnings"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
   "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
@@ -1025,6 +1027,7 @@ export interface _InputPgcdc {
   "truncates"?: "event" | "skip" | Variable | null;
   "column_types"?: boolean | Variable | null;
   "source_types"?: boolean | Variable | null;
+  "encoding_warnings"?: boolean | Variable | null;
   "id_hash"?: "fnv1a" | "sha256" | Variable;
   "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
@@ -2024,6 +2027,7 @@ export interface _OutputMariadb {
   "table": string;
   "timestamps"?: "text" | "rfc3339" | Variable | null;
   "portable_values"?: boolean | Variable | null;
+  "encoding_warnings"?: boolean | Variable | null;
   "bits"?: "base64" | "number" | Variable | null;
   "columns"?: "auto" | Variable | null;
   "key"?: string | ReadonlyArray<string>;
