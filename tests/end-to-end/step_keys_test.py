@@ -110,10 +110,13 @@ class BuiltIn(KeysCase):
 
         self.write("in", "")
         running = self.start("run", write("v > 1", ""))
-        self.assertTrue(running.wait_for("starts at the end"), running.text)
+        self.until(lambda: running.wait_a_moment() and self.bridge("status").returncode == 0)
         for condition, restarted in (("v > 1", []), ("v > 2", ["r"])):
             write(condition, "\n\n")
-            self.assertEqual(json.loads(self.bridge("reload", "--json").stdout)["changed"], restarted)
+            done = self.bridge("reload", "--json")
+            running.wait_a_moment()
+            self.assertEqual(done.returncode, 0, done.stderr + running.text)
+            self.assertEqual(json.loads(done.stdout)["changed"], restarted)
 
     def test_deduplication_sees_only_matching_messages(self):
         rows = [{"k": n % 3, "n": n} for n in range(30)]
