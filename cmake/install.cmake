@@ -57,6 +57,7 @@ function(mqb_install_sdk_components)
     list(TRANSFORM patterns APPEND ".[ch]pp")
     file(GLOB files RELATIVE "${root}" ${patterns})
     list(FILTER files EXCLUDE REGEX "_test\\.")
+    list(APPEND files changes/markers.hpp mirror/marker.hpp)  # for payload
     foreach(file IN LISTS files)
         get_filename_component(folder "${file}" DIRECTORY)
         set(destination "${mqb_sdk_source_dir}")
