@@ -4,6 +4,7 @@ import collections
 import contextlib
 import itertools
 import json
+import os
 import random
 import signal
 import subprocess
@@ -227,6 +228,7 @@ class Harness(bridge.Case):
 
     def suspend(self):
         self.host.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.host.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def hand_over(self):
         """Makes the source give up the frozen host, as it would after missed heartbeats."""

@@ -1,7 +1,6 @@
 """Change capture through faults, and from servers whose positions go back."""
 
 import fcntl
-import os
 import shutil
 import subprocess
 import unittest
@@ -50,7 +49,6 @@ class SharedCheckpoints:
         with open(f"{self.source.checkpoints}.lock", "w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             super().suspend()
-            os.waitid(os.P_PID, self.host.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
 
 class PostgresCdcToMariaDb(SharedCheckpoints, pair.Pair):

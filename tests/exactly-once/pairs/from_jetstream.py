@@ -1,5 +1,8 @@
 """JetStream as the source."""
 
+import pathlib
+import re
+import signal
 import time
 
 import ends
@@ -44,6 +47,19 @@ class SharedJetStream(ends.JetStreamSource):
 class JetStreamToSqlite(pair.Pair):
     source_kind = SharedJetStream
     output_kind = ends.SqliteOutput
+
+    def suspend(self):
+        self.wait("a freeze without a lock", self.suspend_unless_locking)
+
+    def suspend_unless_locking(self):
+        """Each attempt to write takes a read lock first. A host that is frozen with it would hold up the other one."""
+        super().suspend()
+        inode = (self.sink.server.folder / "data.db").stat().st_ino
+        descriptors = pathlib.Path(f"/proc/{self.host.process.pid}/fdinfo").iterdir()
+        has_lock = any(re.search(rf"^lock:.*:{inode} ", entry.read_text(), re.MULTILINE) for entry in descriptors)
+        if has_lock:
+            self.host.process.send_signal(signal.SIGCONT)
+        return not has_lock
 
 
 class JetStreamHistory(History, pair.Harness):
