@@ -4,6 +4,7 @@ usage: bench.py MQBRIDGE [elasticsearch] [http_bulk] [clickhouse] [grpc] [grpc_c
 MQB_BENCH_PEERS names a directory with the programs mq-bridge-app and bento. MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size.
 
 Each program runs to the end of the file, and the target must then hold every document. mqbridge and mq-bridge run the same `copy` command.
+The search outputs of mqbridge also get `concurrency=4`, their default in edition 2.
 """
 
 import contextlib
@@ -50,6 +51,7 @@ class Work:
     clear: Callable[[], object]
     count: Callable[[], int]
     source: str = "orders"
+    own_options: str = ""  # appended to the URI for mqbridge alone
 
 
 def write_sources() -> None:
@@ -82,7 +84,7 @@ def search_work(scheme: str, **options: object) -> Iterator[Work]:
             return int(server.call("GET", "/orders/_count")["count"])
 
         bento = {"urls": [server.url()], "index": "orders", "action": "index", "id": '${! json("id") }'} | BENTO_BATCHES
-        yield Work(uri(scheme, server.port, **options), {"opensearch": bento}, clear, count)
+        yield Work(uri(scheme, server.port, **options), {"opensearch": bento}, clear, count, own_options="&concurrency=4")
 
 
 @contextlib.contextmanager
@@ -135,8 +137,11 @@ def measure(work: Work, command: list[str]) -> Figures:
 
 
 def compare(work: Work) -> dict[str, list[Figures]]:
-    copy = ["copy", f"file://{work.source}?format=raw", work.uri, "--drain"]
-    commands = {measuring.OURS: SETTING.mqbridge(*copy), "mq-bridge": SETTING.mq_bridge(*copy)}
+    copy = ["copy", f"file://{work.source}?format=raw"]
+    commands = {
+        measuring.OURS: SETTING.mqbridge(*copy, work.uri + work.own_options, "--drain"),
+        "mq-bridge": SETTING.mq_bridge(*copy, work.uri, "--drain"),
+    }
     if work.bento:
         commands["Bento"] = SETTING.bento({"input": {"file": {"paths": [work.source]}}, "output": work.bento})
     measure(work, commands[measuring.OURS])  # warms up the server

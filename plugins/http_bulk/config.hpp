@@ -1,6 +1,7 @@
 // The options of http_bulk.
 #pragma once
 
+#include "concurrency_option.hpp"
 #include "http_auth/settings.hpp"
 #include "http_sink/settings.hpp"
 #include "query/settings.hpp"
@@ -14,6 +15,7 @@ struct config : http_sink::settings, write_settings, change_settings {
     http_auth::settings auth;
     std::optional<query_settings> query;
     std::optional<read_settings> read;
+    std::optional<std::uint32_t> concurrency;
 
     // Only presets change these.
     std::string scheme = "http-bulk";  // SCHEME:// means http://, and SCHEME+https:// means https://
@@ -35,7 +37,8 @@ struct config : http_sink::settings, write_settings, change_settings {
     static constexpr auto options() {
         using sdk::option;
         return url_option() + write_settings::options() +
-               sdk::options(option("query", &config::query).publisher_only().doc("The request that looks up a value for each message."),
+               sdk::options(concurrency_option(&config::concurrency),
+                            option("query", &config::query).publisher_only().doc("The request that looks up a value for each message."),
                             option("read", &config::read)
                                 .consumer_only()
                                 .warns(http_pages::paging_limit)

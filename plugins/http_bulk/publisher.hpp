@@ -18,7 +18,10 @@ public:
 
     static http_sink::policy policy(const config& options) {
         if (!options.query)
-            return {.keeps_order = true, .combines_sends = may_split(options.upsert) && may_split(options.update), .sends_probes = true};
+            return {.keeps_order = true,
+                    .combines_sends = may_split(options.upsert) && may_split(options.update),
+                    .sends_probes = true,
+                    .keyed_concurrency = options.concurrency.value_or(1)};
         const query_settings& query = options.query.value();
         return {.concurrency = query.concurrency.value_or(query.per_message ? 8 : 1), .responds = true, .is_idempotent = true};
     }

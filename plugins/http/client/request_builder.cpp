@@ -153,6 +153,7 @@ std::string request_builder::url_for(sdk::message_view message) {
     const std::string_view path = is_path_open_ ? net::value_of(message.metadata(), keys::path) : std::string_view();
     const std::string query = is_query_open_ ? query_for(message.metadata()) : std::string();
     if (!url_.is_templated() && path.empty() && query.empty()) return fixed_url_;
+    if (!url_.is_templated() && path == previous_target_.path && query == previous_target_.query) return previous_target_.url;
     std::string base = url_.is_templated() ? url_.of(message) : fixed_url_;
     if (url_.is_templated()) {
         secrets_.update_rendered("/url", base);
@@ -173,6 +174,7 @@ std::string request_builder::url_for(sdk::message_view message) {
     if (!query.empty() || parsed->has_query())
         url += '?' + (query.empty() ? std::string(parsed->encoded_query()) : percent_encoded(keys::query, query, "/?"));
     if (url.size() > (32U << 10)) throw sdk::rejected("the URL exceeds 32 KiB");
+    if (!url_.is_templated()) previous_target_ = {std::string(path), std::string(query), url};
     return url;
 }
 

@@ -83,6 +83,9 @@ private:
     std::vector<refusal> refusals_;
     std::optional<http_sink::server> rendered_servers_;
     body_encoder encoder_;
+    struct {
+        std::string path, query, url;
+    } previous_target_;  // from metadata, which usually repeats
 };
 
 }  // namespace mqb::http

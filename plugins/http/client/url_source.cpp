@@ -20,8 +20,9 @@ namespace {
 class url_source final : public source, private authenticated_call {
 public:
     url_source(const sdk::context& made, const config& with)
-        : host_(made.host()), is_sse_(with.mode == input_mode::sse), drains_(made.drains()), interval_(with.interval_ms),
-          position_(made, with), target_(with.tls.cert_file.has_value()), headers_(made.host(), with.keep_names), queue_([this] {
+        : host_(made.host()), is_sse_(with.mode == input_mode::sse), drains_(made.drains()),
+          max_queued_bytes_(http_pages::stream_read_ahead(made.byte_budget())), interval_(with.interval_ms), position_(made, with),
+          target_(with.tls.cert_file.has_value()), headers_(made.host(), with.keep_names), queue_([this] {
               if (is_paused_.exchange(false)) session_.post([this] { resume(); });
           }),
           format_(with.open_format(made, MQB_SIDE_CONSUMER)),
@@ -84,7 +85,6 @@ private:
     };
     using queue = net::inbox<event_receipt>;
     using batches = queue::pool;
-    static constexpr std::size_t max_queued_bytes = 4 << 20;
 
     // An id that came without data has no message to settle. It is stored once every event is settled, so settle() cannot interfere.
     void store_trailing_id() {
@@ -107,8 +107,12 @@ private:
         if (records_) return read_records();
         if (is_requesting_) {
             // An event stream has no end, so a drain stops after a quiet second.
-            if (is_sse_ && splitter_) queue_.set_exhausted(!is_paused_ && now - last_item_ >= std::chrono::seconds(1));
-        } else if (now >= next_request_ && queue_.size() == 0) {
+            const bool is_quiet = now - last_item_ >= std::chrono::seconds(1);
+            if (is_sse_ && splitter_) queue_.set_exhausted(!is_paused_ && is_quiet);
+            if (is_quiet && !has_trailing_id_) session_.rest_until(http_client::clock::time_point::max());
+        } else if (now < next_request_) {
+            if (!has_trailing_id_) session_.rest_until(next_request_);
+        } else if (queue_.size() == 0) {
             if (permit_.is_valid()) return start_request();
             awaits_receive_ = true;
             queue_.end_wait_empty();
@@ -168,7 +172,7 @@ private:
     // One step through a response with a format. A tick or a receive starts the next one.
     void read_records() try {
         is_paused_ = true;
-        if (queue_.bytes() > max_queued_bytes) return;
+        if (queue_.bytes() > max_queued_bytes_) return;
         is_paused_ = false;
         for (net::incoming& message : records_->read()) queue_.push(std::move(message), {++last_queued_, std::nullopt});
         queue_.flush();
@@ -200,7 +204,7 @@ private:
         for (;;) {
             // The flag is set first, so that a receive between the two steps resumes the transfer.
             is_paused_ = true;
-            if (queue_.bytes() > max_queued_bytes) break;
+            if (queue_.bytes() > max_queued_bytes_) break;
             is_paused_ = false;
             const std::string_view piece = decode([this] { return decoder().next(); });
             if (piece.empty()) return true;
@@ -367,6 +371,7 @@ private:
 
     const sdk::host_ref host_;
     const bool is_sse_, drains_;
+    const std::size_t max_queued_bytes_;
     std::chrono::milliseconds interval_;
     const event_position position_;
     http_pages::request_target target_;

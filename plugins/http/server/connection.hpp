@@ -15,6 +15,8 @@ public:
 
     virtual void start() = 0;
     virtual void tick(net::clock::time_point now) = 0;
+    // It needs no tick before this time, unless it calls listener::wake.
+    virtual net::clock::time_point quiet_until() const noexcept = 0;
     // Answers the requests in progress, and then closes.
     virtual void shut_down() = 0;
     virtual void close() = 0;

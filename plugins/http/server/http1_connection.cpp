@@ -91,6 +91,8 @@ public:
         close();
     }
 
+    net::clock::time_point quiet_until() const noexcept override { return parser_ ? net::clock::time_point() : deadline_; }
+
     void shut_down() override {
         is_last_request_ = true;
         if (!parser_ && !is_lingering_) close();
@@ -128,7 +130,10 @@ public:
 private:
     static constexpr std::size_t small_buffer = 2048, large_buffer = 64 << 10;
 
-    void wait_at_most(std::chrono::milliseconds time) { deadline_ = net::clock::now() + time; }
+    void wait_at_most(std::chrono::milliseconds time) {
+        owner_.wake();
+        deadline_ = net::clock::now() + time;
+    }
     std::string_view input() const noexcept { return {static_cast<const char*>(input_.data().data()), input_.size()}; }
 
     // Nothing reads the socket while a request waits for the route. The watch begins at a tick, so quick requests do not pay for it.

@@ -45,6 +45,11 @@ public:
             shut_down();
     }
 
+    net::clock::time_point quiet_until() const noexcept override {
+        if (is_surplus_ || is_shutting_down_ || !requests_.empty()) return {};
+        return std::min(io_deadline_, idle_since_ + owner_.idle_timeout());
+    }
+
     void shut_down() override {
         if (!is_open_ || std::exchange(is_shutting_down_, true)) return;
         nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, nghttp2_session_get_last_proc_stream_id(session_.get()), NGHTTP2_NO_ERROR,
@@ -277,6 +282,7 @@ private:
     }
 
     void on_input(std::size_t size) {
+        owner_.wake();
         if (!is_ending_ && nghttp2_session_mem_recv(session_.get(), sdk::bytes_of(input_).data(), size) < 0) {
             nghttp2_session_terminate_session(session_.get(), NGHTTP2_PROTOCOL_ERROR);
             is_ending_ = true;
@@ -299,6 +305,7 @@ private:
     // A new read starts only when the output is written, so a client that does not read cannot make frames pile up.
     void flush() {
         if (!is_open_ || is_writing_ || is_lingering_) return;
+        owner_.wake();
         output_.clear();
         while (output_.size() < large_input) {
             const std::uint8_t* data = nullptr;

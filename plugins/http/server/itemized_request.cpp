@@ -68,7 +68,7 @@ void itemized_request::defer() {
 // An output may hold many messages before it settles one. A request therefore exceeds its share for as long as the route takes
 // them, which max_in_flight_bytes limits.
 bool itemized_request::waits_for_route() {
-    const bool exceeds_share = unsettled_.size() >= service::backlog_messages || unsettled_bytes_ >= service::backlog_bytes;
+    const bool exceeds_share = unsettled_.size() >= service::backlog_messages || unsettled_bytes_ >= owner_->backlog_bytes();
     is_backlogged_ = exceeds_share && owner_->has_backlog();
     if (!is_backlogged_ || std::exchange(awaits_queue_, true)) return is_backlogged_;
     owner_->after_backlog(shared_from_this(), [this] {

@@ -52,20 +52,20 @@ std::shared_ptr<listener> listener::join(const std::shared_ptr<service>& one) {
     };
     static auto* const all = new registry;  // never destroyed: an endpoint may be freed during exit
     std::shared_ptr<listener> found;
-    {
+    try {
         const std::lock_guard lock(all->mutex);
         std::erase_if(all->by_address, [](const auto& entry) { return entry.second.expired(); });
         std::weak_ptr<listener>& entry = all->by_address[one->settings().address().text()];
         found = entry.lock();
         if (!found) entry = found = std::make_shared<listener>();
-    }
+    } catch (const boost::system::system_error& error) { throw sdk::retry_later("cannot create a listener: ", error.code().message()); }
     found->add_service(one);
     return found;
 }
 
 listener::listener()
-    : acceptor_(loop_.context(),
-                {[this](net::tcp_socket socket) { accept(std::move(socket)); }, [this](std::string_view text) { warn(text); }}) {
+    : acceptor_(loop_.context(), {[this](net::tcp_socket socket) { accept(std::move(socket)); },
+                                  [this](std::string_view text) { warn(text); }, [this] { wake(); }}) {
     update_date();
 }
 
@@ -98,6 +98,7 @@ void listener::open(service& one) {
                      [this](std::string_view text) { warn(sdk::join("internal error: ", text)); }});
     }
     loop_.call([&] {
+        wake();
         if (acceptor_.is_open())
             check_sharing(one);
         else
@@ -149,6 +150,7 @@ void listener::close_if_unused() {
 }
 
 void listener::accept(net::tcp_socket socket) {
+    wake();
     if (open_connections_ >= settings_.max_connections + max_surplus_connections) return;
     auto stream = std::make_unique<net::stream>(std::move(socket), tls_ ? tls_->context() : nullptr);
     add(make_http1_connection(*this, std::move(stream), open_connections_ >= settings_.max_connections));
@@ -161,7 +163,19 @@ void listener::add(const std::shared_ptr<connection>& one) {
     if (!acceptor_.is_open()) one->shut_down();
 }
 
-void listener::on_closed() { --open_connections_; }
+void listener::on_closed() {
+    wake();
+    --open_connections_;
+}
+
+void listener::wake() {
+    had_activity_ = true;
+    if (!loop_.wake()) return;
+    update_date();
+    for (const auto& route : services())
+        if (route->is_open()) route->access().refresh();
+    if (tls_) refresh_certificate();
+}
 
 // The routes with the most specific path hide the others, and among them a route with this method hides the one without.
 std::shared_ptr<exchange> listener::begin(const request_head& head, responder& to, std::int32_t stream) {
@@ -208,6 +222,14 @@ void listener::tick(net::clock::time_point now) {
     for (const auto& one : connections_) one->tick(now);
     for (const auto& one : services()) one->tick(now);
     if (tls_ && date_time_ != before) refresh_certificate();
+    rest_if_idle();
+}
+
+void listener::rest_if_idle() {
+    if (std::exchange(had_activity_, false) || acceptor_.is_paused() || !std::ranges::all_of(services(), &service::is_idle)) return;
+    net::clock::time_point end = net::clock::time_point::max();
+    for (const auto& client : connections_) end = std::min(end, client->quiet_until());
+    loop_.rest_until(end);
 }
 
 void listener::refresh_certificate() {

@@ -29,6 +29,8 @@ public:
     std::shared_ptr<exchange> begin(const request_head& head, responder& to, std::int32_t stream);
     void add(const std::shared_ptr<connection>& one);
     void on_closed();
+    // An idle listener has no tick. Call this before anything that needs a time limit, the date, a secret or the certificate.
+    void wake();
     protocols accepted_protocols() const noexcept { return settings_.server_protocol; }
     std::chrono::milliseconds header_timeout() const noexcept { return std::chrono::milliseconds(settings_.header_read_timeout_ms); }
     std::chrono::milliseconds idle_timeout() const noexcept { return std::chrono::milliseconds(settings_.idle_timeout_ms); }
@@ -43,6 +45,7 @@ private:
     void accept(net::tcp_socket socket);
     void close_if_unused();
     void tick(net::clock::time_point now);
+    void rest_if_idle();
     void update_date();
     void warn(std::string_view text) const;
 
@@ -57,6 +60,7 @@ private:
     std::atomic<std::size_t> open_connections_{0};
     std::string date_;
     std::time_t date_time_ = 0;
+    bool had_activity_ = false;  // since the previous tick
 };
 
 }  // namespace mqb::http

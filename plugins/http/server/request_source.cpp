@@ -34,6 +34,7 @@ public:
             all.push_back({std::move(one), std::move(result)});
         }
         hand_over(std::move(all));
+        service_->report_counts();
         call.all_ok();
     }
 
@@ -72,12 +73,15 @@ private:
         route_state state = route_state::blocked;
         if (is_true("finishing")) state = route_state::finishing;
         if (is_true("accepting")) state = route_state::accepting;
-        listener_->loop().post([target = service_, state] { target->set_route_state(state); });
+        listener_->loop().post([port = listener_.get(), target = service_, state] {
+            port->wake();
+            target->set_route_state(state);
+        });
     }
 
     void report_periodically() {
-        constexpr std::uint64_t period_ns = 100'000'000;
-        service_->report_counts();
+        const bool has_reported = service_->report_counts();
+        const std::uint64_t period_ns = has_reported ? 100'000'000 : 1'000'000'000;
         const auto rang = [](void* self, bool is_on_time) {
             if (is_on_time) static_cast<request_source*>(self)->report_periodically();
         };

@@ -9,10 +9,18 @@
 
 namespace mqb::http {
 
+namespace {
+
+// From the default budget on, only config::memory_budget applies.
+std::size_t listener_read_ahead(std::uint64_t budget) noexcept { return budget == 0 || budget >= (64 << 20) ? SIZE_MAX : budget / 2 + 1; }
+
+}  // namespace
+
 service::service(const sdk::context& context, config with)
     : host_(context.host()), settings_(std::move(with)), route_(context.route()), path_(settings_.address().path),
       method_(net::upper_case(settings_.method.value_or(""))), access_(settings_, [this](std::string_view text) { warn(text); }),
-      headers_(host_, settings_.keep_names), format_(settings_.open_format(context, MQB_SIDE_CONSUMER)) {
+      headers_(host_, settings_.keep_names), format_(settings_.open_format(context, MQB_SIDE_CONSUMER)),
+      read_ahead_bytes_(listener_read_ahead(context.byte_budget())) {
     net::assign_lower_case(id_header_, settings_.message_id_header);
 }
 
@@ -46,7 +54,13 @@ void service::tick(net::clock::time_point now) {
     check_backlog();
     // A drain ends after a second without requests.
     if (std::exchange(had_request_, false) || receiving_bytes_ > 0) last_request_ = now;
-    if (is_open_) queue_.set_exhausted(now - last_request_ >= std::chrono::seconds(1));
+    is_quiet_ = now - last_request_ >= std::chrono::seconds(1);
+    if (is_open_) queue_.set_exhausted(is_quiet_);
+}
+
+bool service::is_idle() const noexcept {
+    const bool is_steady = route_state_ == route_state::accepting || is_refusing_;
+    return is_closed_ || (is_quiet_ && is_steady && queue_.size() == 0 && departures_.empty());
 }
 
 void service::set_route_state(route_state state) {
@@ -94,11 +108,17 @@ void service::shed_load(net::clock::time_point now) {
     }
 }
 
-void service::report_counts() {
+bool service::report_counts() {
     static constexpr std::array<std::string_view, counter_count> names{"requests_refused", "requests_timed_out", "requests_incomplete",
                                                                        "late_replies"};
-    for (std::size_t i = 0; i < names.size(); ++i)
-        if (const std::int64_t added = counts_[i].exchange(0); added != 0) host_.count(names[i], added);
+    bool has_reported = false;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        const std::int64_t added = counts_[i].exchange(0);
+        if (added == 0) continue;
+        host_.count(names[i], added);
+        has_reported = true;
+    }
+    return has_reported;
 }
 
 std::shared_ptr<exchange> service::begin(const request_head& head, std::string_view path, std::string_view query, responder& to,

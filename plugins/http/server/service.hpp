@@ -27,7 +27,7 @@ enum class route_state {
 class service : public std::enable_shared_from_this<service> {
 public:
     enum counter { requests_refused, requests_timed_out, requests_incomplete, late_replies, counter_count };
-    static constexpr std::size_t backlog_messages = 4096, backlog_bytes = 4 << 20;
+    static constexpr std::size_t backlog_messages = 4096;
 
     // Throws bad_config.
     service(const sdk::context& context, config with);
@@ -48,6 +48,8 @@ public:
     bool is_open() const noexcept { return is_open_; }
     bool is_closed() const noexcept { return is_closed_; }
     void tick(net::clock::time_point now);
+    // After a tick: further ones have no effect until a request arrives or the route's state changes.
+    bool is_idle() const noexcept;
     void set_route_state(route_state state);
     // The requests that the route has taken will not be settled soon.
     bool is_route_blocked() const noexcept { return is_refusing_ && route_state_ == route_state::blocked; }
@@ -64,7 +66,10 @@ public:
     void respond(responder& to, std::int32_t stream, response answer);
     bool has_room() const noexcept { return queue_.size() < settings_.internal_buffer_size; }
     bool is_overloaded() const noexcept { return queue_.bytes() + sending_bytes_ > settings_.memory_budget(); }
-    bool has_backlog() const noexcept { return queue_.size() >= backlog_messages || queue_.bytes() >= backlog_bytes; }
+    std::size_t backlog_bytes() const noexcept { return std::min<std::size_t>(read_ahead_bytes_, 4 << 20); }
+    // Bodies should stay in their sockets for now. It implies a backlog. With fire_and_forget, internal_buffer_size is the limit.
+    bool has_read_enough() const noexcept { return !settings_.fire_and_forget && queue_.bytes() >= read_ahead_bytes_; }
+    bool has_backlog() const noexcept { return queue_.size() >= backlog_messages || queue_.bytes() >= backlog_bytes(); }
     // Calls `resume` once there is no backlog, if the request still exists.
     void after_backlog(std::weak_ptr<exchange> request, std::function<void()> resume);
     void enqueue(net::incoming message, receipt with);
@@ -75,7 +80,8 @@ public:
     void add_departure(std::shared_ptr<exchange> request);
     void count(counter which) noexcept { ++counts_[which]; }
     // For the host's threads: an event from the listener's thread could arrive while the host frees the input.
-    void report_counts();
+    // Returns whether there were any.
+    bool report_counts();
     void warn(std::string_view text) const;
     void warn_of_garbage();
     void warn_of_timeout();
@@ -110,6 +116,7 @@ private:
     access_check access_;
     header_reader headers_;
     const std::unique_ptr<formats::format> format_;  // null without the option
+    const std::size_t read_ahead_bytes_;
     net::inbox<receipt> queue_{[this] { check_backlog(); }};
 
     net::event_loop* loop_ = nullptr;
@@ -121,6 +128,7 @@ private:
     std::atomic<bool> has_paused_{false};
     std::array<std::atomic<std::int64_t>, counter_count> counts_{};  // not yet reported
     bool had_request_ = false;                                       // since the last tick
+    bool is_quiet_ = false;                                          // for a second before the last tick
     net::clock::time_point last_request_;
     std::vector<std::shared_ptr<exchange>> departures_;  // not yet reported
     route_state route_state_ = route_state::accepting;

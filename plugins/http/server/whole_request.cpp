@@ -23,8 +23,23 @@ public:
         return {*message_.id};
     }
 
+    bool is_paused() const noexcept override { return awaits_room_ && !is_finished(); }
+
+    // The rest of the body stays in the socket while the route's queue is full.
+    void pause_if_full() {
+        if (awaits_room_ || is_finished() || !owner_->has_read_enough()) return;
+        awaits_room_ = true;
+        owner_->after_backlog(shared_from_this(), [this] {
+            awaits_room_ = false;
+            resume_reading();
+        });
+    }
+
 private:
-    void add_data(std::string_view data) override { collect(body_, data, announced_); }
+    void add_data(std::string_view data) override {
+        collect(body_, data, announced_);
+        pause_if_full();
+    }
 
     void complete() override {
         restart_timeout();
@@ -97,12 +112,15 @@ private:
     std::unique_ptr<body_decoder> decoder_;
     std::string_view unread_;  // of body_, by the decoder
     bool is_unsettled_ = false;
+    bool awaits_room_ = false;
 };
 
 }  // namespace
 
 std::shared_ptr<exchange> make_whole_request(exchange::setup with, const request_head& head) {
-    return std::make_shared<whole_request>(std::move(with), head);
+    auto request = std::make_shared<whole_request>(std::move(with), head);
+    request->pause_if_full();
+    return request;
 }
 
 }  // namespace mqb::http

@@ -1,6 +1,7 @@
 // The options of the output `elasticsearch`.
 #pragma once
 
+#include "concurrency_option.hpp"
 #include "responses.hpp"
 
 #include "changes/change.hpp"
@@ -19,6 +20,7 @@ struct config : http_sink::settings {
     sdk::name_field index, id_field, version_field, routing, operation;
     std::optional<std::string> api_key, pipeline, version_type, on_delete, on_truncate;
     std::vector<std::string> delete_values;
+    std::optional<std::uint32_t> concurrency;
     http_auth::settings auth;
     action mode = action::index;
     changes::format format = changes::format::row;
@@ -110,7 +112,8 @@ struct config : http_sink::settings {
     static constexpr auto options() {
         using sdk::option;
         return document_options() + change_options() +
-               sdk::options(option("api_key", &config::api_key).not_empty().secret().doc("An Elasticsearch API key in its encoded form."),
+               sdk::options(http_bulk::concurrency_option(&config::concurrency),
+                            option("api_key", &config::api_key).not_empty().secret().doc("An Elasticsearch API key in its encoded form."),
                             option("auth", &config::auth).doc("One of `aws_sigv4`, `oauth2` and `login`.")) +
                credential_options() + output_options() + client_options();
     }

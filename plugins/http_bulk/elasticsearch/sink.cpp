@@ -45,6 +45,14 @@ private:
 
     std::optional<std::string> target_of(std::uint32_t index) const override { return bulk_.target_of(index, body); }
 
+    // The id alone is the key, because two names can lead to one index. The messages of a key change depend on each other.
+    void note_document(const document_write& write) {
+        if (write.kind == document_write::effect::none) return;
+        const bool changes_key = write.kind == document_write::effect::store && !write.old_id.empty();
+        if (write.id.empty() || changes_key || bulk_.needs_lookup()) return run_alone();
+        note_key(write.id);
+    }
+
     step encode() override {
         bulk_.body().swap(body);  // reuses the memory of the previous request
         std::uint32_t count = 0;
@@ -54,6 +62,7 @@ private:
                 if (is_probe() && !may_go_ahead(write)) return step::confirm();
                 if (write.kind == document_write::effect::truncate && count == 0) return send_refresh(write.index);
                 if (!bulk_.add(write, count)) break;
+                note_document(write);
             } catch (const sdk::failure& error) {
                 if (owner_.config_.mirror && count == 0) return stop_mirror(error.what());
                 if (owner_.config_.mirror) break;
@@ -275,8 +284,9 @@ sink::sink(const sdk::context& context, http_sink::session_for<config>& session)
 }
 
 http_sink::policy sink::policy(const config& settings) {
-    if (settings.generate_ids) return {.concurrency = 4};
-    return {.keeps_order = true, .combines_sends = true, .is_idempotent = true, .sends_probes = true};
+    if (settings.generate_ids) return {.concurrency = settings.concurrency.value_or(4)};
+    const std::uint32_t requests = settings.pipeline ? 1 : settings.concurrency.value_or(1);  // a pipeline can change the id
+    return {.keeps_order = true, .combines_sends = true, .is_idempotent = true, .sends_probes = true, .keyed_concurrency = requests};
 }
 
 std::unique_ptr<http_sink::batch> sink::make_batch() { return std::make_unique<index_batch>(*this); }

@@ -38,6 +38,25 @@ class Options(Case):
         ]
         self.assert_defaults("output", outputs)
 
+    def test_requests_overlap_only_where_the_documents_are_known(self):
+        def search(action, **options):
+            return endpoint("http_bulk", upsert={"path": "/i/_bulk", "action": action}, **options)
+
+        keyed = {"_id": "${payload:id}"}
+        outputs = [
+            (endpoint("opensearch", index="i"), {"concurrency": 4}),
+            (endpoint("opensearch", index="i", pipeline="p"), {"concurrency": None}),
+            (endpoint("opensearch", index="i", pipeline="p", concurrency=2), "has no effect"),
+            (search({"index": keyed}), {"concurrency": 4}),
+            (search(json.dumps({"index": keyed})), {"concurrency": 4}),
+            (search({"create": keyed}), {"concurrency": None}),
+            (search({"index": {}}, concurrency=2), "has no effect"),
+        ]
+        self.assert_defaults("output", outputs)
+        self.assertIn("order holds for each document", self.assert_check(self.route_file(target=outputs[0][0])))
+        ordered = [(outputs[0][0], {"concurrency": None}), (endpoint("opensearch", index="i", concurrency=2), "asks for order")]
+        self.assert_defaults("output", ordered, require=["ordered"])
+
     def test_upgrade_keeps_the_effective_options(self):
         self.assert_upgradable(
             (endpoint("meilisearch"), endpoint("typesense", collection="c")),

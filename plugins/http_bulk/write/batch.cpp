@@ -42,6 +42,9 @@ write_context::write_context(sdk::host_ref owner, const config& options) : host(
     if (options.update) requests[write_kind::update] = list_request_of(options.update.value());
     if (options.remove) requests[write_kind::remove] = list_request_of(options.remove.value());
     if (options.truncate) requests[write_kind::truncate] = list_request_of(options.truncate.value());
+    const upsert_settings& upsert = options.upsert.value();
+    const bool has_pipeline = (options.url + upsert.path).find("pipeline=") != std::string::npos;
+    actions_name_documents = upsert.action && upsert.path.find("/_bulk") != std::string::npos && !has_pipeline && !upsert.result.job;
     if (!options.server_key.empty()) host.info("the server merges messages by ", options.server_key);
     log_order_limit(host, "only a server that checks document versions prevents that");
 }
@@ -87,6 +90,23 @@ json::node write_batch::action_of(const write_item& item) const {
     return shared_.parser.try_read(line).first_child();
 }
 
+// Only a plain `index` can be repeated without harm. With a version or another condition, the server would refuse the repeat.
+void write_batch::note_document(const write_item& item) {
+    if (!wants_keys()) return;
+    if (kind_ != write_kind::upsert || !shared_.actions_name_documents) return run_alone();
+    const json::node action = action_of(item);
+    if (action.name != "index" || !action.is_object()) return run_alone();
+    std::string_view id;
+    for (const json::node& field : action) {
+        if (field.name == "_id" && (field.is_string() || field.is_number()))
+            id = field.text;
+        else if (field.name != "_index" && field.name != "routing")
+            return run_alone();
+    }
+    if (id.empty()) return run_alone();
+    note_key(id);
+}
+
 bool write_batch::add_message(std::uint32_t index) try {
     const write_item& item = shared_.encoder.encode(message(index));
     if (item.kind == write_kind::skip) {
@@ -94,11 +114,16 @@ bool write_batch::add_message(std::uint32_t index) try {
         return true;
     }
     const bool is_key_change = !item.old_id.empty();
-    if (!indexes_.empty()) return item.kind == kind_ && !is_key_change && add_item(index, item.text);
-    kind_ = is_key_change ? write_kind::remove : item.kind;
-    if (is_key_change) moved_document_ = item.text;
-    begin_list(shared_.requests.at(kind_));
-    return add_item(index, is_key_change ? item.old_id : item.text);
+    if (indexes_.empty()) {
+        kind_ = is_key_change ? write_kind::remove : item.kind;
+        if (is_key_change) moved_document_ = item.text;
+        begin_list(shared_.requests.at(kind_));
+    } else if (item.kind != kind_ || is_key_change) {
+        return false;
+    }
+    if (!add_item(index, is_key_change ? item.old_id : item.text)) return false;
+    note_document(item);
+    return true;
 } catch (const sdk::failure& error) {
     reject(index, error.what());
     return true;

@@ -16,6 +16,7 @@ struct write_context {
     std::map<write_kind, list_request> requests;
     json::document parser;
     failure_store_watch failure_store;
+    bool actions_name_documents = false;  // the upserts go to a search server's _bulk, and no pipeline can change their ids
 };
 
 // A batch ends before the first message that needs another kind of request. Its states are:
@@ -35,6 +36,7 @@ private:
 
     http_sink::step encode_list();
     bool may_go_ahead() const;
+    void note_document(const write_item& item);
     json::node action_of(const write_item& item) const;
     http_sink::step evaluate_index();
     // Returns false if the message belongs to the next batch.

@@ -25,10 +25,11 @@ int set_up_socket(void* options, curl_socket_t socket, curlsocktype /*purpose*/)
 
 long whole_seconds(std::chrono::milliseconds time) { return std::chrono::ceil<std::chrono::seconds>(time).count(); }
 
-bool may_use_proxy(const client_options& options) {
+constexpr std::chrono::milliseconds client_tick_interval{100};
+
+bool may_use_proxy(const client_options& options, std::initializer_list<const char*> variables) {
     if (options.proxy) return !options.proxy->empty();
-    return std::ranges::any_of(std::array{"http_proxy", "all_proxy", "ALL_PROXY"},
-                               [](const char* name) { return std::getenv(name) != nullptr; });
+    return std::ranges::any_of(variables, [](const char* name) { return std::getenv(name) != nullptr; });
 }
 
 // Keeps the previous content if the file is missing or empty, as it can be while it is being replaced.
@@ -50,8 +51,9 @@ void set_certificates(CURL* handle, CURLoption content_option, std::string& cont
 
 }  // namespace
 
-client::client(client_options options)
-    : options_(std::move(options)), uses_plain_connections_(!may_use_proxy(options_)), watched_{{wake_.descriptor(), POLLIN, 0}} {
+client::client(client_options options) : options_(std::move(options)), watched_{{wake_.descriptor(), POLLIN, 0}} {
+    http_.uses_plain_connections = !may_use_proxy(options_, {"http_proxy", "all_proxy", "ALL_PROXY"});
+    https_.uses_plain_connections = !may_use_proxy(options_, {"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"});
     if (options_.ca_file) certificate_files_.add(*options_.ca_file);
     if (options_.cert_file) certificate_files_.add(*options_.cert_file);
     static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
@@ -102,6 +104,7 @@ bool client::try_inline(const std::function<void()>& work) {
     admits_inline_ = false;  // the client's thread may have set it again
     const clock::time_point planned_tick = next_tick_;
     is_inline_ = true;
+    note_activity();
     run_guarded(work);
     if (clock::now() >= curl_deadline_) run_curl_timers();
     is_inline_ = false;
@@ -120,30 +123,45 @@ bool client::is_poll_outdated() const noexcept {
 
 // Empty if libcurl must run the transfer, which may then become a trial of the server.
 std::string_view client::choose_plain_authority(transfer& one) const {
-    const std::string_view authority = uses_plain_connections_ ? plain_connection::authority_if_suitable(one.request) : "";
-    if (authority.empty() || !one.request.keeps_headers || authority == strict_authority_) return authority;
-    if (strict_authority_.empty()) one.trial_head_.emplace();
+    const bool has_tls = plain_connection::needs_tls(one.request);
+    const scheme_state& scheme = has_tls ? https_ : http_;
+    const std::string_view authority = scheme.uses_plain_connections ? plain_connection::authority_if_suitable(one.request) : "";
+    const bool needs_trial = has_tls || one.request.keeps_headers;
+    if (authority.empty() || !needs_trial || authority == scheme.strict_authority) return authority;
+    // A server that offers HTTP/2 keeps it, so a trial must give it the choice.
+    if (scheme.strict_authority.empty() && clock::now() >= avoids_http2_until_) one.trial_head_.emplace();
     return {};
 }
 
 // libcurl is more lenient than Beast, so one response that Beast refuses ends the use of plain connections.
 void client::judge_server(const transfer& ended) {
     const fault failure = ended.response.failure;
+    const bool has_tls = plain_connection::needs_tls(ended.request);
+    scheme_state& scheme = has_tls ? https_ : http_;
+    // The server may have been replaced by one that needs HTTP/2.
+    if (has_tls && ended.opens_plain_connection_ && ended.response.status == 0) scheme.strict_authority.clear();
     if (ended.connection_ != nullptr && failure == fault::interrupted && ended.connection_->needs_leniency())
-        uses_plain_connections_ = false;
+        scheme.uses_plain_connections = false;
     if (ended.trial_head_ && failure == fault::none) {
-        strict_authority_ = plain_connection::authority_if_suitable(ended.request);
-        if (!plain_connection::is_strict(*ended.trial_head_)) uses_plain_connections_ = false;
+        scheme.strict_authority = plain_connection::authority_if_suitable(ended.request);
+        if (!plain_connection::is_strict(*ended.trial_head_)) scheme.uses_plain_connections = false;
     }
 }
 
 void client::start(transfer& one) {
     one.reset();
+    had_activity_ = true;
+    follow_certificates();
+    const bool has_tls = plain_connection::needs_tls(one.request);
     const std::string_view authority = choose_plain_authority(one);
-    const auto idle = std::ranges::find_if(plain_connections_, [&](const auto& each) { return each->is_idle_for(authority); });
+    const auto idle = std::ranges::find_if(plain_connections_,
+                                           [&](const auto& each) { return each->is_idle_for(authority) && each->has_tls() == has_tls; });
     if (idle == plain_connections_.end()) {
         start_with_curl(one, !authority.empty());
     } else {
+        one.opens_plain_connection_ = false;
+        one.avoids_http2_ = false;
+        one.handle_generation_ = generation_;
         (*idle)->begin(one);
         one.connection_ = idle->get();
     }
@@ -155,7 +173,7 @@ void client::start_with_curl(transfer& one, bool opens_plain_connection) {
     one.opens_plain_connection_ = opens_plain_connection;
     follow_certificates();
     one.handle_generation_ = generation_;
-    one.avoids_http2_ = clock::now() < avoids_http2_until_;
+    one.avoids_http2_ = (opens_plain_connection && plain_connection::needs_tls(one.request)) || clock::now() < avoids_http2_until_;
     one.lacks_ca_directory_ = !options_.ca_file && !needs_ca_directory_;
     one.begin(take_handle());
     if (curl_multi_add_handle(multi_, one.handle_) != CURLM_OK) one.deadline_ = {};
@@ -164,14 +182,18 @@ void client::start_with_curl(transfer& one, bool opens_plain_connection) {
 bool client::continue_on_plain_connection(transfer& one) {
     curl_socket_t connected = CURL_SOCKET_BAD;
     curl_easy_getinfo(one.handle_, CURLINFO_ACTIVESOCKET, &connected);
-    sdk::unique_fd socket(::fcntl(connected, F_DUPFD_CLOEXEC, 0));
-    if (!socket) return false;
-    plain_connections_.push_back(
-        std::make_unique<plain_connection>(std::move(socket), plain_connection::authority_if_suitable(one.request)));
-    plain_connections_.back()->begin(one);
+    if (connected == CURL_SOCKET_BAD) return false;
+    const bool has_tls = plain_connection::needs_tls(one.request);
+    sdk::unique_fd socket(has_tls ? -1 : ::fcntl(connected, F_DUPFD_CLOEXEC, 0));
+    if (!has_tls && !socket) return false;
+    const std::string_view authority = plain_connection::authority_if_suitable(one.request);
+    plain_connection::tls_handle handle(std::exchange(one.handle_, nullptr), {multi_});
+    if (has_tls)
+        plain_connections_.push_back(std::make_unique<plain_connection>(std::move(handle), connected, authority));
+    else
+        plain_connections_.push_back(std::make_unique<plain_connection>(std::move(socket), authority));
     one.connection_ = plain_connections_.back().get();
-    curl_multi_remove_handle(multi_, one.handle_);
-    curl_easy_cleanup(std::exchange(one.handle_, nullptr));
+    one.connection_->begin(one);
     return true;
 }
 
@@ -191,7 +213,8 @@ void client::advance_plain_connection(int socket) {
         user->connection_ = nullptr;
         return close_plain_connection(connection);
     }
-    if (state == progress::reusable) connection.end();
+    const bool has_old_certificates = connection.has_tls() && user->handle_generation_ != generation_;
+    if (state == progress::reusable && !has_old_certificates) connection.end();
     finish(*user, CURLE_OK);
 }
 
@@ -229,9 +252,11 @@ void client::wait_and_act(std::unique_lock<std::mutex>& state) {
     for (const auto& connection : plain_connections_) polled_.push_back(connection->wanted_events());
     admits_inline_ = reuses_connections_ && running_.empty();
     state.unlock();
-    ::poll(polled_.data(), polled_.size(), static_cast<int>(std::max<std::int64_t>(wait.count(), 0)));
+    const int ready = ::poll(polled_.data(), polled_.size(), static_cast<int>(std::max<std::int64_t>(wait.count(), 0)));
     state.lock();
     admits_inline_ = false;
+    are_certificates_current_ = false;
+    if (ready != 0 || is_resting_) note_activity();
     for (const pollfd& one : std::span(polled_).subspan(first_plain))
         if (one.revents != 0) advance_plain_connection(one.fd);
     int unused = 0;
@@ -248,10 +273,39 @@ void client::wait_and_act(std::unique_lock<std::mutex>& state) {
         run_curl_timers();
         finish_ended();
     }
-    if (now >= next_tick_) {
-        next_tick_ = now + std::chrono::milliseconds(100);
-        expire(now);
-        options_.on_tick(now);
+    if (now >= next_tick_) tick(now);
+}
+
+void client::note_activity() {
+    had_activity_ = true;
+    are_certificates_current_ = false;
+    if (!std::exchange(is_resting_, false)) return;
+    tick_at(clock::now() + client_tick_interval);
+    run_guarded(options_.on_wake);
+}
+
+void client::tick(clock::time_point now) {
+    const clock::time_point regular_tick = now + client_tick_interval;
+    next_tick_ = regular_tick;
+    expire(now);
+    rest_end_ = options_.on_tick ? now : clock::time_point::max();
+    if (options_.on_tick) options_.on_tick(now);
+    const bool is_quiet = !std::exchange(had_activity_, false) && next_tick_ == regular_tick;
+    if (is_quiet && rest_end_ > regular_tick) rest();
+}
+
+// Postpones the tick until the first time limit. One handle stays, for its TLS session.
+void client::rest() {
+    clock::time_point end = std::min(rest_end_, next_tick_ + std::chrono::hours(1));
+    for (const transfer* running : running_)
+        if (!running->is_paused_) end = std::min(end, running->deadline_);
+    for (const auto& connection : plain_connections_)
+        if (connection->user() == nullptr) end = std::min(end, connection->idle_since() + options_.pool_idle_timeout);
+    next_tick_ = std::max(next_tick_, end);
+    is_resting_ = true;
+    while (idle_handles_.size() > 1) {
+        curl_easy_cleanup(idle_handles_.back());
+        idle_handles_.pop_back();
     }
 }
 
@@ -262,6 +316,7 @@ void client::run_posted() {
         const std::lock_guard lock(mutex_);
         work.swap(posted_);
     }
+    note_activity();
     for (const auto& one : work) run_guarded(one);
 }
 
@@ -362,7 +417,7 @@ void client::set_secrets(std::optional<std::string> key_password, std::optional<
 }
 
 void client::follow_certificates() {
-    if (!certificate_files_.poll()) return;
+    if (std::exchange(are_certificates_current_, true) || !certificate_files_.poll()) return;
     read_certificates(options_.ca_file, authorities_);
     read_certificates(options_.cert_file, certificate_);
     retire_handles();
@@ -372,6 +427,7 @@ void client::retire_handles() noexcept {
     ++generation_;
     for (CURL* handle : idle_handles_) curl_easy_cleanup(handle);
     idle_handles_.clear();
+    std::erase_if(plain_connections_, [](const auto& connection) { return connection->has_tls() && connection->user() == nullptr; });
 }
 
 CURL* client::take_handle() {

@@ -22,8 +22,9 @@ struct client_options {
     std::optional<std::string> proxy, no_proxy;  // unset: as in the environment
     std::chrono::milliseconds connect_timeout{4000}, tcp_keepalive{60000}, pool_idle_timeout{90000};
     long max_idle_connections = 32;
-    std::function<void(clock::time_point)> on_tick = [](clock::time_point) {};  // every 100 ms
+    std::function<void(clock::time_point)> on_tick = {};  // every 100 ms, unless it calls client::rest_until
     std::function<void(std::string_view)> on_exception = [](std::string_view) {};
+    std::function<void()> on_wake = [] {};  // before anything else happens after a rest
 };
 
 // Threads: post from any; open and close one at a time, and not on the client's thread. Everything else, and every callback, runs on it.
@@ -51,13 +52,27 @@ public:
     void cancel(transfer& one);
     void resume(transfer& one);
     // Brings the next on_tick forward to this time.
-    void tick_at(clock::time_point time) noexcept { next_tick_ = std::min(next_tick_, time); }
+    void tick_at(clock::time_point time) noexcept {
+        next_tick_ = std::min(next_tick_, time);
+        rest_end_ = std::min(rest_end_, time);
+    }
+    // Inside on_tick: no tick is needed before this time, unless work is posted or a transfer makes progress.
+    void rest_until(clock::time_point time) noexcept { rest_end_ = time; }
     // Replaces these options for later requests. It cannot add or remove a proxy.
     void set_secrets(std::optional<std::string> key_password, std::optional<std::string> proxy);
 
 private:
+    // What is known about the servers of one scheme.
+    struct scheme_state {
+        bool uses_plain_connections = false;
+        std::string strict_authority = {};  // the one server whose plain connections may keep headers or have TLS
+    };
+
     void run();
     void wait_and_act(std::unique_lock<std::mutex>& state);
+    void note_activity();
+    void tick(clock::time_point now);
+    void rest();
     void run_guarded(const std::function<void()>& work) const;
     void run_curl_timers();
     bool has_posted_work();
@@ -89,12 +104,15 @@ private:
     CURLM* multi_ = nullptr;
     std::vector<CURL*> idle_handles_;
     std::vector<transfer*> running_;
-    bool uses_plain_connections_;
-    std::string strict_authority_;  // the one server whose plain connections also keep headers
+    scheme_state http_, https_;
     std::vector<std::unique_ptr<plain_connection>> plain_connections_;
     std::vector<pollfd> watched_;  // the doorbell, then libcurl's sockets
     std::vector<pollfd> polled_;   // those, then the plain connections
     clock::time_point curl_deadline_ = clock::time_point::max(), next_tick_, avoids_http2_until_;
+    clock::time_point rest_end_;  // as the running on_tick has asked
+    bool had_activity_ = false;   // since the previous tick
+    bool is_resting_ = false;
+    bool are_certificates_current_ = false;  // they were checked after the latest event or posted work had arrived
     bool is_stopping_ = false;
     bool is_inline_ = false;
     bool reuses_connections_ = false;  // as the latest transfer did

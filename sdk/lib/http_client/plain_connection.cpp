@@ -15,6 +15,11 @@ namespace mqb::http_client {
 namespace {
 
 constexpr std::string_view plain_scheme = "http://";
+constexpr std::string_view tls_scheme = "https://";
+constexpr std::size_t max_tls_record_bytes = 16 << 10;
+
+// With TLS, a request has the headers that libcurl would send, so its response may be compressed.
+bool reads_headers(const request& wanted) noexcept { return wanted.keeps_headers || plain_connection::needs_tls(wanted); }
 
 std::chrono::seconds retry_after_of(const std::string& value) {
     std::int64_t seconds = 0;
@@ -77,7 +82,7 @@ private:
             reduced_head_.append(line).append(" \r\n");  // Beast requires a space after the status, even without a reason
             return {};
         }
-        if (of_.request.keeps_headers) of_.unfold_header(line);
+        if (reads_headers(of_.request)) of_.unfold_header(line);
         if (!line.starts_with(' ') && !line.starts_with('\t')) passes_header_ = line.empty() || concerns_parser(line);
         if (passes_header_) reduced_head_.append(line).append("\r\n");
         error_code error;
@@ -131,26 +136,38 @@ bool plain_connection::is_strict(std::string_view head) {
     return true;
 }
 
+void plain_connection::handle_closer::operator()(CURL* handle) const noexcept {
+    curl_multi_remove_handle(multi, handle);
+    curl_easy_cleanup(handle);
+}
+
+bool plain_connection::needs_tls(const request& candidate) noexcept { return candidate.url.starts_with(tls_scheme); }
+
 // libcurl would rewrite or interpret a URL with credentials, a fragment, dot segments or characters that need encoding.
 std::string_view plain_connection::authority_if_suitable(const request& candidate) noexcept {
     std::string_view url = candidate.url;
     const bool needs_curl = candidate.is_stream || candidate.only_connects || candidate.expects_continue;
-    if (needs_curl || !url.starts_with(plain_scheme)) return {};
-    if (candidate.keeps_headers && (!candidate.may_leave_curl || has_header(candidate, "Accept-Encoding"))) return {};
-    url.remove_prefix(plain_scheme.size());
+    const std::string_view scheme = needs_tls(candidate) ? tls_scheme : plain_scheme;
+    if (needs_curl || !url.starts_with(scheme)) return {};
+    if (reads_headers(candidate) && (!candidate.may_leave_curl || has_header(candidate, "Accept-Encoding"))) return {};
+    url.remove_prefix(scheme.size());
     const std::string_view authority = url.substr(0, url.find_first_of("/?"));
     const bool is_literal = std::ranges::all_of(url, [](char c) { return c > ' ' && c < '\x7F' && c != '#'; }) &&
                             url.find("/.") == std::string_view::npos && authority.find_first_of("@%") == std::string_view::npos;
     return is_literal ? authority : std::string_view();
 }
 
-plain_connection::plain_connection(sdk::unique_fd socket, std::string_view authority) : socket_(std::move(socket)), authority_(authority) {}
+plain_connection::plain_connection(sdk::unique_fd socket, std::string_view authority)
+    : own_socket_(std::move(socket)), socket_(own_socket_.get()), authority_(authority) {}
+
+plain_connection::plain_connection(tls_handle handle, int socket, std::string_view authority)
+    : tls_(std::move(handle)), socket_(socket), authority_(authority) {}
 
 plain_connection::~plain_connection() = default;
 
 pollfd plain_connection::wanted_events() const noexcept {
-    if (user_ == nullptr || has_write_failed_ || !has_unsent_data()) return {socket_.get(), POLLIN, 0};
-    return {socket_.get(), static_cast<short>(parser_->is_done() ? POLLOUT : POLLIN | POLLOUT), 0};
+    if (user_ == nullptr || has_write_failed_ || !has_unsent_data()) return {socket_, POLLIN, 0};
+    return {socket_, static_cast<short>(parser_->is_done() ? POLLOUT : POLLIN | POLLOUT), 0};
 }
 
 bool plain_connection::needs_leniency() const noexcept {
@@ -162,24 +179,30 @@ bool plain_connection::needs_leniency() const noexcept {
 void plain_connection::begin(transfer& one) {
     const request& wanted = one.request;
     const bool has_body = wanted.method != "HEAD" && wanted.method != "GET";
-    const std::string_view target = std::string_view(wanted.url).substr(plain_scheme.size() + authority_.size());
+    const std::string_view target = std::string_view(wanted.url).substr((tls_ ? tls_scheme : plain_scheme).size() + authority_.size());
     head_.assign(wanted.method).append(target.starts_with('/') ? " " : " /").append(target).append(" HTTP/1.1\r\n");
     const auto add_default = [&](std::string_view name, std::string_view value) {
         if (has_header(wanted, name)) return;
         head_.append(name).append(": ").append(value).append("\r\n");
     };
-    add_default("Host", std::string_view(authority_).substr(0, authority_.size() - (authority_.ends_with(":80") ? 3 : 0)));
+    const std::string_view default_port = tls_ ? ":443" : ":80";
+    std::string_view host = authority_;
+    if (host.ends_with(default_port)) host.remove_suffix(default_port.size());
+    add_default("Host", host);
     add_default("User-Agent", "mqbridge");
     add_default("Accept", "*/*");
-    if (wanted.keeps_headers) add_default("Accept-Encoding", "gzip");
+    if (reads_headers(wanted)) add_default("Accept-Encoding", "gzip");
     for (const sdk::metadata_entry header : wanted.headers.view())
         head_.append(header.key()).append(": ").append(header.value()).append("\r\n");
     if (has_body) {
         add_default("Content-Type", "application/x-www-form-urlencoded");
         head_.append("Content-Length: ").append(std::to_string(wanted.body.size())).append("\r\n");
     }
-    unsent_head_ = head_.append("\r\n");
+    head_.append("\r\n");
     unsent_body_ = has_body ? wanted.body : std::string_view();
+    const bool shares_record = tls_ && head_.size() + unsent_body_.size() <= max_tls_record_bytes;
+    if (shares_record) head_.append(std::exchange(unsent_body_, {}));
+    unsent_head_ = head_;
     parser_ = std::make_unique<parser>(one);
     user_ = &one;
     has_received_ = false;
@@ -188,23 +211,52 @@ void plain_connection::begin(transfer& one) {
 
 // After an error the input is still read, because the server may have responded before it closed.
 void plain_connection::write() {
+    if (tls_) return write_tls();
     std::array<iovec, 2> parts{
         {{const_cast<char*>(unsent_head_.data()), unsent_head_.size()}, {const_cast<char*>(unsent_body_.data()), unsent_body_.size()}}};
     msghdr message{};
     message.msg_iov = parts.data();
     message.msg_iovlen = parts.size();
-    const ssize_t sent = ::sendmsg(socket_.get(), &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    const ssize_t sent = ::sendmsg(socket_, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
     if (sent < 0) return void(has_write_failed_ = errno != EAGAIN && errno != EINTR);
     const std::size_t of_head = std::min(static_cast<std::size_t>(sent), unsent_head_.size());
     unsent_head_.remove_prefix(of_head);
     unsent_body_.remove_prefix(static_cast<std::size_t>(sent) - of_head);
 }
 
+// A write that would block is repeated with the same bytes, as TLS requires.
+void plain_connection::write_tls() {
+    while (has_unsent_data()) {
+        std::string_view& rest = unsent_head_.empty() ? unsent_body_ : unsent_head_;
+        std::size_t sent = 0;
+        const CURLcode result = curl_easy_send(tls_.get(), rest.data(), rest.size(), &sent);
+        has_write_failed_ = result != CURLE_OK && result != CURLE_AGAIN;
+        if (result != CURLE_OK || sent == 0) return;
+        rest.remove_prefix(sent);
+    }
+}
+
+// The TLS library may hold input that polling does not show, so this reads until it would block.
+plain_connection::progress plain_connection::read_tls() {
+    std::array<char, max_tls_record_bytes> data;
+    for (;;) {
+        std::size_t size = 0;
+        const CURLcode result = curl_easy_recv(tls_.get(), data.data(), data.size(), &size);
+        if (result == CURLE_AGAIN) return progress::waiting;
+        if (result != CURLE_OK) return is_reused_ && !has_received_ ? progress::stale : fail(curl_easy_strerror(result));
+        if (size == 0) return on_end_of_input(0);
+        has_received_ = true;
+        const progress state = parse({data.data(), size});
+        if (state != progress::waiting || parser_->is_done() || clock::now() >= user_->deadline_) return state;
+    }
+}
+
 plain_connection::progress plain_connection::advance() {
     if ((wanted_events().events & POLLOUT) != 0) write();
     if (parser_->is_done()) return finish_upload();
+    if (tls_) return read_tls();
     std::array<char, 16 << 10> data;
-    const ssize_t size = ::recv(socket_.get(), data.data(), data.size(), MSG_DONTWAIT);
+    const ssize_t size = ::recv(socket_, data.data(), data.size(), MSG_DONTWAIT);
     if (size < 0 && (errno == EAGAIN || errno == EINTR)) return progress::waiting;
     if (size <= 0) return on_end_of_input(size == 0 ? 0 : errno);
     has_received_ = true;

@@ -70,8 +70,7 @@ void transfer::begin(CURL* handle) {
     curl_easy_setopt(handle, CURLOPT_ACCEPT_ENCODING, request.is_stream ? nullptr : "gzip");
     curl_easy_setopt(handle, CURLOPT_HTTP_CONTENT_DECODING, request.is_stream ? 1L : 0L);
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects || opens_plain_connection_ ? 1L : 0L);
-    // An unused connection would block a server that serves one at a time.
-    curl_easy_setopt(handle, CURLOPT_FORBID_REUSE, trial_head_ ? 1L : 0L);
+    curl_easy_setopt(handle, CURLOPT_FORBID_REUSE, 0L);
     curl_easy_setopt(handle, CURLOPT_PRIVATE, this);
     curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, write_header);
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, this);
@@ -134,6 +133,9 @@ void transfer::add_header(std::string_view line) {
         const long version = number_info(handle_, CURLINFO_HTTP_VERSION);
         response.status = status;
         response.version = version == CURL_HTTP_VERSION_2_0 ? "HTTP/2.0" : version == CURL_HTTP_VERSION_1_0 ? "HTTP/1.0" : "HTTP/1.1";
+        if (version == CURL_HTTP_VERSION_2_0) trial_head_.reset();
+        // An unused connection would block a server that serves one at a time.
+        if (trial_head_) curl_easy_setopt(handle_, CURLOPT_FORBID_REUSE, 1L);
         received_ = 0;
     }
 }

@@ -21,4 +21,10 @@ private:
     std::atomic<std::int64_t> expiry_ms_{0};
 };
 
+// The queued bytes at which a stream pauses. A budget of 0 is unknown.
+constexpr std::size_t stream_read_ahead(std::uint64_t byte_budget) noexcept {
+    constexpr std::size_t max_bytes = 4 << 20;
+    return byte_budget == 0 || byte_budget / 2 > max_bytes ? max_bytes : byte_budget / 2;
+}
+
 }  // namespace mqb::http_pages

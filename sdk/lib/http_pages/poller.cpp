@@ -13,8 +13,6 @@ using std::chrono::milliseconds;
 
 namespace {
 
-constexpr std::size_t max_waiting_bytes = 4 << 20;
-
 // Takes the line without a terminator. If only the connection's end marks that of the body, the line must be complete JSON.
 std::optional<item> take_last_line(item_splitter& splitter, sdk::metadata_view headers) {
     splitter.finish();
@@ -31,7 +29,7 @@ poller::poller(const sdk::context& context, const listing& plan, http_sink::sess
                std::function<void()> on_progress)
     : host_(context.host()), plan_(plan), session_(session), queue_(queue), on_progress_(std::move(on_progress)),
       pager_(plan, [this](std::string_view text) { host_.warn(text); }), target_(session.settings().tls.cert_file.has_value()),
-      drains_(context.drains()) {
+      drains_(context.drains()), max_waiting_bytes_(stream_read_ahead(context.byte_budget())) {
     request.timeout = session.settings().request_timeout();
     request.max_response_bytes = session.settings().max_response_bytes;
     request.is_stream = plan.stream.has_value();
@@ -70,6 +68,12 @@ bool poller::is_due() const noexcept {
 bool poller::is_exhausted() const noexcept {
     const bool is_streaming = state_ == state::requesting && plan_.stream && response.is_success() && !is_paused_;
     return is_streaming ? clock::now() - last_activity_ >= std::max(plan_.interval, 1000ms) : state_ == state::exhausted;
+}
+
+poller::clock::time_point poller::quiet_until() const noexcept {
+    const clock::time_point now = clock::now();
+    if (state_ == state::failed || (state_ == state::requesting && !is_exhausted())) return now;
+    return now < next_request_ ? next_request_ : clock::time_point::max();
 }
 
 const std::string* poller::fatal_error() const noexcept {
@@ -117,7 +121,7 @@ void poller::set_headers(const request_pattern& pattern) {
 
 void poller::serve_stream() {
     if (state_ == state::requesting && response.status == 0) last_activity_ = clock::now();
-    if (!is_paused_ || queue_.waiting_bytes() > max_waiting_bytes / 2) return;
+    if (!is_paused_ || queue_.waiting_bytes() > max_waiting_bytes_ / 2) return;
     is_paused_ = false;
     last_activity_ = clock::now();
     session_.resume(*this);
@@ -133,7 +137,7 @@ bool poller::on_data(std::string_view data) try {
     restart_limits();
     session_.post(on_progress_);
     decoder.feed(data);
-    while (queue_.waiting_bytes() <= max_waiting_bytes) {
+    while (queue_.waiting_bytes() <= max_waiting_bytes_) {
         const std::string_view piece = decoder.next();
         if (piece.empty()) return true;
         splitter.feed(piece);

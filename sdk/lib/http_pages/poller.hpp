@@ -31,6 +31,8 @@ public:
     void serve_stream();
     // The last page has been read, or a stream has been silent for an interval.
     bool is_exhausted() const noexcept;
+    // Before this time, the passing of time alone changes none of its answers.
+    http_client::clock::time_point quiet_until() const noexcept;
     // The error that stops the route, once the records before it are settled or have had some time for that.
     const std::string* fatal_error() const noexcept;
 
@@ -69,6 +71,7 @@ private:
     std::chrono::milliseconds idle_delay_{}, retry_delay_{};
     state state_ = state::waiting;
     const bool drains_;
+    const std::size_t max_waiting_bytes_;
     bool has_succeeded_ = false, is_failing_ = false, is_paused_ = false, has_ended_poll_ = false;
 };
 

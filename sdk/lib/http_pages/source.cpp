@@ -94,6 +94,7 @@ void source::save_position() {
 
 void source::serve() {
     poller_.serve_stream();
+    session_.rest_until(poller_.quiet_until());
     try {
         if (receiving_) serve_receive();
     } catch (const sdk::failure& error) { receiving_.complete(error); }

@@ -88,6 +88,15 @@ void batch::reply(std::uint32_t index, std::string_view payload, const sdk::meta
     confirm(index);
 }
 
+void batch::note_key(std::string_view key) {
+    if (wants_keys_) key_hashes_.push_back(std::hash<std::string_view>()(key));
+}
+
+void batch::run_alone() noexcept {
+    wants_keys_ = false;
+    key_hashes_.clear();
+}
+
 bool batch::is_overfull() const noexcept { return body.size() > dispatcher_->client().settings().max_request_bytes; }
 
 bool batch::is_cancelled() const noexcept {

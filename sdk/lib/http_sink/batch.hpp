@@ -122,6 +122,11 @@ protected:
     // With keeps_order, what the message writes, such as a document's address. Behind a deferred message, only those with its target are
     // repeated. An empty string is a target of its own, and nothing stands for all targets.
     virtual std::optional<std::string> target_of(std::uint32_t /*index*/) const { return std::nullopt; }
+    // For encode, with policy::keyed_concurrency. Note the key of every write, and call run_alone for a write that has none, that reads
+    // or affects others, or whose repeat would do harm. A batch without keys runs alone too.
+    bool wants_keys() const noexcept { return wants_keys_; }
+    void note_key(std::string_view key);
+    void run_alone() noexcept;
     // The only message is ahead of its turn, and is sent again later. If that could do harm, encode returns step::confirm.
     bool is_probe() const noexcept { return is_probe_; }
 
@@ -151,6 +156,7 @@ private:
     dispatcher* dispatcher_ = nullptr;
     std::vector<detail::part> parts_;  // in the order of sending
     std::vector<deferral> deferrals_;
+    std::vector<std::size_t> key_hashes_;  // sorted after encode
     std::string compressed_body_;
     std::list<std::unique_ptr<batch>>::iterator place_;
     std::optional<http_client::clock::time_point> send_time_;  // of a delayed request
@@ -160,6 +166,8 @@ private:
     std::uint32_t request_count_ = 0;
     mutable std::uint32_t marked_ = 0;  // no message from this index on has an outcome
     bool wants_replies_ = false, has_stored_item_ = false, is_probe_ = false;
+    bool wants_keys_ = false;
+    bool has_unread_result_ = false;  // it waits for earlier batches
 };
 
 }  // namespace mqb::http_sink

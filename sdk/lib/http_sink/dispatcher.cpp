@@ -19,6 +19,19 @@ bool unsend_behind_gap(const detail::slice& messages, bool has_gap) {
     return has_gap;
 }
 
+// An attempt to overlap wastes an encoding after a conflict, and requests after a failure. Both tend to recur.
+constexpr std::uint32_t serial_batches_after_conflict = 4;
+constexpr std::uint32_t serial_batches_after_failure = 16;
+
+bool have_common_element(std::span<const std::size_t> sorted, std::span<const std::size_t> other_sorted) noexcept {
+    while (!sorted.empty() && !other_sorted.empty()) {
+        if (sorted.front() == other_sorted.front()) return true;
+        std::span<const std::size_t>& lower = sorted.front() < other_sorted.front() ? sorted : other_sorted;
+        lower = lower.subspan(1);
+    }
+    return false;
+}
+
 bool is_small(const sdk::send_call& call) noexcept {
     constexpr std::size_t max_bytes = 16 << 10;
     return call.size() == 1 && call[0].text().size() <= max_bytes;
@@ -43,7 +56,8 @@ std::unique_ptr<detail::send_queue> detail::make_send_queue(const sdk::context& 
 dispatcher::dispatcher(const sdk::context& context, session& client, policy rules, detail::batch_factory make_batch)
     : host_(context.host()), session_(client), policy_(rules), make_batch_(std::move(make_batch)), breaker_(rules.concurrency_limit()),
       window_(std::max(rules.concurrency, 1U), rules.max_concurrency, client.settings().request_timeout()),
-      has_callers_(context.input_promises(MQB_RETURNS_FAILURES)), requires_order_(context.requires_order()) {}
+      has_callers_(context.input_promises(MQB_RETURNS_FAILURES)), requires_order_(context.requires_order()),
+      keyed_concurrency_(rules.keeps_order && !requires_order_ ? rules.concurrency_limit() : 1) {}
 
 sdk::status dispatcher::send(sdk::send_call& call) {
     if (call.flushes()) return sdk::status::done;
@@ -78,6 +92,10 @@ void dispatcher::tick(http_client::clock::time_point now) {
     }
     for (batch* current : due) start_request(*current, {});
     start_batches();
+    if (!waiting_.empty() || !running_.empty()) return;
+    std::string().swap(spare_body_);
+    compressor_.reset();
+    session_.rest_until(http_client::clock::time_point::max());
 }
 
 codec::compressor& dispatcher::compressor() {
@@ -97,12 +115,22 @@ void dispatcher::start_batches() {
     while (!waiting_.empty()) {
         if (is_behind_gap(*waiting_.front().send))
             return_blocked();
-        else if (!pause_end_ && running_.size() < window && breaker_.admits(running_.size()))
+        else if (!pause_end_ && has_room(window) && breaker_.admits(running_.size()))
             start_next_batch();
         else
             break;
     }
     if (has_callers_ && breaker_.is_tripped()) release_callers();
+}
+
+bool dispatcher::has_room(std::uint64_t window) const noexcept {
+    if (!policy_.keeps_order) return running_.size() < window;
+    return running_.empty() || (may_overlap() && running_.size() < keyed_concurrency_ && !running_.back()->key_hashes_.empty());
+}
+
+bool dispatcher::is_independent(const batch& last) const {
+    const auto shares_key = [&](const std::unique_ptr<batch>& other) { return have_common_element(other->key_hashes_, last.key_hashes_); };
+    return !last.key_hashes_.empty() && std::none_of(running_.begin(), std::prev(running_.end()), shares_key);
 }
 
 bool dispatcher::is_behind_gap(const detail::pending_send& pending) const noexcept {
@@ -155,7 +183,14 @@ void dispatcher::start_batch(batch& current) {
     current.request.max_response_bytes = config.max_response_bytes;
     current.request.expects_continue = config.expect_continue;
     current.request.keeps_headers = false;
+    current.wants_keys_ = may_overlap();
     const step first = encode(current);
+    std::ranges::sort(current.key_hashes_);
+    const bool starts_now = first.next == step::action::send && first.delay.count() == 0;
+    if (policy_.keeps_order && running_.size() > 1 && !(starts_now && is_independent(current))) {
+        serial_batches_ = serial_batches_after_conflict;
+        return recall_last();
+    }
     session_.servers().direct(current.request.url);
     if (first.next == step::action::send && withhold(current)) {
         running_.erase(current.place_);
@@ -167,7 +202,9 @@ void dispatcher::start_batch(batch& current) {
 
 void dispatcher::fill(batch& current) {
     constexpr std::size_t max_combined_sends = 256;  // bounds the work for a sink that takes few messages at a time
-    const std::size_t max_parts = may_combine() ? max_combined_sends : 1;
+    const std::size_t free_requests = may_overlap() ? keyed_concurrency_ + 1 - running_.size() : 1;
+    const std::size_t share = (waiting_.size() + free_requests - 1) / free_requests;
+    const std::size_t max_parts = may_combine() ? std::min(share, max_combined_sends) : 1;
     while (current.parts_.size() < max_parts && !waiting_.empty() && !is_behind_gap(*waiting_.front().send)) {
         current.append(std::move(waiting_.front()));
         waiting_.pop_front();
@@ -214,7 +251,73 @@ void dispatcher::adapt_window(const batch& finished) {
 void dispatcher::on_result(batch& current) {
     pause_end_.reset();
     adapt_window(current);
-    follow(current, evaluate(current));
+    if (keyed_concurrency_ > 1) {
+        current.has_unread_result_ = true;
+        if (is_reading_results_) return;
+        read_results_in_order();
+    } else {
+        follow(current, evaluate(current));
+    }
+    start_batches();
+}
+
+bool dispatcher::leaves_gap(const batch& first, const step& next) noexcept {
+    if (first.is_cancelled()) return true;
+    if (next.next != step::action::confirm) return next.next != step::action::send;
+    for (std::uint32_t index = 0; index < first.marked_; ++index) {
+        const batch::location place = first.locate(index);
+        if (place.call.outcome(place.index).result == MQB_AGAIN) return true;
+    }
+    return false;
+}
+
+// The requests behind a failure are not cancelled, because the server could then apply them after newer ones.
+void dispatcher::read_results_in_order() {
+    is_reading_results_ = true;
+    const std::unique_ptr<bool, void (*)(bool*)> reset(&is_reading_results_, [](bool* flag) { *flag = false; });
+    while (!running_.empty() && running_.front()->has_unread_result_) {
+        batch& first = *running_.front();
+        if (!first_step_) first_step_ = evaluate(first);
+        const step next = first_step_.value();
+        if (leaves_gap(first, next)) {
+            serial_batches_ = serial_batches_after_failure;
+            if (!std::ranges::all_of(running_, &batch::has_unread_result_)) return;
+            while (running_.size() > 1) recall_last();
+        } else if (next.next == step::action::confirm && serial_batches_ > 0) {
+            --serial_batches_;
+        }
+        first_step_.reset();
+        first.has_unread_result_ = false;
+        follow(first, next);
+    }
+}
+
+// Returns the last batch to the queue. The sink still sees a failed request, which it may have to report.
+void dispatcher::recall_last() {
+    batch& last = *running_.back();
+    const bool has_succeeded = last.response.is_success() && last.response.failure == http_client::fault::none;
+    if (last.has_unread_result_ && !has_succeeded) {
+        (void)evaluate(last);
+        if (last.response.retry_after.count() > 0) back_off(last, describe_failure(last));
+    }
+    last.requeue_from(0);
+    running_.pop_back();
+}
+
+// The batches wait for each other, so a cancelled send completes promptly only if all of them end.
+void dispatcher::cancel_in_order() {
+    is_reading_results_ = true;
+    for (const std::unique_ptr<batch>& current : running_) {
+        if (current->has_unread_result_) continue;
+        current->on_cancel();
+        if (std::exchange(current->send_time_, std::nullopt)) {
+            first_step_ = step::uncertain("the request was cancelled");
+            current->has_unread_result_ = true;
+        } else {
+            session_.cancel(*current);
+        }
+    }
+    read_results_in_order();
     start_batches();
 }
 
@@ -329,6 +432,7 @@ void dispatcher::cancel_send(std::uint64_t operation) {
     if (!pending) return;
     pending->is_cancelled = true;
     withdraw(*pending, {});
+    if (keyed_concurrency_ > 1 && !affected.empty()) return cancel_in_order();
     for (batch* current : affected) {
         current->on_cancel();
         if (current->send_time_)

@@ -43,9 +43,11 @@ inline sdk::message_id id_of(const batch& messages, std::uint32_t index) noexcep
 // Invariants:
 //   - Each message of an open send is in one slice of `waiting_`, in one batch of `running_`, or concluded.
 //   - A waiting message has no outcome. A send completes when its last message is concluded.
-//   - With keeps_order, at most one batch runs, and `waiting_` is in the order of sending. Nothing is sent behind a gap: neither the rest
+//   - With keeps_order, `running_` followed by `waiting_` is in the order of sending. Nothing is sent behind a gap: neither the rest
 //     of its send, nor a send that started before the completion of that send had returned. The exception is a probe, whose message
 //     stays unsent.
+//   - With keeps_order, no two running batches share a key, and only the result of the first is read. If that is not a success, the
+//     others run to their end and return to `waiting_` before it is decided. So every failure is decided with one batch running.
 //   - Only with keeps_order can a batch span several sends. Only the last of them can also have waiting messages.
 //
 // Threads: send and cancel hand their work to the session's thread, which owns everything but `gaps_`. With starts_inline, send
@@ -66,6 +68,13 @@ public:
 
 private:
     void start_batches();
+    bool has_room(std::uint64_t window) const noexcept;
+    bool may_overlap() const noexcept { return keyed_concurrency_ > 1 && serial_batches_ == 0; }
+    bool is_independent(const batch& last) const;
+    static bool leaves_gap(const batch& first, const step& next) noexcept;
+    void read_results_in_order();
+    void recall_last();
+    void cancel_in_order();
     batch& create_batch();
     void start_next_batch();
     void start_batch(batch& current);
@@ -156,6 +165,10 @@ private:
     std::optional<int> outage_status_;  // with which the output has reported itself disconnected
     const bool has_callers_;            // a sender waits for each message, and repeats it after a failure
     const bool requires_order_;
+    const std::uint32_t keyed_concurrency_;  // 1 if batches never overlap by key
+    std::uint32_t serial_batches_ = 1;       // that must succeed before batches overlap
+    std::optional<step> first_step_;         // of the first batch, while it waits for the others to end
+    bool is_reading_results_ = false;
     bool is_gap_explained_ = false;      // the latest batch has failed only for messages that are at fault
     bool suspects_destination_ = false;  // the latest failure may concern only its URL
     bool is_starting_ = false, is_probe_due_ = false, has_reported_repeats_ = false;

@@ -27,8 +27,12 @@ struct policy {
     bool sends_probes = false;
     // The sink knows when a refused request has been applied in part, so halving does not count as possible_duplicates.
     bool reports_partial_writes = false;
+    // With keeps_order, unless the route asks for order: so many batches may be in flight if they share no key (batch::note_key).
+    std::uint32_t keyed_concurrency = 1;
 
-    std::uint32_t concurrency_limit() const noexcept { return keeps_order ? 1 : std::max({concurrency, max_concurrency, 1U}); }
+    std::uint32_t concurrency_limit() const noexcept {
+        return keeps_order ? std::max(keyed_concurrency, 1U) : std::max({concurrency, max_concurrency, 1U});
+    }
     sdk::promises promises() const noexcept;
 };
 

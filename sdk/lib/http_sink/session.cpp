@@ -13,7 +13,7 @@ namespace mqb::http_sink {
 namespace {
 
 http_client::client_options client_options_of(sdk::host_ref host, const settings& config, std::uint32_t concurrency,
-                                              session::tick_handler on_tick) {
+                                              session::tick_handler on_tick, std::function<void()> on_wake) {
     using std::chrono::milliseconds;
     return {.ca_file = config.tls.ca_file,
             .cert_file = config.tls.cert_file,
@@ -27,7 +27,8 @@ http_client::client_options client_options_of(sdk::host_ref host, const settings
             .pool_idle_timeout = milliseconds(config.pool_idle_timeout_ms),
             .max_idle_connections = concurrency + 1,
             .on_tick = std::move(on_tick),
-            .on_exception = [host](std::string_view text) { host.error("internal error: ", text); }};
+            .on_exception = [host](std::string_view text) { host.error("internal error: ", text); },
+            .on_wake = std::move(on_wake)};
 }
 
 void replace_headers(sdk::metadata_block& headers, sdk::metadata_view replacements) {
@@ -62,10 +63,14 @@ void authenticated_call::on_done() {
 
 session::session(const sdk::context& context, std::unique_ptr<configuration> config, tick_handler on_tick, std::uint32_t concurrency)
     : host_(context.host()), configuration_(std::move(config)), side_(context.side()),
-      client_(client_options_of(host_, settings(), concurrency, [this, tick = std::move(on_tick)](http_client::clock::time_point now) {
-          refresh_secrets();
-          if (tick) tick(now);
-      })) {
+      client_(client_options_of(
+          host_, settings(), concurrency,
+          [this, tick = std::move(on_tick)](http_client::clock::time_point now) {
+              refresh_secrets();
+              if (tick) return tick(now);
+              rest_until(http_client::clock::time_point::max());
+          },
+          [this] { refresh_secrets(); })) {
     refresh_secrets();
     read_server();
     has_fixed_url_ = !url_.empty();

@@ -54,6 +54,8 @@ public:
     bool is_inline() const noexcept { return client_.is_inline(); }
     // Brings the next tick forward to this time.
     void tick_at(http_client::clock::time_point time) noexcept { client_.tick_at(time); }
+    // Inside a tick: no other is needed before this time, unless work is posted or a call makes progress.
+    void rest_until(http_client::clock::time_point time) noexcept { client_.rest_until(time); }
 
     // As they were at the start. From any thread.
     const http_sink::settings& settings() const noexcept { return configuration_->initial_settings(); }
@@ -126,7 +128,7 @@ private:
 template <class Config>
 class session_for final : public session {
 public:
-    // `on_tick` runs at least every 100 ms.
+    // `on_tick` runs at least every 100 ms, unless it calls rest_until.
     session_for(const sdk::context& context, const Config& config, tick_handler on_tick = {}, std::uint32_t concurrency = 1)
         : session(context, std::make_unique<typed_configuration>(config), std::move(on_tick), concurrency) {}
 

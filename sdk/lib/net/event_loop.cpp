@@ -42,8 +42,20 @@ void event_loop::run() {
     }
 }
 
-void event_loop::schedule_tick() {
-    timer_.expires_after(std::chrono::milliseconds(100));
+void event_loop::rest_until(clock::time_point time) {
+    schedule_tick(time);
+    is_resting_ = true;
+}
+
+bool event_loop::wake() {
+    if (!is_resting_) return false;
+    schedule_tick();
+    return true;
+}
+
+void event_loop::schedule_tick(clock::time_point earliest) {
+    is_resting_ = false;
+    timer_.expires_at(std::max(earliest, clock::now() + std::chrono::milliseconds(100)));
     timer_.async_wait([this](const error_code& cancelled) {
         if (cancelled) return;
         schedule_tick();

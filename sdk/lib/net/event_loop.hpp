@@ -23,7 +23,7 @@ constexpr std::chrono::microseconds time_allowed_for(std::size_t bytes) noexcept
 class event_loop {
 public:
     struct callbacks {
-        std::function<void(clock::time_point)> on_tick;  // every 100 ms
+        std::function<void(clock::time_point)> on_tick;  // every 100 ms, unless it calls rest_until
         std::function<void(std::string_view)> on_exception;
     };
 
@@ -46,13 +46,19 @@ public:
     // Runs `work` on the running loop, waits for it and rethrows its exception. Not for use on the loop.
     void call(const std::function<void()>& work);
 
+    // Inside on_tick: postpones the next tick to this time. The caller must then call `wake` for anything that needs one earlier.
+    void rest_until(clock::time_point time);
+    // On the loop: resumes the ticks. Returns whether they were postponed.
+    bool wake();
+
 private:
     void run();
-    void schedule_tick();
+    void schedule_tick(clock::time_point earliest = {});
 
     asio::io_context context_{1};
     asio::steady_timer timer_{context_};
     callbacks callbacks_;
+    bool is_resting_ = false;
     std::thread thread_;
 };
 

@@ -14,6 +14,8 @@ void require_loaded(int result, std::string_view option, const std::string& file
     const char* const reason = ERR_reason_error_string(code);
     const std::string text = ERR_SYSTEM_ERROR(code) ? std::generic_category().message(ERR_GET_REASON(code)) : reason ? reason : "invalid";
     ERR_clear_error();
+    const bool lacks_descriptor = ERR_SYSTEM_ERROR(code) && (ERR_GET_REASON(code) == EMFILE || ERR_GET_REASON(code) == ENFILE);
+    if (lacks_descriptor) throw sdk::retry_later("tls.", option, ": cannot open '", file, "': ", text);
     throw sdk::bad_config("tls.", option, ": cannot use '", file, "': ", text);
 }
 
@@ -61,8 +63,11 @@ bool expect_server(SSL* connection, const std::string& host) {
 
 server_tls::server_tls(tls_settings with, const std::string_view* protocols) : settings_(std::move(with)), protocols_(protocols) { load(); }
 
-void server_tls::refresh() {
+void server_tls::refresh() try {
     if (modification_times() != loaded_) load();
+} catch (const sdk::failure& error) {
+    if (error.answer == sdk::status::retry) loaded_.clear();
+    throw;
 }
 
 void server_tls::set_password(const std::optional<std::string>& password) {

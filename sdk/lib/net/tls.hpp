@@ -12,7 +12,7 @@ namespace mqb::net {
 
 using tls_context = std::shared_ptr<SSL_CTX>;
 
-// Throws bad_config for a file that cannot be used.
+// Throws bad_config for a file that cannot be used, and retry_later if the process has no free descriptor.
 tls_context make_client_context(const tls_settings& with);
 // Sets the name or IP address that the server's certificate must have, and sends a name with SNI. False: it is not a valid name.
 bool expect_server(SSL* connection, const std::string& host);
