@@ -26,6 +26,7 @@ python3 bench/compressed_lines/bench.py build/bench/bin/mqbridge build/bench/plu
 python3 bench/stores/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_store "${1:-1000000}"
 python3 bench/metrics/bench.py build/bench/bin/mqbridge
 python3 bench/isolation/bench.py build/bench/bin/mqbridge
+python3 bench/many_routes/bench.py build/bench/bin
 python3 bench/brokers/bench.py build/bench/bin
 /usr/bin/python3 bench/amqp1/bench.py build/bench/bin/mqbridge # Debian's Python has Qpid Proton
 python3 bench/ordered/bench.py build/bench/bin/mqbridge

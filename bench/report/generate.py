@@ -21,6 +21,15 @@ SECTIONS = {
 }
 EXACTLY_ONCE = "exactly_once"  # a table without peers, so it is in neither the summary nor the plot
 AT_LEAST_ONCE = f"{OURS}, at least once"
+MANY_ROUTES = "many_routes"  # a table of costs instead of rates, so it is in neither as well
+COST_FIGURES = {
+    "core_percent": "{} % of a core",
+    "connections": "{} connections",
+    "resident_mib": "{} MiB",
+    "peak_mib": "{} MiB",
+    "healthy_percent": "the healthy route keeps {} %",
+    "capped_mib": "Stopped at {} MiB",
+}
 RATE_FIGURES = {"per_second": "", "per_cpu_second": "", "peak_mib": " MiB"}
 LATENCY_FIGURES = {"p50_ms": " ms", "p99_ms": " ms", "switches": ""}
 
@@ -69,6 +78,24 @@ def exactly_once_table(rows: list[Row]) -> str:
     return markdown(["Work", "Rounds", "Exactly once", "At least once", "Ratio"], body)
 
 
+def cost_cell(row: Row, program: str) -> str:
+    if not row.rounds.get(program):
+        return cell(row, program)
+    figures = row.rounds[program][0]
+    rounded = {name: f"{value:.1f}" if name == "core_percent" else f"{value:,.0f}" for name, value in figures.items()}
+    parts = [text.format(rounded[name]) for name, text in COST_FIGURES.items() if name in figures]
+    if figures.get("failed_routes"):
+        parts.append(f"**{figures['failed_routes']:,} did not deliver**")
+    return "; ".join(parts)
+
+
+def cost_table(rows: list[Row]) -> str:
+    if not rows:
+        return table(rows)
+    programs = list(dict.fromkeys(program for row in rows for program in row.rounds))
+    return markdown(["Work", *programs], [[row.work, *(cost_cell(row, program) for program in programs)] for row in rows])
+
+
 def summary(sections: dict[str, list[Row]]) -> str:
     body = []
     for title, rows in sections.items():
@@ -81,12 +108,13 @@ def summary(sections: dict[str, list[Row]]) -> str:
 
 
 def write_report(rows: list[Row], docs: pathlib.Path) -> None:
-    if unknown := {row.table for row in rows} - {*SECTIONS, EXACTLY_ONCE}:
+    if unknown := {row.table for row in rows} - {*SECTIONS, MANY_ROUTES, EXACTLY_ONCE}:
         raise ValueError(f"the page has no section for {', '.join(sorted(unknown))}; the tables are {', '.join(SECTIONS)}")
     groups = {name: [row for row in rows if row.table == name] for name in SECTIONS}
     sections = {SECTIONS[name]: group for name, group in groups.items() if group}
     tables = {name: table(group) for name, group in groups.items()}
     tables[EXACTLY_ONCE] = exactly_once_table([row for row in rows if row.table == EXACTLY_ONCE])
+    tables[MANY_ROUTES] = cost_table([row for row in rows if row.table == MANY_ROUTES])
     template = string.Template((HERE / "performance.md.in").read_text())
     (docs / "images").mkdir(parents=True, exist_ok=True)
     (docs / "performance.md").write_text(template.substitute(tables, machine=rows[0].machine, summary=summary(sections)))

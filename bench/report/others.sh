@@ -10,6 +10,7 @@ run() {
   /usr/bin/python3 "$(dirname "$0")/../$1/bench.py" "$program" "${@:2}" || status=1
 }
 
+/usr/bin/python3 "$(dirname "$0")/../many_routes/bench.py" "$(dirname "$program")" || status=1
 run debezium 0.6
 run mirror
 run exactly_once

@@ -48,6 +48,12 @@ class Report(unittest.TestCase):
         self.assertIn("| 1,230,000 |", page)
         self.assertNotIn("7,770", page)
 
+    def test_O05_costs_of_many_routes_have_their_own_table(self):
+        rounds = {"mqbridge": [{"core_percent": 1.26, "resident_mib": 99.7, "failed_routes": 4}], "a": [], "b": [{"capped_mib": 4096}]}
+        costs = json.dumps({"table": "many_routes", "work": "idle", "machine": "2 cores", "rounds": rounds})
+        page = self.generate(row("w", [2], [1]), costs)
+        self.assertIn("| idle | 1.3 % of a core; 100 MiB; **4 did not deliver** | Failed | Stopped at 4,096 MiB |", page)
+
     def test_bad_results_are_refused(self):
         self.assertIn("line 2 is not a row", self.generate(row("w", [1], [1]), "{", status=1))
         self.assertIn("one machine", self.generate(row("a", [1], [1]), row("b", [1], [1], machine="other"), status=1))
