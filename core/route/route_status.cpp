@@ -81,6 +81,11 @@ void route_status::add_count(std::string_view name, std::int64_t delta) {
     if (count != counts_.end()) count->second += static_cast<std::uint64_t>(delta);
 }
 
+route_state route_status::current_state() const {
+    const std::lock_guard lock{mutex_};
+    return state_;
+}
+
 std::optional<std::string> route_status::failure_cause() const {
     const std::lock_guard lock{mutex_};
     if (!has_failure_) return std::nullopt;

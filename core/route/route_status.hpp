@@ -38,6 +38,7 @@ public:
     void add_created(std::vector<std::string> resources);
     void add_count(std::string_view name, std::int64_t delta);
 
+    [[nodiscard]] route_state current_state() const;
     [[nodiscard]] std::optional<std::string> failure_cause() const;
     // Reads the counters under the mutex, so that they match the state. Leaves the lag and the limits empty.
     [[nodiscard]] route_snapshot snapshot(const ledger_counters& counters, const counter& bytes_in_flight, const timers& clock) const;

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 
 namespace mqb::loading {
 
@@ -38,8 +39,19 @@ thread_entry* reuse_entry() noexcept {
     return nullptr;
 }
 
+// The watchdog walks all entries many times a second, so they lie together, each in its own cache line.
+thread_entry* allocate_entry() {
+    struct alignas(64) entry_slot {
+        std::optional<thread_entry> entry;
+    };
+    static std::array<entry_slot, 4096> slots;
+    static std::atomic<std::size_t> taken{0};
+    const std::size_t index = taken.fetch_add(1, std::memory_order_relaxed);
+    return index < slots.size() ? &slots[index].entry.emplace() : new thread_entry;
+}
+
 thread_entry* add_entry() {
-    auto* e = new thread_entry;
+    thread_entry* e = allocate_entry();
     e->next = all_entries.load(std::memory_order_relaxed);
     while (!all_entries.compare_exchange_weak(e->next, e, std::memory_order_release, std::memory_order_relaxed)) {}
     return e;

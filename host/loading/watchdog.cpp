@@ -38,8 +38,13 @@ void watchdog::look_at(const thread_entry& entry, clock::time_point now, std::ma
     // The site first: the sequence is then at least the one of its entry, and never that of a call before it.
     const call_site* site = entry.site.load(std::memory_order_acquire);
     const std::uint64_t sequence = entry.sequence.load(std::memory_order_relaxed);
-    sighting& s = seen_[&entry];
-    if (!site || sequence != s.sequence) {
+    if (!site) {  // nearly all of thousands of threads, so they are not kept
+        if (auto earlier = seen_.extract(&entry)) give_up_spare(earlier.mapped());
+        return;
+    }
+    const auto [place, is_new] = seen_.try_emplace(&entry);
+    sighting& s = place->second;
+    if (is_new || sequence != s.sequence) {
         give_up_spare(s);
         s = {sequence, now, false, false};
         return;

@@ -135,6 +135,7 @@ server::server(const net::listen_address& address, const net::tls_settings& tls,
       acceptor_(loop_.context(), {[this](net::tcp_socket socket) { accept(std::move(socket)); }, callbacks_.on_warning}) {
     static constexpr std::string_view protocols = "\x08http/1.1";
     if (tls.cert_file) tls_.emplace(tls, &protocols);
+    acceptor_.use_descriptor_reserve();
     acceptor_.open(address, max_connections);
 }
 

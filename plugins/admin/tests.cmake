@@ -6,4 +6,5 @@ mqb_add_python_test(e2e.live_page live_page_test.py PLUGINS admin http memory sq
 mqb_add_python_test(e2e.letter_edits letter_edits_test.py PLUGINS admin)
 mqb_add_python_test(e2e.reload reload_test.py PLUGINS admin dir_spool http)
 mqb_add_python_test(e2e.deployment deployment_test.py PLUGINS admin dir_spool http memory nats)
+mqb_add_python_test(e2e.descriptors descriptors_test.py PLUGINS admin http memory)
 mqb_add_python_test(e2e.recovery recovery_test.py PLUGINS admin sqlx)

@@ -58,13 +58,15 @@ void route_history::note_fresh_lags() { lags_valid_until_ = clock_seconds() + la
 void route_history::sample_routes() {
     const double now = clock_seconds();
     std::map<std::string, timeline> previous = std::exchange(timelines_, {});
-    for (const route_report& report : routes_.reports()) {
-        timelines_.insert(previous.extract(report.name));
-        add_sample(timelines_[report.name], report, now);
+    for (const route_brief& brief : routes_.briefs()) {
+        const std::string& name = brief.route->name();
+        timelines_.insert(previous.extract(name));
+        add_sample(timelines_[name], brief, now);
     }
 }
 
-void route_history::add_sample(timeline& line, const route_report& report, double now) const {
+void route_history::add_sample(timeline& line, const route_brief& brief, double now) const {
+    const route_report report = supervisor::full_report(brief);
     const auto per_second = [&](std::uint64_t count) { return static_cast<float>(static_cast<double>(count) / (now - sampled_at_)); };
     const core::ledger_totals& totals = report.snapshot.totals;
     sample next;
@@ -74,10 +76,9 @@ void route_history::add_sample(timeline& line, const route_report& report, doubl
     if (const auto& lag = report.snapshot.lag; lag && now < lags_valid_until_)
         next.lag = static_cast<float>(lag->messages.value_or(lag->bytes.value_or(0)));
 
-    const std::shared_ptr<route_probes> probes = routes_.probes_of(report.name).value();
     latency_counts latencies{};
     for (std::size_t i = 0; i < latencies.size(); ++i)
-        latencies[i] = counter_increase(line.latencies[i], probes->metrics.latency.buckets[i].get());
+        latencies[i] = counter_increase(line.latencies[i], brief.probes->metrics.latency.buckets[i].get());
     next.p50 = latency_quantile(0.5, latencies);
     next.p99 = latency_quantile(0.99, latencies);
 

@@ -44,7 +44,7 @@ private:
     };
 
     void sample_routes();
-    void add_sample(timeline& line, const route_report& report, double now) const;
+    void add_sample(timeline& line, const route_brief& brief, double now) const;
 
     supervisor& routes_;
     boost::asio::steady_timer timer_;

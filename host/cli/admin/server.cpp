@@ -3,9 +3,12 @@
 #include "host/cli/admin/address.hpp"
 #include "host/state/file_fault.hpp"
 
+#include <mqb/base/descriptor_reserve.hpp>
+
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/write.hpp>
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -25,6 +28,17 @@ bool is_friend(int socket) {
     ucred who{};
     socklen_t size = sizeof who;
     return ::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &who, &size) == 0 && (who.uid == ::geteuid() || who.uid == 0);
+}
+
+bool accept_with_reserve(int listener, stream_protocol::socket& socket) {
+    pollfd client{listener, POLLIN, 0};
+    if (::poll(&client, 1, 0) <= 0) return false;  // accept reports EMFILE even if no client waits
+    const int descriptor = base::open_with_reserve([listener] { return ::accept4(listener, nullptr, nullptr, SOCK_CLOEXEC); });
+    if (descriptor < 0) return false;
+    error_code failed;
+    socket.assign(stream_protocol{}, descriptor, failed);
+    if (failed) ::close(descriptor);
+    return !failed;
 }
 
 }  // namespace
@@ -144,7 +158,7 @@ server::~server() { ::unlink(file_.c_str()); }
 void server::accept() {
     acceptor_.async_accept([this](const error_code& failed, stream_protocol::socket socket) {
         if (failed == boost::asio::error::operation_aborted) return;
-        if (failed) {  // no descriptor is free
+        if (failed && !accept_with_reserve(acceptor_.native_handle(), socket)) {
             pause_.expires_after(pause_after_failure);
             pause_.async_wait([this](const error_code& stopped) {
                 if (!stopped) accept();

@@ -1,5 +1,6 @@
 #include "host/cli/routes/route_recovery.hpp"
 
+#include "host/cli/routes/descriptor_limit.hpp"
 #include "host/cli/routes/letter_space.hpp"
 #include "host/config/rotated_secrets.hpp"
 
@@ -27,7 +28,11 @@ bool waits_for_store(const route_report& report) {
 std::string_view restart_obstacle(const config::planned_route& plan, const route_report& report) {
     const core::ledger_totals& totals = report.snapshot.totals;
     if (report.is_paused_by_operator) return "it was paused";
-    if (!report.snapshot.has_connected) return "it has never connected";
+    if (!report.snapshot.has_connected) {
+        // Libraries report a lack of descriptors in many ways, often as a bad configuration.
+        const bool lacks_descriptors = mentions_descriptor_shortage(report.snapshot.cause) || are_descriptors_scarce();
+        return lacks_descriptors ? "" : "it has never connected";
+    }
     if (plan.definition.on_error == core::error_policy::stop) return "it has on_error: stop";
     if (report.snapshot.needs_operator) return "the failure would recur";
     const bool has_had_effect = totals.delivered + totals.replied + totals.dead_lettered != 0;
@@ -62,21 +67,39 @@ void route_recovery::schedule_review(std::chrono::milliseconds delay) {
 }
 
 void route_recovery::review() {
-    const std::vector<const deployed_route*> deployed = routes_.deployed();
-    const std::vector<route_report> reports = routes_.reports();  // in the same order
-    std::erase_if(incidents_, [&](const auto& entry) { return std::ranges::count(reports, entry.first, &route_report::name) == 0; });
-    for (std::size_t i = 0; i < reports.size() && !routes_.is_stopping(); ++i) {
-        const route_report& report = reports[i];
-        const core::route_state current = report.snapshot.state;
-        if (current == core::route_state::failed && report.has_ended)
-            on_failed(deployed[i]->plan, report);
-        else if (waits_for_store(report))
-            on_store_full(deployed[i]->plan);
-        else if (current == core::route_state::running)
-            on_working(report.name);
-        else if (current == core::route_state::completed)
+    const std::vector<route_brief> briefs = routes_.briefs();
+    forget_removed_routes(briefs);
+    if (are_descriptors_scarce()) warn_of_descriptor_limit();
+    for (const route_brief& brief : briefs) {
+        if (routes_.is_stopping()) return;
+        if (brief.state == core::route_state::running)
+            on_working(brief.route->name());
+        else if (brief.state == core::route_state::completed)
             routes_.keep_running(false);
+        else if (brief.state == core::route_state::failed || brief.state == core::route_state::paused)
+            on_halted(brief.route->plan, supervisor::full_report(brief));
     }
+}
+
+void route_recovery::forget_removed_routes(const std::vector<route_brief>& briefs) {
+    if (incidents_.empty()) return;
+    std::map<std::string, incident> previous = std::exchange(incidents_, {});
+    for (const route_brief& brief : briefs) incidents_.insert(previous.extract(brief.route->name()));
+}
+
+void route_recovery::warn_of_descriptor_limit() {
+    const std::size_t count = routes_.deployed().size();
+    if (count <= routes_at_descriptor_warning_) return;
+    routes_at_descriptor_warning_ = count;
+    log_.write_uncollapsed(core::log_level::warning, "", "", descriptor_limit_warning(count));
+}
+
+void route_recovery::on_halted(const config::planned_route& plan, const route_report& report) {
+    if (mentions_descriptor_shortage(report.snapshot.cause)) warn_of_descriptor_limit();
+    if (report.snapshot.state == core::route_state::failed && report.has_ended)
+        on_failed(plan, report);
+    else if (waits_for_store(report))
+        on_store_full(plan);
 }
 
 void route_recovery::on_failed(const config::planned_route& plan, const route_report& report) {
@@ -139,9 +162,9 @@ void route_recovery::on_probed(const std::string& route, bool has_space) {
     incident& current = incidents_[route];
     current.is_probing = false;
     if (!has_space || reloads_.is_reloading()) return;
-    const std::vector<route_report> reports = routes_.reports();
-    const auto report = std::ranges::find(reports, route, &route_report::name);
-    if (report == reports.end() || !waits_for_store(*report)) return;
+    const std::vector<route_brief> briefs = routes_.briefs();
+    const auto brief = std::ranges::find_if(briefs, [&](const route_brief& one) { return one.route->name() == route; });
+    if (brief == briefs.end() || !waits_for_store(supervisor::full_report(*brief))) return;
     current.next_resume = clock::now() + current.take_delay(max_resume_delay);
     (void)routes_.resume(route);
 }

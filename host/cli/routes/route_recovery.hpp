@@ -36,6 +36,10 @@ private:
 
     void schedule_review(std::chrono::milliseconds delay);
     void review();
+    void forget_removed_routes(const std::vector<route_brief>& briefs);
+    // Once, and again if routes have been added.
+    void warn_of_descriptor_limit();
+    void on_halted(const config::planned_route& plan, const route_report& report);
     void on_failed(const config::planned_route& plan, const route_report& report);
     void on_store_full(const config::planned_route& plan);
     void on_working(const std::string& route);
@@ -47,6 +51,7 @@ private:
     const std::filesystem::path letters_file_;
     line_logger& log_;
     std::map<std::string, incident> incidents_;
+    std::size_t routes_at_descriptor_warning_ = 0;
     boost::asio::steady_timer timer_;
     std::optional<state::task_thread> disk_thread_;  // the last member, so that it ends first
 };

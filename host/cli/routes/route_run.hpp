@@ -22,8 +22,11 @@ public:
     virtual void ask_lag(std::function<void()> told) = 0;
     virtual void control_input(std::string name, std::string request, core::control_callback done) = 0;
     [[nodiscard]] virtual core::route_snapshot snapshot() const = 0;
+    [[nodiscard]] virtual core::route_state current_state() const { return snapshot().state; }
     // Adds what the snapshot does not say.
     virtual void complete(route_report&) const {}
+    // Of its own process, if it has one.
+    [[nodiscard]] virtual std::uint64_t resident_bytes() const { return 0; }
 };
 
 // A run in this process.
@@ -41,6 +44,7 @@ public:
         route_.control_input(std::move(name), std::move(request), std::move(done));
     }
     [[nodiscard]] core::route_snapshot snapshot() const override { return route_.snapshot(); }
+    [[nodiscard]] core::route_state current_state() const override { return route_.state(); }
 
 private:
     core::route route_;

@@ -7,10 +7,10 @@
 
 namespace mqb::host {
 
-std::string service_status_line(std::span<const route_report> routes, bool was_last_reload_applied) {
+std::string service_status_line(std::span<const route_brief> routes, bool was_last_reload_applied) {
     constexpr std::size_t max_names = 3;
     std::map<std::string_view, std::vector<std::string_view>> names_by_state;
-    for (const route_report& route : routes) names_by_state[route.state_text()].emplace_back(route.name);
+    for (const route_brief& brief : routes) names_by_state[brief.state_text()].emplace_back(brief.route->name());
     std::string line = routes.empty() ? "no routes" : "";
     for (auto& [state_name, names] : names_by_state) {
         if (!line.empty()) line += ", ";

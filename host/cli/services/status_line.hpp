@@ -2,10 +2,11 @@
 #pragma once
 
 #include "host/cli/routes/report.hpp"
+#include "host/cli/routes/route_brief.hpp"
 
 namespace mqb::host {
 
 // For example "1 failed (audit), 2 running". Names the first routes in each state other than running.
-[[nodiscard]] std::string service_status_line(std::span<const route_report> routes, bool was_last_reload_applied);
+[[nodiscard]] std::string service_status_line(std::span<const route_brief> routes, bool was_last_reload_applied);
 
 }  // namespace mqb::host

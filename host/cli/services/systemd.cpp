@@ -2,6 +2,8 @@
 
 #include "host/unique_fd.hpp"
 
+#include <mqb/base/descriptor_reserve.hpp>
+
 #include <fmt/format.h>
 
 #include <sys/socket.h>
@@ -57,7 +59,7 @@ bool systemd_notifier::send(std::string_view state) const {
     if (socket_.empty() || socket_.size() > sizeof address.sun_path) return false;
     address.sun_family = AF_UNIX;
     socket_.copy(address.sun_path, socket_.size());
-    const unique_fd socket{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
+    const unique_fd socket{base::open_with_reserve([] { return ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0); })};
     return ::sendto(socket.get(), state.data(), state.size(), MSG_NOSIGNAL | MSG_DONTWAIT, reinterpret_cast<const sockaddr*>(&address),
                     static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + socket_.size())) >= 0;
 }
