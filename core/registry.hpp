@@ -51,6 +51,10 @@ struct instance_context {
     bool requires_ordered_retry = false;         // of an output that promises orders_on_request
     point* observed = nullptr;                   // of a step; null if the route's points are not observed
     std::shared_ptr<const step_keys> keys = {};  // of a step; may be null
+    std::uint64_t byte_share = 0;                // see route_definition
+
+    // For sizing buffers and batches. A limit that decides a result uses byte_budget, which does not depend on the machine.
+    [[nodiscard]] std::uint64_t buffer_budget() const noexcept { return byte_share != 0 ? byte_share : byte_budget; }
 };
 
 // Makes the consumers and publishers of one endpoint name. Configurations are JSON texts that are valid against the schema.

@@ -116,6 +116,9 @@ struct route_definition {
     bool requires_exactly_once = false;    // its endpoints share a transaction, and a failed message returns to the source
     bool sends_requests = false;           // an output waits for the response of a service to each message
     trace_definition trace = {};
+    // Its part of the host's memory, if that is below max_in_flight_bytes; otherwise 0. It only limits how far the route reads ahead.
+    std::uint64_t byte_share = 0;
+    std::uint32_t send_window_ceiling = 0;  // to which send_window grows with the round trip to the output; 0: it is fixed
 
     // Whether the endpoints of this side are asked to keep order. A transaction does that for an output in its own way.
     [[nodiscard]] bool asks_for_order(side which) const noexcept {
@@ -132,6 +135,8 @@ struct route_definition {
         return order_by && concurrency > 1 && (has_workers() || of_output.has(promises::concurrent | promises::ordered_retry));
     }
     [[nodiscard]] send_shape sends_to(promises of_output) const noexcept;
+    // The size to which the window of sends_to can grow.
+    [[nodiscard]] std::uint32_t widest_window(promises of_output) const noexcept;
     // Whether order is kept only among the messages of one value of order_by, and not for whole lanes.
     [[nodiscard]] bool orders_by_key(promises of_output) const noexcept {
         return !order_by_is_lane && (divides_by_key(of_output) || (!keep_order && sends_to(of_output).one_by_one));
@@ -233,6 +238,8 @@ public:
     void control_input(std::string name, std::string request, control_callback done);
 
     [[nodiscard]] route_snapshot snapshot() const;
+    // That of snapshot(), at a fraction of its cost. Any thread.
+    [[nodiscard]] route_state state() const;
     [[nodiscard]] const route_definition& definition() const noexcept;
 
 private:

@@ -41,6 +41,8 @@ public:
     [[nodiscard]] virtual route_points* points() noexcept { return nullptr; }
     // Asked before the first read. The result may be null, and lives as long as this observer.
     [[nodiscard]] virtual ledger_watcher* watcher() noexcept { return nullptr; }
+    // Asked before each read, so that a host can change route_definition::byte_share while the route runs.
+    [[nodiscard]] virtual std::uint64_t byte_share(std::uint64_t defined) const noexcept { return defined; }
 };
 
 }  // namespace mqb::core

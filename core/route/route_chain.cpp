@@ -74,6 +74,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.concurrency = d.concurrency;
     out.batch_messages = d.batch_size;
     out.byte_budget = d.max_in_flight_bytes;
+    out.byte_share = d.byte_share;
     out.longest_pause_ns = nanoseconds(d.reconnect_interval);
     out.inner = inner;
     out.nested = nested_of(parts, path, nested);
@@ -219,8 +220,9 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
             chain_parts own_parts = parts;
             if (!step.nested.empty() && step_traits(step, parts.middlewares).takes_failures)
                 own_parts.dead_letters = dead_letter_role::destination;
-            auto adding =
-                add_step(whole, parts.middlewares, context_for(own_parts, step.path, step.type, step.nested, inner), *below, into);
+            instance_context context = context_for(own_parts, step.path, step.type, step.nested, inner);
+            context.send_window = std::max(context.send_window, parts.definition.send_window_ceiling);  // a step divides its budget by it
+            auto adding = add_step(whole, parts.middlewares, std::move(context), *below, into);
             const auto added = co_await std::move(adding);
             if (!added) co_return at(step.path, added.error());
             below = &probes.add(*into.back(), depth, point_at(parts, step.path, step.type));

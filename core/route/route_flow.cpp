@@ -2,8 +2,11 @@
 #include "core/route/running_route.hpp"
 
 #include "core/limits/limit_meter.hpp"
+#include "core/route/output_distance.hpp"
 #include "core/route/route_shutdown.hpp"
 #include "core/route/table_exchange.hpp"
+
+#include <mqb/base/growing_window.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -15,6 +18,12 @@ namespace mqb::core {
 namespace {
 constexpr std::chrono::nanoseconds first_pause = std::chrono::milliseconds{50};
 constexpr std::chrono::nanoseconds longest_pause = std::chrono::seconds{5};
+// A share holds several batches, so that reading, sending and settling overlap.
+constexpr std::uint64_t batches_per_share = 3;
+
+std::uint64_t current_share(const route_definition& route, const route_environment& in) noexcept {
+    return in.observer ? in.observer->byte_share(route.byte_share) : route.byte_share;
+}
 }  // namespace
 
 bool running_route::drains() const noexcept { return definition_.drain || shutdown_->empties_source(); }
@@ -54,6 +63,8 @@ route_wait running_route::current_wait() const noexcept {
 }
 
 bool running_route::read() {
+    const std::uint64_t share = current_share(definition_, in_);
+    input_->book->set_most_bytes(share != 0 ? share : definition_.max_in_flight_bytes);
     if (!may_read()) return false;
     if (receive_.batch) meter_->on_next_batch();
     has_read_last_ = shutdown_->is_stopping();
@@ -63,6 +74,7 @@ bool running_route::read() {
     receive_.max_bytes = input_->book->room_for(definition_.batch_bytes);
     if (!input_->middlewares.empty() && !input_->book->has_room_for_bytes())
         receive_.max_bytes = std::min(definition_.batch_bytes, definition_.max_in_flight_bytes);
+    if (share != 0) receive_.max_bytes = std::min(receive_.max_bytes, share / batches_per_share + 1);
     receive_.drain = drains();
     receive_.texts.clear();
     asked_when_empty_ = has_nothing_unsettled();
@@ -344,9 +356,17 @@ void running_route::start_send(flight& f) {
     if (answer != status::pending) sent(f, answer);
 }
 
+void running_route::resize_window(const flight& completed) {
+    const bool has_delivered = std::ranges::any_of(completed.outcomes, &outcome::delivered);
+    const std::chrono::nanoseconds now{clock_.now_steady()};
+    growth_->note_confirmed(has_delivered ? 1 : 0, links_.distance->longest(), now);
+    window_ = growth_->size();
+}
+
 void running_route::sent(flight& f, status answer) {
     --sending_;
     meter_->on_send_completed();
+    if (growth_) resize_window(f);
     if (shutdown_->is_hurrying()) extend_stop_after(f);
     f.slot->flush.holds = true;
     const std::uint32_t n = f.send.messages.count;
@@ -612,6 +632,7 @@ void running_route::set_up_flush(flushing& f, publisher& to, const char* path) {
 
 // Whoever holds messages back ends that now: nothing more comes for the time being.
 bool running_route::is_flushing() const noexcept {
+    if (!input_->book->has_room_for_bytes() && current_share(definition_, in_) != 0) return true;
     return input_ended_ || waits_for_empty_ || shutdown_->is_stopping() || paused_ ||
            (input_->book->leaf_is_at_end() && links_.batches_read_ahead == 0);
 }

@@ -9,11 +9,14 @@
 #include "core/points/route_points.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/operator_requests.hpp"
+#include "core/route/output_distance.hpp"
 #include "core/route/position_exchange.hpp"
 #include "core/route/route_shutdown.hpp"
 #include "core/route/route_status.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/route/table_exchange.hpp"
+
+#include <mqb/base/growing_window.hpp>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/deferred.hpp>
@@ -423,6 +426,7 @@ chain_parts running_route::parts(const route_definition& of) {
 }
 
 boost::asio::awaitable<bool> running_route::make_chains() {
+    if (definition_.send_window_ceiling != 0) links_.distance = std::make_shared<output_distance>();
     if (definition_.startup_timeout) {
         startup_.pending = true;
         clock_.wait_until(later(clock_.now_steady(), in_nanoseconds(*definition_.startup_timeout)), startup_);
@@ -543,10 +547,12 @@ void running_route::set_up() {
     const promises top = promised ? promised->output : output_->top_promises;
     const auto [slots, window, one_by_one, joins] = definition_.sends_to(top);
     window_ = window;
+    const std::uint32_t widest = definition_.widest_window(top);
+    if (widest > window) growth_ = std::make_unique<base::growing_window>(window, widest);
     if (one_by_one) keyed_.emplace(definition_.orders_by_key(top) ? definition_.order_by : keyed_queue::key_function{}, slots);
     joins_ = joins;
     may_flush_ = top.has(promises::concurrent | promises::ordered_retry);
-    keeps_order_ = slots == 1 && window_ > 1 && top.has(promises::ordered_retry);
+    keeps_order_ = slots == 1 && widest > 1 && top.has(promises::ordered_retry);
     in_place_ = top.has(promises::ordered_retry) || definition_.keep_order || definition_.order_by != nullptr;
     if (definition_.requires_exactly_once) in_place_ = false;
     if (promised) {
@@ -866,6 +872,8 @@ void running_route::set_trouble(std::string cause) {
     is_in_trouble_ = !cause.empty();
     status_->set_trouble(std::move(cause));
 }
+
+route_state running_route::current_state() const { return status_->current_state(); }
 
 route_snapshot running_route::snapshot() const {
     route_snapshot view = status_->snapshot(counters_, bytes_in_flight_, clock_);

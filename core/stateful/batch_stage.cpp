@@ -44,7 +44,7 @@ message stage_item::changed() {
 
 batch_stage::batch_stage(std::string name, const instance_context& context)
     : clock_(context.clock), log_(context.log, std::move(name), context.route, context.path),
-      max_result_bytes_(context.byte_budget ? context.byte_budget / (context.send_window + 2) : UINT64_MAX), keys_(context.keys),
+      max_result_bytes_(context.byte_budget ? context.buffer_budget() / (context.send_window + 2) : UINT64_MAX), keys_(context.keys),
       condition_(keys_ && keys_->condition ? std::make_shared<step_condition>(keys_) : nullptr), expected_(0, 4 * context.byte_budget) {}
 
 std::vector<stage_item> batch_stage::items_of(const message_list& all) {

@@ -38,7 +38,7 @@ void refuse_services(const config::route_set& set, config::findings& to) {
     constexpr const char* text = "is supported only by the program mqbridge, not in an embedded route file";
     for (const config::route_file& file : set.files) {
         for (const config::service_setting* one :
-             {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator, &file.set.journal, &file.set.otel})
+             {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator, &file.set.journal, &file.set.otel, &file.set.memory_limit})
             if (one->value) to.error(one->where.at, one->where.path, text);
         for (const config::route_shape& route : file.routes)
             for (const auto& option : {route.options.exclusive, route.options.isolate})

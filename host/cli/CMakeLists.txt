@@ -99,9 +99,11 @@ add_library(mqb_host STATIC
     reference/examples.cpp
     reference/function_page.cpp
     reference/option_rows.cpp
+    routes/descriptor_limit.cpp
     routes/host_state.cpp
     routes/letter_space.cpp
     routes/local_files.cpp
+    routes/memory_budget.cpp
     routes/position_guard.cpp
     routes/position_record.cpp
     routes/reloader.cpp
@@ -200,4 +202,5 @@ mqb_add_test(host_copy_test LABEL unit LIBS mqb_host SOURCES commands/copy_progr
 mqb_add_test(host_admin_test LABEL unit LIBS mqb_host SOURCES admin/server_test.cpp ../state/state_test.cpp)
 mqb_add_test(host_dlq_test LABEL unit LIBS mqb_host SOURCES commands/dlq_test.cpp ../state/state_test.cpp)
 mqb_add_test(host_logs_test LABEL unit LIBS mqb_host SOURCES logs/line_logger_test.cpp ../runtime/scrubber_test.cpp)
-mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES routes/replay_test.cpp routes/report_test.cpp routes/supervisor_test.cpp ../runtime/thread_pool_test.cpp)
+mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES routes/replay_test.cpp routes/report_test.cpp routes/supervisor_test.cpp ../runtime/thread_pool_test.cpp
+    ../runtime/process_limits_test.cpp)

@@ -362,6 +362,8 @@ json::object setting_keys() {
     out["admin"] =
         json::object{{"anyOf", map_or_empty}, {"description", "The options of the admin listener, such as `metrics_addr` and `token`."}};
     out["coordinator"] = json::object{{"anyOf", map_or_empty}, {"description", "The service that grants the leases of exclusive routes."}};
+    out["memory_limit"] = json::object{{"type", json::array{"string", "integer"}},
+                                       {"description", "The target for the host's resident memory: a size, `auto` or `none`."}};
     out["journal"] = writer{3}.write(journal_schema());
     out["otel"] = json::object{{"type", "object"}, {"description", "Traces all routes. It takes the options of the step `otel`."}};
     return out;
@@ -386,7 +388,8 @@ std::string json_schema(const known_types& types) {
     for (const auto& [key, value] : settings)
         if (!lone["properties"].get_object().contains(key)) lone["properties"].get_object().emplace(key, value);
     json::object bare = settings;
-    for (const char* const name : {"edition", "shutdown_timeout", "journal"}) add_alternative(bare[name], reference("route"));
+    for (const char* const name : {"edition", "shutdown_timeout", "journal", "memory_limit"})
+        add_alternative(bare[name], reference("route"));
     json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
                      {"title", "mqbridge route file"},
                      {"type", json::array{"object", "null"}},

@@ -6,6 +6,7 @@
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 #include "host/config/metric_names.hpp"
+#include "host/config/send_window.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/config/tracing.hpp"
 #include "host/config/type_warnings.hpp"
@@ -178,6 +179,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.is_exclusive = from.options.exclusive.has_value();
     out.lacks_output = ends.lacks_output;
     out.has_shutdown_timeout = from.options.has_shutdown_timeout;
+    out.has_max_in_flight_bytes = from.options.has_max_in_flight_bytes;
     out.options_json = from.options.json;
     out.edition = from.edition;
     out.has_verifiable_input = ends.facts.input.contains("verifiable");
@@ -197,9 +199,10 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition.sends_requests = ends.facts.output.contains("sends_requests");
     out.definition.trace.input_gives_source = ends.facts.input.contains("gives_source");
     out.definition.has_one_stack = ends.has_one_stack;
-    if (!from.options.has_send_window) out.definition.send_window = std::max(out.definition.send_window, ends.send_window);
+    plan_send_window(from.options, ends, types, out, to);
     out.broken = std::move(ends.broken);
     out.limits = std::move(ends.limits);
+    out.crash_notes = std::move(ends.crash_notes);
     out.listeners = std::move(ends.listeners);
     if (const auto& isolate = from.options.isolate) {
         out.isolated = from.options.limits;

@@ -33,6 +33,11 @@ struct planned_route {
     bool has_shutdown_timeout = false;  // the route or its file sets one
     bool has_verifiable_input = false;  // the fact `verifiable`
     bool has_mirror_output = false;     // the fact `mirror`
+    bool has_default_growth = false;    // edition 2 gives its send window a ceiling
+    // What its endpoints add to the duplicates of a crash, in the form of `limits`.
+    std::vector<std::string> crash_notes = {};
+    bool has_max_in_flight_bytes = false;
+    std::uint64_t memory_limit = 0;  // of its host; 0 if there is none
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

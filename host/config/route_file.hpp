@@ -39,6 +39,7 @@ struct settings {
     std::string log_level;
     std::string log_format;
     service_setting admin = {}, metrics_addr = {}, coordinator = {}, journal = {}, otel = {};
+    service_setting memory_limit = {};  // a valid size, "auto" or "none"
 };
 
 struct route_file {

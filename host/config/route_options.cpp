@@ -39,6 +39,7 @@ constexpr std::string_view schema_text = R"({
     "batch_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 16777216, "description": "The maximum size of a batch. A larger message is sent in a batch of its own."},
     "max_in_flight_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 67108864, "description": "The maximum size of all messages in flight. A larger message waits until it is the only one."},
     "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "The maximum number of sends that are started, in order, before the first is confirmed. Some outputs raise the default."},
+    "send_window_ceiling": {"type": "integer", "minimum": 1, "maximum": 65536, "description": "The size to which `send_window` grows with the round trip to the output. In edition 2, the default is four times `send_window` if that is unset."},
     "commit_concurrency_limit": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 4096, "description": "The maximum number of pending acknowledgement calls to the input."},
     "order_by": {"type": "string", "description": "The ordering key: a template or `${lane}`. Messages with the same key stay in order, and different keys can be sent in parallel."},
     "trace_key": {"type": "string", "description": "An expression, such as `order.id`, by whose value `mqbridge trace` finds a message. It needs the setting `journal`."},
@@ -212,8 +213,12 @@ route_options read_route_options(const node& written, const place& where, core::
     from.into("batch_size", definition.batch_size);
     from.into("batch_bytes", definition.batch_bytes);
     from.into("max_in_flight_bytes", definition.max_in_flight_bytes);
+    out.has_max_in_flight_bytes = value.find("max_in_flight_bytes") != nullptr;
     from.into("send_window", definition.send_window);
     out.has_send_window = value.find("send_window") != nullptr;
+    from.into("send_window_ceiling", definition.send_window_ceiling);
+    if (definition.send_window_ceiling != 0)
+        out.send_window_ceiling = place{value.find("send_window_ceiling")->at, joined(where.path, "send_window_ceiling")};
     from.into("commit_concurrency_limit", definition.commit_concurrency_limit);
     from.into("max_deliveries", definition.max_deliveries);
     from.into("startup_timeout_ms", definition.startup_timeout);

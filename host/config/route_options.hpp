@@ -35,6 +35,8 @@ struct route_options {
     std::vector<typed_config> steps;  // from the last to the first, like the middlewares of an endpoint
     isolation limits;
     std::string json;  // the options that have an effect, with their defaults and without the endpoints
+    std::optional<place> send_window_ceiling = {};
+    bool has_max_in_flight_bytes = false;
 };
 
 [[nodiscard]] const schema& route_schema();

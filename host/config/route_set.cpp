@@ -65,6 +65,7 @@ settings route_set::all_settings() const {
         if (!s.state_dir.empty()) out.state_dir = s.state_dir;
         if (!s.log_level.empty()) out.log_level = s.log_level;
         if (!s.log_format.empty()) out.log_format = s.log_format;
+        if (s.memory_limit.value) out.memory_limit = s.memory_limit;
         for (const auto service : {&settings::admin, &settings::metrics_addr, &settings::coordinator, &settings::journal, &settings::otel})
             if ((s.*service).value) out.*service = s.*service;
     }

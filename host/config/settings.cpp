@@ -9,8 +9,9 @@ namespace mqb::config {
 
 namespace {
 
-constexpr std::array used{"plugins",   "state_dir", "log",     "log_level",           "logger",
-                          "endpoints", "env_vars",  "envVars", "shutdown_timeout_ms", "shutdown_timeout"};
+constexpr std::array used{"plugins",     "state_dir", "log",     "log_level",           "logger",
+                          "endpoints",   "env_vars",  "envVars", "shutdown_timeout_ms", "shutdown_timeout",
+                          "memory_limit"};
 // Keys of the peer's own program: its files load here, and these have no meaning here.
 constexpr std::array unused{"history", "default_tab", "config_security", "extract_secrets", "ui_addr"};
 constexpr std::array services{"admin", "metrics_addr", "coordinator", "journal", "otel"};
@@ -90,13 +91,22 @@ void read_tracing(const entry& from, const std::string& path, service_setting& i
     into = {from.value, {.at = from.at, .path = path, .edition = 2}};
 }
 
+void read_memory_limit(const entry& from, const std::string& path, settings& into, findings& to) {
+    const std::string& text = from.value->text;
+    const bool is_valid = text == "auto" || text == "none" || read_size(text).value_or(0) != 0;
+    if (from.value->what != shape::scalar || !is_valid) return to.error(from.at, path, "must be a size such as 512MiB, auto or none");
+    into.memory_limit = {from.value, {from.at, path}};
+}
+
 }  // namespace
 
 bool is_setting(std::string_view key) {
     return is_one_of(key, used) || is_one_of(key, unused) || is_one_of(key, services) || is_one_of(key, entities);
 }
 
-bool may_name_route(std::string_view key) { return key == "coordinator" || key == "shutdown_timeout" || key == "journal" || key == "otel"; }
+bool may_name_route(std::string_view key) {
+    return key == "coordinator" || key == "shutdown_timeout" || key == "journal" || key == "otel" || key == "memory_limit";
+}
 
 std::vector<std::string> setting_names() {
     std::vector<std::string> out{used.begin(), used.end()};
@@ -123,6 +133,8 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         read_tracing(from, path, key == "journal" ? into.journal : into.otel, to);
     } else if (is_one_of(key, services)) {
         read_service(from, path, into, to);
+    } else if (key == "memory_limit") {
+        read_memory_limit(from, path, into, to);
     } else if (key == "plugins") {
         read_plugins(from, path, into, to);
     } else if (key == "log") {

@@ -15,6 +15,7 @@
 
 #include <mqb/stamp.h>
 
+#include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include <utility>
@@ -54,7 +55,7 @@ core::result<void> creation::prepare() {
     c.drain = context_.drain;
     c.concurrency = context_.concurrency;
     c.batch_messages = context_.batch_messages;
-    c.byte_budget = context_.byte_budget;
+    c.byte_budget = context_.buffer_budget();
     c.route = text_of(context_.plugin_route.empty() ? context_.route : context_.plugin_route);
     c.path = text_of(context_.plugin_path.empty() ? context_.path : context_.plugin_path);
     c.instance = text_of(context_.instance);
@@ -150,6 +151,9 @@ asio::awaitable<core::result<void>> creation::try_to_run(std::shared_ptr<creatio
         self->give_up(false);
         co_return nested.error();
     }
+    const auto pool = co_await asio::this_coro::executor;
+    const unsigned threads = core::threads_per_step(self->side_ == MQB_SIDE_PUBLISHER ? self->context_.concurrency : 1);
+    if (self->what_.factory->kind == offer_kind::middleware && threads > 1) self->instance_->host().set_sharing({pool, threads});
     core::result<void> prepared = self->prepare();
     if (!prepared) {
         self->give_up(false);

@@ -114,6 +114,10 @@ private:
         for (const auto& result : details.at("reloads").as_object()) sample({label("result", result.key())}, result.value());
         family("last_reload_successful", "gauge", "0 if the last reload was refused or rolled back.");
         sample({}, details.at("last_reload_applied"));
+        family("resident_memory_bytes", "gauge", "Resident memory of the host and its isolated routes.");
+        if (const value* const bytes = details.as_object().if_contains("resident_bytes")) sample({}, *bytes);
+        family("memory_limit_bytes", "gauge", "The target for resident memory, if there is one.");
+        if (const value* const bytes = details.as_object().if_contains("memory_limit")) sample({}, *bytes);
     }
 
     void write_states() {
@@ -137,6 +141,8 @@ private:
             for (const route_entry& route : routes_) sample({route.label, label("outcome", outcome)}, route.status->at(outcome));
         each_route("in_flight_messages", "gauge", "Messages that have been received but not settled.", "/in_flight");
         each_route("in_flight_bytes", "gauge", "Size of the messages that the route holds in memory.", "/in_flight_bytes");
+        each_route("in_flight_limit_bytes", "gauge", "Size of the messages in flight at which the route stops reading.",
+                   "/details/in_flight_limit_bytes");
     }
 
     void write_points() {

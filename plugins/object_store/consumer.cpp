@@ -52,7 +52,8 @@ void log_start(sdk::host_ref host, const config& settings, bool is_saved, bool d
 }  // namespace
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with, MQB_SIDE_CONSUMER)), context_(made) {
+    : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with, MQB_SIDE_CONSUMER)), context_(made),
+      byte_budget_(made.byte_budget()) {
     state_.drains = made.drains();
     config_.must_exist = with.must_exist.value_or(requires_object(with, format_->info()));
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
@@ -111,7 +112,7 @@ void consumer::rewind() {
     damage_.reset();
     milestones_.clear();
     first_current_ = settled_end_ = next_receipt_;
-    feed_.emplace(host(), config_, *objects_, settled_, format_->info().needs_ranged_reads);
+    feed_.emplace(host(), config_, *objects_, settled_, format_->info().needs_ranged_reads, byte_budget_);
 }
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {

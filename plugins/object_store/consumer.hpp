@@ -57,6 +57,7 @@ private:
     config config_;
     const std::unique_ptr<formats::format> format_;
     const support::checkpoint_context context_;
+    const std::uint64_t byte_budget_;
     aws::endpoint_state state_;
     std::optional<selection> objects_;
     std::optional<support::checkpoint> position_;

@@ -6,10 +6,11 @@ namespace mqb::object_store {
 
 using std::chrono::milliseconds;
 
-object_feed::object_feed(sdk::host_ref host, const config& with, selection& from, progress start, bool reads_ranges)
+object_feed::object_feed(sdk::host_ref host, const config& with, selection& from, progress start, bool reads_ranges,
+                         std::uint64_t byte_budget)
     : host_(host), config_(with), objects_(from),
       max_object_bytes_(with.max_object_bytes.value_or(with.encryption ? 256 << 20 : UINT64_MAX)), reads_ranges_(reads_ranges),
-      listed_(std::move(start)) {}
+      max_chunks_(std::clamp<std::uint64_t>(byte_budget / 2 / chunk_bytes, 1, 4)), listed_(std::move(start)) {}
 
 const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
@@ -95,10 +96,9 @@ bool object_feed::can_prefetch(const object_info& object) const noexcept {
 }
 
 void object_feed::prefetch() {
-    constexpr std::size_t max_chunks = 4;
     std::size_t chunks = 0;
-    for (auto one = queue_.begin(); one != queue_.end() && chunks < max_chunks && one - queue_.begin() < 16; ++one) {
-        for (chunks += one->chunks.size(); chunks < max_chunks && one->requested < one->object.size && one->is_prefetched; ++chunks) {
+    for (auto one = queue_.begin(); one != queue_.end() && chunks < max_chunks_ && one - queue_.begin() < 16; ++one) {
+        for (chunks += one->chunks.size(); chunks < max_chunks_ && one->requested < one->object.size && one->is_prefetched; ++chunks) {
             const std::size_t size = std::min<std::uint64_t>(chunk_bytes, one->object.size - one->requested);
             one->chunks.push_back(objects_.store().start_read(one->object, one->requested, size));
             one->requested += size;

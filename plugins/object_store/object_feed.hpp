@@ -15,7 +15,7 @@ public:
     static constexpr std::size_t chunk_bytes = 4 << 20;
 
     // `with` and `from` must outlive it. `start` is what counts as read. With `reads_ranges`, a large object is not downloaded ahead.
-    object_feed(sdk::host_ref host, const config& with, selection& from, progress start, bool reads_ranges);
+    object_feed(sdk::host_ref host, const config& with, selection& from, progress start, bool reads_ranges, std::uint64_t byte_budget);
 
     // The next object, or null if there is none now. It lists at most one page.
     const object_info* next(bool drains);
@@ -75,6 +75,7 @@ private:
     selection& objects_;
     const std::uint64_t max_object_bytes_;
     const bool reads_ranges_;
+    const std::size_t max_chunks_;  // that are downloaded at once
     progress listed_;
     std::deque<waiting> queue_;
     std::optional<pass> pass_;

@@ -8,7 +8,8 @@ namespace mqb::websocket {
 consumer::consumer(const sdk::context& made, const config& with)
     : sdk::consumer(made), hub(made.host(), with, with.mode == "listen"), queue_([this] {
           if (has_paused_.exchange(false)) loop_.post([this] { resume_paused(); });
-      }) {}
+      }),
+      max_queued_bytes_(std::clamp<std::uint64_t>(made.byte_budget(), 64U << 10, 64U << 20)) {}
 
 // The protocol has no acknowledgements, so acknowledges() is not declared. A client is not drained at a stop, because the host would
 // wait for a server that is down.
@@ -162,6 +163,6 @@ void consumer::resume_paused() {
         if (channel* const one = find(id)) one->resume();
 }
 
-bool consumer::is_full() const noexcept { return queue_.size() >= settings_.routed_queue_capacity || queue_.bytes() >= (64U << 20); }
+bool consumer::is_full() const noexcept { return queue_.size() >= settings_.routed_queue_capacity || queue_.bytes() >= max_queued_bytes_; }
 
 }  // namespace mqb::websocket

@@ -51,6 +51,7 @@ private:
     bool is_full() const noexcept;
 
     queue queue_;
+    const std::uint64_t max_queued_bytes_;
     std::unordered_map<std::uint64_t, sender> senders_;
     std::map<std::uint64_t, unsettled_message> unsettled_;  // by number; only a few of each connection, as a caller that waits has
     std::uint64_t last_number_ = 0;

@@ -72,5 +72,7 @@ def table_of(adapter):
 
 if __name__ == "__main__":
     bridge.PATIENCE = int(os.environ.get("MQB_PATIENCE", "120"))
+    if os.environ.get("MQB_SMALL_BUDGET"):
+        os.environ["MQB__MEMORY_LIMIT"] = "34MiB"  # gives a route the smallest share
     Guarantees = table_of(importlib.import_module("adapters." + sys.argv.pop(1)))
     bridge.main()

@@ -2,6 +2,7 @@
 
 #include "host/cli/admin/stage_notes.hpp"
 #include "host/cli/outline/station.hpp"
+#include "host/cli/routes/memory_budget.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -50,6 +51,7 @@ void add_details(boost::json::object& status, const supervisor& routes, const re
     const double now = std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
     status["host"].as_object()["details"] = {
         {"clock_seconds", now},
+        {"resident_bytes", routes.resident_bytes()},
         {"reloads", std::move(counts)},
         {"last_reload_applied", reloads.was_last_applied()},
         {"bucket_bounds", boost::json::array(histogram::bounds_seconds.begin(), histogram::bounds_seconds.end())}};
@@ -59,10 +61,12 @@ void add_details(boost::json::object& status, const supervisor& routes, const re
         boost::json::object details{{"input", definition.input.type},
                                     {"output", definition.output.type},
                                     {"exclusive", route->plan.is_exclusive},
+                                    {"in_flight_limit_bytes", in_flight_limit(definition)},
                                     {"retries", metrics.retries.load()},
                                     {"reconnects", metrics.reconnects.get()},
                                     {"latency", histogram_json(metrics.latency)},
                                     {"send_duration", histogram_json(metrics.send_duration)}};
+        if (route->plan.memory_limit != 0) status["host"].at("details").as_object()["memory_limit"] = route->plan.memory_limit;
         if (stored != nullptr) {
             const auto usage = std::ranges::find(*stored, route->name(), &state::letter_archive::usage::route);
             details["dead_letters"] = {{"count", usage == stored->end() ? 0 : usage->letters},

@@ -2,6 +2,7 @@
 
 #include "host/cli/commands/copy_files.hpp"
 #include "host/cli/commands/copy_schema.hpp"
+#include "host/cli/routes/memory_budget.hpp"
 #include "host/cli/uri/uri_reader.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
@@ -53,14 +54,17 @@ core::result<std::shared_ptr<const config::schema>> schema_of(const std::string&
 }
 
 // A key of the route that an option gives.
-void add_number(const char* option, const char* key, const std::optional<std::uint32_t>& number, node& to, config::findings& found) {
-    if (!number) return;
+void add_scalar(const char* option, const char* key, const std::string& text, node& to, config::findings& found) {
     const config::position at{0, 0, found.source(option)};
     auto value = std::make_shared<node>();
     value->what = shape::scalar;
     value->at = at;
-    value->text = std::to_string(*number);
+    value->text = text;
     to.entries.push_back({key, at, std::move(value)});
+}
+
+void add_number(const char* option, const char* key, const std::optional<std::uint32_t>& number, node& to, config::findings& found) {
+    if (number) add_scalar(option, key, std::to_string(*number), to, found);
 }
 
 // The text as one that says the same where variables are resolved.
@@ -179,6 +183,8 @@ planned_copy plan_copy(const copy_options& options) {
     add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
     add_number("--batch-size", "batch_size", options.batch_size, *root, out.found);
     if (!options.batch_size && prefers_small_batches(*source, *target)) add_number("TARGET", "batch_bytes", 1U << 20, *root, out.found);
+    if (const auto limit = variables.find("MQB__MEMORY_LIMIT"); limit != variables.end() && !limit->second.empty())
+        add_scalar(limit->first.c_str(), "memory_limit", limit->second, *root, out.found);
 
     config::route_set set;
     const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));
@@ -200,6 +206,7 @@ planned_copy plan_copy(const copy_options& options) {
         look_up(unknown, catalogue, out.types);
     }
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    share_memory(set, out.types, out.routes, out.found);
     if (out.found.has_errors()) return out;
     if (std::string why = source_problem(from->argument); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
     const std::string path = file_option(input, "path");

@@ -1,5 +1,6 @@
 #include "host/cli/commands/loaded_routes.hpp"
 
+#include "host/cli/routes/memory_budget.hpp"
 #include "host/cli/services/load_services.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/runtime/scrubber.hpp"
@@ -69,6 +70,7 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
         if (std::ranges::count(peer_variables, name) != 0)
             out.warnings.push_back("the variable " + name + " is a setting of mq-bridge and has no effect here");
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets, options.upgrade);
+    if (!instead.add_types) share_memory(set, out.types, out.routes, out.found);
     for (config::planned_route& route : out.routes) {
         if (!route.isolated) continue;
         route.isolated->plugin_dirs = plugins.dirs;

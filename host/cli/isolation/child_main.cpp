@@ -9,6 +9,7 @@
 #include "host/config/rotated_secrets.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/watchdog.hpp"
+#include "host/runtime/process_limits.hpp"
 #include "host/runtime/thread_pool.hpp"
 #include "host/runtime/type_lookup.hpp"
 
@@ -113,7 +114,7 @@ class child_route {
 public:
     child_route(child_order order, host_link& link)
         : link_(link), types_(types_for(order)), kept_(required(join_host_state(order.state_directory, link.clean))),
-          memory_(map_shared_memory(memory_descriptor)), pool_(std::max(4U, 2 * std::thread::hardware_concurrency())),
+          memory_(map_shared_memory(memory_descriptor)), pool_(own_process_limits().pool_threads()),
           watchdog_({[this] { pool_.add_thread(); }, [this] { pool_.retire_thread(); },
                      [this](std::string_view, std::string_view cause) { update([&] { status_.blocked = cause; }); }}) {
         if (order.replay) {
@@ -169,6 +170,7 @@ private:
     void obey(const child_command& next) {
         if (term_) term_->extend_from(next.lease_extended_from);
         if (!next.drains_at_stop) monitor_->skip_drain();
+        monitor_->set_byte_share(next.byte_share);
         if (next.is_paused != command_.is_paused || next.resumptions != command_.resumptions)
             next.is_paused ? route_->pause() : route_->resume();
         if (next.is_stopping && !command_.is_stopping) route_->stop();

@@ -1,6 +1,7 @@
 #include "host/cli/isolation/child_process.hpp"
 
 #include "host/cli/isolation/child_main.hpp"
+#include "host/cli/routes/resident_memory.hpp"
 
 #include <boost/asio/local/connect_pair.hpp>
 
@@ -11,7 +12,6 @@
 
 #include <csignal>
 #include <cstring>
-#include <fstream>
 #include <utility>
 
 namespace mqb::host {
@@ -136,10 +136,6 @@ std::string child_process::crash_report() {
     return std::string{line.substr(0, std::min(line.find(" (route "), line.find('\n'))).substr(prefix.size())};
 }
 
-std::uint64_t child_process::resident_bytes() const {
-    std::uint64_t size = 0, resident = 0;
-    std::ifstream{"/proc/" + std::to_string(id_) + "/statm"} >> size >> resident;
-    return resident * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
-}
+std::uint64_t child_process::resident_bytes() const { return resident_bytes_of(std::to_string(id_)); }
 
 }  // namespace mqb::host

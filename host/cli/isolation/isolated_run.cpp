@@ -98,6 +98,8 @@ void isolated_run::send_command() {
     child_command& command = order_.command;
     command.taps = monitor_->probes().tap.demand();
     command.drains_at_stop = monitor_->drains_at_stop();
+    command.byte_share = monitor_->byte_share(order_.route.byte_share);
+    order_.route.byte_share = command.byte_share;  // for the next process
     if (const lease_term* const term = monitor_->term()) {
         command.lease_duration = term->duration();
         command.lease_extended_from = term->extended_from();

@@ -38,6 +38,7 @@ public:
     void control_input(std::string name, std::string request, core::control_callback done) override;
     [[nodiscard]] core::route_snapshot snapshot() const override;
     void complete(route_report& report) const override;
+    [[nodiscard]] std::uint64_t resident_bytes() const override { return current_ ? current_->process->resident_bytes() : 0; }
 
 private:
     using clock = std::chrono::steady_clock;

@@ -32,7 +32,7 @@ MQB_WIRE_MEMBERS(core::route_definition, name, input, output, drain, connect_onl
                  send_window, concurrency, has_one_stack, commit_concurrency_limit, order_by, order_by_is_lane, max_deliveries, first_again,
                  longest_again, on_error, dead_letters, keep_order, allows_faults, startup_timeout, empty_batch_delay, reconnect_interval,
                  shutdown_timeout, requires_at_least_once, counts_source_deliveries, replayed_route, borrows_output, requires_exactly_once,
-                 sends_requests, trace)
+                 sends_requests, trace, byte_share, send_window_ceiling)
 MQB_WIRE_MEMBERS(core::ledger_totals, received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked,
                  returned, in_flight)
 MQB_WIRE_MEMBERS(core::control_outcome, answer, text)
@@ -55,7 +55,7 @@ MQB_WIRE_MEMBERS(tap_order, at, view, max_messages, max_bytes)
 MQB_WIRE_MEMBERS(tap_sample, message, point, kind, reason, before)
 MQB_WIRE_MEMBERS(tap_batch, samples, is_incomplete)
 MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, taps, lease_duration,
-                 lease_extended_from, controls, control_name, control_request)
+                 lease_extended_from, controls, control_name, control_request, byte_share)
 MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop)
 MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
 MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions, tables,

@@ -24,6 +24,7 @@ struct child_command {
     std::chrono::nanoseconds lease_duration{0}, lease_extended_from{0};  // a duration of 0: the route is not exclusive
     std::uint64_t controls = 0;                                          // counts the controls for the input, of which the last one follows
     std::string control_name = {}, control_request = {};
+    std::uint64_t byte_share = 0;
 
     bool operator==(const child_command&) const = default;
 };

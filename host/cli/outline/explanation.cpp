@@ -2,6 +2,7 @@
 
 #include "core/route/route_chain.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "host/cli/routes/memory_budget.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -20,6 +21,11 @@ struct route_facts {
 std::string size_text(std::uint64_t bytes) {
     if (bytes < 1024) return std::to_string(bytes) + " bytes";
     return bytes < 1u << 20 ? std::to_string((bytes + 1023) >> 10) + " KiB" : std::to_string(((bytes - 1) >> 20) + 1) + " MiB";
+}
+
+std::string memory_limit_text(const config::planned_route& route) {
+    const char* const effect = route.definition.byte_share != 0 ? " lowers max_in_flight_bytes from " : " allows the full ";
+    return "the host's memory_limit of " + size_text(route.memory_limit) + effect + size_text(route.definition.max_in_flight_bytes);
 }
 
 // copies: how many instances there are of each middleware of the output.
@@ -76,13 +82,18 @@ route_facts facts_of(const route_outline& outline, const config::known_types& ty
     if (d.on_error == core::error_policy::dead_letter && d.dead_letters.stop_after != 0)
         out.failure += ", and " + std::to_string(d.dead_letters.stop_after) + " consecutive dead letters pause the route";
     const core::send_shape sends = d.sends_to(output);
-    out.being_sent = std::uint64_t{sends.slots} * sends.window * d.batch_size;
-    out.most_bytes = d.max_in_flight_bytes;
+    const std::uint32_t widest_window = d.widest_window(output);
+    out.being_sent = std::uint64_t{sends.slots} * widest_window * d.batch_size;
+    out.most_bytes = in_flight_limit(d);
     out.memory.push_back(size_text(out.most_bytes) + " for messages in flight, measured as received");
     out.crash.push_back(
         uses_stamps
             ? "unacknowledged messages are redelivered, and the output skips those that it has committed; only dead letters can repeat"
             : after_a_crash(source, output, *outline.route->has, out.being_sent));
+    if (widest_window > sends.window)
+        out.crash.push_back("the send window grows from " + std::to_string(sends.window) + " to at most " + std::to_string(widest_window) +
+                            " batches with the round trip to the output");
+    out.crash.insert(out.crash.end(), outline.route->crash_notes.begin(), outline.route->crash_notes.end());
     if (sends.one_by_one)
         out.crash.push_back(std::string{"only one message of each "} + (d.orders_by_key(output) ? "key" : "lane") +
                             " is being sent at a time");
@@ -146,6 +157,7 @@ std::string explanation_text(const std::vector<route_outline>& routes, const con
         add_way(one.main, "", way);
         facts.memory.push_back((facts.memory.size() > 1 ? size_text(facts.most_bytes) + " in total; " : "") +
                                "plugin buffers and payloads created by middlewares are not included");
+        if (one.route->memory_limit != 0) facts.memory.push_back(memory_limit_text(*one.route));
         add_section("delivery", {one.route->has->text()}, out);
         add_section("limits", one.route->limits, out);
         add_section("pipeline", way, out, SIZE_MAX);
@@ -167,7 +179,10 @@ std::string explanation_json(const std::vector<route_outline>& routes, const con
             {"failure", facts.failure},           {"max_bytes", facts.most_bytes},
             {"max_being_sent", facts.being_sent}, {"crash", boost::json::array(facts.crash.begin(), facts.crash.end())}};
     }
-    return boost::json::serialize(boost::json::object{{"routes", std::move(all)}}) + '\n';
+    boost::json::object document{{"routes", std::move(all)}};
+    for (const route_outline& one : routes)
+        if (one.route->memory_limit != 0) document["memory_limit"] = one.route->memory_limit;
+    return boost::json::serialize(document) + '\n';
 }
 
 }  // namespace mqb::host

@@ -35,6 +35,15 @@ bool reads_variable(const config::planned_route& route, const std::string& name)
            reads_variable(route.definition.output, name);
 }
 
+void update_memory_shares(supervisor& routes, const std::vector<config::planned_route>& plan, std::vector<std::string>& warnings) {
+    std::string options;
+    for (const config::planned_route& route : plan)
+        if (route.is_enabled && !routes.update_memory(route)) options += " --restart " + route.definition.name;
+    if (options.empty()) return;
+    warnings.push_back(fmt::format(
+        "the host may exceed memory_limit, because running inputs still read ahead for a larger share; run `mqbridge reload{}`", options));
+}
+
 }  // namespace
 
 struct reloader::attempt {
@@ -113,7 +122,7 @@ void reloader::check(attempt& one) {
         if (std::ranges::count(current_.fixed_settings, setting) == 0)
             warnings.push_back(fmt::format("the change to {} takes effect when the host is restarted", setting.first));
     one.types = std::make_shared<const config::known_types>(std::move(one.loaded.types));
-    std::vector<deployed_route> loaded = deployable(std::move(one.loaded.routes), one.types, one.loaded.helpers.leases);
+    std::vector<deployed_route> loaded = deployable(one.loaded.routes, one.types, one.loaded.helpers.leases);
     std::set<std::string> restarted = one.request.restarted;
     for (const std::string& name : restarted)
         if (std::ranges::count(loaded, name, &deployed_route::name) == 0)
@@ -183,6 +192,7 @@ void reloader::verify(attempt& one) {
     if (!one.outcome.errors.empty()) return roll_back(one);
     if (!one.exchange->is_complete()) return advance(one, [this, &one] { verify(one); });  // the obstacle has just gone
     one.outcome.warnings.insert(one.outcome.warnings.end(), warnings.begin(), warnings.end());
+    update_memory_shares(routes_, one.loaded.routes, one.outcome.warnings);
     current_.files = one.files;
     current_.types = one.types;
     env_files::of_process().commit();

@@ -52,6 +52,10 @@ public:
     }
     [[nodiscard]] core::route_points* points() noexcept override { return points_.get(); }
 
+    // From any thread. Without it, the route has no share.
+    void set_byte_share(std::uint64_t bytes) noexcept { byte_share_ = bytes; }
+    [[nodiscard]] std::uint64_t byte_share(std::uint64_t /*defined*/) const noexcept override { return byte_share_; }
+
     [[nodiscard]] route_probes& probes() const noexcept { return *probes_; }
     [[nodiscard]] const lease_term* term() const noexcept { return term_.get(); }
 
@@ -97,6 +101,7 @@ private:
     std::shared_ptr<core::route_points> points_;
     bool omits_steps_ = false;  // set before the start
     std::atomic<bool> is_fenced_{false}, drains_{true};
+    std::atomic<std::uint64_t> byte_share_{0};
     mutable std::mutex mutex_;  // guards tables_
     std::string tables_;
 };

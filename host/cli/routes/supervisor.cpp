@@ -1,10 +1,13 @@
 #include "host/cli/routes/supervisor.hpp"
 
 #include "host/cli/isolation/isolated_run.hpp"
+#include "host/cli/routes/memory_budget.hpp"
 #include "host/cli/routes/replay.hpp"
+#include "host/cli/routes/resident_memory.hpp"
 #include "host/cli/trace/route_tracing.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/watchdog.hpp"
+#include "host/runtime/process_limits.hpp"
 
 #include <boost/asio/post.hpp>
 
@@ -39,7 +42,7 @@ bool needs_rewind(const core::route_snapshot& run) {
 
 supervisor::supervisor(std::vector<config::planned_route> plan, const config::known_types& types, core::logger& log,
                        std::function<void()> leave, const host_state* kept, const std::shared_ptr<const coordinator>& leases)
-    : log_(log), leave_(std::move(leave)), kept_(kept), pool_(std::max(4u, 2 * std::thread::hardware_concurrency())) {
+    : log_(log), leave_(std::move(leave)), kept_(kept), pool_(own_process_limits().pool_threads()) {
     const std::shared_ptr<const config::known_types> borrowed{std::shared_ptr<void>{}, &types};
     for (deployed_route& route : deployable(std::move(plan), borrowed, leases))
         static_cast<deployed_route&>(*routes_.emplace_back(std::make_unique<watched>())) = std::move(route);
@@ -96,6 +99,8 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
     in.unconnected_routes = unconnected_routes_;
     in.observer = w.monitor = std::make_shared<route_monitor>(w.probes, std::move(term), stop_hooks_for(w));
     w.monitor->observe_points(w.plan.definition);
+    w.monitor->set_byte_share(w.plan.definition.byte_share);
+    w.buffer_budget = in_flight_limit(w.plan.definition);
     if (auto points = w.monitor->points()->summaries(); !are_same_points(points, w.earlier.points)) w.earlier.points = std::move(points);
     if (kept_) {
         in.dead_letters = kept_->letters_for(w.plan.definition);
@@ -334,6 +339,25 @@ void supervisor::forget_retired() {
     is_replacing_ = false;
 }
 
+bool supervisor::update_memory(const config::planned_route& planned) {
+    const auto found = find(planned.definition.name);
+    if (!found) return true;
+    watched& w = **found;
+    config::planned_route& plan = w.successor ? w.successor->plan : w.plan;
+    plan.memory_limit = planned.memory_limit;
+    plan.definition.byte_share = planned.definition.byte_share;
+    if (!w.route || w.has_ended) return true;
+    w.monitor->set_byte_share(plan.definition.byte_share);
+    return w.buffer_budget / 2 <= in_flight_limit(plan.definition);
+}
+
+std::uint64_t supervisor::resident_bytes() const {
+    std::uint64_t bytes = resident_bytes_of("self");
+    for (const auto& w : routes_)
+        if (w->route) bytes += w->route->resident_bytes();
+    return bytes;
+}
+
 void supervisor::defer_stop(bool defers) {
     defers_stop_ = defers;
     if (!defers && std::exchange(has_deferred_stop_, false)) stop_all();
@@ -498,6 +522,22 @@ route_report supervisor::report_of(const watched& w) {
     if (w.plan.definition.requires_exactly_once || has_stopped_at_limiter) out.returned_earlier = out.snapshot.totals.returned;
     return out;
 }
+
+route_brief supervisor::brief_of(const watched& w) {
+    if (w.route && w.stuck_cause.empty()) return {&w, w.probes.get(), w.route->current_state(), false};
+    const route_report full = report_of(w);
+    return {&w, w.probes.get(), full.snapshot.state, full.is_standby};
+}
+
+std::vector<route_brief> supervisor::briefs() const {
+    std::vector<route_brief> out;
+    out.reserve(routes_.size());
+    for (const auto& w : routes_)
+        if (!w->replays) out.push_back(brief_of(*w));
+    return out;
+}
+
+route_report supervisor::full_report(const route_brief& brief) { return report_of(static_cast<const watched&>(*brief.route)); }
 
 std::vector<route_report> supervisor::reports() const {
     std::vector<route_report> out;

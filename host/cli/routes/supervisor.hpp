@@ -5,6 +5,7 @@
 #include "host/cli/routes/host_state.hpp"
 #include "host/cli/routes/replay.hpp"
 #include "host/cli/routes/report.hpp"
+#include "host/cli/routes/route_brief.hpp"
 #include "host/cli/routes/route_changes.hpp"
 #include "host/cli/routes/route_monitor.hpp"
 #include "host/cli/routes/route_run.hpp"
@@ -46,6 +47,8 @@ public:
     void stop_all();
     // Of the routes in the plan.
     [[nodiscard]] std::vector<route_report> reports() const;
+    [[nodiscard]] std::vector<route_brief> briefs() const;
+    [[nodiscard]] static route_report full_report(const route_brief& brief);
 
     // What follows is for requests that come while run() runs, on its thread: through this context. A failure is a text for people.
     [[nodiscard]] boost::asio::io_context& control() noexcept { return control_; }
@@ -68,6 +71,8 @@ public:
                                             std::function<void(const route_report&)> on_ended);
     void stop_replay(const std::string& route);
     [[nodiscard]] core::result<std::shared_ptr<route_probes>> probes_of(const std::string& route) const;
+    // Of this process and those of isolated routes.
+    [[nodiscard]] std::uint64_t resident_bytes() const;
     [[nodiscard]] bool is_stopping() const noexcept { return is_stopping_; }
     void on_stopping(std::function<void()> notify) { on_stopping_ = std::move(notify); }
     void on_route_failed(std::function<void()> notify) { on_route_failed_ = std::move(notify); }
@@ -83,6 +88,9 @@ public:
     // Starts these routes, in place of retired ones with the same names. Those in `completed` are listed but not run.
     void deploy(const std::vector<deployed_route>& incoming, const std::set<std::string>& completed);
     void forget_retired();
+    // Gives a deployed route the memory that `planned` has, without a restart. Returns false if its endpoints keep buffers that were
+    // sized for more than twice as much.
+    [[nodiscard]] bool update_memory(const config::planned_route& planned);
     // While this is set, stop_all() is postponed.
     void defer_stop(bool defers);
     // While this is set, run() does not return merely because all routes have ended.
@@ -109,6 +117,7 @@ private:
         std::string overdue_cause;                    // as its run has reported it
         std::string stuck_cause;                      // empty unless it is stuck
         std::optional<deployed_route> successor;      // only while it is stuck
+        std::uint64_t buffer_budget = 0;              // with which `route` was started
         // Of an exclusive route only:
         std::unique_ptr<lease> claim;
         bool is_yielding = false;  // it is stopping because its lease is running out
@@ -149,6 +158,7 @@ private:
     void give_up(clock::time_point now);
     [[nodiscard]] bool all_ended() const;
     [[nodiscard]] bool only_blocked_drains_are_left() const;
+    [[nodiscard]] static route_brief brief_of(const watched& w);
     [[nodiscard]] static route_report report_of(const watched& w);
 
     // supervisor_requests.cpp

@@ -90,6 +90,7 @@ json::object route_options_of(const config::planned_route& route) {
     for (const char* const key : {"input", "output", "handler", "required_delivery"}) options.erase(key);
     options["ordered"] = route.definition.keep_order;
     options["send_window"] = route.definition.send_window;
+    if (route.definition.send_window_ceiling != 0) options["send_window_ceiling"] = route.definition.send_window_ceiling;
     options["shutdown_timeout_ms"] = route.definition.shutdown_timeout.count();
     json::object& limits = options["dead_letters"].emplace_object();
     limits["max_bytes"] = route.definition.dead_letters.max_bytes;
@@ -114,6 +115,7 @@ json::object settings_of(const config::settings& given) {
     add_service("coordinator", given.coordinator);
     add_service("journal", given.journal);
     add_service("otel", given.otel);
+    add_service("memory_limit", given.memory_limit);
     return settings;
 }
 

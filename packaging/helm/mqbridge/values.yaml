@@ -41,6 +41,8 @@ env: []
 envFrom: []
 volumes: []
 volumeMounts: []
+# With `edition: 2` or `memory_limit: auto` in `settings`, the routes share 80% of limits.memory. Without a limit, a blocked route can take
+# over 100Mi. For a hundred routes, start with: {requests: {cpu: 100m, memory: 640Mi}, limits: {memory: 640Mi}}
 resources:
   requests: {cpu: 100m, memory: 128Mi}
 nodeSelector: {}

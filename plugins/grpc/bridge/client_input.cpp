@@ -17,7 +17,8 @@ class client_input final : public input {
 public:
     client_input(const sdk::context& context, const config& settings)
         : host_(context.host()), settings_(settings), consumer_(settings.consumer_id.value_or(sdk::broker::unique_name())),
-          guarantee_(context), queue_(host_), channel_(host_, settings, [this](net::clock::time_point now) { tick(now); }) {}
+          max_queued_bytes_(queue_limit(context, settings)), guarantee_(context), queue_(host_),
+          channel_(host_, settings, [this](net::clock::time_point now) { tick(now); }) {}
     ~client_input() override { channel_.stop(); }
 
     sdk::status connect(sdk::connect_call& request) override {
@@ -61,7 +62,13 @@ private:
         std::size_t answered = 0;
     };
 
-    bool is_full() const noexcept { return queue_.bytes() >= (16U << 20); }
+    // A server may discard what an anonymous subscriber does not take, so only a named one follows the route's budget.
+    static std::uint64_t queue_limit(const sdk::context& context, const config& settings) {
+        constexpr std::uint64_t max_bytes = 16U << 20;
+        return settings.consumer_id ? std::clamp<std::uint64_t>(context.byte_budget() / 2, 64U << 10, max_bytes) : max_bytes;
+    }
+
+    bool is_full() const noexcept { return queue_.bytes() >= max_queued_bytes_; }
 
     std::string query() const { return acknowledgement{.consumer = consumer_, .topic = settings_.topic}.serialize(); }
 
@@ -183,6 +190,7 @@ private:
     const sdk::host_ref host_;
     const config settings_;
     const std::string consumer_;
+    const std::uint64_t max_queued_bytes_;
     sdk::broker::guarantee guarantee_;
     queue queue_;
     channel channel_;
