@@ -12,6 +12,7 @@
 namespace mqb::core {
 
 class branch_receipts;
+class output_distance;
 
 // One of them.
 class nested_link {
@@ -97,6 +98,7 @@ public:
     std::size_t batches_read_ahead = 0;
     departed_senders departed;
     std::shared_ptr<branch_receipts> receipts;  // null until receipts_of is called
+    std::shared_ptr<output_distance> distance;  // null if the send window is fixed
     // Reports that a middleware is sending this many messages again.
     std::function<void(std::size_t)> on_retry = [](std::size_t) {};
     [[nodiscard]] std::size_t settling() const {

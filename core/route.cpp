@@ -4,6 +4,14 @@
 
 namespace mqb::core {
 
+namespace {
+
+bool window_follows_concurrency(const route_definition& route, promises top) noexcept {
+    return route.divides_by_key(top) || (route.concurrency > 1 && !route.keep_order && !top.has(promises::order_granted));
+}
+
+}  // namespace
+
 send_shape route_definition::sends_to(promises top) const noexcept {
     send_shape out;
     const bool is_divided = divides_by_key(top);
@@ -11,14 +19,20 @@ send_shape route_definition::sends_to(promises top) const noexcept {
     out.one_by_one = needs_order && !top.has(promises::ordered_retry) && !requires_exactly_once;
     if (has_workers() || (is_divided && !out.one_by_one)) out.slots = concurrency;
     if (out.slots == 1 && top.has(promises::concurrent | promises::ordered_retry)) {
-        const bool follows_concurrency = is_divided || (concurrency > 1 && !keep_order && !top.has(promises::order_granted));
-        out.window = follows_concurrency ? concurrency : std::max(send_window, 1u);
+        out.window = window_follows_concurrency(*this, top) ? concurrency : std::max(send_window, 1u);
     }
     // A key's share of a batch is small: on an output that takes long for each send, however large, the next ones go together. Not where
     // what comes behind a failure has to wait for it.
     out.joins = out.slots > 1 && !has_workers() && !out.one_by_one && !top.has(promises::ordered_retry);
     if (out.joins) out.window = 2 * out.slots;
     return out;
+}
+
+std::uint32_t route_definition::widest_window(promises top) const noexcept {
+    const send_shape shape = sends_to(top);
+    const bool pipelines = shape.slots == 1 && !shape.one_by_one && top.has(promises::concurrent | promises::ordered_retry);
+    if (!pipelines || sends_requests || window_follows_concurrency(*this, top)) return shape.window;
+    return std::max(shape.window, send_window_ceiling);
 }
 
 std::unique_ptr<timers> route_environment::clock_for(mailbox& box) const {
@@ -42,6 +56,7 @@ void route::control_input(std::string name, std::string request, control_callbac
     running_->control_input(std::move(name), std::move(request), std::move(done));
 }
 route_snapshot route::snapshot() const { return running_->snapshot(); }
+route_state route::state() const { return running_->current_state(); }
 const route_definition& route::definition() const noexcept { return running_->definition(); }
 
 }  // namespace mqb::core

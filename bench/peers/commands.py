@@ -1,4 +1,4 @@
-"""The same route as a command of each program. mqbridge keeps its defaults, and the peers are tuned where that is known to help them."""
+"""The same route as a command of each program. mqbridge keeps the defaults of edition 2, and the peers are tuned where that helps them."""
 
 import dataclasses
 import json
@@ -41,7 +41,7 @@ class Route:
             return setting.bento({"input": self.bento_input(), "output": self.bento_output()})
         if program == "mq-bridge":
             return setting.mq_bridge(*(self.tuned_kafka_copy() if self.kind == "kafka" else self.copy({}, {})))
-        return setting.mqbridge(*(self.exactly_once() if program == EXACTLY_ONCE else self.copy({}, {})))
+        return setting.mqbridge(*(self.exactly_once() if program == EXACTLY_ONCE else self.edition_2_copy()))
 
     def url(self, queue: Queue) -> str:
         return {
@@ -50,7 +50,8 @@ class Route:
             "amqp1": f"amqp1://guest:guest@{self.address}",
         }.get(self.kind, f"{self.kind}://{self.address}")
 
-    def copy(self, input_tuning: Config, output_tuning: Config) -> list[str]:
+    def options(self) -> tuple[Config, Config]:
+        """Of the input and the output, by mq-bridge's names."""
         source, target = self.source.name, self.target.name
         options: dict[str, tuple[Config, Config]] = {
             "kafka": ({"topic": source, "group_id": target}, {"topic": target, "partitions": 4}),
@@ -68,10 +69,22 @@ class Route:
         if self.has_tls:
             reader["tls"] = {"required": True, **SERVER_KEYS} if self.kind == "http" else CLIENT_TLS
             writer["tls"] = CLIENT_TLS
+        return reader, writer
+
+    def edition_2_copy(self) -> list[str]:
+        """The inputs have a group, so that they acknowledge as those of the peers do."""
+        reader, writer = self.options()
+        if self.kind in ("kafka", "nats", "mqtt"):
+            reader["group"] = reader.pop("group_id", None) or reader.pop("client_id", None) or self.target.name
+        reader.pop("read_from_start", None)
+        return ["copy", "--edition", "2", self.endpoint(self.source, reader, "lines"), self.endpoint(self.target, writer, "lines")]
+
+    def copy(self, input_tuning: Config, output_tuning: Config) -> list[str]:
+        reader, writer = self.options()
         return ["copy", self.endpoint(self.source, reader | input_tuning), self.endpoint(self.target, writer | output_tuning)]
 
-    def endpoint(self, queue: Queue, options: Config) -> str:
-        return f"file://{queue.name}?format=raw" if queue.kind in FILES else uri(self.url(queue), options)
+    def endpoint(self, queue: Queue, options: Config, file_format: str = "raw") -> str:
+        return f"file://{queue.name}?format={file_format}" if queue.kind in FILES else uri(self.url(queue), options)
 
     def tuned_kafka_copy(self) -> list[str]:
         batching = [["linger.ms", "5"]] if self.is_loaded else []
@@ -81,10 +94,10 @@ class Route:
 
     def exactly_once(self) -> list[str]:
         ends = {
-            "input": {"kafka": {"url": self.address, "topic": self.source.name, "group_id": self.target.name}},
+            "input": {"kafka": {"url": self.address, "topic": self.source.name, "group": self.target.name}},
             "output": {"kafka": {"url": self.address, "topic": self.target.name}},
         }
-        pathlib.Path("routes.json").write_text(json.dumps({"r": {"require": ["exactly_once"], **ends}}))
+        pathlib.Path("routes.json").write_text(json.dumps({"edition": 2, "routes": {"r": {"require": ["exactly_once"], **ends}}}))
         return ["run", "routes.json", "--drain"]
 
     def bento_client(self) -> Config:

@@ -23,6 +23,10 @@
 #include <string>
 #include <vector>
 
+namespace mqb::base {
+class growing_window;
+}
+
 namespace mqb::core {
 
 class limit_meter;
@@ -72,6 +76,7 @@ public:
     void ask_lag(std::function<void()> told);
     void control_input(std::string name, std::string request, control_callback done);
     [[nodiscard]] route_snapshot snapshot() const;
+    [[nodiscard]] route_state current_state() const;
     [[nodiscard]] const route_definition& definition() const noexcept { return definition_; }
 
 private:
@@ -186,6 +191,7 @@ private:
     void begin_send(flight& f, route_slot& s);
     void start_send(flight& f);
     void sent(flight& f, status answer);
+    void resize_window(const flight& completed);
     void decide(flight& f, std::uint32_t k, flight::remainder& left);
     void tell_comes_again(std::string_view text, std::size_t how_many, std::string_view what, std::uint32_t attempts);
     [[nodiscard]] failure_note note_of(const flight& f, std::uint32_t k) const;
@@ -275,6 +281,7 @@ private:
     // A stop returns a failed message to its source. If the source redelivers it, and the route keeps order, no later message may be sent.
     enum class order_gap : std::uint8_t { harmless, none, open };
     order_gap gap_ = order_gap::harmless;
+    std::unique_ptr<base::growing_window> growth_;  // sets window_; null if that is fixed
     plain_acks acks_;
     receiving receive_;
     call_pool<flight> flights_;

@@ -45,6 +45,7 @@ add_library(mqb_config STATIC
     schema.cpp
     schema_validator.cpp
     secret_file.cpp
+    send_window.cpp
     settings.cpp
     shared_positions.cpp
     stamp_rules.cpp

@@ -45,6 +45,7 @@ struct planned_ends {
     std::map<std::string, std::string> listeners = {};
     route_facts facts = {};
     std::vector<reader_position> positions = {};
+    std::vector<std::string> crash_notes = {};  // as in planned_route
 };
 
 class endpoint_planner {

@@ -137,11 +137,13 @@ void warn_of_filter(const node& options, const place& where, const input_options
         }
 }
 
-std::vector<std::string> limit_notes(const node& options, const schema& against, std::uint32_t side) {
+namespace {
+
+std::vector<std::string> option_notes(const node& options, const schema& against, std::uint32_t side, bool are_about_crash) {
     std::vector<std::string> notes;
     for (const property& option : against.properties)
         for (const warning_rule& rule : option.what.warnings) {
-            if (!rule.is_limit || (rule.sides & option.what.sides & side) == 0) continue;
+            if (!rule.is_limit || rule.is_about_crash != are_about_crash || (rule.sides & option.what.sides & side) == 0) continue;
             auto value = given_value(options, against, option.name);
             if (!value && !rule.is_unset) value = default_value(option.what);
             if (rule.is_unset == value.has_value() || !applies(rule, value.value_or(""), options, against)) continue;
@@ -150,6 +152,16 @@ std::vector<std::string> limit_notes(const node& options, const schema& against,
             if (std::ranges::count(notes, note) == 0) notes.push_back(std::move(note));
         }
     return notes;
+}
+
+}  // namespace
+
+std::vector<std::string> limit_notes(const node& options, const schema& against, std::uint32_t side) {
+    return option_notes(options, against, side, false);
+}
+
+std::vector<std::string> crash_notes(const node& options, const schema& against, std::uint32_t side) {
+    return option_notes(options, against, side, true);
 }
 
 std::optional<std::string> listening_address(const node& options, const schema& against, std::uint32_t side) {

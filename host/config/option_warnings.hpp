@@ -26,6 +26,8 @@ void warn_of_filter(const node& options, const place& where, const input_options
 
 // The limits of an endpoint that qualify its route's guarantee, as sentences.
 [[nodiscard]] std::vector<std::string> limit_notes(const node& options, const schema& against, std::uint32_t side);
+// The limits that concern a crash, which limit_notes leaves out.
+[[nodiscard]] std::vector<std::string> crash_notes(const node& options, const schema& against, std::uint32_t side);
 
 // The host and port that an endpoint listens on.
 [[nodiscard]] std::optional<std::string> listening_address(const node& options, const schema& against, std::uint32_t side);

@@ -126,6 +126,7 @@ warning_rule read_warning(const json::object& from) {
     rule.warns_if_unset = is_set(from, "warn");
     rule.is_about_null = is_set(from, "null");
     rule.is_limit = is_set(from, "limit");
+    rule.is_about_crash = is_set(from, "crash");
     rule.listens = is_set(from, "listens");
     rule.is_about_filter = is_set(from, "payload_filter");
     rule.has_empty_item = is_set(from, "empty_item");

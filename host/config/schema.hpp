@@ -48,6 +48,7 @@ struct warning_rule {
     std::string input_type = {};  // of the route's input
     std::vector<std::pair<std::string, std::string>> input_with = {};
     std::vector<std::string> input_without = {};
+    bool is_about_crash = false;  // of a limit: only `explain` prints it, with the effects of a crash
 };
 
 // x-mqb-formats, on the option that holds the options of a format plugin.

@@ -1,5 +1,6 @@
 #include "client.hpp"
 
+#include "fetch_limits.hpp"
 #include "login/diagnosis.hpp"
 
 #include <mqb/base/text.hpp>
@@ -107,6 +108,20 @@ void forward_log(sdk::host_ref host, int level, std::string_view facility, std::
     host.warning("kinit could not renew the Kerberos ticket: ", reason);
 }
 
+// Since 2.10, librdkafka drops the bootstrap connection, and picks another broker only after 50 ms. A request for a certain broker
+// connects at once. Its result does not matter.
+void connect_to_controller([[maybe_unused]] rd_kafka_t* handle) {
+#if RD_KAFKA_VERSION >= 0x020a0000
+    const broker::owned<rd_kafka_AdminOptions_t, rd_kafka_AdminOptions_destroy> options(
+        rd_kafka_AdminOptions_new(handle, RD_KAFKA_ADMIN_OP_DESCRIBECLUSTER));
+    char why[128];
+    rd_kafka_AdminOptions_set_request_timeout(options.get(), 50, why, sizeof why);
+    const queue results(rd_kafka_queue_new(handle));
+    rd_kafka_DescribeCluster(handle, options.get(), results.get());
+    const event result(rd_kafka_queue_poll(results.get(), 1000));
+#endif
+}
+
 }  // namespace
 
 std::string set_property(const configuration& in, const std::string& name, const std::string& value) {
@@ -211,6 +226,7 @@ void client::reach() {
             throw sdk::retry_later("cannot reach any broker of ", config_.url, last_error_.empty() ? "" : ": ", last_error_);
     }
     is_reached_ = true;
+    if (!cluster_id().empty()) connect_to_controller(get());  // librdkafka cannot describe a cluster without an id
 }
 
 event client::next_event() {
@@ -244,7 +260,7 @@ void client::require_current_credentials() const {
 // A connection has failed. Whether all have, and when one works again, the client does not tell reliably.
 void client::probe() {
     require_current_credentials();  // an older connection may still answer while new ones are refused
-    is_doubted_ = !is_answered(400);
+    is_doubted_ = !is_answered(400 + longest_fetch_wait_ms_);
     // A new client reads passwords and certificates again.
     if (std::exchange(was_denied_, false) && is_doubted_) throw sdk::disconnected(last_error_);
     if (is_doubted_ && !is_down_) set_trouble(last_error_);
@@ -290,6 +306,18 @@ void client::set_trouble(std::string_view cause) {
 void client::recovered() {
     is_down_ = false;
     if (std::exchange(is_in_trouble_, false) && !is_muted_) host_.connected();
+}
+
+// librdkafka has no call for this. The pinned version reads the integer for each fetch, and derives nothing from it at the start.
+void client::set_fetch_wait(int milliseconds) {
+    for (const char* name : {"fetch.wait.max.ms", "fetch.min.bytes", "socket.timeout.ms"})
+        if (value_of(config_.consumer_options, name)) return;
+    static const bool is_pinned = is_library_patched();
+    if (!is_pinned) return;
+    auto* const live = const_cast<rd_kafka_conf_t*>(rd_kafka_conf(get()));
+    char why[128];
+    rd_kafka_conf_set(live, "fetch.wait.max.ms", std::to_string(milliseconds).c_str(), why, sizeof why);
+    longest_fetch_wait_ms_ = std::max(longest_fetch_wait_ms_, milliseconds);
 }
 
 // Setting the credentials, to what they are, is the one call that wakes the threads of all brokers and sends nothing.

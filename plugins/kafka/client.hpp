@@ -62,10 +62,15 @@ public:
     void leave_behind() noexcept { (void)handle_.release(); }
     // Makes a consumer fetch now, if its queue has room again.
     void wake_fetchers();
+    // For a consumer's next fetches. It has no effect if the user's properties decide the wait, or with an unpatched library.
+    void set_fetch_wait(int milliseconds);
+    // Whether a broker answers a small request in time.
+    bool is_answered(int timeout_ms) const;
+    // next_event() must be called regularly, to probe a connection that has failed.
+    bool is_doubted() const noexcept { return is_doubted_; }
 
 private:
     void ring_for(rd_kafka_queue_t* one) const;
-    bool is_answered(int timeout_ms) const;
     void probe();
     void note(rd_kafka_event_t* error);
 
@@ -79,6 +84,7 @@ private:
     bool defers_fatal_errors_ = false;
     std::string last_error_;
     std::uint64_t connection_failures_ = 0;
+    int longest_fetch_wait_ms_ = 0;  // of set_fetch_wait; a probe can be queued behind such a fetch
     bool is_reached_ = false, is_doubted_ = false, is_down_ = false, is_in_trouble_ = false, was_denied_ = false, is_muted_ = false;
     broker::pace probe_;
 };

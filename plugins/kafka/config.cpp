@@ -82,6 +82,8 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config("partition: must be a number from 0, or a template");
     if (2 * transaction_interval() > transaction_timeout())
         throw sdk::bad_config("transaction_interval_ms: must be at most half of transaction_timeout_ms");
+    if (uncommitted_ceiling.value_or(max_uncommitted) < max_uncommitted)
+        throw sdk::bad_config("uncommitted_ceiling: is below max_uncommitted, which is ", max_uncommitted, "; raise it, or lower that");
     (void)start_position();
     if (mirror) kafka::mirror::check_endpoint(*this, side);
     check_properties("consumer_options", consumer_options);

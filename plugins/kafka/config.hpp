@@ -39,6 +39,7 @@ struct config : broker::settings, broker::header_settings {
     header_style reply_headers;
     int partitions;
     std::uint32_t max_destinations, max_uncommitted;
+    std::optional<std::uint32_t> uncommitted_ceiling;
     bool create_topic, shared;
 
     static constexpr auto options() {
@@ -75,6 +76,13 @@ struct config : broker::settings, broker::header_settings {
                        .at_least(1)
                        .consumer_only()
                        .doc("Reading pauses while this many settled records are not committed."),
+                   option("uncommitted_ceiling", &config::uncommitted_ceiling)
+                       .at_least(1)
+                       .consumer_only()
+                       .warns(R"([{"without":["group_id"],"text":"has no effect without group_id"},)"
+                              R"({"limit":true,"crash":true,"with":{"group_id":"*"},"text":"the delivered records that wait for a commit )"
+                              R"(grow from max_uncommitted to at most {} with the round trip"}])")
+                       .doc("The size to which `max_uncommitted` grows with the round trip of a commit."),
                    option("transactional_id", &config::transactional_id)
                        .not_empty()
                        .consumer_only()

@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "admin.hpp"
+#include "fetch_limits.hpp"
 #include "login/diagnosis.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
@@ -8,28 +9,9 @@
 
 namespace mqb::kafka {
 
-namespace {
-
-constexpr const char* unpacked_limit = "fetch.max.unpacked.bytes";
-
-// The patches are applied together, and only one of them is visible: it adds this property.
-bool is_library_patched() {
-    const configuration trial(rd_kafka_conf_new());
-    return !property_of(trial.get(), unpacked_limit).empty();
-}
-
-// Sizes that the user has set are obeyed.
-void adapt_fetch_size(properties& defaults, const properties& options) {
-    for (const char* size : {"fetch.max.bytes", "fetch.min.bytes", "max.partition.fetch.bytes", "fetch.message.max.bytes"})
-        if (value_of(options, size)) return;
-    if (is_library_patched()) defaults.push_back({unpacked_limit, "16777216"});
-}
-
-}  // namespace
-
 consumer::consumer(const sdk::context& made, config with)
     : broker::log_consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
-      names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()),
+      names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()), byte_budget_(made.byte_budget()),
       gaps_(made, config_.group_id.value_or("")) {
     warn_of_login_risks(host(), config_);
     if (!is_library_patched())
@@ -71,13 +53,8 @@ void consumer::open() {
                     // So long the partitions of a member that was killed lie idle; 45 s by default.
                     {"session.timeout.ms", "10000"},
                     {"heartbeat.interval.ms", "1000"},
-                    // The end of a partition is told by a fetch that finds nothing: each drain waits for one.
-                    {"fetch.wait.max.ms", "50"},
-                    // With these three a backlog costs about 20 MiB.
-                    {"queued.min.messages", "20000"},
-                    {"queued.max.messages.kbytes", "16384"},
-                    {"fetch.max.bytes", "1048576"}};
-    adapt_fetch_size(ours, config_.consumer_options);
+                    {"fetch.wait.max.ms", std::to_string(short_fetch_wait_ms)}};
+    std::ranges::copy(fetch_limits(config_, byte_budget_), std::back_inserter(ours));
     bell_.emplace();
     client_.emplace(host(), config_, RD_KAFKA_CONSUMER, ours, *bell_).reach();
     host().debug("librdkafka ", rd_kafka_version_str(), " with ", client_->property("builtin.features"));
@@ -117,6 +94,8 @@ void consumer::close() noexcept {
     replies_in_flight_.clear();
     settled_count_ = committing_count_ = 0;
     commit_window_ = {};
+    commit_round_trip_ = broker::clock::duration::max();
+    is_quiet_ = false;
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
@@ -129,7 +108,9 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     if (transaction_ ? !transaction_->admits_records() : is_at_commit_limit()) return;
     if (marks_.awaits_check()) return;
     queued_ = std::max(queued_, rd_kafka_queue_length(records_.get()));
-    if (!fetched_.empty() || fetch()) require_same_topics();
+    const bool has_records = !fetched_.empty() || fetch();
+    if (has_records || call.drains()) note_activity();
+    if (has_records) require_same_topics();
     for (; !fetched_.empty() || fetch(); fetched_.pop_front()) {
         if (transaction_ && !transaction_->admits_records()) break;
         const rd_kafka_message_t& next = *fetched_.front();
@@ -150,6 +131,21 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     if (!transaction_) return;
     if (to.size() != 0) transaction_->batch_given();
     if (!transaction_->has_batches() && !transaction_->is_committed(partitions_)) hurry();  // only the end of a partition has moved
+}
+
+void consumer::note_activity() {
+    active_at_ = broker::clock::now();
+    if (std::exchange(is_quiet_, false)) client_->set_fetch_wait(short_fetch_wait_ms);
+}
+
+// A broker answers a waiting fetch as soon as it has a record, but no other request on that connection before it. Stamps and mirrors
+// need such requests while they read.
+void consumer::detect_quiet() {
+    constexpr std::chrono::seconds quiet_period{2};
+    if (!assigned_at_ || !partitions_.is_at_end()) return note_activity();
+    if (is_quiet_ || stamper_ || mirror_ || broker::clock::now() - active_at_ < quiet_period) return;
+    is_quiet_ = true;
+    client_->set_fetch_wait(long_fetch_wait_ms);
 }
 
 // After an abort, `latest` would be resolved again and skip records. So a partition's first offset is committed before it is read.
@@ -176,11 +172,13 @@ void consumer::drop_fetched(const partition* of) {
 
 sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to) {
     const std::string_view payload = read_record(from, config_.reply_headers, arrival_, left_out_, mirror_.has_value());
-    if (!mirror_ && !has_seen_spring_headers_ && arrival_.metadata().get(spring::correlation_id)) {
+    rd_kafka_headers_t* headers = nullptr;
+    const bool interprets_headers = !mirror_ && rd_kafka_message_headers(&from, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR;
+    if (interprets_headers && !has_seen_spring_headers_ && arrival_.metadata().get(spring::correlation_id)) {
         has_seen_spring_headers_ = true;
         host().info("the topic \"", of.topic, "\" has Spring Kafka requests or replies; to treat them as such, set reply_headers: spring");
     }
-    if (config_.plain_headers && !mirror_) broker::mark_headers(arrival_);
+    if (interprets_headers && config_.plain_headers) broker::mark_headers(arrival_);
     // The timestamp tells a record from the one that had its offset in an earlier topic of the same name.
     const std::int64_t timestamp = rd_kafka_message_timestamp(&from, nullptr);
     const auto offset = static_cast<std::uint64_t>(from.offset);

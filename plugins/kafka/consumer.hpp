@@ -11,6 +11,7 @@
 #include "rewind_plan.hpp"
 #include "transaction_cycle.hpp"
 
+#include <mqb/base/growing_window.hpp>
 #include <mqb/sdk/broker/log_consumer.hpp>
 #include <mqb/sdk/promises.hpp>
 
@@ -33,9 +34,14 @@ public:
     void free_batch(void* raw);
 
 private:
+    // The end of a partition is told by a fetch that finds nothing: each drain waits for one.
+    static constexpr int short_fetch_wait_ms = 50;
+    static constexpr int long_fetch_wait_ms = 500;
+
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     void try_permissions() override;
     pollfd watched() override { return {bell_->descriptor(), POLLIN, 0}; }
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
@@ -50,11 +56,13 @@ private:
 
     bool must_commit_start(partition& of, std::int64_t first_offset);
     bool fetch();
+    void note_activity();
+    void detect_quiet();
     void drop_fetched(const partition* of);
     sdk::added_message add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
     void note_gap(const partition& of, std::int64_t next_offset);
     bool is_at_commit_limit() const noexcept {
-        return config_.group_id && settled_count_ - commit_window_.committed_count() >= config_.max_uncommitted;
+        return config_.group_id && settled_count_ - commit_window_.committed_count() >= max_uncommitted_.size();
     }
     void note_error(const rd_kafka_message_t& error, partition& of);
     // ---- consumer_group.cpp ----
@@ -82,6 +90,7 @@ private:
     config config_;
     const std::vector<std::string> topics_;
     const bool drains_, names_source_;
+    const std::uint64_t byte_budget_;
     std::optional<broker::doorbell> bell_;
     std::optional<client> client_, replies_;
     queue records_, commits_;
@@ -115,6 +124,10 @@ private:
     // Records that were settled; of those, the ones in the last commit that was prepared.
     std::uint64_t settled_count_ = 0, committing_count_ = 0;
     commit_window commit_window_;
+    base::growing_window max_uncommitted_{config_.max_uncommitted, config_.uncommitted_ceiling.value_or(0)};
+    broker::clock::duration commit_round_trip_ = broker::clock::duration::max();  // the shortest of this connection
+    broker::clock::time_point active_at_;
+    bool is_quiet_ = false;  // every partition has been at its end for a while
 };
 
 }  // namespace mqb::kafka

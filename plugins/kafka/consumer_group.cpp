@@ -32,6 +32,7 @@ void consumer::serve() {
         join(topics_);
     while (event one = client_->next_event())
         if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE) rebalance(std::move(one));
+    detect_quiet();
     if (transaction_) return serve_transaction();
     if (revocation_ && revoked_.is_due(revocation_time)) end_revocation();
     await_commits(0);
@@ -40,6 +41,14 @@ void consumer::serve() {
     // Early enough not to pause reading, but not in a loop while commits fail.
     const bool is_urgent = 2 * (settled_count_ - committing_count_) >= config_.max_uncommitted;
     if (is_urgent || committed_.is_due(commit_period)) start_commit();
+}
+
+// Records, rebalances and the answers to commits ring the doorbell. A member must also poll within max.poll.interval.ms.
+broker::clock::time_point consumer::next_idle_turn() noexcept {
+    if (!is_quiet_ || transaction_ || client_->is_doubted() || value_of(config_.consumer_options, "max.poll.interval.ms")) return {};
+    const bool needs_commit = config_.group_id && partitions_.uncommitted();
+    if (needs_commit || has_lost_offsets_ || has_reply_error_ || marks_.awaits_check()) return {};
+    return broker::clock::now() + std::chrono::seconds(10);
 }
 
 // A route that has nothing left to do commits at once, so the interval adds no latency at low load.
@@ -104,6 +113,7 @@ void consumer::try_permissions() {
 }
 
 void consumer::rebalance(event change) {
+    note_activity();
     if (revocation_ && transaction_) {
         apply(std::exchange(revocation_, std::move(change)).get());
         throw sdk::disconnected("the transaction is aborted: the group changed during a rebalance");
@@ -175,6 +185,8 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
         } else if (config_.start) {
             set_start(*client_, entry, config_.start_position(), config_.connect_timeout_ms);
             warn_of_late_start(entry);
+        } else if (client_->property("auto.offset.reset") == "smallest") {
+            entry.offset = RD_KAFKA_OFFSET_BEGINNING;  // librdkafka would ask the group again, and then wait for 100 ms
         }
     }
     offsets_trusted_until_ = broker::clock::now() + offset_trust_period;
@@ -281,7 +293,7 @@ void consumer::start_commit() {
 // With one commit at a time, only half of max_uncommitted could be read in each round trip.
 void consumer::overlap_commit() {
     const auto now = broker::clock::now();
-    if (commit_window::max_commits * (settled_count_ - committing_count_) < config_.max_uncommitted) return;
+    if (commit_window::max_commits * (settled_count_ - committing_count_) < max_uncommitted_.size()) return;
     if (!commit_window_.can_overlap(now - offset_trust_period)) return;
     const auto wait = std::chrono::ceil<std::chrono::milliseconds>(commit_started_ + overlap_period - now);
     if (wait.count() > 0) return hurry(wait);
@@ -301,6 +313,7 @@ void consumer::await_commits(int timeout_ms) {
 // What has failed is part of the next one.
 void consumer::finish_commit(rd_kafka_event_t* answer) {
     const auto error = rd_kafka_event_error(answer);
+    const std::uint64_t earlier_count = commit_window_.committed_count();
     const auto started = commit_window_.finish(reinterpret_cast<std::uintptr_t>(rd_kafka_event_opaque(answer)), !error);
     const auto* const offsets = rd_kafka_event_topic_partition_list(answer);
     if (offsets) marks_.note_commit(*offsets, partitions_);
@@ -311,6 +324,9 @@ void consumer::finish_commit(rd_kafka_event_t* answer) {
     if (!started) return;
     if (offsets) partitions_.set_committed(*offsets);
     note_commit(*started);
+    const auto now = broker::clock::now();
+    commit_round_trip_ = std::min(commit_round_trip_, now - *started);
+    max_uncommitted_.note_confirmed(commit_window_.committed_count() - earlier_count, commit_round_trip_, now.time_since_epoch());
 }
 
 void consumer::commit_now() {

@@ -26,7 +26,7 @@ bool waits_for_all(const config& with) { return acks_of(with) == "all" || acks_o
 publisher::publisher(const sdk::context& made, config with)
     : broker::publisher(made, with), config_(std::move(with)),
       topic_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics(made.route())[0]),
-      reply_topic_(config_.reply_topic.value_or(topic_name_ + ".replies")), guarantee_(made), path_(made.path()) {
+      reply_topic_(config_.reply_topic.value_or(topic_name_ + ".replies")), guarantee_(made), distance_(made), path_(made.path()) {
     if (config_.mirror) mirror_.emplace(made, config_);
     if (made.transaction() != 0 && promise(config_).has(MQB_EXACTLY_ONCE)) transaction_ = transaction::of_route(made.transaction());
     warn_of_login_risks(host(), config_);
@@ -62,6 +62,10 @@ void publisher::open_producer() {
                     {"allow.auto.create.topics", "false"},
                     {"queue.buffering.max.kbytes", std::to_string(std::max(16 << 10, size_limit_ >> 9))},
                     {"message.max.bytes", std::to_string(std::clamp(size_limit_, 1000, 1'000'000'000))}};
+    // A partition has one batch in flight, so its size limits what a round trip carries.
+    constexpr int distant_batch_bytes = 2 << 20;
+    if (is_distant_ && has_fixed_topic() && size_limit_ > distant_batch_bytes)
+        ours.push_back({"batch.size", std::to_string(distant_batch_bytes)});
     if (pipeline_) {
         ours.push_back({"message.timeout.ms", "0"});
         ours.push_back({"enable.gapless.guarantee", pipeline_->is_isolating() ? "false" : "true"});
@@ -100,13 +104,17 @@ void publisher::open() {
     bell_.emplace();
     if (pipeline_) pipeline_ = ordered_pipeline();
     open_producer();
+    is_distant_ = distance_.measure([this] { producer_->is_answered(1000); });
     if (has_fixed_topic()) {
         fixed_topic_.partitions = ensure_topic(topic_name_, config_.partitions);
         if (broker::number_in<int>(config_.partition) >= fixed_topic_.partitions)
             throw sdk::bad_config("partition: the topic \"", topic_name_, "\" has only ", fixed_topic_.partitions, " partitions");
         // A client that knows the limit refuses what is too large, and makes no batch that is.
         const int limit = size_limit(*producer_, topic_name_, config_.connect_timeout_ms).value_or(size_limit_);
-        if (std::exchange(size_limit_, limit) != limit) open_producer();
+        if (std::exchange(size_limit_, limit) != limit) {
+            open_producer();
+            ensure_topic(topic_name_, config_.partitions);  // as in replace_producer
+        }
     }
     if (mirror_) mirror_->open(*producer_);
     if (config_.request_reply) open_answers();
@@ -463,6 +471,13 @@ void publisher::serve() {
     if (!answers_) return;
     while (const event fetched = answers_->next_event())
         if (const rd_kafka_message_t* record = rd_kafka_event_message_next(fetched.get())) take_answer(*record);
+}
+
+broker::clock::time_point publisher::next_idle_turn() noexcept {
+    const bool is_doubted = producer_->is_doubted() || (answers_ && answers_->is_doubted());
+    const bool is_recovering = pipeline_ && pipeline_->is_draining();
+    if (in_flight_ != 0 || is_doubted || is_recovering || mirror_ || stamps_) return {};
+    return broker::clock::time_point::max();
 }
 
 // New records wait for linger.ms only under load, or if the user has set it. rd_kafka_flush ends the wait only while it blocks.

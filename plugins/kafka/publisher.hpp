@@ -11,6 +11,7 @@
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
+#include <mqb/sdk/distance.hpp>
 
 namespace mqb::kafka {
 
@@ -25,6 +26,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     pollfd watched() override { return {bell_->descriptor(), POLLIN, 0}; }
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
@@ -77,6 +79,7 @@ private:
     config config_;
     const std::string topic_name_, reply_topic_;  // the former is empty for a template or a mirror
     broker::guarantee guarantee_;
+    sdk::distance_report distance_;
     const std::string path_;
     std::shared_ptr<transaction> transaction_;  // if set, it takes the records, and producer_ only looks up topics
     std::string partitioner_;                   // librdkafka's name for it
@@ -91,6 +94,7 @@ private:
     std::uint64_t lookups_ = 0;                                  // of topics, by this producer
     broker::pace turn_;
     bool compresses_ = true;
+    bool is_distant_ = false;  // and the send window can grow
     record_writer writer_{host(), config_};
     broker::omissions left_out_{host()};
     int size_limit_ = 1'048'588;  // of a topic that says nothing else

@@ -119,9 +119,21 @@ std::string_view record_writer::key_of(sdk::message_view message) {
 rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* topic, sdk::message_view message,
                                            const broker::addressing* address, std::uint64_t mark, std::int32_t partition,
                                            std::optional<header_style> reply_style) {
+    std::optional<sdk::metadata_entry> own_key;
+    std::string_view form;
+    std::optional<std::int64_t> ms;
+    const auto field = [&](const sdk::metadata_entry& entry) {
+        if (entry.key() == keys::key) return own_key = entry, true;
+        if (entry.key() == key_form) return form = entry.value(), true;
+        const auto time = entry.key() == keys::timestamp ? broker::time_of(entry) : std::nullopt;
+        return time && (ms = time->ms(), true);
+    };
     bool is_associated = false;
     bool is_dead_letter = false;
+    bool has_only_fields = true;  // as a record without headers has
     for (const sdk::metadata_entry& entry : message.metadata()) {
+        if (entry.type() < MQB_META_PRIVATE && field(entry)) continue;
+        has_only_fields = false;
         is_associated |= entry.key() == broker::association::role_key;
         is_dead_letter |= entry.key() == original_timestamp_key;
     }
@@ -134,17 +146,8 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         if (!headers) headers.reset(rd_kafka_headers_new(4));
         rd_kafka_header_add(headers.get(), name.data(), std::ssize(name), value.data(), std::ssize(value));
     };
-    std::optional<sdk::metadata_entry> own_key;
-    std::string_view form;
-    std::optional<std::int64_t> ms;
-    const auto field = [&](const sdk::metadata_entry& entry) {
-        if (entry.key() == keys::key) return own_key = entry, true;
-        if (entry.key() == key_form) return form = entry.value(), true;
-        const auto time = entry.key() == keys::timestamp ? broker::time_of(entry) : std::nullopt;
-        return time && (ms = time->ms(), true);
-    };
     const broker::header_settings naming{config_.plain_headers && !config_.mirror};
-    broker::each_header(naming, dialect, message, left_out_, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
+    const auto header = [&](std::string_view name, const sdk::metadata_entry& entry) {
         if (omits_spring_headers && spring::is_reply_header(name)) return;
         if (!origin_.empty() && name == mirror::origin_header) return;
         const bool is_escaped = name.size() != entry.key().size();  // kafka.header.NAME
@@ -152,12 +155,17 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         if (address && address->replaces(name) && !is_plain_header) return;
         if (is_associated && is_escaped && broker::addressing::replaces(name) && !is_plain_header) return;
         add(is_escaped ? name : header_name_of(name, style), entry.is_null() ? std::string_view() : broker::bytes_form(entry, value_));
-    });
+    };
+    if (!has_only_fields) {
+        ms.reset();  // another entry can mark the timestamp as a header
+        broker::each_header(naming, dialect, message, left_out_, field, header);
+    }
     if (is_dead_letter && ms && is_expiring_replay(to, topic, message, *ms)) ms.reset();
     if (!origin_.empty()) add(mirror::origin_header, origin_);
     if (address && address->reply_to) add(header_name_of(keys::reply_to, style), *address->reply_to);
     if (address && address->correlation_id) add(header_name_of(keys::correlation_id, style), *address->correlation_id);
-    broker::each_id_header(naming, message, config_.message_id_header, add);
+    const bool needs_no_id = has_only_fields && naming.plain_headers && config_.message_id_header == broker::id_policy::automatic;
+    if (!needs_no_id) broker::each_id_header(naming, message, config_.message_id_header, add);
 
     const std::string_view key = key_of(message, own_key, form),
                            value = broker::is_tombstone(message) ? std::string_view() : message.text();

@@ -52,6 +52,8 @@ public:
     void flush();
     // Writes what the socket accepts, and returns whether that was anything. queued_bytes() falls only once all is written.
     bool flush_some();
+    // Frees the unused part of the buffer for commands.
+    void shrink() { output_.shrink_to_fit(); }
 
     // Sends a command without waiting for its reply. If that is an error, a later call throws it. No other reply may be outstanding.
     void post(words fixed, std::span<const std::string> items);

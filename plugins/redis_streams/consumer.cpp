@@ -199,6 +199,11 @@ pollfd consumer::watched() {
     return {wants_replies() ? reads_->socket().descriptor() : -1, POLLIN, 0};
 }
 
+broker::clock::time_point consumer::next_idle_turn() noexcept {
+    const bool only_waits = round_.blocks && round_.reads != 0 && held_.empty() && commands_->posted_items() == 0;
+    return only_waits ? round_.deadline : broker::clock::time_point{};
+}
+
 // Lets other members have what the route has not begun. This one reclaims the rest before it reads on, which keeps the order.
 void consumer::return_prefetched() {
     for (;;) {
@@ -249,7 +254,7 @@ std::vector<entry_id> consumer::set_idle_time(std::string_view idle_ms, std::spa
 }
 
 void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::receive_call& call) {
-    constexpr std::size_t wanted_bytes = 4 << 20;
+    const std::size_t wanted_bytes = std::min<std::size_t>(4 << 20, max_backlog_bytes_);
     is_caught_up_ = false;
     poll_round();
     if (backlog_.empty() && !round_.is_open() && !(is_caught_up_ && call.drains())) fetch(call);

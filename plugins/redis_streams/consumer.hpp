@@ -36,6 +36,7 @@ private:
     void close() noexcept override;
     void interrupt() noexcept override { commands_cancellation_.interrupt(), reads_cancellation_.interrupt(); }
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     pollfd watched() override;
     void try_permissions() override;
     void take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::receive_call& call) override;
@@ -103,7 +104,7 @@ private:
     bool has_logged_start_ = false;
     std::string reader_id_;  // the server's id of `reads_`; empty if its reads cannot be unblocked
     bool is_read_unblocked_ = false, has_warned_of_competitor_ = false;
-    std::size_t read_count_ = 16;
+    std::size_t read_count_ = std::clamp<std::size_t>(max_backlog_bytes_ >> 20, 1, 16);  // an entry of unknown size counts as 1 MiB
 
     backlog backlog_;
     std::set<entry_id> held_;      // pending for this consumer: in the backlog or unsettled

@@ -19,6 +19,10 @@ void publisher::open() {
             std::min(max_value_bytes_, name.starts_with("client") ? bytes - std::min<std::size_t>(bytes / 2, 64 << 10) : bytes);
     }
     uses_transactions_ = is_order_required() && allows_transactions();
+    distance_.measure([this] {
+        server_->queue({"PING"});
+        server_->await_reply();  // a refusal takes as long
+    });
 }
 
 bool publisher::allows_transactions() {
@@ -50,6 +54,12 @@ void publisher::write_queued() {
 pollfd publisher::watched() {
     const short events = server_->queued_bytes() == 0 ? POLLIN : POLLIN | POLLOUT;
     return {server_->socket().descriptor(), events, 0};
+}
+
+broker::clock::time_point publisher::next_idle_turn() noexcept {
+    if (!unconfirmed_.empty()) return {};
+    server_->shrink();
+    return broker::clock::time_point::max();
 }
 
 void publisher::close() noexcept {

@@ -5,6 +5,7 @@
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
+#include <mqb/sdk/distance.hpp>
 
 #include <deque>
 
@@ -15,7 +16,7 @@ namespace mqb::redis_streams {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {
+        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made), distance_(made) {
         order_on_request(made, promise(with));
     }
     ~publisher() override { stop(); }
@@ -26,6 +27,7 @@ private:
     void close() noexcept override;
     void interrupt() noexcept override { cancellation_.interrupt(); }
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     pollfd watched() override;
     bool can_run_inline(broker::inline_call /*call*/) noexcept override { return !server_->socket().has_tls(); }
     void try_permissions() override;
@@ -41,6 +43,7 @@ private:
 
     config config_;
     broker::guarantee guarantee_;
+    sdk::distance_report distance_;
     support::interrupter cancellation_;
     std::unique_ptr<connection> server_;
     broker::destination stream_{host(), "stream", config_.stream};

@@ -6,3 +6,4 @@ mqb_add_python_test(e2e.redis_streams_distance brokers/database_distance_test.py
 mqb_add_python_test(e2e.redis_streams_surface brokers/broker_surfaces_test.py Surfaces.test_redis_streams PLUGINS redis_streams)
 mqb_add_python_test(e2e.redis_streams_positions brokers/broker_positions_test.py Redis PLUGINS redis_streams)
 mqb_add_python_test(e2e.redis_streams_peek brokers/peek_test.py Redis PLUGINS redis_streams)
+mqb_add_python_test(e2e.redis_streams_limits redis_limits_test.py PLUGINS redis_streams)

@@ -35,9 +35,9 @@ bool is_same_route(const deployed_route& first, const deployed_route& second) {
     const auto &dead_a = a.dead_letters.endpoint, &dead_b = b.dead_letters.endpoint;
     return first.plan.options_json == second.plan.options_json && first.plan.broken.empty() == second.plan.broken.empty() &&
            a.shutdown_timeout == b.shutdown_timeout && a.send_window == b.send_window && a.trace == b.trace &&
-           have_same_lease(first, second) && a.dead_letters.replays_to_failed_branches == b.dead_letters.replays_to_failed_branches &&
-           is_same_endpoint(a.input, b.input) && is_same_endpoint(a.output, b.output) &&
-           (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
+           a.send_window_ceiling == b.send_window_ceiling && have_same_lease(first, second) &&
+           a.dead_letters.replays_to_failed_branches == b.dead_letters.replays_to_failed_branches && is_same_endpoint(a.input, b.input) &&
+           is_same_endpoint(a.output, b.output) && (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
 }
 
 void erase_credentials(boost::json::value& options) {

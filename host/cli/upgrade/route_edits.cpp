@@ -51,6 +51,13 @@ void pin_replay_branches(const edit_context& context, element& route) {
     explain_pin(context, route, *pin, "a replay skips the branches that have the message");
 }
 
+void pin_send_window(const edit_context& context, element& route, std::uint32_t window) {
+    element* pin = route.find("send_window");
+    if (pin == nullptr) pin = &route.add("send_window");
+    pin->set_text(std::to_string(window));
+    explain_pin(context, route, *pin, "the window, and the duplicates of a crash, grow with the round trip");
+}
+
 }  // namespace
 
 void respell_route_option(const edit_context& context, element* map, const std::string& path, const config::schema& schema,
@@ -73,6 +80,7 @@ void upgrade_route(const edit_context& context, element& route, const config::pl
     upgrade_requirement(context, route);
     if (plan.lacks_output) spell_out_discarding(context, route);
     if (plan.definition.dead_letters.replays_to_failed_branches.has_value()) pin_replay_branches(context, route);
+    if (plan.has_default_growth) pin_send_window(context, route, plan.definition.send_window);
     if (!is_unordered) return;
     element* pin = route.find("ordered");
     if (pin == nullptr) pin = &route.add("ordered");

@@ -1,9 +1,11 @@
 """A Kafka input that is 40 ms from its broker: fetch sizes, memory and uncommitted records."""
 
+import json
 import os
 import pathlib
 import re
 import signal
+import struct
 
 import bridge
 import confluent_kafka
@@ -34,8 +36,8 @@ class Distance(routes.Case):
         admin.create_topics([confluent_kafka.admin.NewTopic(self.name, 2, 1)])[self.name].result()
         self.until(lambda: admin.list_topics(self.name, bridge.PATIENCE).topics[self.name].partitions)
 
-    def produce(self, payloads, codec="none"):
-        producer = confluent_kafka.Producer(self.client | {"compression.type": codec, "enable.idempotence": True})
+    def produce(self, payloads, codec="none", batch_size=1_000_000):
+        producer = confluent_kafka.Producer(self.client | {"compression.type": codec, "enable.idempotence": True, "batch.size": batch_size})
         for number, payload in enumerate(payloads):
             producer.produce(self.name, payload, partition=number % 2)
         self.assertEqual(producer.flush(bridge.PATIENCE), 0)
@@ -90,6 +92,62 @@ class Distance(routes.Case):
         running.process.kill()
         running.process.wait()
         self.assertIn(len(self.lines()) - self.committed(), range(1000 + 10 * (8 + 2) + 1))
+
+    def test_the_bound_on_duplicates_grows_to_its_ceiling(self):
+        self.produce(records(90000, 8))
+        source = self.source(max_uncommitted=20, uncommitted_ceiling=200)
+        running = self.until_state(self.host(r=route(source, file("out"), batch_size=2)))
+        in_flight = 2 * (8 + 2)
+        consumer = confluent_kafka.Consumer(self.client | {"group.id": self.name})
+        self.addCleanup(consumer.close)
+        partitions = [confluent_kafka.TopicPartition(self.name, number) for number in range(2)]
+
+        def uncommitted():
+            written = len(self.lines())  # first, so that a delay can only lower the result
+            return written - sum(max(0, partition.offset) for partition in consumer.committed(partitions, bridge.PATIENCE))
+
+        self.until(lambda: len(self.lines()) > 3000 and uncommitted() > 20 + in_flight)
+        running.process.send_signal(signal.SIGSTOP)
+        self.proxy.cut()
+        running.close()
+        self.assertLessEqual(uncommitted(), 200 + in_flight)
+
+    def test_explain_prints_the_ceilings_of_edition_2(self):
+        def crash(**options):
+            ends = {"input": {"kafka": {"url": "k", "topic": "a"} | options}, "output": {"kafka": {"url": "k", "topic": "b"}}}
+            path = self.write("r.json", json.dumps({"edition": 2, "routes": {"r": ends}}))
+            return " ".join(json.loads(self.bridge("explain", path, "--json").stdout)["routes"]["r"]["crash"])
+
+        self.assertRegex(crash(), "from 32 to at most 128 batches.*at most 40000")
+        self.assertNotIn("40000", crash(max_uncommitted=500))
+
+    def test_O03_fetches_follow_a_small_budget(self):
+        sent = records(20, 100_000)
+        self.produce(sent, batch_size=110_000)
+        source = self.source(consumer_options={"debug": "protocol"})
+        running = self.host("--drain", "--log-level", "debug", r=route(source, file("out"), max_in_flight_bytes="256KiB"))
+        self.assertEqual(running.end(), 0, running.text)
+        self.assert_all(self.lines(), sent)
+        self.assertLess(max(map(int, re.findall(r"Received FetchResponse \(v\d+, (\d+) bytes", running.text))), 128 << 10)
+
+    def test_O05_fetches_wait_longer_only_while_the_input_is_quiet(self):
+        waits = []
+
+        def note_wait(data):
+            # A Fetch request has its wait before the minimum and the maximum of its size.
+            end = data.find(struct.pack(">ii", 1, MIB))
+            if end >= 4:
+                waits.append(int.from_bytes(data[end - 4 : end], "big"))
+            return data
+
+        self.addCleanup(setattr, self.proxy, "rewrite", self.proxy.rewrite)
+        self.proxy.rewrite = note_wait
+        running = self.host(r=route(self.source(consumer_options={"fetch.max.bytes": str(MIB)}), file("out")))
+        self.until(lambda: waits and waits[-1] > 50)
+        waits.clear()
+        self.until(lambda: self.produce(["record"]) or 50 in waits)
+        self.until(self.lines)
+        self.stop(running)
 
 
 if __name__ == "__main__":
