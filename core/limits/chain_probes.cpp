@@ -1,7 +1,7 @@
 #include "core/limits/chain_probes.hpp"
 
-#include "core/call_pool.hpp"
 #include "core/passing.hpp"
+#include "core/send_relays.hpp"
 
 #include <utility>
 
@@ -128,61 +128,32 @@ public:
 
     status send(send_call& request) override {
         if (request.messages.empty()) return target.send(request);
-        relayed_send& relay = relay_for(request);
+        send_relay& relay = relays_.take(*this, request);
+        if (!request.texts.empty()) relay.texts = request.texts;
         const std::size_t caller = enter();
         count_start();
         if (meter_) meter_->on_send(part_);
-        relay.entered_at = boundary.on_messages(request.messages);
+        relay.start_mark = boundary.on_messages(request.messages);
         const status result = target.send(relay);
         leave(caller);
         if (result != status::pending) finish(relay);
         return result;
     }
-    void cancel(call& request) override {
-        relayed_send* const relay = relays_.find([&](const relayed_send& one) { return one.upper == &request; });
-        target.cancel(relay ? *relay : request);
+    void cancel(call& request) override { target.cancel(relays_.inner_call(request)); }
+    void on_completion(send_relay& relay) {
+        if (meter_) meter_->tick();
+        finish(relay);
     }
 
 private:
-    struct relayed_send : send_call {
-        metered_publisher* self = nullptr;
-        send_call* upper = nullptr;
-        std::uint64_t entered_at = 0;
-    };
-
-    relayed_send& relay_for(send_call& request) {
-        relayed_send& relay = relays_.take([this](relayed_send& created) {
-            created.self = this;
-            created.done = complete;
-        });
-        relay.upper = &request;
-        relay.messages = request.messages;
-        relay.outcomes = request.outcomes;
-        relay.answer = request.answer ? pass_response : nullptr;
-        relay.texts.clear();
-        if (!request.texts.empty()) relay.texts = request.texts;
-        return relay;
-    }
-    static void pass_response(send_call& relay, std::uint32_t index, const message& response) {
-        send_call& upper = *static_cast<relayed_send&>(relay).upper;
-        upper.answer(upper, index, response);
-    }
-    static void complete(call& ended, status result) noexcept {
-        auto& relay = static_cast<relayed_send&>(ended);
-        if (relay.self->meter_) relay.self->meter_->tick();
-        send_call& upper = relay.self->finish(relay);
-        upper.done(upper, result);
-    }
-    send_call& finish(relayed_send& relay) {
+    void finish(send_relay& relay) {
         count_end();
-        boundary.on_sent(relay, relay.entered_at);
-        send_call& upper = *std::exchange(relay.upper, nullptr);
-        if (!relay.texts.empty()) std::swap(upper.texts, relay.texts);
-        relays_.give_back(relay);
-        return upper;
+        boundary.on_sent(relay, relay.start_mark);
+        if (!relay.texts.empty()) std::swap(relay.upper->texts, relay.texts);
+        relays_.release(relay);
     }
 
-    call_pool<relayed_send> relays_;
+    send_relays<metered_publisher> relays_;
 };
 
 // A chain connects and closes each of its parts, and a probe would pass those calls on.

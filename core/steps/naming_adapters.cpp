@@ -1,7 +1,7 @@
 // Names a step in its own errors. An error is its own if no other part has failed meanwhile, or if it begins with the step's type.
-#include "core/call_pool.hpp"
 #include "core/errand.hpp"
 #include "core/passing.hpp"
+#include "core/send_relays.hpp"
 #include "core/steps/step_adapter.hpp"
 #include "core/steps/step_keys.hpp"
 
@@ -82,63 +82,34 @@ public:
         : passing_publisher(step), behind_(&behind), keys_(std::move(keys)) {}
 
     status send(send_call& request) override {
-        watched_send& copy = sends_.take([this](watched_send& created) {
-            created.owner = this;
-            created.done = on_done;
-        });
-        copy.request = &request;
-        copy.messages = request.messages;
-        copy.outcomes = request.outcomes;
-        copy.answer = request.answer ? on_response : nullptr;
-        copy.earlier_failures = behind_ ? behind_->failures_ : 0;
+        send_relay& copy = sends_.take(*this, request);
+        copy.start_mark = behind_ ? behind_->failures_ : 0;
         const status answer = inner_.send(copy);
-        if (answer != status::pending) collect(copy);
+        if (answer != status::pending) on_completion(copy);
         return answer;
     }
 
-    void cancel(call& request) override {
-        call* const copy = sends_.find([&](const watched_send& candidate) { return candidate.request == &request; });
-        inner_.cancel(copy ? *copy : request);
-    }
+    void cancel(call& request) override { inner_.cancel(sends_.inner_call(request)); }
 
-private:
-    struct watched_send : send_call {
-        naming_publisher* owner = nullptr;
-        send_call* request = nullptr;  // null if it is not in use
-        std::uint64_t earlier_failures = 0;
-    };
-
-    static void on_response(send_call& copy, std::uint32_t index, const message& response) {
-        send_call& request = *static_cast<watched_send&>(copy).request;
-        request.answer(request, index, response);
-    }
-
-    static void on_done(call& completed, status answer) noexcept {
-        auto& copy = static_cast<watched_send&>(completed);
-        send_call& request = *copy.request;
-        copy.owner->collect(copy);
-        request.done(request, answer);
-    }
-
-    void collect(watched_send& copy) {
-        send_call& request = *std::exchange(copy.request, nullptr);
+    void on_completion(send_relay& copy) {
+        send_call& request = *copy.upper;
         if (!copy.texts.empty()) ++failures_;
         copy.texts.each([&](std::uint32_t index, std::string_view text) {
             request.texts.set(index, is_own_error(copy, index, text) ? keys_->placed(text) : std::string{text});
         });
-        copy.texts.clear();
-        sends_.give_back(copy);
+        sends_.release(copy);
     }
 
-    [[nodiscard]] bool is_own_error(const watched_send& copy, std::uint32_t index, std::string_view text) const {
+private:
+    [[nodiscard]] bool is_own_error(const send_relay& copy, std::uint32_t index, std::string_view text) const {
         if (!behind_ || text.empty()) return false;
         if (index < copy.outcomes.count && !is_failed_send(copy.outcomes[index])) return false;
-        return behind_->failures_ == copy.earlier_failures || text.starts_with(keys_->error_prefix);
+        return behind_->failures_ == copy.start_mark || text.starts_with(keys_->error_prefix);
     }
 
     const naming_publisher* const behind_ = nullptr;
     const std::shared_ptr<const step_keys> keys_;
-    call_pool<watched_send> sends_;
+    send_relays<naming_publisher> sends_;
     std::uint64_t failures_ = 0;
 };
 

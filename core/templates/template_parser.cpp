@@ -1,5 +1,6 @@
 #include "core/templates/template_parser.hpp"
 
+#include "core/load_snapshot.hpp"
 #include "core/templates/expression_token.hpp"
 #include "core/templates/text_forms.hpp"
 #include "core/templates/text_template.hpp"
@@ -112,7 +113,8 @@ void template_parser::literal(std::string_view text) {
 
 bool template_parser::environment(std::string_view name, template_part& part) {
     if (name.empty()) fail({}, "${env:…} needs the name of a variable");
-    const char* const value = std::getenv(std::string{name}.c_str());
+    const std::optional<std::string> content = load_snapshot::variable(std::string{name});
+    const char* const value = content ? content->c_str() : nullptr;
     if (!value) fail(name, "the variable " + std::string{name} + " is not set");
     if (part.through == token_filter::base64) {
         std::string text;

@@ -5,6 +5,7 @@
 #include "host/loading/library.hpp"
 
 #include <mqb/route.h>
+#include <mqb/stateless.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -89,10 +90,33 @@ mqb_status host_object::on_render(mqb_host* host, std::uint32_t number, const mq
     }
 }
 
+void host_object::on_distance(mqb_host* host, std::uint64_t round_trip_ns) {
+    constexpr std::uint64_t max_round_trip_ns = 60'000'000'000;
+    try {
+        of(host).report_distance_(std::min(round_trip_ns, max_round_trip_ns));
+    } catch (...) {}  // the window keeps its size
+}
+
+mqb_status host_object::on_run(mqb_host* host, std::uint32_t count, void (*work)(void*, std::uint32_t, std::uint32_t, std::uint32_t),
+                               void* context) try {
+    const call_site* const site = current_site();
+    if (!work || !site) return MQB_RETRY;
+    core::work_sharing& sharing = *of(host).sharing_;
+    sharing.run(count, sharing.useful_workers(count), [=](unsigned worker, std::uint32_t begin, std::uint32_t end) {
+        const stamp inside_plugin{*site};  // for the watchdog and for naming a crash
+        work(context, worker, begin, end);
+    });
+    return MQB_OK;
+} catch (...) { return MQB_RETRY; }
+
 const void* host_object::on_table_of(mqb_host* host, mqb_text plugin, mqb_text id) {
     if (of(host).gate_.now() != phase::creating) return nullptr;
     static constexpr mqb_route_settings settings{sizeof(mqb_route_settings), 0, &on_send_window};
     if (view(plugin).empty() && view(id) == MQB_ROUTE_SETTINGS_ID) return &settings;
+    static constexpr mqb_route_distance distance{sizeof(mqb_route_distance), 0, &on_distance};
+    if (view(plugin).empty() && view(id) == MQB_ROUTE_DISTANCE_ID) return of(host).report_distance_ ? &distance : nullptr;
+    static constexpr mqb_stateless stateless{sizeof(mqb_stateless), 0, &on_max_workers, &on_run};
+    if (view(plugin).empty() && view(id) == MQB_STATELESS_ID) return of(host).sharing_ ? &stateless : nullptr;
     try {
         if (const void* found = table_of_open_library(view(plugin), view(id)); found || !of(host).open_) return found;
         if (const std::string why = of(host).open_(view(plugin)); !why.empty()) of(host).gate_.write_log(core::log_level::warning, why);

@@ -1,11 +1,14 @@
 // host_object: the host as one instance sees it, the table mqb_host.
 #pragma once
 
+#include "core/work_sharing.hpp"
 #include "host/loading/gate.hpp"
 #include "host/loading/host_timers.hpp"
 #include "host/loading/services.hpp"
 
 #include <mqb/host.h>
+
+#include <optional>
 
 namespace mqb::loading {
 
@@ -20,7 +23,9 @@ public:
     // Before create.
     void set_render(render_function render) { render_ = std::move(render); }
     void set_open(open_function open) { open_ = std::move(open); }
+    void set_sharing(core::work_sharing sharing) { sharing_.emplace(std::move(sharing)); }
     void set_send_window(std::uint32_t sends) noexcept { send_window_ = sends; }
+    void set_distance_report(std::function<void(std::uint64_t)> report) { report_distance_ = std::move(report); }
 
 private:
     struct face {
@@ -39,6 +44,10 @@ private:
     static mqb_status on_render(mqb_host* host, std::uint32_t number, const mqb_message* message, char* out, std::size_t* size);
     static const void* on_table_of(mqb_host* host, mqb_text plugin, mqb_text id);
     static std::uint32_t on_send_window(mqb_host* host) { return of(host).send_window_; }
+    static void on_distance(mqb_host* host, std::uint64_t round_trip_ns);
+    static std::uint32_t on_max_workers(mqb_host* host) { return of(host).sharing_->max_workers(); }
+    static mqb_status on_run(mqb_host* host, std::uint32_t count, void (*work)(void*, std::uint32_t, std::uint32_t, std::uint32_t),
+                             void* context);
     static const mqb_host_table table_;
 
     face face_;
@@ -46,7 +55,9 @@ private:
     host_timers& timers_;
     render_function render_;
     open_function open_;
+    std::optional<core::work_sharing> sharing_;  // only of a middleware that may use several threads
     std::uint32_t send_window_ = 1;
+    std::function<void(std::uint64_t)> report_distance_;  // empty if the send window is fixed
 };
 
 // The first warning of the expressions that this thread has rendered for plugins, or empty. It is returned only once.

@@ -1,5 +1,8 @@
 #include "host/runtime/thread_pool.hpp"
 
+#include "core/work_sharing.hpp"
+#include "host/runtime/process_limits.hpp"
+
 #include <boost/asio/post.hpp>
 
 #include <pthread.h>
@@ -23,6 +26,7 @@ boost::asio::io_context& make_context() {
 }  // namespace
 
 thread_pool::thread_pool(unsigned threads) : context_(make_context()) {
+    core::set_allowed_cores(own_process_limits().cores);
     for (unsigned i = 0; i < threads; ++i) add_thread();
 }
 

@@ -719,6 +719,17 @@
         <var-decl name='batch' type-id='eaa32e2f' visibility='default'/>
       </data-member>
     </class-decl>
+    <class-decl name='mqb_route_distance' size-in-bits='128' is-struct='yes' visibility='default' id='6518aa29'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='report' type-id='581077a7' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_route_settings' size-in-bits='128' is-struct='yes' visibility='default' id='fa704267'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
@@ -756,6 +767,20 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='448'>
         <var-decl name='outcomes' type-id='b372b3f5' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_stateless' size-in-bits='192' is-struct='yes' visibility='default' id='8420180c'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='max_workers' type-id='6dd869d9' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='run' type-id='fbb37bfd' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_store' size-in-bits='64' is-struct='yes' visibility='default' id='51e04e55'>
@@ -839,7 +864,7 @@
         <var-decl name='put' type-id='a334534c' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_witness' size-in-bits='2304' is-struct='yes' visibility='default' id='b7af1ec7'>
+    <class-decl name='mqb_witness' size-in-bits='2432' is-struct='yes' visibility='default' id='b7af1ec7'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='plugin' type-id='5265064c' visibility='default'/>
       </data-member>
@@ -948,6 +973,12 @@
       <data-member access='public' layout-offset-in-bits='2240'>
         <var-decl name='route_settings' type-id='699aee58' visibility='default'/>
       </data-member>
+      <data-member access='public' layout-offset-in-bits='2304'>
+        <var-decl name='route_distance' type-id='75bd4006' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='2368'>
+        <var-decl name='stateless' type-id='244f9a2b' visibility='default'/>
+      </data-member>
     </class-decl>
     <typedef-decl name='__int32_t' type-id='95e97e5e' id='33f57a65'/>
     <typedef-decl name='__int64_t' type-id='95e97e5f' id='0c9942d2'/>
@@ -992,9 +1023,11 @@
     <typedef-decl name='mqb_publisher' type-id='f248b07c' id='6d9071e3'/>
     <typedef-decl name='mqb_publisher_table' type-id='731e7413' id='a2b33688'/>
     <typedef-decl name='mqb_receive' type-id='7692de59' id='d89cfd2e'/>
+    <typedef-decl name='mqb_route_distance' type-id='6518aa29' id='87d6abf8'/>
     <typedef-decl name='mqb_route_settings' type-id='fa704267' id='5ba0c592'/>
     <typedef-decl name='mqb_send' type-id='fdd6081a' id='4a090c2b'/>
     <typedef-decl name='mqb_settle' type-id='e68b0d6b' id='77bdde46'/>
+    <typedef-decl name='mqb_stateless' type-id='8420180c' id='e7431693'/>
     <typedef-decl name='mqb_status' type-id='3ff5601b' id='dbb5060b'/>
     <typedef-decl name='mqb_store' type-id='51e04e55' id='1d4f7422'/>
     <typedef-decl name='mqb_store_entry' type-id='c8897046' id='6f722881'/>
@@ -1094,12 +1127,16 @@
     <pointer-type-def type-id='21bcdd79' size-in-bits='64' id='6e506817'/>
     <qualified-type-def type-id='d89cfd2e' const='yes' id='baca175e'/>
     <pointer-type-def type-id='baca175e' size-in-bits='64' id='8022eb9c'/>
+    <qualified-type-def type-id='87d6abf8' const='yes' id='d03f5b88'/>
+    <pointer-type-def type-id='d03f5b88' size-in-bits='64' id='75bd4006'/>
     <qualified-type-def type-id='5ba0c592' const='yes' id='8dbdaf62'/>
     <pointer-type-def type-id='8dbdaf62' size-in-bits='64' id='699aee58'/>
     <qualified-type-def type-id='4a090c2b' const='yes' id='4b64329b'/>
     <pointer-type-def type-id='4b64329b' size-in-bits='64' id='5fbbcca3'/>
     <qualified-type-def type-id='77bdde46' const='yes' id='c5af8436'/>
     <pointer-type-def type-id='c5af8436' size-in-bits='64' id='4f4cf814'/>
+    <qualified-type-def type-id='e7431693' const='yes' id='fa59c423'/>
+    <pointer-type-def type-id='fa59c423' size-in-bits='64' id='244f9a2b'/>
     <qualified-type-def type-id='1d4f7422' const='yes' id='6a946172'/>
     <pointer-type-def type-id='6a946172' size-in-bits='64' id='1f953d88'/>
     <qualified-type-def type-id='6f722881' const='yes' id='196ef191'/>
@@ -1143,6 +1180,7 @@
     <pointer-type-def type-id='d2c8fccc' size-in-bits='64' id='376894ae'/>
     <pointer-type-def type-id='cbf0ef22' size-in-bits='64' id='9be144bc'/>
     <pointer-type-def type-id='f82c41c5' size-in-bits='64' id='1aee1519'/>
+    <pointer-type-def type-id='f8c7bca9' size-in-bits='64' id='fbb37bfd'/>
     <pointer-type-def type-id='7f4f4ac3' size-in-bits='64' id='d8f9925f'/>
     <pointer-type-def type-id='c1bda8d9' size-in-bits='64' id='6e370945'/>
     <pointer-type-def type-id='a0a6ee39' size-in-bits='64' id='674808c5'/>
@@ -1190,6 +1228,7 @@
     <pointer-type-def type-id='6c2bfcbb' size-in-bits='64' id='b74b853f'/>
     <pointer-type-def type-id='7e4a96aa' size-in-bits='64' id='a334534c'/>
     <pointer-type-def type-id='befe87cc' size-in-bits='64' id='cbcaf17e'/>
+    <pointer-type-def type-id='e09cdd5a' size-in-bits='64' id='71cd299c'/>
     <pointer-type-def type-id='48b5725f' size-in-bits='64' id='eaa32e2f'/>
     <pointer-type-def type-id='071a2411' size-in-bits='64' id='67edade5'/>
     <pointer-type-def type-id='f7599cdc' size-in-bits='64' id='9058516e'/>
@@ -1257,6 +1296,13 @@
       <parameter type-id='ff08c6ec'/>
       <parameter type-id='9c313c2d'/>
       <parameter type-id='c078b0c2'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='f8c7bca9'>
+      <parameter type-id='ff08c6ec'/>
+      <parameter type-id='8f92235e'/>
+      <parameter type-id='71cd299c'/>
+      <parameter type-id='eaa32e2f'/>
       <return type-id='dbb5060b'/>
     </function-type>
     <function-type size-in-bits='64' id='c1bda8d9'>
@@ -1505,6 +1551,13 @@
       <parameter type-id='eaa32e2f'/>
       <parameter type-id='3ff5601b'/>
       <parameter type-id='3ce0de8a'/>
+      <return type-id='48b5725f'/>
+    </function-type>
+    <function-type size-in-bits='64' id='e09cdd5a'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='8f92235e'/>
+      <parameter type-id='8f92235e'/>
+      <parameter type-id='8f92235e'/>
       <return type-id='48b5725f'/>
     </function-type>
     <function-type size-in-bits='64' id='f7599cdc'>

@@ -9,6 +9,7 @@
 #include <mqb/route.h>
 #include <mqb/service.h>
 #include <mqb/stamp.h>
+#include <mqb/stateless.h>
 #include <mqb/support.h>
 
 #if UINTPTR_MAX == UINT64_MAX
@@ -443,6 +444,10 @@ MQB_TYPE(mqb_route_settings, 16);
 MQB_FIELD(mqb_route_settings, struct_size, 0, 4);
 MQB_FIELD(mqb_route_settings, reserved, 4, 4);
 MQB_FIELD(mqb_route_settings, send_window, 8, 8);
+MQB_TYPE(mqb_route_distance, 16);
+MQB_FIELD(mqb_route_distance, struct_size, 0, 4);
+MQB_FIELD(mqb_route_distance, reserved, 4, 4);
+MQB_FIELD(mqb_route_distance, report, 8, 8);
 
 /* ---- stamp.h ---- */
 MQB_VALUE(MQB_GIVES_STAMPS, 131072);
@@ -458,6 +463,13 @@ MQB_VALUE(MQB_STAMP_TYPE, 255);
 /* ---- independent.h ---- */
 MQB_VALUE(MQB_INDEPENDENT, 2);
 MQB_VALUE(MQB_MAY_HAVE_ARRIVED, 4);
+
+/* ---- stateless.h ---- */
+MQB_TYPE(mqb_stateless, 24);
+MQB_FIELD(mqb_stateless, struct_size, 0, 4);
+MQB_FIELD(mqb_stateless, reserved, 4, 4);
+MQB_FIELD(mqb_stateless, max_workers, 8, 8);
+MQB_FIELD(mqb_stateless, run, 16, 8);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

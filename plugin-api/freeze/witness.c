@@ -39,6 +39,8 @@ struct mqb_witness {
     const mqb_admin *admin;
     const mqb_format *format;
     const mqb_route_settings *route_settings;
+    const mqb_route_distance *route_distance;
+    const mqb_stateless *stateless;
 };
 
 MQB_EXPORT const struct mqb_witness *mqb_witness(const struct mqb_witness *seen);

@@ -32,7 +32,11 @@ struct step_config : conversion::common_config {
 
     // Both throw bad_config.
     void check(std::uint32_t /*side*/) const { make_converter(); }
+    void read_files() { loaded_schema = load_schema(); }
+    std::shared_ptr<const declared_schema> load_schema() const;
     std::unique_ptr<conversion::converter> make_converter() const;
+
+    std::shared_ptr<const declared_schema> loaded_schema;  // set by read_files
 };
 
 }  // namespace mqb::avro_format

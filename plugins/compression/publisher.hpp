@@ -3,20 +3,14 @@
 
 #include "config.hpp"
 
-#include "codec/compressor.hpp"
-#include "payload/publisher.hpp"
+#include "payload/stateless_middleware.hpp"
 
 namespace mqb::compressing {
 
 // Each payload becomes one member of the format; one that is null stays null.
-class publisher final : public payload::publisher {
+class publisher final : public payload::stateless_publisher {
 public:
     publisher(const sdk::context& made, const config& with);
-
-private:
-    void change(one_send& s) override;
-
-    std::unique_ptr<codec::compressor> compressor_;  // null: algorithm none
 };
 
 }  // namespace mqb::compressing

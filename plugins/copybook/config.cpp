@@ -46,9 +46,14 @@ void config::check(std::uint32_t) const {
     (void)make_converter();
 }
 
+void config::read_files() {
+    if (layout_file) file_content = read_copybook(*layout_file);
+}
+
 std::unique_ptr<conversion::converter> config::make_converter() const {
     if (layout_text.has_value() == layout_file.has_value()) throw sdk::bad_config("needs exactly one of layout and layout_file");
-    const std::string source = layout_file ? read_copybook(*layout_file) : *layout_text;
+    const std::optional<std::string>& known_text = layout_file ? file_content : layout_text;
+    const std::string source = known_text ? *known_text : read_copybook(*layout_file);
     try {
         if (layout_text) require_counted_dollars(layout(source, *this));
         if (to == conversion::direction::to_json) return std::make_unique<decoder>(source, *this);

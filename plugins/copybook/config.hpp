@@ -71,7 +71,10 @@ struct config : conversion::common_config, record_settings {
 
     // Both throw sdk::bad_config.
     void check(std::uint32_t side) const;
+    void read_files();
     std::unique_ptr<conversion::converter> make_converter() const;
+
+    std::optional<std::string> file_content;  // set by read_files
 };
 
 }  // namespace mqb::copybook

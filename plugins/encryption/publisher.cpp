@@ -1,27 +1,35 @@
 #include "publisher.hpp"
 
-#include "payload/markers.hpp"
+#include "bound_metadata.hpp"
 
 namespace mqb::encrypting {
 
-publisher::publisher(const sdk::context& made, const config& with)
-    : payload::publisher(made), sealer_(with.sealer()), bound_(with.authenticate_metadata) {}
+namespace {
 
-void publisher::change(one_send& s) {
-    copy_given(s);
-    s.payloads.resize(s.messages.size());
-    for (std::uint32_t i = 0; i < s.messages.size(); ++i) {
-        mqb_message& m = s.messages[i];
-        if (!m.payload.data || payload::is_marker(m)) continue;
-        const std::string_view text = sdk::view(m.payload);
-        payload::byte_block& sealed = s.payloads[i];
+// Each instance creates its own sealer, which starts at a random nonce. A shared or copied sealer would repeat nonces.
+class encryption_step final : public payload::stateless_step {
+public:
+    explicit encryption_step(const config& with) : sealer_(with.sealer()), bound_(with.authenticate_metadata) {}
+
+    void apply(const mqb_message& message, payload::step_result& result) override {
+        const std::string_view text = sdk::view(message.payload);
+        payload::byte_block& sealed = result.payload.emplace();
         sealed.reserve(sealer_.overhead() + text.size());
         const auto room = sealed.room();
         text.copy(room.data() + sealer_.head_size(), text.size());
-        sealer_.seal(room, bound_.of(m));
+        sealer_.seal(room, bound_.of(message));
         sealed.use(room.size());
-        m.payload = sdk::borrowed(sealed.text());
     }
-}
+
+private:
+    codec::sealer sealer_;
+    bound_metadata bound_;
+};
+
+}  // namespace
+
+publisher::publisher(const sdk::context& made, const config& with)
+    : stateless_publisher(made, "encryption", payload::on_error::fail,
+                          [with](const payload::step_context&) { return std::make_unique<encryption_step>(with); }) {}
 
 }  // namespace mqb::encrypting

@@ -1,6 +1,7 @@
 #include "config.hpp"
 
 #include "json_schema/document.hpp"
+#include "json_schema/validator.hpp"
 
 #include <cerrno>
 #include <filesystem>
@@ -39,15 +40,31 @@ json schema_in_file(const std::string& path) {
     return read_document(std::string{std::istreambuf_iterator<char>{file}, {}}).root;
 }
 
+class validation_step final : public payload::stateless_step {
+public:
+    validation_step(const json& schema, bool decoded_content) : validator_(schema, decoded_content) {}
+    void apply(const mqb_message& message, payload::step_result& result) override {
+        result.error = validator_.find_error(sdk::view(message.payload));
+    }
+
+private:
+    validator validator_;
+};
+
 }  // namespace
 
-validator config::make_validator() const {
+payload::step_factory config::make_factory() const {
     if (schema.is(sdk::json_kind::null) == !schema_file) throw sdk::bad_config("needs exactly one of schema and schema_file");
+    const std::string place = schema_file ? "schema_file: " + *schema_file + ": " : "schema: ";
+    std::shared_ptr<const json> source;
     try {
-        return {schema_file ? schema_in_file(*schema_file) : converted(schema), decoded_content};
-    } catch (const std::runtime_error& error) {
-        throw sdk::bad_config((schema_file ? "schema_file: " + *schema_file + ": " : "schema: ") + error.what());
-    }
+        source = std::make_shared<const json>(schema_file ? schema_in_file(*schema_file) : converted(schema));
+    } catch (const std::runtime_error& error) { throw sdk::bad_config(place + error.what()); }
+    return [source, place, is_decoded = decoded_content](const payload::step_context&) {
+        try {
+            return std::make_unique<validation_step>(*source, is_decoded);
+        } catch (const std::runtime_error& error) { throw sdk::bad_config(place + error.what()); }
+    };
 }
 
 }  // namespace mqb::json_schema

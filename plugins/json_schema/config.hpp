@@ -1,9 +1,7 @@
 // The options of the json_schema middleware.
 #pragma once
 
-#include "json_schema/validator.hpp"
-
-#include "payload/part_consumer.hpp"
+#include "payload/stateless_middleware.hpp"
 
 #include <mqb/sdk/option.hpp>
 
@@ -37,9 +35,9 @@ struct config {
                 .doc("Sets what happens to an invalid message. `reject` applies the route's error policy. `drop` discards and counts it."));
     }
 
-    void check(std::uint32_t) const { (void)make_validator(); }
-    // Throws sdk::bad_config.
-    [[nodiscard]] validator make_validator() const;
+    void check(std::uint32_t) const { (void)make_factory()({}); }
+    // It and the factory throw sdk::bad_config.
+    [[nodiscard]] payload::step_factory make_factory() const;
 };
 
 }  // namespace mqb::json_schema

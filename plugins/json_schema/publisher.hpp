@@ -3,23 +3,13 @@
 
 #include "config.hpp"
 
-#include "payload/selective_publisher.hpp"
-
 namespace mqb::json_schema {
 
-class publisher final : public payload::selective_publisher {
+class publisher final : public payload::stateless_publisher {
 public:
-    publisher(const sdk::context& made, const config& with)
-        : selective_publisher(made, "json_schema", with.policy), validator_(with.make_validator()) {}
+    publisher(const sdk::context& made, const config& with) : stateless_publisher(made, "json_schema", with.policy, with.make_factory()) {}
     // Only a part of a batch may reach the output.
     static void promise(const config&, sdk::promises& inner) noexcept { inner.clear(MQB_TRANSACTIONAL); }
-
-private:
-    std::optional<std::string> examine(mqb_message& message, std::vector<payload::byte_block>&) override {
-        return validator_.find_error(sdk::view(message.payload));
-    }
-
-    validator validator_;
 };
 
 }  // namespace mqb::json_schema

@@ -6,6 +6,8 @@
 
 namespace mqb::protobuf {
 
+struct schema;
+
 struct config : conversion::common_config, protobuf_json::json_style {
     static constexpr std::string_view name = "protobuf";
     static constexpr std::string_view content_type = "application/x-protobuf";
@@ -38,7 +40,11 @@ struct config : conversion::common_config, protobuf_json::json_style {
     }
 
     void check(std::uint32_t side) const;
+    void read_files() { loaded_schema = load_schema(); }
+    std::shared_ptr<const schema> load_schema() const;
     std::unique_ptr<conversion::converter> make_converter() const;
+
+    std::shared_ptr<const schema> loaded_schema;  // set by read_files
 };
 
 }  // namespace mqb::protobuf

@@ -4,7 +4,7 @@ add_library(mqb_conformance STATIC
     catalog.cpp child.cpp command.cpp consumer.cpp entered.cpp fake_host.cpp feeder.cpp format_driver.cpp guarded.cpp handle.cpp lent.cpp library.cpp nested.cpp operation.cpp
     parcel.cpp publisher.cpp quirk_hint.cpp quirks.cpp report.cpp run.cpp schema.cpp schema_config.cpp settling.cpp stage.cpp store.cpp subject.cpp verdict.cpp workplace.cpp
     cases/factory.cpp cases/format.cpp cases/handler.cpp cases/instance.cpp cases/lanes.cpp cases/library.cpp cases/middleware.cpp cases/nested.cpp cases/provoked.cpp cases/receiving.cpp cases/redelivery.cpp
-    cases/round_trip.cpp cases/sending.cpp cases/settling.cpp cases/stamps.cpp cases/store.cpp cases/units.cpp)
+    cases/round_trip.cpp cases/sending.cpp cases/settling.cpp cases/stamps.cpp cases/stateless.cpp cases/store.cpp cases/units.cpp)
 add_library(mqb::conformance ALIAS mqb_conformance)
 target_include_directories(mqb_conformance PUBLIC include)
 target_compile_features(mqb_conformance PUBLIC cxx_std_20)
@@ -18,6 +18,7 @@ install(TARGETS mqbridge-conformance RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR
 if(COMMAND mqb_add_test)
     mqb_add_test(conformance_test LABEL conformance SOURCES conformance_test.cpp format_test.cpp reply_test.cpp stamps_test.cpp LIBS mqb_conformance mqb::sdk Boost::json
         DEFINITIONS MQB_CONFORMANCE_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md")
+    mqb_add_test(conformance_stateless LABEL conformance SOURCES stateless_test.cpp LIBS mqb_conformance mqb::payload)
     if(TARGET conformance_test)
         target_include_directories(conformance_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
     endif()

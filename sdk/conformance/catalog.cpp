@@ -69,6 +69,8 @@ const test_case all[] = {
              "A publisher middleware forwards sends, over a synchronous or asynchronous inner side."),
     MQB_CASE(middleware_cancel, about_middleware, "Cancelling a receive through a middleware neither loses nor duplicates messages."),
     MQB_CASE(middleware_free, about_middleware, "A middleware frees all inner batches by the time it is freed."),
+    MQB_CASE(middleware_stateless, about_middleware,
+             "A stateless middleware gives the same results on several threads and in reverse order."),
     MQB_CASE(handler, about_handler, "A handler gives every message an outcome."),
     MQB_CASE(handler_borrowed, about_handler, "A handler does not read borrowed payloads after the call completes."),
     MQB_CASE(store_values, about_store, "A store supports PUT, GET and DELETE."),

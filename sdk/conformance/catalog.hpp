@@ -76,6 +76,7 @@ enum class case_id {
     middleware_publisher,
     middleware_cancel,
     middleware_free,
+    middleware_stateless,
     handler,
     handler_borrowed,
     store_values,
@@ -166,6 +167,7 @@ void middleware_consumer(stage&);
 void middleware_publisher(stage&);
 void middleware_cancel(stage&);
 void middleware_free(stage&);
+void middleware_stateless(stage&);
 void handler(stage&);
 void handler_borrowed(stage&);
 void store_values(stage&);

@@ -2,6 +2,8 @@
 
 #include "library.hpp"
 
+#include <mqb/stateless.h>
+
 #include <algorithm>
 #include <cstring>
 #include <utility>
@@ -9,6 +11,7 @@
 namespace mqb::conformance {
 namespace {
 constexpr std::uint32_t most_lanes = 65536;
+constexpr std::uint32_t offered_workers = 4;
 constexpr std::size_t most_events = 4096;
 }  // namespace
 
@@ -123,11 +126,29 @@ mqb_status fake_host::on_render(mqb_host* h, std::uint32_t number, const mqb_mes
     *size = text.size();
     return fits ? MQB_OK : MQB_RETRY;
 }
-const void* fake_host::on_table_of(mqb_host* h, mqb_text, mqb_text) {
+
+mqb_status fake_host::on_run(mqb_host* h, std::uint32_t count, void (*work)(void*, std::uint32_t, std::uint32_t, std::uint32_t),
+                             void* context) {
+    of(h).called("run", false, false);
+    if (count > 1) of(h).has_shared_work_ = true;
+    std::vector<std::jthread> threads;
+    threads.reserve(offered_workers);
+    for (std::uint32_t worker = 0; worker < offered_workers; ++worker)
+        threads.emplace_back([=] {
+            try {
+                for (std::uint32_t index = worker; index < count; index += offered_workers) work(context, worker, index, index + 1);
+            } catch (...) { note(rules::no_exception, "the work function of a stateless middleware threw"); }
+        });
+    return MQB_OK;
+}
+const void* fake_host::on_table_of(mqb_host* h, mqb_text plugin, mqb_text id) {
     fake_host& self = of(h);
     self.called("table_of", true, false);
     if (self.state_ != state::creating) note(rules::create_calls, "host.table_of was called outside create");
-    return nullptr;
+    if (plugin.size != 0 || std::string_view(id.data, id.size) != MQB_STATELESS_ID) return nullptr;
+    static constexpr mqb_stateless workers{sizeof(mqb_stateless), 0, [](mqb_host*) { return offered_workers; }, on_run};
+    self.is_declared_stateless_ = true;
+    return self.offers_workers_ ? &workers : nullptr;
 }
 
 void fake_host::complete(mqb_call* call, mqb_status status) {

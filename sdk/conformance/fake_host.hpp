@@ -45,6 +45,11 @@ public:
     std::vector<std::string> log();
     int calls() const { return calls_; }
 
+    // Before create. The host then deals the messages of every `run` to several threads in turn.
+    void offer_workers() { offers_workers_ = true; }
+    bool is_declared_stateless() const { return is_declared_stateless_; }
+    bool has_shared_work() const { return has_shared_work_; }
+
 private:
     struct face {
         mqb_host base;
@@ -68,6 +73,7 @@ private:
     static void on_cancel(mqb_host*, std::uint64_t);
     static mqb_status on_render(mqb_host*, std::uint32_t, const mqb_message*, char*, std::size_t*);
     static const void* on_table_of(mqb_host*, mqb_text, mqb_text);
+    static mqb_status on_run(mqb_host*, std::uint32_t, void (*)(void*, std::uint32_t, std::uint32_t, std::uint32_t), void*);
     static const mqb_host_table table_;
 
     face face_;
@@ -75,6 +81,7 @@ private:
     std::atomic<state> state_{state::creating};
     std::atomic<std::thread::id> caller_;  // the thread that set the state
     std::atomic<int> calls_{0};
+    std::atomic<bool> offers_workers_{false}, is_declared_stateless_{false}, has_shared_work_{false};
     std::mutex guard_;
     std::condition_variable changed_;
     std::map<std::uint64_t, timer> timers_;  // by operation

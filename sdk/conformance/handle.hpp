@@ -25,6 +25,7 @@ struct recipe {
     place where = {};
     bool drain = false;
     std::uint32_t required_flags = 0;
+    bool offers_workers = false;  // the host has the table of stateless.h
 };
 
 mqb_promises promises_of(const recipe&, mqb_status* status = nullptr);
@@ -107,6 +108,7 @@ protected:
     // kind: the noun in reports, a literal.
     handle(recipe r, const char* kind) : host_(fake_host::make()), recipe_(std::move(r)), kind_(kind) {
         promises_ = promises_of(recipe_);
+        if (recipe_.offers_workers) host_.offer_workers();
         creation c = create(recipe_, host_);
         if (c.call->status() != MQB_OK) {
             if (recipe_.q->needs_service) skip("create: " + c.call->why());

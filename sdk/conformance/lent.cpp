@@ -214,6 +214,7 @@ void lent_publisher::take(mqb_send* s) {
         mqb_message m;
         mqb_message_copy(&s->messages, i, &m);
         sent_.emplace_back(m.payload.size ? std::string(reinterpret_cast<const char*>(m.payload.data), m.payload.size) : std::string());
+        sent_metadata_.emplace_back(m.metadata.data, m.metadata.data + m.metadata.size);
         mqb_outcome_at(&s->outcomes, i)->result = MQB_DONE;
     }
 }
@@ -264,6 +265,10 @@ bool lent_publisher::uses(const mqb_list& l) {
     };
     std::lock_guard lock(guard_);
     return std::ranges::any_of(waiting_, [&](const waiting& w) { return inside(w.send->messages) || inside(w.send->outcomes); });
+}
+std::vector<std::string> lent_publisher::sent_metadata() {
+    const std::lock_guard lock(guard_);
+    return sent_metadata_;
 }
 std::vector<std::string> lent_publisher::sent() {
     const std::lock_guard lock(guard_);

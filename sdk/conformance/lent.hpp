@@ -68,6 +68,7 @@ public:
     // A send that waits here was given this array.
     bool uses(const mqb_list&);
     std::vector<std::string> sent();
+    std::vector<std::string> sent_metadata();
     static mqb_promises promises();
 
 private:
@@ -94,7 +95,7 @@ private:
     std::condition_variable changed_;
     std::deque<waiting> waiting_;
     bool held_ = false;
-    std::vector<std::string> sent_;
+    std::vector<std::string> sent_, sent_metadata_;
 };
 
 }  // namespace mqb::conformance

@@ -41,6 +41,8 @@ const std::vector<one>& table() {
          into<std::string>(&quirks::correlation_id)},
         {"json_payload", "false", "Payloads must be JSON.", into<bool>(&quirks::json_payload)},
         {"passes", "true", "A middleware or nesting endpoint forwards every message, one for one.", into<bool>(&quirks::passes)},
+        {"randomizes", "false", "A stateless step never writes the same payload twice, as with a nonce. Only sizes are compared.",
+         into<bool>(&quirks::randomizes)},
         {"max_payload", "1048576", "The size of the largest test payload, in bytes.", into<n>(&quirks::max_payload)},
         {"consumer_first", "false", "A message reaches only consumers that connected before it was sent.",
          into<bool>(&quirks::consumer_first)},

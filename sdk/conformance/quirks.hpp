@@ -24,6 +24,7 @@ struct quirks {
     std::string correlation_id;            // that its messages have in their metadata; empty: none
     bool json_payload = false;             // payloads must be JSON texts
     bool passes = true;                    // a middleware, or an endpoint that nests others, gives on every message, one for one
+    bool randomizes = false;               // a stateless step gives another payload each time
     // How it behaves.
     bool consumer_first = false;               // a message reaches only consumers that are connected when it is sent
     bool consumer_listens = false;             // the publisher connects to the consumer

@@ -102,6 +102,7 @@ inline constexpr rule create_calls{"plugin.h", "create calls no host function ex
 inline constexpr rule made{"plugin.h", "When create returns OK, it has stored the instance in made."};
 inline constexpr rule lent{"plugin.h",
                            "The borrower never calls connect, control, lanes_done, lanes_ending or free on a host-provided handle."};
+inline constexpr rule stateless{"stateless.h", "The result for a message depends neither on other messages nor on the thread."};
 inline constexpr rule format_table{
     "format.h", "A format has the name of its plugin, lower-case extensions and all functions of a side. create starts no thread."};
 inline constexpr rule format_source{

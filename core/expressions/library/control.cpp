@@ -1,6 +1,7 @@
 // Functions that catch and raise errors, or read state outside the message.
 #include "core/expressions/call_counters.hpp"
 #include "core/expressions/library/collections.hpp"
+#include "core/load_snapshot.hpp"
 
 #include <atomic>
 #include <cstdlib>
@@ -42,7 +43,7 @@ std::shared_ptr<const void> read_environment(const call_site& site) {
     const auto literal = site.literal_text(0);
     if (!literal) site.fail(0, "the name of an environment variable must be a string literal");
     const std::string name{*literal};
-    if (const char* const content = std::getenv(name.c_str())) return std::make_shared<std::string>(content);
+    if (const auto content = load_snapshot::variable(name)) return std::make_shared<std::string>(*content);
     if (site.size() == 1) site.fail(0, "the variable " + name + " is not set; set it, or give a default as the second argument");
     return nullptr;
 }

@@ -1,43 +1,51 @@
-// Shares each expensive batch of a stateless stage between the route and idle threads of its pool.
+// Applies a stateless stage to each expensive batch with several threads.
 #pragma once
 
 #include "core/middlewares/stage/message_stage.hpp"
-
-#include <boost/asio/any_io_executor.hpp>
+#include "core/work_sharing.hpp"
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 namespace mqb::core {
 
-// A batch is finished before begin_batch returns, so callers see the order and the results of a single instance. The route works on
-// the batch too and waits only for chunks that a helper has begun: a busy pool slows it down but cannot block it.
+// A shared batch is finished before begin_batch returns, so callers see the order and the results of a single instance.
 class parallel_stage final : public message_stage {
 public:
-    // `instances`: one for the route and one for each helper. A batch is shared if it is expected to take longer than `threshold`.
-    // Below the default, waking a helper costs more CPU time than it saves wall time.
-    parallel_stage(std::vector<std::unique_ptr<message_stage>> instances, boost::asio::any_io_executor pool,
-                   std::chrono::nanoseconds threshold = std::chrono::microseconds(300));
+    // `make_instance` is called by the route when a batch needs one more thread. If it returns null, the stage stops growing.
+    parallel_stage(std::unique_ptr<message_stage> first, std::function<std::unique_ptr<message_stage>()> make_instance,
+                   work_sharing sharing);
 
     void begin_batch(const message_list& all) override;
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override;
     void end_batch() noexcept override;
     [[nodiscard]] std::string take_warning() override;
 
-    // One less than the processors that this process may use, and at most three.
-    [[nodiscard]] static unsigned useful_helpers() noexcept;
-
 private:
-    struct shared_work;
-    void invite_helpers() noexcept;
-    void share(const message_list& all);
+    static constexpr std::size_t cache_line = 64;
+    struct alignas(cache_line) participant {
+        std::unique_ptr<message_stage> stage;
+        std::vector<counted_block> made;
+    };
+    // Small, because each one crosses from one core's cache to another's.
+    struct verdict {
+        std::uint8_t what = 0;
+        bool has_reason = false;
+    };
 
-    const std::shared_ptr<shared_work> work_;  // also held by helpers, which may start after this stage is gone
-    const boost::asio::any_io_executor pool_;
-    const std::chrono::nanoseconds threshold_;
-    std::chrono::nanoseconds cost_per_message_{0};
+    unsigned grow_towards(unsigned workers);
+    void share(const message_list& all, unsigned workers);
+    void judge(participant& who, message m, std::uint32_t index);
+
+    std::function<std::unique_ptr<message_stage>()> make_instance_;
+    work_sharing sharing_;
+    std::vector<participant> participants_;  // by worker; it never shrinks
+    std::vector<verdict> verdicts_;
+    std::vector<message> changed_;
+    std::vector<std::string> reasons_;
     std::chrono::steady_clock::time_point began_;
     std::uint32_t next_ = 0, count_ = 0;
     bool is_shared_ = false;

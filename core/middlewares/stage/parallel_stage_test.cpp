@@ -54,9 +54,8 @@ std::vector<std::string> results_of(message_stage& stage, const std::vector<std:
 }
 
 std::unique_ptr<parallel_stage> always_sharing(boost::asio::any_io_executor pool, std::atomic<int>& own, std::atomic<int>& helped) {
-    std::vector<std::unique_ptr<message_stage>> instances;
-    for (std::atomic<int>* calls : {&own, &helped, &helped}) instances.push_back(std::make_unique<by_letter>(*calls));
-    return std::make_unique<parallel_stage>(std::move(instances), std::move(pool), std::chrono::nanoseconds(-1));
+    const auto make_instance = [&helped] { return std::make_unique<by_letter>(helped); };
+    return std::make_unique<parallel_stage>(std::make_unique<by_letter>(own), make_instance, work_sharing{std::move(pool), 3, {}});
 }
 
 }  // namespace
@@ -79,9 +78,37 @@ TEST_CASE("a pool that has no free thread does not block the route, and its help
     std::atomic<int> own{0}, helped{0};
     boost::asio::io_context busy;
     auto shared = always_sharing(busy.get_executor(), own, helped);
-    for (int round = 0; round < 3; ++round) CHECK(results_of(*shared, {"p", "c"}) == std::vector<std::string>{"0 p", "1 cc"});
+    for (int round = 0; round < 3; ++round) CHECK(results_of(*shared, {"p", "c", "p"}) == std::vector<std::string>{"0 p", "1 cc", "2 p"});
     CHECK_THROWS_WITH(results_of(*shared, {"p", "x"}), "thrown");
     shared.reset();
     CHECK(busy.run() == 2);
     CHECK(helped == 0);
+}
+
+TEST_CASE("O12: instances are created only for shared batches, up to one for each core or until that fails") {
+    for (const int available : {0, 5, 100}) {
+        std::atomic<int> calls{0};
+        int created = 0;
+        const auto make_instance = [&]() -> std::unique_ptr<message_stage> {
+            if (created == available) return nullptr;
+            ++created;
+            return std::make_unique<by_letter>(calls);
+        };
+        boost::asio::io_context pool;
+        parallel_stage stage(std::make_unique<by_letter>(calls), make_instance, work_sharing{pool.get_executor(), 64, {}});
+        CHECK(results_of(stage, {"p"}).size() == 1);
+        CHECK(created == 0);
+        for (int round = 0; round < 8; ++round) CHECK(results_of(stage, std::vector<std::string>(100, "c")).size() == 100);
+        CHECK(created == std::min(available, 63));
+    }
+}
+
+TEST_CASE("O12: the workers of a batch follow its expected cost") {
+    boost::asio::io_context pool;
+    work_sharing sharing(pool.get_executor(), 64);
+    CHECK(sharing.useful_workers(1000) == 1);
+    sharing.record_cost(1, std::chrono::microseconds(15));
+    CHECK(sharing.useful_workers(19) == 1);
+    CHECK(sharing.useful_workers(100) == 10);
+    CHECK(sharing.useful_workers(1000) == 64);
 }

@@ -79,6 +79,13 @@ read_ahead::read_ahead(consumer& inner, chain_links& links, std::vector<std::uni
     links_.add(static_cast<pausing&>(*this));
 }
 
+read_ahead::read_ahead(consumer& inner, chain_links& links, std::function<std::unique_ptr<message_stage>()> make_instance,
+                       std::size_t instances, std::string name, boost::asio::any_io_executor pool, limits within)
+    : read_ahead(inner, links, {}, std::move(name), std::move(pool), within) {
+    make_instance_ = std::move(make_instance);
+    missing_instances_ = instances;
+}
+
 read_ahead::~read_ahead() {
     links_.batches_read_ahead -= queued_;
     for (; queued_ != 0; --queued_) queue_->pop(false);
@@ -134,9 +141,24 @@ status read_ahead::hand_over(status answer, receive_call& c) {
     return answer;
 }
 
+// It runs once, before the first job, so no helper can see the lists change.
+void read_ahead::create_instances() noexcept try {
+    const std::size_t count = std::exchange(missing_instances_, 0);
+    for (std::size_t who = 0; who < count; ++who) {
+        std::unique_ptr<message_stage> instance = make_instance_();
+        if (!instance) return;
+        queue_->stages.push_back(std::move(instance));
+        if (who != 0) queue_->idle.push_back(who);
+    }
+} catch (const std::exception&) {
+    // The route's own stage still works.
+}
+
 // A read that would wait is cancelled at once: only the route decides when to wait for its source.
 void read_ahead::fill(const receive_call& c) {
     if (streak_ < limits_.warm_up || is_stopping_ || links_.reads != chain_links::reading::ahead) return;
+    if (missing_instances_ != 0) create_instances();
+    if (queue_->stages.empty()) return;
     while (streak_ != 0 && queued_ < limits_.batches) {
         const status said = read_for(c);
         if (said != status::pending) {

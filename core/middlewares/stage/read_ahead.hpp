@@ -8,6 +8,7 @@
 #include <boost/asio/any_io_executor.hpp>
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +31,9 @@ public:
     // `instances`: one for the route and one for each helper. `name`: of the middleware.
     read_ahead(consumer& inner, chain_links& links, std::vector<std::unique_ptr<message_stage>> instances, std::string name,
                boost::asio::any_io_executor pool, limits within);
+    // Creates its `instances` when it first finds a backlog. If `make_instance` returns null, it does with those that it has.
+    read_ahead(consumer& inner, chain_links& links, std::function<std::unique_ptr<message_stage>()> make_instance, std::size_t instances,
+               std::string name, boost::asio::any_io_executor pool, limits within);
     read_ahead(const read_ahead&) = delete;
     virtual ~read_ahead();
 
@@ -49,6 +53,7 @@ private:
     status answer(receive_call& c);
     status read_for(const receive_call& c);
     status hand_over(status answer, receive_call& c);
+    void create_instances() noexcept;
     void fill(const receive_call& c);
     void keep(status answer);
     void completed(status answer);
@@ -65,6 +70,8 @@ private:
     const std::shared_ptr<shared_queue> queue_;  // also held by helpers, which may start after this is gone
     const boost::asio::any_io_executor pool_;
     const limits limits_;
+    std::function<std::unique_ptr<message_stage>()> make_instance_;
+    std::size_t missing_instances_ = 0;
     inner_receive below_;
     receive_call* upper_ = nullptr;  // while it is pending
     std::optional<status> failure_;  // of a read ahead; its texts are in below_

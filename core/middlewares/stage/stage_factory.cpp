@@ -2,6 +2,7 @@
 
 #include "core/call.hpp"
 #include "core/limits/chain_probes.hpp"
+#include "core/load_snapshot.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/stage/parallel_stage.hpp"
 #include "core/middlewares/stage/stage_chain.hpp"
@@ -12,6 +13,7 @@
 
 #include <boost/asio/this_coro.hpp>
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -26,9 +28,10 @@ struct stage_recipe {
     step_cost* cost = nullptr;                  // null in a chain that is not measured
     point* observed = nullptr;
     std::shared_ptr<const step_keys> keys = {};
+    std::shared_ptr<std::atomic<bool>> has_warned = std::make_shared<std::atomic<bool>>(false);
+    std::shared_ptr<load_snapshot> snapshot = std::make_shared<load_snapshot>();
 };
 using stage_recipes = std::vector<stage_recipe>;  // in the order in which a message passes them
-using stage_instances = std::vector<std::unique_ptr<message_stage>>;
 
 // A stage_consumer or stage_publisher of stateless stages. If another such stage wraps it, that one takes over its stages and its inner
 // side, and this one is left idle.
@@ -74,28 +77,28 @@ const Wrapper* fuse_with(Side& inner, stage_recipe& own) {
 
 std::string error_place(const std::shared_ptr<const step_keys>& keys) { return keys ? keys->place : std::string{}; }
 
-result<stage_instances> instances_of(const stage_recipes& recipes, unsigned count) {
-    stage_instances all;
-    while (all.size() < count) {
-        std::vector<stage_chain::member> members;
-        for (const stage_recipe& one : recipes) {
-            auto made = with_keys(one.make(), one.keys);
-            if (!made) return made.error();
-            (*made)->use_field_watch(one.watch);
-            members.push_back({one.place.name, std::move(*made), one.cost, stage_tally{one.observed, error_place(one.keys)}});
-        }
-        all.push_back(members.size() == 1 ? with_tally(std::move(members[0].stage), recipes[0].observed, error_place(recipes[0].keys))
-                                          : std::make_unique<stage_chain>(std::move(members)));
+result<std::unique_ptr<message_stage>> instance_of(const stage_recipes& recipes) {
+    std::vector<stage_chain::member> members;
+    for (const stage_recipe& one : recipes) {
+        const load_snapshot::scope as_loaded(*one.snapshot);
+        auto made = with_keys(one.make(), one.keys);
+        if (!made) return made.error();
+        (*made)->use_field_watch(one.watch);
+        (*made)->use_warning_flag(one.has_warned);
+        members.push_back({one.place.name, std::move(*made), one.cost, stage_tally{one.observed, error_place(one.keys)}});
     }
-    return all;
+    if (members.size() == 1) return with_tally(std::move(members[0].stage), recipes[0].observed, error_place(recipes[0].keys));
+    return std::unique_ptr<message_stage>{std::make_unique<stage_chain>(std::move(members))};
 }
 
-result<std::unique_ptr<message_stage>> with_helpers(const stage_recipes& recipes, const boost::asio::any_io_executor& pool,
-                                                    unsigned helpers) {
-    auto made = instances_of(recipes, helpers + 1);
-    if (!made) return made.error();
-    if (helpers == 0) return std::move(made->front());
-    return std::unique_ptr<message_stage>{std::make_unique<parallel_stage>(std::move(*made), pool)};
+std::unique_ptr<message_stage> instance_or_null(result<std::unique_ptr<message_stage>> made) { return made ? std::move(*made) : nullptr; }
+
+result<std::unique_ptr<message_stage>> on_threads(const stage_recipes& recipes, const boost::asio::any_io_executor& pool,
+                                                  unsigned threads) {
+    auto first = instance_of(recipes);
+    if (!first || threads == 1) return first;
+    const auto make_instance = [recipes] { return instance_or_null(instance_of(recipes)); };
+    return std::unique_ptr<message_stage>{std::make_unique<parallel_stage>(std::move(*first), make_instance, work_sharing{pool, threads})};
 }
 
 stage_log log_of(const stage_recipes& recipes, const instance_context& context) {
@@ -113,8 +116,8 @@ result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const ins
     consumer& source = previous ? previous->below : inner;
     stage_recipes recipes = previous ? previous->recipes : stage_recipes{};
     recipes.push_back(std::move(own));
-    const unsigned helpers = parallel_stage::useful_helpers();
-    auto stage = with_helpers(recipes, pool, helpers);
+    const unsigned threads = threads_per_step();
+    auto stage = on_threads(recipes, pool, threads);
     if (!stage) return stage.error();
     stage_log log = log_of(recipes, context);
     std::unique_ptr<read_ahead> ahead;
@@ -122,10 +125,15 @@ result<std::unique_ptr<consumer>> stateless_consumer(stage_recipe own, const ins
     const std::string list_path = context.path.substr(0, context.path.find('['));
     const bool is_input_list = list_path == "input.middlewares" || list_path == "input.steps" || list_path == "steps";
     const bool is_on_route_input = is_input_list && context.path.find(']') == context.path.size() - 1;
-    if (helpers != 0 && context.links && is_on_route_input && context.inner.has(promises::acknowledges)) {
-        auto more = instances_of(recipes, helpers + 1);
-        if (!more) return more.error();
-        ahead = std::make_unique<read_ahead>(source, *context.links, std::move(*more), log.name(), pool, read_ahead::limits{});
+    if (threads > 1 && context.links && is_on_route_input && context.inner.has(promises::acknowledges)) {
+        // With more threads than batches, each batch is shared too.
+        const read_ahead::limits limits;
+        const unsigned instances = std::min(threads, static_cast<unsigned>(limits.batches));
+        const unsigned threads_per_batch = (threads + instances - 1) / instances;
+        const auto make_instance = [recipes, pool, threads_per_batch] {
+            return instance_or_null(on_threads(recipes, pool, threads_per_batch));
+        };
+        ahead = std::make_unique<read_ahead>(source, *context.links, make_instance, instances, log.name(), pool, limits);
     }
     return std::unique_ptr<consumer>{
         std::make_unique<wrapper>(context, std::move(recipes), source, std::move(*stage), context.box, std::move(log), std::move(ahead))};
@@ -139,8 +147,7 @@ result<std::unique_ptr<publisher>> stateless_publisher(stage_recipe own, const i
     const auto* const next = fuse_with<wrapper>(inner, own);
     stage_recipes recipes = next ? next->recipes : stage_recipes{};
     recipes.insert(recipes.begin(), std::move(own));
-    auto stage =
-        with_helpers(recipes, pool, context.concurrency > 1 ? 0 : parallel_stage::useful_helpers());  // workers are parallel already
+    auto stage = on_threads(recipes, pool, threads_per_step(context.concurrency));
     if (!stage) return stage.error();
     stage_log log = log_of(recipes, context);
     return std::unique_ptr<publisher>{

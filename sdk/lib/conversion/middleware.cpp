@@ -12,6 +12,8 @@ namespace mqb::conversion {
 
 namespace {
 
+constexpr std::size_t max_kept_bytes = 1 << 20;
+
 // Copies the bytes into blocks that never move.
 mqb_buffer stored_copy(std::string_view bytes, std::vector<payload::byte_block>& storage) {
     constexpr std::size_t max_shared_block = 64 << 10;
@@ -52,11 +54,9 @@ void distinguish_record(mqb_message& message, std::uint64_t number, std::uint64_
 }  // namespace
 
 std::optional<std::string> message_converter::convert(const mqb_message& message) {
-    constexpr std::size_t max_kept_bytes = 1 << 20;
     const std::string_view payload = sdk::view(message.payload);
     if (payload.size() > max_bytes_) return sdk::join("the payload has ", payload.size(), " bytes, more than max_bytes (", max_bytes_, ")");
     result_.clear();
-    if (result_.capacity() > max_kept_bytes) result_.shrink_to_fit();
     const bool is_large = payload.size() > max_kept_bytes;
     std::optional<std::string> error;
     try {
@@ -71,7 +71,7 @@ std::optional<std::string> message_converter::convert(const mqb_message& message
     return error;
 }
 
-void message_converter::update_metadata(mqb_message& message, std::vector<payload::byte_block>& storage) {
+void message_converter::update_metadata(const mqb_message& message, payload::step_result& result) {
     const sdk::metadata_view entries(message.metadata);
     const std::string_view notation = converter_->result_types();
     if (notation.empty() && std::ranges::none_of(entries, describes_payload)) return;
@@ -83,11 +83,23 @@ void message_converter::update_metadata(mqb_message& message, std::vector<payloa
             metadata_.entry(entry);
     }
     if (!notation.empty()) metadata_.text(types::metadata_key, notation);
-    message.metadata = metadata_.empty() ? mqb_buffer{} : stored_copy(sdk::view(metadata_.buffer()), storage);
+    result.metadata.emplace();
+    if (!metadata_.empty()) result.metadata->append(sdk::view(metadata_.buffer()));
 }
 
-// While `is_converted`, the converter holds the result of message `next`. No other batch can replace it, because part_consumer finishes
-// one batch before it reads another. After a rollback the message is converted again, and continues at `position`.
+void message_converter::apply(const mqb_message& message, payload::step_result& result) {
+    result.error = convert(message);
+    const std::uint64_t records = needs_one_record_ && !result.error ? count_lines(result_) : 1;
+    if (records != 1)
+        result.error = sdk::join("the payload has ", records, " records, and an output cannot split a message; convert it on the input");
+    if (!result.error) {
+        result.payload.emplace().append(result_);
+        update_metadata(message, result);
+    }
+    if (result_.capacity() > max_kept_bytes) std::string().swap(result_);
+}
+
+// While `is_converted`, `result` is that of message `next`. After a rollback the message is converted again, and continues at `position`.
 struct consumer::converted_batch final : payload::expanding_batch {
     struct record_position {
         std::uint64_t number = 0;
@@ -107,9 +119,11 @@ struct consumer::converted_batch final : payload::expanding_batch {
     void finish_message() noexcept {
         ++next;
         position = {};
+        result = {};
         is_converted = false;
     }
 
+    payload::step_result result;
     record_position position;
     record_position marked_position;
     std::uint64_t contents = 0;
@@ -117,6 +131,7 @@ struct consumer::converted_batch final : payload::expanding_batch {
 };
 
 std::unique_ptr<payload::source_batch> consumer::open(void* batch, const mqb_list& messages) {
+    runner_.begin_batch(messages);
     return std::make_unique<converted_batch>(batch, messages);
 }
 
@@ -125,28 +140,29 @@ std::optional<payload::left_out> consumer::convert_next(converted_batch& batch, 
     if (batch.is_converted) return std::nullopt;
     std::uint64_t records = 1;
     if (message.payload.data) {
-        if (const auto error = converter_.convert(message)) return refused(batch.next, *error);
-        if (converter_.splits()) records = count_lines(converter_.result());
+        batch.result = runner_.take(batch.next);
+        if (batch.result.error) return refused(batch.next, *batch.result.error);
+        if (splits_) records = count_lines(batch.result.payload->text());
     }
     if (records == 0) return payload::left_out{batch.next, MQB_ACK, "filtered", {}};
     if (batch.position.number == 0) {
         batch.tallies[batch.next].count = records;
         batch.tallies[batch.next].left = records;
     }
-    if (records > 1) batch.contents = payload::contents_of(sdk::metadata_view(message.metadata), std::array{converter_.result()});
+    if (records > 1) batch.contents = payload::contents_of(sdk::metadata_view(message.metadata), std::array{batch.result.payload->text()});
     batch.is_converted = true;
     return std::nullopt;
 }
 
 void consumer::take_record(converted_batch& batch, mqb_message& message, payload::part& part) {
-    std::string_view record = converter_.result().substr(batch.position.offset);
-    if (batch.tallies[batch.next].count > 1) {
-        record = record.substr(0, record.find('\n'));
-        batch.position.offset += record.size() + 1;
-        distinguish_record(message, batch.position.number, batch.contents, part.bytes);
-    }
+    if (batch.tallies[batch.next].count == 1) return payload::adopt_result(batch.result, message, part.bytes);
+    std::string_view record = batch.result.payload->text().substr(batch.position.offset);
+    record = record.substr(0, record.find('\n'));
+    batch.position.offset += record.size() + 1;
     message.payload = stored_copy(record, part.bytes);
-    converter_.update_metadata(message, part.bytes);
+    if (const auto& metadata = batch.result.metadata)
+        message.metadata = metadata->size() == 0 ? mqb_buffer{} : stored_copy(metadata->text(), part.bytes);
+    distinguish_record(message, batch.position.number, batch.contents, part.bytes);
 }
 
 void consumer::fill(const sdk::receive_call& call, payload::source_batch& source, payload::part& part,
@@ -178,29 +194,6 @@ void consumer::fill(const sdk::receive_call& call, payload::source_batch& source
     }
 }
 
-// Without splitting, each entry is passed on as it is, with its reply.
-sdk::status consumer::settle(sdk::settle_call& call) {
-    if (converter_.splits()) return expanding_consumer::settle(call);
-    const payload::part* const part = known(call.batch());
-    if (!part) return sdk::status::rejected;
-    std::vector<mqb_entry> entries(call.size());
-    for (std::uint32_t i = 0; i < call.size(); ++i) {
-        mqb_entry& entry = entries[i];
-        entry = *mqb_entry_at(&call.raw().entries, i);
-        entry.index = entry.index < part->index.size() ? part->index[entry.index] : UINT32_MAX;
-    }
-    settle_inner(part->of->batch, mqb_list_of(entries.data(), call.size(), sizeof(mqb_entry)), call.raw().outcomes);
-    return sdk::status::done;
-}
-
-std::optional<std::string> publisher::examine(mqb_message& message, std::vector<payload::byte_block>& storage) {
-    if (auto error = converter_.convert(message)) return error;
-    const std::uint64_t records = converter_.splits() ? count_lines(converter_.result()) : 1;
-    if (records != 1)
-        return sdk::join("the payload has ", records, " records, and an output cannot split a message; convert it on the input");
-    message.payload = stored_copy(converter_.result(), storage);
-    converter_.update_metadata(message, storage);
-    return std::nullopt;
-}
+sdk::status consumer::settle(sdk::settle_call& call) { return splits_ ? expanding_consumer::settle(call) : settle_one_to_one(call); }
 
 }  // namespace mqb::conversion

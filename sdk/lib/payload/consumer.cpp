@@ -35,17 +35,6 @@ void consumer::fill(const sdk::receive_call& call, source_batch& from, part& to,
     }
 }
 
-status consumer::settle(sdk::settle_call& call) {
-    const part* const settled = known(call.batch());
-    if (!settled) return status::rejected;
-    std::vector<mqb_entry> entries(call.size());
-    for (std::uint32_t k = 0; k < call.size(); ++k) {
-        mqb_entry& e = entries[k];
-        e = *mqb_entry_at(&call.raw().entries, k);
-        e.index = e.index < settled->index.size() ? settled->index[e.index] : UINT32_MAX;
-    }
-    settle_inner(settled->of->batch, mqb_list_of(entries.data(), call.size(), sizeof(mqb_entry)), call.raw().outcomes);
-    return status::done;
-}
+status consumer::settle(sdk::settle_call& call) { return settle_one_to_one(call); }
 
 }  // namespace mqb::payload

@@ -124,6 +124,19 @@ void part_consumer::settle_left_out(source_batch& from, const std::vector<left_o
     if (!told.empty() && !std::exchange(has_told_, true)) host().log(MQB_LOG_WARNING, told);
 }
 
+status part_consumer::settle_one_to_one(sdk::settle_call& call) {
+    const part* const settled = known(call.batch());
+    if (!settled) return status::rejected;
+    std::vector<mqb_entry> entries(call.size());
+    for (std::uint32_t k = 0; k < call.size(); ++k) {
+        mqb_entry& e = entries[k];
+        e = *mqb_entry_at(&call.raw().entries, k);
+        e.index = e.index < settled->index.size() ? settled->index[e.index] : UINT32_MAX;
+    }
+    settle_inner(settled->of->batch, mqb_list_of(entries.data(), call.size(), sizeof(mqb_entry)), call.raw().outcomes);
+    return status::done;
+}
+
 part* part_consumer::known(const void* batch) const noexcept {
     const auto at = std::ranges::find_if(parts_, [batch](const auto& p) { return p.get() == batch; });
     return at == parts_.end() ? nullptr : at->get();

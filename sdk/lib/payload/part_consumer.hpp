@@ -35,6 +35,8 @@ protected:
     [[nodiscard]] part* known(const void* batch) const noexcept;
     // A message that is damaged, as `on_error` says.
     [[nodiscard]] left_out refused(std::uint32_t index, std::string_view why) const;
+    // For parts with at most one message for each inner one: passes each entry on as it is, with its reply.
+    sdk::status settle_one_to_one(sdk::settle_call& call);
 
 private:
     [[nodiscard]] virtual std::unique_ptr<source_batch> open(void* batch, const mqb_list& messages);

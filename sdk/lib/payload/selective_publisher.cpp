@@ -22,6 +22,7 @@ void selective_publisher::change(one_send& s) {
     for (std::uint32_t i = 0; i < s.given.size(); ++i) {
         mqb_message m;
         mqb_message_copy(&s.given.raw().messages, i, &m);
+        announce_message(s.given.raw().messages, i);
         const bool is_examined = (m.payload.data || takes_null()) && !is_marker(m);
         const auto error = is_examined ? examine(m, s.payloads) : std::nullopt;
         if (!error) {

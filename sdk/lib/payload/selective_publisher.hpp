@@ -18,6 +18,8 @@ public:
 private:
     struct partial_send;
 
+    // Called for each message of a send, in order, before it is examined.
+    virtual void announce_message(const mqb_list& /*messages*/, std::uint32_t /*index*/) {}
     // Returns why the message is invalid, or nothing. It may replace the payload with a block that it adds to `made`. It is not called for
     // a null payload unless `takes_null`. If it throws, nothing of the batch is sent.
     virtual std::optional<std::string> examine(mqb_message& message, std::vector<byte_block>& made) = 0;
