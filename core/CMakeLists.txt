@@ -15,6 +15,7 @@ add_library(mqb_engine STATIC
     source_lag.cpp
     status.cpp
     timers.cpp
+    work_sharing.cpp
     ledger/branch_receipts.cpp
     ledger/endpoint_dead_letters.cpp
     ledger/ledger.cpp
@@ -194,10 +195,12 @@ add_library(mqb_builtins STATIC
     middlewares/timeout.cpp
     middlewares/timeout_publisher.cpp
     middlewares/transform/payload_format.cpp
+    middlewares/transform/row_layout.cpp
     middlewares/transform/transform.cpp
     middlewares/transform/transform_coercion.cpp
     middlewares/transform/transform_mapping.cpp
     middlewares/transform/transform_metadata.cpp
+    middlewares/transform/transform_rows.cpp
     middlewares/transform/transform_schema.cpp
     middlewares/transform/transform_shapes.cpp
     middlewares/types/declaration.cpp
@@ -290,6 +293,7 @@ mqb_add_test(core_middlewares SINGLE_THREADED LABEL unit
                      middlewares/retry/retry_test.cpp middlewares/stage/stage_test.cpp middlewares/stage/stage_warning_test.cpp middlewares/transform/transform_test.cpp
              LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_parallel_stage LABEL unit SOURCES middlewares/stage/parallel_stage_test.cpp middlewares/stage/read_ahead_test.cpp LIBS mqb::core TIMEOUT 60)
+mqb_add_test(core_row_layout SINGLE_THREADED LABEL unit SOURCES middlewares/transform/row_layout_test.cpp LIBS mqb::core TIMEOUT 120)
 mqb_add_test(core_cookies LABEL unit SOURCES middlewares/cookie_jar/cookie_jar_test.cpp middlewares/cookie_jar/cookie_text_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_pacing SINGLE_THREADED LABEL unit SOURCES middlewares/pacing/pace_test.cpp middlewares/pacing/paced_consumer_test.cpp middlewares/pacing/paced_publisher_test.cpp
                      middlewares/pacing/limiter_test.cpp middlewares/random_panic_test.cpp middlewares/timeout_test.cpp
