@@ -5,10 +5,13 @@
 #include <fcntl.h>
 #include <openssl/ssl.h>
 #include <sys/socket.h>
+#include <array>
 
 namespace mqb::amqp {
 
 namespace {
+
+constexpr int pool_page_bytes = 4096;
 
 timeval interval_of(int ms) { return {ms / 1000, ms % 1000 * 1000}; }
 
@@ -71,10 +74,30 @@ void connection::open_at(const broker::url& server) {
     if (socket_ < 0) throw sdk::retry_later("out of file descriptors");
     amqp_set_handshake_timeout(get(), &timeout);
     amqp_set_rpc_timeout(get(), &timeout);
+    create_small_pools();
+    broker_heard_.restart();
     log_in(server);
-    frame_.resize(static_cast<std::size_t>(amqp_get_frame_max(get())) - 20);  // the head and the end of a frame of properties
+    beat_sent_.restart();
     amqp_channel_open(get(), channel);
     require_answer();
+}
+
+// The library reallocates its write buffer. Shrinking it first keeps the copy from making unused pages resident.
+void connection::resize_frames(int frame_max) {
+    for (const int size : {pool_page_bytes, frame_max}) require(amqp_tune_connection(get(), side_channel, size, amqp_get_heartbeat(get())));
+}
+
+// At the first frame of a channel, the library gives it a pool of zeroed pages of frame_max bytes each. So it parses a heartbeat for each
+// channel while that limit is small. A larger frame later gets a block of its own, which is freed after use.
+void connection::create_small_pools() {
+    const auto parse = [this](std::array<std::uint8_t, 8> bytes) {
+        amqp_frame_t ignored;
+        require(std::min(amqp_handle_input(get(), {bytes.size(), bytes.data()}, &ignored), 0));
+    };
+    parse({'A', 'M', 'Q', 'P', 0, 0, 9, 1});  // the limit cannot change before the first input
+    resize_frames(pool_page_bytes);
+    for (std::uint8_t number = 0; number <= side_channel; ++number) parse({AMQP_FRAME_HEARTBEAT, 0, number, 0, 0, 0, 0, AMQP_FRAME_END});
+    resize_frames(AMQP_DEFAULT_FRAME_SIZE);
 }
 
 void connection::log_in(const broker::url& server) {
@@ -94,9 +117,7 @@ void connection::log_in(const broker::url& server) {
         config_.password.value_or(server.password.value_or("guest")).c_str()));
 }
 
-void connection::take_large_frames() {
-    require(amqp_tune_connection(get(), side_channel, std::max(amqp_get_frame_max(get()), 1 << 20), amqp_get_heartbeat(get())));
-}
+void connection::take_large_frames() { resize_frames(std::max(amqp_get_frame_max(get()), 1 << 20)); }
 
 // amqp_channel_close would keep every delivery that precedes the answer in memory.
 bool connection::close_channel() noexcept {
@@ -123,6 +144,7 @@ void connection::close(bool in_order) noexcept {
         if (close_channel()) amqp_connection_close(get(), AMQP_REPLY_SUCCESS);
     }
     state_.reset();
+    properties_buffer_.reset();
     pending_counts_ = 0;
     is_blocked_ = is_corked_ = has_side_channel_ = false;
     std::lock_guard lock(mutex_);

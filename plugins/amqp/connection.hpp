@@ -79,6 +79,8 @@ public:
 
     // Null: nothing whole is there. Valid until the next call, and may be moved from. Keeps the heartbeats going.
     incoming* next();
+    // When next() has to send a heartbeat, or may find that those of the broker are missing.
+    broker::clock::time_point next_heartbeat() const noexcept;
     // next() reads the answer. counts() is empty until the latest request has one.
     void request_counts(std::string_view queue);
     std::optional<queue_counts> counts() const noexcept { return pending_counts_ == 0 ? std::optional(counts_) : std::nullopt; }
@@ -102,6 +104,9 @@ public:
 private:
     void open_at(const broker::url& server);
     amqp_socket_t* tls_socket(const std::string& host);
+    void resize_frames(int frame_max);
+    void create_small_pools();
+    void exchange_heartbeats();
     void log_in(const broker::url& server);
     bool close_channel() noexcept;
     void cork(bool is_on) noexcept;
@@ -123,9 +128,10 @@ private:
     queue_counts counts_;
     std::size_t pending_counts_ = 0;
     std::uint64_t body_size_ = 0;
-    std::uint64_t size_limit_ = UINT64_MAX;  // which the broker tells only by closing a channel; outlives the connection
-    std::string frame_;
+    std::uint64_t size_limit_ = UINT64_MAX;      // which the broker tells only by closing a channel; outlives the connection
+    std::unique_ptr<char[]> properties_buffer_;  // allocated by the first publish()
     broker::pace heartbeat_;
+    broker::pace beat_sent_, broker_heard_;  // never later than the times that the library keeps for itself
     bool is_blocked_ = false, is_corked_ = false, has_side_channel_ = false;
 };
 

@@ -27,8 +27,10 @@ incoming* connection::next() {
     for (;;) {
         amqp_maybe_release_buffers(get());
         amqp_frame_t frame;
+        const bool checks_heartbeats = heartbeat_.is_due(std::chrono::seconds(1));
+        if (checks_heartbeats) exchange_heartbeats();
         // The library misses the heartbeats of the broker only in a call that waits.
-        const timeval wait{0, heartbeat_.is_due(std::chrono::seconds(1)) ? 1 : 0};
+        const timeval wait{0, checks_heartbeats ? 1 : 0};
         const int status = amqp_simple_wait_frame_noblock(get(), &frame, &wait);
         if (status == AMQP_STATUS_TIMEOUT) return nullptr;
         require(status);
@@ -111,6 +113,25 @@ void connection::request_counts(std::string_view queue) {
     ++pending_counts_;
 }
 
+// A heartbeat leaves a little early if the thread is awake, so one wake-up usually serves both directions. Pending input may be the
+// broker's reason for closing, so a failed write is left for the read to report.
+void connection::exchange_heartbeats() {
+    const std::chrono::milliseconds interval = std::chrono::seconds(amqp_get_heartbeat(get()));
+    if (interval.count() == 0) return;
+    pollfd ready{socket_, POLLIN | POLLOUT, 0};
+    ::poll(&ready, 1, 0);
+    if ((ready.revents & POLLIN) != 0) broker_heard_.restart();
+    const amqp_frame_t beat{AMQP_FRAME_HEARTBEAT, 0, {}};
+    if ((ready.revents & POLLOUT) != 0 && beat_sent_.is_due(interval * 3 / 4)) amqp_send_frame(get(), &beat);
+}
+
+broker::clock::time_point connection::next_heartbeat() const noexcept {
+    constexpr std::chrono::milliseconds slack{100};  // lets the broker's heartbeat come first
+    const std::chrono::seconds interval(socket_ < 0 ? 0 : amqp_get_heartbeat(get()));
+    if (interval.count() == 0) return broker::clock::time_point::max();
+    return std::min(beat_sent_.due_at(interval), broker_heard_.due_at(2 * interval)) + slack;
+}
+
 void connection::keep_alive() {
     const amqp_frame_t beat{AMQP_FRAME_HEARTBEAT, 0, {}};
     if (heartbeat_.is_due(std::chrono::milliseconds(500))) require(amqp_send_frame(get(), &beat));
@@ -136,8 +157,10 @@ void connection::publish(std::string_view exchange, std::string_view key, bool i
     if (message.payload().size() > size_limit_)
         throw sdk::rejected(message.payload().size(), " bytes exceed the broker's max_message_size (", size_limit_, ')');
     amqp_basic_properties_t& properties = writer_.of(message, address);
-    if (amqp_encode_properties(AMQP_BASIC_CLASS, &properties, bytes_of(frame_)) < 0)
-        throw sdk::rejected("its headers exceed the frame size of ", frame_.size(), " bytes");
+    const std::size_t max_size = static_cast<std::size_t>(amqp_get_frame_max(get())) - 20;  // the head and the end of the frame
+    if (!properties_buffer_) properties_buffer_ = std::make_unique_for_overwrite<char[]>(max_size);
+    if (amqp_encode_properties(AMQP_BASIC_CLASS, &properties, {max_size, properties_buffer_.get()}) < 0)
+        throw sdk::rejected("its headers exceed the frame size of ", max_size, " bytes");
     cork(true);
     require(
         amqp_basic_publish(get(), channel, bytes_of(exchange), bytes_of(key), is_mandatory, false, &properties, bytes_of(message.text())));

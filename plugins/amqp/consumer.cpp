@@ -108,10 +108,17 @@ void consumer::serve() {
     replies_.serve();
     if (is_asked() && !is_consuming_ && may_start_consuming()) start_consuming();
     if (is_asked() && !returned_.empty()) requeue_returned();
-    if (delivers_pending_first_ && is_consuming_ && !*is_stream_ && !is_full() && competitors_counted_.is_due(std::chrono::seconds(2)))
+    if (delivers_pending_first_ && is_consuming_ && !*is_stream_ && !is_full() && competitors_counted_.is_due(competitor_interval))
         count_competitors();
     fill_backlog();
     if (should_requeue_backlog()) requeue_backlog();
+}
+
+broker::clock::time_point consumer::next_idle_turn() noexcept {
+    if (!is_consuming_ || stream_.is_verifying()) return {};
+    const auto heartbeat = std::min(connection_.next_heartbeat(), replies_.next_heartbeat());
+    if (!delivers_pending_first_ || *is_stream_) return heartbeat;
+    return std::min(heartbeat, competitors_counted_.due_at(competitor_interval));
 }
 
 // Behind a full backlog, asking for the queue's type would buffer all further deliveries.

@@ -17,7 +17,8 @@ public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)), topology_(connection_, config_, made),
           stream_(made, config_, connection_), history_(made, config_), subscription_(made, config_, connection_),
-          delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)) {}
+          delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)),
+          max_backlog_bytes_(std::min<std::size_t>(subscription::max_backlog_bytes, broker::read_ahead_share(made.byte_budget()))) {}
     sdk::status control(sdk::control_call& call);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
@@ -28,6 +29,7 @@ private:
     void serve() override;
     void try_permissions() override { connection_.try_reading(queue_); }
     pollfd watched() override { return {is_full() ? -1 : connection_.socket(), POLLIN, 0}; }
+    broker::clock::time_point next_idle_turn() noexcept override;
     void interrupt() noexcept override { connection_.interrupt(), replies_.interrupt(); }
     bool can_run_inline(broker::inline_call call) noexcept override;
     void take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk::receive_call& call) override;
@@ -41,7 +43,9 @@ private:
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 
-    bool is_full() const noexcept { return backlog_bytes_ >= subscription::max_backlog_bytes; }  // prefetch_count knows no sizes
+    bool is_full() const noexcept { return backlog_bytes_ >= max_backlog_bytes_; }  // prefetch_count knows no sizes
+
+    static constexpr std::chrono::seconds competitor_interval{2};
 
     void require_queue();
     bool may_start_consuming();
@@ -68,6 +72,7 @@ private:
     queue_history history_;
     subscription subscription_;
     const bool delivers_pending_first_;
+    const std::size_t max_backlog_bytes_;
     broker::pace competitors_counted_;
     broker::clock::time_point opened_at_, last_full_at_;
     bool has_logged_wait_ = false, has_warned_of_competitor_ = false;

@@ -30,6 +30,7 @@ public:
     bool is_listening(const std::string& address);
     // Keeps the idle connection alive.
     void serve();
+    broker::clock::time_point next_heartbeat() const noexcept { return connection_.next_heartbeat(); }
     void close(bool in_order) noexcept { connection_.close(in_order); }
     void interrupt() noexcept { connection_.interrupt(); }
 

@@ -21,6 +21,9 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override {
+        return std::min(connection_.next_heartbeat(), requesters_.next_heartbeat());
+    }
     void try_permissions() override;
     pollfd watched() override { return {connection_.socket(), static_cast<short>(waits_for_room_ ? POLLIN | POLLOUT : POLLIN), 0}; }
     void interrupt() noexcept override {

@@ -16,6 +16,7 @@ public:
     std::vector<std::string> flush();
     // Keeps the idle connection alive.
     void serve();
+    broker::clock::time_point next_heartbeat() const noexcept { return connection_.next_heartbeat(); }
     void close(bool in_order) noexcept { pending_.clear(), connection_.close(in_order); }
     void interrupt() noexcept { connection_.interrupt(); }
 

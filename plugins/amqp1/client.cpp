@@ -23,6 +23,10 @@ void client::serve() {
     if (authorizer_) authorizer_->renew();
 }
 
+broker::clock::time_point client::next_deadline() const noexcept {
+    return authorizer_ ? std::min(connection_.next_heartbeat(), authorizer_->next_renewal()) : connection_.next_heartbeat();
+}
+
 // Without a capability, Artemis treats a new address as a topic, which accepts messages and discards them.
 link_settings client::settings_for(const std::string& name, destination_type type) const {
     if (rabbitmq_) return {.address = type == destination_type::topic ? rabbitmq::topic_address(name) : rabbitmq::queue_address(name)};

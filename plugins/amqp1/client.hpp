@@ -18,6 +18,8 @@ public:
     void close() noexcept;
     // Reads the socket and renews tokens.
     void serve();
+    // When serve() is due if nothing arrives.
+    broker::clock::time_point next_deadline() const noexcept;
 
     const sdk::host_ref& host() const noexcept { return host_; }
     config& options() noexcept { return config_; }

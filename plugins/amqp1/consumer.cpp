@@ -37,7 +37,8 @@ void explain_rejection(pn_delivery_t* delivery, bool is_azure, std::string_view 
 consumer::consumer(const sdk::context& context, const config& options)
     : broker::consumer<receipt>(context), config_(options.in_route(context)),
       delivers_pending_first_(context.requires_order() && promise(options).has(MQB_ORDERS_ON_REQUEST)), source_(context, config_, client_),
-      window_(limits_for(options, context)), max_frames_(max_frames_for(context.byte_budget())) {}
+      window_(limits_for(options, context)), max_frames_(max_frames_for(context.byte_budget())),
+      max_backlog_bytes_(std::min<std::size_t>(4 << 20, broker::read_ahead_share(context.byte_budget()) / 2)) {}
 
 // No NACK: brokers count each returned message towards a delivery limit, so the route retries from memory.
 sdk::promises consumer::promise(const config& options) {
@@ -100,7 +101,7 @@ void consumer::try_starting() try {
 } catch (const sdk::failure& failure) { throw sdk::disconnected(failure.what()); }
 
 void consumer::fill_backlog() {
-    while (backlog_bytes_ < 2 * max_backlog_bytes) {
+    while (backlog_bytes_ < 2 * max_backlog_bytes_) {
         auto message = source_.input().next();
         if (!message) return;
         if (locks_) {
@@ -120,7 +121,7 @@ void consumer::grant_credit() {
     const std::size_t window = window_.size(broker::clock::now());
     const std::size_t by_count = window - std::min(in_route_, window);
     if (by_count == 0 && backlog_.empty()) window_.note_starved();
-    const std::size_t by_size = std::max<std::size_t>(max_backlog_bytes / expected_size_, 1);
+    const std::size_t by_size = std::max<std::size_t>(max_backlog_bytes_ / expected_size_, 1);
     const std::size_t limit = std::min(by_count, by_size);
     source_.input().allow_frames(std::min(limit, max_frames_));
     if (is_reading_ && limit > backlog_.size()) source_.input().allow(limit - backlog_.size());

@@ -27,11 +27,13 @@ public:
 
 private:
     using receipt = pn_delivery_t*;
-    static constexpr std::size_t max_backlog_bytes = 4 << 20;
 
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override {
+        return is_reading_ && in_route_ == 0 ? client_.next_deadline() : broker::clock::time_point{};
+    }
     pollfd watched() override { return client_.transport().watched(); }
     void interrupt() noexcept override { client_.transport().interrupt(); }
     bool can_run_inline(broker::inline_call) noexcept override {
@@ -66,6 +68,7 @@ private:
     std::optional<lock_keeper> locks_;
     broker::adaptive_window window_;
     const std::size_t max_frames_;  // that Proton may have to hold if messages suddenly become large
+    const std::size_t max_backlog_bytes_;
 
     bool is_reading_ = false;
     std::deque<received_message> backlog_;

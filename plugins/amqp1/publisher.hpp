@@ -21,6 +21,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override { return client_.next_deadline(); }
     pollfd watched() override { return client_.transport().watched(); }
     void interrupt() noexcept override { client_.transport().interrupt(); }
     bool can_run_inline(broker::inline_call) noexcept override { return !names_.is_templated() && senders_.has_links(); }

@@ -27,6 +27,9 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override {
+        return config_.request_reply ? broker::clock::time_point{} : broker::clock::time_point::max();
+    }
     pollfd watched() override { return {-1, 0, 0}; }
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;

@@ -20,6 +20,7 @@ private:
     void open() override;
     void close() noexcept override { connection_.reset(), is_held_up_ = false; }
     void serve() override { has_timed_out_ = false; }
+    broker::clock::time_point next_idle_turn() noexcept override { return broker::clock::time_point::max(); }
     pollfd watched() override { return {-1, 0, 0}; }
     bool publish(broker::ticket number, sdk::message_view message) override;
 

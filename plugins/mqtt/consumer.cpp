@@ -72,6 +72,11 @@ void consumer::serve() {
         session_->keep_alive();
 }
 
+broker::clock::time_point consumer::next_idle_turn() noexcept {
+    if (!may_write() || !is_caught_up_) return {};
+    return replies_ ? std::min(session_->next_ping(), replies_->next_ping()) : session_->next_ping();
+}
+
 void consumer::flush() {
     if (unsettled_ == 0) await_replies();  // otherwise serve() awaits those of several calls together
     if (!may_write()) return;

@@ -30,6 +30,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     pollfd watched() override { return session_->watched(((is_asked() && may_take()) || expects_receive_) && may_read(), may_write()); }
     bool can_run_inline(broker::inline_call /*call*/) noexcept override {
         return unconfirmed_replies_ == 0 && !is_given_back_ && !config_.overlap_requests;

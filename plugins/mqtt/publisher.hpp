@@ -27,6 +27,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override { return session_->next_ping(); }
     pollfd watched() override { return session_->watched(true, true); }
     bool can_run_inline(broker::inline_call /*call*/) noexcept override { return !session_->has_unwritten(); }
     bool publish(broker::ticket number, sdk::message_view message) override;

@@ -93,6 +93,7 @@ void session::set_callbacks() {
             mosquitto_property_read_byte(said, MQTT_PROP_RETAIN_AVAILABLE, &self.retain_available_, false);
             if (std::uint32_t seconds = 0; mosquitto_property_read_int32(said, MQTT_PROP_SESSION_EXPIRY_INTERVAL, &seconds, false))
                 self.imposed_expiry_ = seconds;
+            mosquitto_property_read_int16(said, MQTT_PROP_SERVER_KEEP_ALIVE, &self.keep_alive_seconds_, false);
             self.is_resumed_ = (flags & 1) != 0;
             self.is_connected_ = true;
         });
@@ -225,6 +226,13 @@ void session::write_queued() {
     clear_tls_errors();
     const cork together(mosquitto_socket(get()));
     require(mosquitto_loop_write(get(), 1));
+    written_.restart();
+}
+
+broker::clock::time_point session::next_ping() const noexcept {
+    if (has_unwritten()) return {};
+    if (keep_alive_seconds_ == 0) return broker::clock::time_point::max();
+    return written_.due_at(std::chrono::seconds(keep_alive_seconds_));
 }
 
 void session::keep_alive() {

@@ -36,6 +36,8 @@ public:
     void write();
     // The same without the ping, whose answer would be late behind unread messages.
     void write_queued();
+    // When write() has to send a ping, or finds that the last one has no response.
+    broker::clock::time_point next_ping() const noexcept;
     bool has_unwritten() const noexcept { return mosquitto_want_write(get()); }
     // In the place of write(): a ping past the queue, so that the broker waits for as long as the route needs.
     void keep_alive();
@@ -85,7 +87,8 @@ private:
     bool is_connected_ = false, is_subscribed_ = false, is_resumed_ = false;
     std::uint8_t retain_available_ = 1;
     std::optional<std::uint32_t> imposed_expiry_;
-    broker::pace ping_;
+    std::uint16_t keep_alive_seconds_ = static_cast<std::uint16_t>(config_.keep_alive_seconds);  // the broker can override it
+    broker::pace ping_, written_;
 };
 
 }  // namespace mqb::mqtt

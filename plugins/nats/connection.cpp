@@ -58,16 +58,19 @@ struct connection::inbox {
     }
 };
 
-connection::connection(const config& with, connector& by)
-    : config_(with), connector_(by), inbox_(std::make_shared<inbox>()), handle_(by.connect(with)) {
+connection::connection(const config& with, connector& by) : config_(with), connector_(by), handle_(by.connect(with)) {
     servers_ = by.address();
-    if (const auto socket = by.socket()) driver_.emplace(get(), *socket);
+    if (const auto socket = by.socket())
+        driver_.emplace(get(), *socket);
+    else
+        inbox_ = std::make_shared<inbox>();
 }
 
 connection::~connection() {
     connector_.remember_cluster(get());
     if (driver_) driver_->write();
     natsConnection_Close(get());
+    if (driver_) return;
     std::unique_lock lock(inbox_->mutex);
     inbox_->is_closed = true;
     inbox_->changed.notify_all();
@@ -84,10 +87,40 @@ pollfd connection::watched() const noexcept {
 
 bool connection::is_congested() const noexcept { return driver_ && natsConnection_Buffered(get()) >= max_unwritten_bytes; }
 
-natsStatus connection::await(const std::function<natsStatus()>& call) { return driver_ ? driver_->await(call) : call(); }
+// Without a driver, only the end of a subscription reports a lost connection, and nothing reports a revoked permission.
+broker::clock::time_point connection::next_deadline() const noexcept {
+    if (natsConnection_IsClosed(get())) return {};
+    if (driver_) return driver_->next_keep_alive();
+    return broker::clock::now() + std::chrono::seconds(subscriptions_.empty() ? 1 : 5);
+}
 
+// Skips the responses to requests that have timed out.
+natsStatus connection::await_response(natsMsg** response, const std::string& reply_subject) {
+    const auto deadline = broker::clock::now() + std::chrono::milliseconds(config_.connect_timeout_ms);
+    while (driver_->exchange(deadline)) {
+        while (count_queued(responses_) != 0) {
+            natsMsg* next = nullptr;
+            if (const natsStatus status = natsSubscription_NextMsg(&next, responses_.get(), 0); status != NATS_OK) return status;
+            message received(next);
+            if (natsMsg_GetSubject(next) != reply_subject) continue;
+            *response = received.release();
+            return NATS_OK;
+        }
+    }
+    return natsConnection_IsClosed(get()) ? NATS_CONNECTION_CLOSED : NATS_TIMEOUT;
+}
+
+// The library's own function keeps a thread for the responses, and would need another one to drive the socket.
 natsStatus connection::request(natsMsg** response, const std::string& subject, const std::string& body) {
-    return await([&] { return natsConnection_RequestString(response, get(), subject.c_str(), body.c_str(), config_.connect_timeout_ms); });
+    if (!driver_) return natsConnection_RequestString(response, get(), subject.c_str(), body.c_str(), config_.connect_timeout_ms);
+    if (!responses_) {
+        natsSubscription* created = nullptr;
+        require(natsConnection_SubscribeSync(&created, get(), (response_prefix_ + '*').c_str()));
+        responses_.reset(created);
+    }
+    const std::string reply_subject = sdk::join(response_prefix_, ++requests_);
+    const natsStatus status = natsConnection_PublishRequestString(get(), subject.c_str(), reply_subject.c_str(), body.c_str());
+    return status == NATS_OK ? await_response(response, reply_subject) : status;
 }
 
 void connection::require(natsStatus status) {
@@ -209,6 +242,7 @@ void connection::check() {
         }
         denied_ = why;
     }
+    if (is_stale_) throw sdk::disconnected("the connection to ", servers_, " is lost: ", natsStatus_GetText(NATS_STALE_CONNECTION));
     if (natsConnection_Status(get()) != NATS_CONN_STATUS_CONNECTED)
         throw sdk::disconnected("the connection to ", servers_, " is lost: ", text && *text ? text : natsStatus_GetText(status));
 }
@@ -230,6 +264,7 @@ void connection::collect(std::deque<message>& to) {
         collect_queued(to);  // before each read, because the end of the connection discards the queues
         for (int reads = 0; reads < max_reads && driver_->read(); ++reads) collect_queued(to);
         driver_->write();
+        is_stale_ = !driver_->keep_alive();
         return;
     }
     inbox_->bell.reset();
@@ -274,7 +309,8 @@ void connection::write_now() {
 
 void connection::round_trip() {
     const auto start = broker::clock::now();
-    require(await([this] { return natsConnection_FlushTimeout(get(), config_.connect_timeout_ms); }));
+    const auto ping = [this] { return natsConnection_FlushTimeout(get(), config_.connect_timeout_ms); };
+    require(driver_ ? driver_->await(ping) : ping());
     last_round_trip_ = broker::clock::now() - start;
     check();
 }

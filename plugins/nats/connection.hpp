@@ -6,6 +6,7 @@
 #include "socket_driver.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
+#include <mqb/sdk/broker/identity.hpp>
 
 #include <deque>
 
@@ -55,6 +56,8 @@ public:
     void check();
     // Appends what has come.
     void collect(std::deque<message>& to);
+    // When collect() and check() are due if watched() reports nothing.
+    broker::clock::time_point next_deadline() const noexcept;
     // Messages that the library had no room for, since the last call.
     std::int64_t take_dropped();
 
@@ -73,7 +76,7 @@ public:
 private:
     struct inbox;
     void require(natsStatus status);
-    natsStatus await(const std::function<natsStatus()>& call);
+    natsStatus await_response(natsMsg** response, const std::string& reply_subject);
     void subscribe_with_thread(const std::string& subject, const std::string& group);
     void collect_queued(std::deque<message>& to);
     std::string probe_subscriptions(const std::string& subject, std::size_t count);
@@ -81,10 +84,13 @@ private:
     const config& config_;
     connector& connector_;
     std::string servers_, denied_;  // for people
-    std::shared_ptr<inbox> inbox_;  // with the thread of the subscription, which may outlive this
+    std::shared_ptr<inbox> inbox_;  // with the thread of the subscription, which may outlive this; null with a driver
     connection_handle handle_;
     std::optional<socket_driver> driver_;
-    bool lacks_responders_ = false;
+    bool lacks_responders_ = false, is_stale_ = false;
+    const std::string response_prefix_ = sdk::join(inbox_prefix, broker::unique_name(), '.');
+    subscription responses_;  // to the requests of a driven connection
+    std::uint64_t requests_ = 0;
     std::vector<subscription> subscriptions_;
     std::vector<std::string> subjects_;  // of subscriptions_
     std::string optional_subject_, watch_obstacle_;

@@ -9,7 +9,8 @@ namespace mqb::nats {
 
 namespace {
 
-constexpr std::chrono::milliseconds status_delay{10};
+constexpr std::chrono::milliseconds status_delay{10}, long_status_delay{100};
+constexpr std::chrono::nanoseconds long_pull_time = std::chrono::seconds(5);
 constexpr std::int64_t pull_bytes = 8 << 20;
 
 // A received message is one allocation, which is a little larger than what the server counts against a pull.
@@ -89,6 +90,7 @@ void consumer::open_jetstream() {
     inbox_ = "_INBOX." + broker::unique_name() + '.';
     connection_->subscribe(inbox_ + '*');
     open_window();
+    arrived_at_ = broker::clock::now();
 }
 
 void consumer::attach_consumer(const stream_info& stream) {
@@ -141,7 +143,7 @@ void consumer::log_start(bool is_stream_replaced) {
 }
 
 // Well below the 64 MiB at which the server or nats.c drops a slow consumer's messages.
-std::int64_t consumer::read_ahead_bytes() const { return within(3 * pull_bytes, static_cast<std::int64_t>(byte_budget_ / 8 * 3)); }
+std::int64_t consumer::read_ahead_bytes() const { return std::min(3 * pull_bytes, byte_share_ / 4 * 3); }
 
 void consumer::open_window() {
     constexpr std::int64_t max_window = 32'768;
@@ -282,6 +284,7 @@ void consumer::collect_core() {
 }
 
 void consumer::serve() {
+    if (held_.empty() && backlog_.empty()) extended_.restart();
     if (jetstream_)
         collect_pulled();
     else if (backlog_.empty())
@@ -295,6 +298,15 @@ void consumer::serve() {
         host().count("messages_dropped", dropped);
         host().warning(dropped, " messages are lost: core NATS does not wait for a slow route");
     }
+}
+
+// The end of each pull also wakes the thread, which is often enough for the gap monitor.
+broker::clock::time_point consumer::next_idle_turn() noexcept {
+    spent_.release();
+    const bool has_timed_work = jetstream_ && (pulls_.empty() || !held_.empty() || !gaps_->is_up_to_date());
+    const bool expects_status = reply_watch_ && broker::clock::now() < replied_.due_at(pull_time);  // which rings no bell
+    if (has_timed_work || expects_status || is_unsubscribed_) return {};
+    return connection_->next_deadline();
 }
 
 bool consumer::admits(const char* ack_subject) {
@@ -333,6 +345,7 @@ void consumer::collect_pulled() {
         throw sdk::disconnected("consumer \"", consumer_.name, "\": 503 no responders, or a message with that status");
     }
     if (count == 0) return;
+    arrived_at_ = broker::clock::now();
     backlog_bytes_ += bytes;
     message_bytes_ = bytes / count;
     window_.note_arrival(static_cast<std::uint64_t>(count), static_cast<std::uint64_t>(bytes));
@@ -353,8 +366,11 @@ void consumer::take_status(const message& received) {
     if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_.name, "\": ", status, ' ', text);
 }
 
-std::chrono::nanoseconds consumer::pull_duration() const {
-    return std::chrono::nanoseconds(within(pull_time.count(), consumer_.max_expires));
+// A pull outlives a connection that has gone silent, and the messages that it takes come again only after later ones. And while another
+// reader holds messages, a stop waits for the end of the pull.
+bool consumer::may_pull_long() const {
+    if (requires_order_ || stamper_ || consumer_.max_deliver > 0) return false;
+    return held_.empty() && gaps_->is_consumer_empty() && broker::clock::now() - arrived_at_ >= pull_time;
 }
 
 void consumer::pull(std::int64_t batch_size) {
@@ -384,11 +400,13 @@ std::int64_t consumer::messages_within(std::int64_t bytes) const noexcept {
     return message_bytes_ == 0 ? 0 : std::max<std::int64_t>(within(bytes, consumer_.max_bytes) / message_bytes_, 1);
 }
 
-// Any message fits this pull.
+// Any message fits this pull. If the largest one exceeds what may be read ahead, the number of messages keeps the pull within that.
 void consumer::pull_first(std::int64_t batch_size) {
     const std::int64_t largest_message = natsConnection_GetMaxPayload(connection_->get()) + 8192;
-    const std::int64_t bytes = std::max(pull_bytes, largest_message);
-    const std::int64_t messages = within(batch_size, messages_within(bytes));
+    const std::int64_t wanted_bytes = std::min(std::max(pull_bytes, largest_message), read_ahead_bytes());
+    const std::int64_t bytes = std::max(wanted_bytes, largest_message);
+    const bool learns_size = message_bytes_ == 0 && wanted_bytes < bytes;
+    const std::int64_t messages = learns_size ? 1 : within(batch_size, messages_within(wanted_bytes));
     if (!expects_redeliveries()) {
         unserved_pull_ = send_pull(messages, bytes);
         return;
@@ -396,7 +414,7 @@ void consumer::pull_first(std::int64_t batch_size) {
     // NATS 2.9 postpones a redelivery that exceeds the byte limit of a pull, and repeats another message. So the limit is generous, or
     // the number of messages bounds the size instead.
     const std::int64_t max_bytes = 4 * bytes;
-    const std::int64_t safe_count = max_bytes / largest_message;
+    const std::int64_t safe_count = std::max<std::int64_t>(std::min(max_bytes, byte_share_) / largest_message, 1);
     const std::int64_t likely_count = std::min(messages, messages_within(max_bytes) / 2);
     if (likely_count > safe_count && (!recovery_ || recovery_->tolerates_full_pull()))
         send_pull(likely_count, max_bytes);
@@ -426,9 +444,12 @@ std::uint64_t consumer::send_pull(std::int64_t messages, std::int64_t bytes) {
     messages = within(messages, consumer_.max_batch);
     bytes = within(bytes, consumer_.max_bytes);
     const auto round_trip = std::chrono::ceil<broker::clock::duration>(window_.round_trip());
-    const std::uint64_t id = pulls_.add(messages, bytes, broker::clock::now() + pull_duration() + round_trip + status_delay);
+    const bool is_long = may_pull_long();
+    const std::chrono::nanoseconds duration(within((is_long ? long_pull_time : pull_time).count(), consumer_.max_expires));
+    const auto deadline = broker::clock::now() + duration + round_trip + (is_long ? long_status_delay : status_delay);
+    const std::uint64_t id = pulls_.add(messages, bytes, deadline);
     connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_.name).c_str(),
-                         sdk::join(R"({"batch":)", messages, R"(,"max_bytes":)", bytes, R"(,"expires":)", pull_duration().count(), '}'),
+                         sdk::join(R"({"batch":)", messages, R"(,"max_bytes":)", bytes, R"(,"expires":)", duration.count(), '}'),
                          sdk::join(inbox_, id).c_str());
     return id;
 }
@@ -528,6 +549,7 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
     if (is_watched && !reply_watch_) reply_watch_ = connection_->watch(status_subject_);
     connection_->publish(write_message(answer, subject, is_watched ? status_subject_.c_str() : nullptr, config_, left_out_, question));
     has_unconfirmed_replies_ = jetstream_.has_value();
+    replied_.restart();
 }
 
 std::optional<std::uint64_t> consumer::lag() {

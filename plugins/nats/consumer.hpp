@@ -25,8 +25,8 @@ class consumer final : public broker::log_consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::log_consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made),
-          requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)), byte_budget_(made.byte_budget()),
-          send_window_(sdk::send_window_of(made)) {
+          requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)),
+          byte_share_(static_cast<std::int64_t>(broker::read_ahead_share(made.byte_budget()))), send_window_(sdk::send_window_of(made)) {
         if (!config_.no_jetstream) gaps_.emplace(made, config_);
         if (!config_.no_jetstream && !config_.subscriber_mode && sdk::must_give_stamps(made)) stamper_.emplace(config_);
     }
@@ -38,6 +38,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     pollfd watched() override;
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
@@ -67,7 +68,7 @@ private:
     void warn_of_last_deliveries();
     void finish_pull();
     void return_read_ahead();
-    std::chrono::nanoseconds pull_duration() const;
+    bool may_pull_long() const;
     void open_window();
     std::int64_t read_ahead_bytes() const;
     void pull(std::int64_t batch_size);
@@ -88,7 +89,7 @@ private:
     config config_;
     broker::guarantee guarantee_;
     const bool requires_order_;
-    const std::uint64_t byte_budget_;
+    const std::int64_t byte_share_;
     const std::int64_t send_window_;
     connector connector_{[this] { return is_stopping(); }};
     std::optional<connection> connection_;
@@ -99,7 +100,7 @@ private:
     release_batch spent_;
     broker::arrival arrival_;
     broker::omissions left_out_{host()};
-    broker::pace quiet_;
+    broker::pace quiet_, replied_;
     bool is_unsubscribed_ = false;
 
     std::optional<jetstream> jetstream_;
@@ -116,7 +117,7 @@ private:
     std::int64_t message_bytes_ = 0;  // the mean of the last arrivals
     bool is_redelivering_ = false;    // the server sends redeliveries first, so a new message ends them
     std::size_t batch_size_ = 0;
-    broker::clock::time_point taken_at_;
+    broker::clock::time_point taken_at_, arrived_at_;
     broker::pace extended_;
     bool has_unconfirmed_replies_ = false;
     std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies

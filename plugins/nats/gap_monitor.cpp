@@ -11,6 +11,13 @@ double share_of(std::int64_t amount, std::int64_t limit) {
     return limit > 0 ? static_cast<double>(amount) / static_cast<double>(limit) : 0;
 }
 
+// Messages of other subjects look like a gap if they are stored and discarded between two checks.
+bool has_ample_limits(const stream_info& stream) {
+    constexpr std::chrono::nanoseconds age = std::chrono::minutes(10);
+    return share_of(1'000'000, stream.max_messages) <= 1 && share_of(1 << 30, stream.max_bytes) <= 1 &&
+           share_of(age.count(), stream.max_age_ns) <= 1;
+}
+
 }  // namespace
 
 gap_monitor::gap_monitor(const sdk::context& context, const config& options)
@@ -152,7 +159,8 @@ bool gap_monitor::is_due(bool is_idle) const {
     using namespace std::chrono_literals;
     const auto elapsed = broker::clock::now() - checked_at_;
     if (!skips_.empty()) return elapsed >= (has_other_subjects_ ? 250ms : 0ms);
-    return elapsed >= (is_idle && !has_delivered_ ? 5s : 1s);
+    if (!is_idle || has_delivered_) return elapsed >= 1s;
+    return elapsed >= (is_quiet_ ? 60s : 5s);
 }
 
 consumer_info gap_monitor::check(jetstream& server, unsettled_messages unsettled) {
@@ -178,6 +186,8 @@ void gap_monitor::compare(jetstream& server, const stream_info& stream, const co
     if (std::exchange(has_delivered_, false)) close_gap();
     if (!is_unfiltered_ && reader.pending == 0) position_ = std::max(position_, stream.last_sequence);
     identity_ = stream.identity;
+    is_consumer_empty_ = reader.pending == 0 && reader.ack_pending == 0;
+    is_quiet_ = is_consumer_empty_ && stream.last_sequence == last_sequence_ && (is_unfiltered_ || has_ample_limits(stream));
     if (stream.messages != 0 || stream.last_sequence != last_sequence_) last_stored_ns_ = stream.last_stored_ns;
     last_sequence_ = stream.last_sequence;
     checked_at_ = broker::clock::now();

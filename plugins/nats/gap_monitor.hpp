@@ -38,6 +38,10 @@ public:
     bool saves_at_acknowledgement() const noexcept { return unsettled_.count != 0; }
     bool is_due(bool is_idle) const;
     bool has_skips() const noexcept { return !skips_.empty(); }
+    // Whether the last check has covered every delivery.
+    bool is_up_to_date() const noexcept { return !has_delivered_ && skips_.empty(); }
+    // Whether the last check has found no waiting message, and no unacknowledged one of any reader.
+    bool is_consumer_empty() const noexcept { return is_consumer_empty_; }
     consumer_info check(jetstream& server, unsettled_messages unsettled);
 
     sdk::status control(sdk::control_call& call) { return record_.control(call); }
@@ -80,6 +84,8 @@ private:
     bool is_gap_exact_ = false, is_unfiltered_ = false, has_other_subjects_ = false;
     bool has_delivered_ = false;  // since the last check
     bool is_near_limit_ = false;
+    bool is_consumer_empty_ = false;
+    bool is_quiet_ = false;  // the last check has found nothing new in the stream, so the next can wait
     broker::clock::time_point checked_at_;
 };
 

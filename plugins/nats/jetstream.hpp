@@ -5,7 +5,7 @@
 
 namespace mqb::nats {
 
-// How long a pull stays open at most.
+// How long a pull stays open at most, unless the input is idle.
 inline constexpr std::chrono::nanoseconds pull_time = std::chrono::seconds(1);
 
 struct stream_info {

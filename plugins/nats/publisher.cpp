@@ -259,6 +259,11 @@ void publisher::serve() {
                                 confirmation_time.count(), " s");
 }
 
+broker::clock::time_point publisher::next_idle_turn() noexcept {
+    spent_.release();
+    return connection_->next_deadline();
+}
+
 // Whoever else is subscribed to the subject may answer too: that confirms nothing.
 void publisher::take_confirmation(broker::ticket number, std::string_view json) try {
     if (json.starts_with(R"({"stream":)") && json.find(R"("seq":)") != json.npos && std::ranges::count(json, ':') == 2)

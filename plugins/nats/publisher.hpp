@@ -25,6 +25,7 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     void try_permissions() override;
     pollfd watched() override { return connection_->watched(); }
     bool publish(broker::ticket number, sdk::message_view from) override;

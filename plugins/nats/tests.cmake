@@ -9,3 +9,4 @@ mqb_add_python_test(e2e.nats_distance nats_distance_test.py PLUGINS nats COST 20
 mqb_add_python_test(e2e.nats_surface brokers/broker_surfaces_test.py Surfaces.test_nats PLUGINS nats)
 mqb_add_python_test(e2e.nats_positions brokers/broker_positions_test.py Nats PLUGINS nats)
 mqb_add_python_test(e2e.nats_peek brokers/peek_test.py Nats PLUGINS nats)
+mqb_add_python_test(e2e.nats_idle brokers/idle_test.py Nats PLUGINS nats)

@@ -19,6 +19,10 @@ public:
     bool is_ready(int events) const noexcept { return (data_->number(ZMQ_EVENTS) & events) != 0; }
     // True: a peer has gone since the last call.
     bool serve();
+    // When serve() is due if nothing arrives.
+    broker::clock::time_point next_deadline() const noexcept {
+        return is_retried_ && !is_outdated_ ? broker::clock::time_point::max() : broker::clock::time_point{};
+    }
     // Of one that connects: waits for its peer.
     void require_peer();
 

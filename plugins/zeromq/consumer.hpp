@@ -33,6 +33,7 @@ private:
     void close() noexcept override;
     void serve() override { connection_->serve(); }
     pollfd watched() override;
+    broker::clock::time_point next_idle_turn() noexcept override { return connection_->next_deadline(); }
     void try_permissions() override { connection_->require_peer(); }
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;

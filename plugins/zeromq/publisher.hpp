@@ -25,6 +25,7 @@ private:
     void close() noexcept override;
     void serve() override;
     pollfd watched() override;
+    broker::clock::time_point next_idle_turn() noexcept override { return connection_->next_deadline(); }
     void try_permissions() override { connection_->require_peer(); }
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;

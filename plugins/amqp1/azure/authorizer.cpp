@@ -16,7 +16,7 @@ authorizer::claim authorizer::authorize(const std::string& entity) {
 
 // After a failure the old token stays valid for a while. The server detaches the links when it expires.
 void authorizer::renew() {
-    if (!renewed_.is_due(std::chrono::milliseconds(is_failing_ ? 5000 : 500))) return;
+    if (!renewed_.is_due(renewal_interval())) return;
     std::erase_if(claims_, [](const auto& entry) { return entry.second.use_count() == 1; });
     try {
         tokens_.refresh();

@@ -24,8 +24,10 @@ public:
     // Throws token_refusal or retry_later.
     claim authorize(const std::string& entity);
     void renew();
+    broker::clock::time_point next_renewal() const noexcept { return renewed_.due_at(renewal_interval()); }
 
 private:
+    std::chrono::milliseconds renewal_interval() const noexcept { return std::chrono::milliseconds(is_failing_ ? 5000 : 500); }
     void put_token(const std::string& audience, std::string& presented);
 
     sdk::host_ref host_;

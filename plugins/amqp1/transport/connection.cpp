@@ -114,7 +114,8 @@ void connection::read() try {
         dispatch_events();
     }
     const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(broker::clock::now().time_since_epoch());
-    pn_transport_tick(driver_.transport, now.count());
+    const std::chrono::milliseconds deadline(pn_transport_tick(driver_.transport, now.count()));
+    next_heartbeat_ = deadline.count() == 0 ? broker::clock::time_point::max() : broker::clock::time_point(deadline);
     dispatch_events();
 } catch (...) {
     is_open_ = false;
@@ -133,6 +134,7 @@ void connection::write() try {
         }
         const std::size_t size = socket_->write(view_of(bytes));
         is_congested_ = size == 0;
+        next_heartbeat_ = {};  // Proton dates a write by its next tick
         pn_connection_driver_write_done(&driver_, size);
     }
     dispatch_events();

@@ -45,6 +45,8 @@ public:
     // These do not wait. read() also serves the heartbeats.
     void read();
     void write();
+    // When read() has to serve them again.
+    broker::clock::time_point next_heartbeat() const noexcept { return next_heartbeat_; }
     // Does I/O until the condition holds or the time has passed, and returns whether it holds.
     bool wait_for(std::chrono::milliseconds limit, const std::function<bool()>& condition);
     // The same, but fails after connect_timeout_ms. `action` completes "the server did not …".
@@ -87,6 +89,7 @@ private:
     std::optional<net::client_socket> socket_;
     pn_connection_driver_t driver_{};
     std::vector<sender*> streaming_senders_;
+    broker::clock::time_point next_heartbeat_;
     bool is_open_ = false, is_congested_ = false, has_waited_ = false;
     std::atomic<bool> is_interrupted_{false};
 };

@@ -8,6 +8,11 @@
 
 namespace mqb::sdk::broker {
 
+// How many bytes an input may hold outside its route: half of context::byte_budget(), but at least 128 KiB.
+constexpr std::uint64_t read_ahead_share(std::uint64_t byte_budget) noexcept {
+    return byte_budget == 0 ? INT64_MAX : std::max<std::uint64_t>(byte_budget / 2, 128 << 10);
+}
+
 struct window_limits {
     std::optional<std::uint64_t> fixed{};   // the user's value, which overrides everything else
     std::uint64_t initial = 100;            // also the window of a slow or stalled route

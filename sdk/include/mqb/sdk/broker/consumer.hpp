@@ -2,9 +2,9 @@
 // reaches the next one (case C027).
 #pragma once
 
-#include <mqb/sdk/batch_pool.hpp>
 #include <mqb/sdk/broker/endpoint.hpp>
 #include <mqb/sdk/broker/headers.hpp>
+#include <mqb/sdk/trimmed_batch_pool.hpp>
 
 namespace mqb::sdk::broker {
 
@@ -115,7 +115,7 @@ private:
         is_receiving_inline_ = true;
         auto next = take_batch(call);
         is_receiving_inline_ = false;
-        if (next->size() != 0) return next.give(call);
+        if (next->size() != 0) return batches_.give(next, call);
         receiving_ = call.later();
         return status::pending;
     }
@@ -128,11 +128,16 @@ private:
         return next;
     }
 
+    bool try_idling() noexcept final {
+        if (!receiving_ || receiving_->drains() || is_finite()) return false;
+        batches_.trim();
+        return true;
+    }
     void turn() final {
         serve();
         if (!receiving_) return;
         auto next = take_batch(*receiving_);
-        if (next->size() != 0) return receiving_.complete(next.give(*receiving_));
+        if (next->size() != 0) return receiving_.complete(batches_.give(next, *receiving_));
         if ((receiving_->drains() || is_finite()) && is_drained()) receiving_.complete(status::end);
     }
     void settle_now(const settle_call& call) {
@@ -167,7 +172,7 @@ private:
         if (receiving_) receiving_.complete(why);
     }
 
-    batch_pool<note> batches_;
+    trimmed_batch_pool<note> batches_;
     operation<receive_call> receiving_;
     std::uint64_t connection_ = 0;
     bool has_dropped_ = false;

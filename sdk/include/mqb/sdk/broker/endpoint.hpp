@@ -8,6 +8,7 @@
 #include <mqb/sdk/timer.hpp>
 
 #include <poll.h>
+#include <algorithm>
 #include <functional>
 #include <memory>
 
@@ -28,6 +29,7 @@ class pace {
 public:
     bool is_due(clock::duration period) noexcept { return clock::now() - last_ >= period && (restart(), true); }
     void restart() noexcept { last_ = clock::now(); }
+    clock::time_point due_at(clock::duration period) const noexcept { return last_ + period; }
 
 private:
     clock::time_point last_ = clock::now();
@@ -93,6 +95,9 @@ protected:
     // Does what the connection needs now, without waiting. Called when watched() is ready, after calls of the host, and each tick.
     virtual void serve() = 0;
     virtual pollfd watched() = 0;
+    // When an idle endpoint needs its next serve(), unless watched() or a call of the host comes first. A time that has passed keeps the
+    // ticks. Idle means that the host has made no call for a tick, and that no send is open or a receive waits outside a drain.
+    virtual clock::time_point next_idle_turn() noexcept { return {}; }
     // [any] The thread has not seen a cancel for half a second: break the connection that it blocks on.
     virtual void interrupt() noexcept {}
     // Whether a small call may now run on the route's thread, which saves waking this one. Asked only while the connection is open.
@@ -124,6 +129,8 @@ protected:
     // Larger batches are worth a hand-off, because the two threads then work in parallel.
     static constexpr std::size_t max_inline_messages = 16, max_inline_bytes = 64 << 10;
     virtual void turn() = 0;
+    // Returns false while an open operation needs the ticks. May free buffers otherwise.
+    virtual bool try_idling() noexcept { return true; }
     virtual void abandon(std::uint64_t id) = 0;
     virtual void fail_all(const failure& why) noexcept = 0;
     // Null: it is open.
@@ -151,6 +158,7 @@ protected:
         if (std::this_thread::get_id() == thread_.get_id()) return;  // inside a completion
         std::unique_lock state(state_mutex_, std::try_to_lock);
         if (!state || closed_ || has_jobs() || !can_run_inline(call)) return;
+        was_called_ = true;
         try {
             work();
             if (!is_poll_outdated()) return;
@@ -179,12 +187,21 @@ private:
     bool is_poll_outdated() {
         const pollfd wanted = watched();
         if (wanted.fd >= 0 && (wanted.fd != polled_.fd || (wanted.events & ~polled_.events) != 0)) return true;
-        return clock::now() + wait_ < poll_deadline_;
+        return clock::now() + std::min(wait_, tick) < poll_deadline_;
+    }
+    // A call is followed by a tick, so that the next inline calls need not wake the thread to shorten its wait.
+    std::chrono::milliseconds longest_wait(clock::time_point now) noexcept {
+        if (std::exchange(was_called_, false)) idle_from_ = now + tick;
+        if (closed_ || now < idle_from_ || !try_idling()) return tick;
+        const auto wake_time = std::clamp<clock::time_point>(next_idle_turn(), now + tick, now + max_idle_wait);
+        return std::chrono::ceil<std::chrono::milliseconds>(wake_time - now);
     }
     void wait_for_work(std::unique_lock<std::mutex>& state) {
         polled_ = closed_ ? pollfd{-1, 0, 0} : watched();
-        poll_deadline_ = clock::now() + wait_;
-        const int timeout_ms = closed_ ? -1 : static_cast<int>(std::exchange(wait_, tick).count());
+        const auto now = clock::now();
+        hurry(longest_wait(now));
+        poll_deadline_ = now + wait_;
+        const int timeout_ms = closed_ ? -1 : static_cast<int>(std::exchange(wait_, max_idle_wait).count());
         pollfd both[] = {{bell_->descriptor(), POLLIN, 0}, polled_};
         state.unlock();
         ::poll(both, 2, timeout_ms);
@@ -202,6 +219,7 @@ private:
                 std::lock_guard lock(mutex_);
                 jobs.swap(jobs_);
             }
+            if (!jobs.empty()) was_called_ = true;
             for (const auto& job : jobs) guarded(job);
             if (!closed_ && !is_stopping_) guarded([this] { turn(); });
         }
@@ -230,10 +248,13 @@ private:
         set_alarm();
     }
 
+    static constexpr std::chrono::milliseconds max_idle_wait{60'000};
+
     // Guards all that the virtual functions use. The thread holds it except in poll(). Callers only try it, so it cannot deadlock.
     std::mutex state_mutex_;
     pollfd polled_{-1, 0, 0};
-    clock::time_point poll_deadline_;
+    clock::time_point poll_deadline_, idle_from_;
+    bool was_called_ = false;  // by the host, since the last wait began
 
     std::mutex mutex_;  // of the next four lines
     std::vector<std::function<void()>> jobs_;

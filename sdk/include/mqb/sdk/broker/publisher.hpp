@@ -141,9 +141,10 @@ private:
     };
 
     open_send* find(ticket number) noexcept {
-        for (open_send& one : sends_)
-            if (number - one.first < one.published) return one.is_decided[one.index(number)] ? nullptr : &one;
-        return nullptr;
+        const auto later = std::ranges::upper_bound(sends_, number, {}, &open_send::first);
+        if (later == sends_.begin()) return nullptr;
+        open_send& owner = *std::prev(later);
+        return number - owner.first < owner.published && !owner.is_decided[owner.index(number)] ? &owner : nullptr;
     }
     void decide(ticket number, std::int32_t result, std::string_view why, std::uint64_t as = 0) {
         open_send* const of = find(number);
@@ -175,6 +176,7 @@ private:
         if (!is_published || has_result || !resends_.is_unlimited()) hurry();
     }
 
+    bool try_idling() noexcept final { return sends_.empty(); }
     void turn() final {
         serve();
         complete_decided();
@@ -271,7 +273,7 @@ private:
     const std::int32_t timeout_result_;
     const std::chrono::milliseconds timeout_;
     const std::string name_;
-    std::vector<open_send> sends_;  // as many as the window of the route
+    std::vector<open_send> sends_;  // as many as the window of the route, in the order of their tickets
     ticket next_ = 1;
     resend_queue resends_{host()};
     std::size_t allowance_ = 0;  // how many more messages this turn may publish

@@ -46,8 +46,8 @@ public:
         saved_ = json;
         json.resize(file_size, ' ');
         json.back() = '\n';
-        if (!file_) file_ = unique_fd(::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
-        if (file_ && ::pwrite(file_.get(), json.data(), json.size(), 0) == std::ssize(json)) return;
+        const unique_fd file(::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+        if (file && ::pwrite(file.get(), json.data(), json.size(), 0) == std::ssize(json)) return;
         const std::string reason = std::generic_category().message(errno);
         saved_.clear();
         if (!std::exchange(has_warned_, true))
@@ -94,7 +94,6 @@ private:
     const std::string route_, source_;
     std::string path_, saved_;
     json_value fields_;
-    unique_fd file_;
     bool has_warned_ = false;
     checkpoint_control control_;  // last, because its thread uses the other members
 };
