@@ -3,6 +3,7 @@
 #include "core/expressions/failure_context.hpp"
 #include "core/expressions/functions.hpp"
 #include "core/expressions/machine.hpp"
+#include "core/expressions/scratch.hpp"
 
 #include <exception>
 #include <new>
@@ -170,6 +171,12 @@ outcome<typed_result> evaluator::evaluate(const program& p, const message& input
     });
     work_->document.shrink();
     return result;
+}
+
+void evaluator::trim() noexcept {
+    work_->document.shrink_to(max_idle_scratch);
+    work_->memory.reset();
+    trim_scratch(out_);
 }
 
 const mistake* evaluator::take_warning() noexcept {

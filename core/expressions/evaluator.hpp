@@ -48,6 +48,8 @@ public:
 
     // The first warning of any evaluation, or null. It is returned only once.
     [[nodiscard]] const mistake* take_warning() noexcept;
+    // After a batch: frees what large messages needed, which ends the life of the last result.
+    void trim() noexcept;
 
 private:
     outcome<std::string_view> json_of(const program& p, const message& input, std::string_view state);

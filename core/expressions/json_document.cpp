@@ -118,8 +118,10 @@ void json_document::reserve_places() try {
     return has_good_escapes(text.substr(first_escape)) && check<true>(first_escape);
 }
 
-void json_document::shrink() noexcept {
-    if (capacity_ <= usual_size) return;
+void json_document::shrink() noexcept { shrink_to(usual_size); }
+
+void json_document::shrink_to(std::size_t text_size) noexcept {
+    if (capacity_ <= text_size) return;
     has_pinned_ = false;
     parser_.reset();
     ends_.reset();

@@ -38,6 +38,8 @@ public:
     void pin(std::string_view text) noexcept { pinned_ = text, has_pinned_ = false; }
     // What a very long text needed is not kept.
     void shrink() noexcept;
+    // The same for any text above this size.
+    void shrink_to(std::size_t text_size) noexcept;
 
     // The value at a place; the whole one stands at 0.
     [[nodiscard]] value at(std::uint32_t place) const noexcept {

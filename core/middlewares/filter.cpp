@@ -41,6 +41,7 @@ public:
         why = holds.error().full_text();
         return discards_ ? staged::discarded : staged::refused;
     }
+    void end_batch() noexcept override { evaluator_.trim(); }
     std::string take_warning() override {
         if (std::string text = case_check_.take_warning(); !text.empty()) return text;
         if (watch_) add_warning(warnings_, watch_->take_warning());

@@ -1,7 +1,7 @@
 #include "core/middlewares/id.hpp"
 
+#include "core/middlewares/template_stage.hpp"
 #include "core/table_marker.hpp"
-#include "core/templates/renderer.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -15,9 +15,9 @@ namespace {
 constexpr std::string_view id_key = "mqb.id";
 constexpr std::size_t most_kept = 1u << 20;
 
-class id_stage final : public message_stage {
+class id_stage final : public template_stage {
 public:
-    explicit id_stage(templates::text_template from) : from_(std::move(from)) {}
+    explicit id_stage(templates::text_template from) : from_(std::move(from)) { declare(from_); }
 
     // An identity that is not all there would be one for many messages, and whoever goes by it would take them for one: then there is none,
     // not even that of before.
@@ -25,7 +25,7 @@ public:
         if (is_table_marker(m)) return staged::passes;
         if (text_.capacity() > most_kept) std::string{}.swap(text_);
         text_.clear();
-        const templates::rendering rendered = by_.append(text_, from_, m);
+        const templates::rendering rendered = renderer_.append(text_, from_, m);
         if (rendered.is_whole() && !text_.empty()) {
             const text_edit edit[] = {{id_key, text_}};
             counted_block block = edited(m.metadata, edit);
@@ -44,21 +44,15 @@ public:
         m.metadata = made.emplace_back(std::move(block)).get();
         return staged::changed;
     }
-    std::string take_warning() override {
-        const expressions::mistake* warning = by_.take_warning();
-        return warning ? warning->text : std::string{};
-    }
 
 private:
     void warn(std::string& why, const std::string& reason) {
-        if (std::exchange(has_warned_, true)) return;
+        if (!claim_warning()) return;
         why = "mqb.id is not set for a message: " + reason + "; further cases are not logged";
     }
 
     const templates::text_template from_;
-    templates::renderer by_;
     std::string text_;
-    bool has_warned_ = false;
 };
 
 }  // namespace

@@ -2,9 +2,9 @@
 
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/config_fields.hpp"
+#include "core/middlewares/template_stage.hpp"
 #include "core/stamp_entry.hpp"
 #include "core/table_marker.hpp"
-#include "core/templates/renderer.hpp"
 #include "core/templates/text_forms.hpp"
 #include "core/types_entry.hpp"
 
@@ -34,9 +34,11 @@ bool keeps_key_form(const templates::text_template& source, std::string_view tex
     return copied.type == metadata_bytes_type && copied.value != text;
 }
 
-class metadata_stage final : public message_stage {
+class metadata_stage final : public template_stage {
 public:
-    explicit metadata_stage(metadata_rules rules) : rules_(std::move(rules)) {}
+    explicit metadata_stage(metadata_rules rules) : rules_(std::move(rules)) {
+        for (const auto& entry : rules_.set) declare(entry.second);
+    }
 
     staged apply(message& m, std::vector<counted_block>& made, std::string& why) override {
         std::vector<std::string> values(rules_.set.size());
@@ -44,7 +46,8 @@ public:
         bool has_new_key = renames_text_to_key(m.metadata);
         for (std::size_t i = 0; i < values.size(); ++i) {
             const auto& [key, source] = rules_.set[i];
-            const templates::rendering rendered = renderer_.append(values[i], source, m);
+            const templates::rendering rendered =
+                i == 0 ? renderer_.append(values[i], source, m) : renderer_.append_further(values[i], source, m);
             if (!rendered.is_whole() && is_table_marker(m)) continue;
             if (rendered.of == templates::lack::evaluation) {
                 why = '"' + key + "\": " + templates::why_not(source, rendered);
@@ -53,7 +56,7 @@ public:
             if (rendered.is_whole() && key == "key") has_new_key = !keeps_key_form(source, values[i], m.metadata);
             if (rendered.is_whole())
                 edits.push_back({key, values[i]});
-            else if (!std::exchange(has_warned_, true))
+            else if (claim_warning())
                 why = '"' + key + "\" is not set: " + templates::why_not(source, rendered) + "; further cases are not logged";
         }
         counted_block block = rekeyed(m.metadata, [&](std::string_view key) {
@@ -66,10 +69,6 @@ public:
         }
         m.metadata = made.emplace_back(std::move(block)).get();
         return staged::changed;
-    }
-    std::string take_warning() override {
-        const expressions::mistake* warning = renderer_.take_warning();
-        return warning ? warning->text : std::string{};
     }
 
 private:
@@ -92,8 +91,6 @@ private:
     }
 
     const metadata_rules rules_;
-    templates::renderer renderer_;
-    bool has_warned_ = false;
 };
 
 }  // namespace

@@ -44,6 +44,7 @@ public:
     }
     std::shared_ptr<absent_field_watch> make_field_watch() const override { return stage_->make_field_watch(); }
     void use_field_watch(const std::shared_ptr<absent_field_watch>& shared) override { stage_->use_field_watch(shared); }
+    void use_warning_flag(const std::shared_ptr<std::atomic<bool>>& shared) override { stage_->use_warning_flag(shared); }
 
 private:
     const std::unique_ptr<message_stage> stage_;

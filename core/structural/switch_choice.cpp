@@ -110,6 +110,7 @@ std::optional<std::uint32_t> switch_choice::look_up(const message& m, std::strin
 }
 
 std::optional<std::uint32_t> switch_choice::try_conditions(const message& m, std::string& why) {
+    document_->pin(m.payload.text());
     for (std::size_t i = 0; i < when_.size(); ++i) {
         const auto holds = evaluator_.holds(when_[i].holds, m);
         if (!holds) {

@@ -3,12 +3,14 @@
 
 #include "core/expressions/arena.hpp"
 #include "core/expressions/evaluator.hpp"
+#include "core/expressions/json_document.hpp"
 #include "core/message.hpp"
 #include "core/nested.hpp"
 #include "core/result.hpp"
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +33,7 @@ public:
     [[nodiscard]] std::optional<std::uint32_t> choose(const message& m, std::string& why);
     // Empty unless there is something new for the log.
     [[nodiscard]] std::string take_warning();
+    void end_batch() noexcept { evaluator_.trim(); }
     // At the end of the route: adds a warning about the fields that no message had.
     void finish();
 
@@ -49,7 +52,8 @@ private:
     std::unordered_map<std::string, std::uint32_t, hash, std::equal_to<>> cases_;
     std::vector<condition> when_;
     std::optional<std::uint32_t> default_;
-    expressions::evaluator evaluator_;
+    std::shared_ptr<expressions::json_document> document_ = std::make_shared<expressions::json_document>();
+    expressions::evaluator evaluator_{document_};
     expressions::arena memory_{1u << 20};  // for what metadata say
     std::shared_ptr<absent_field_watch> watch_;
     std::string warnings_;

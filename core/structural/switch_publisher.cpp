@@ -29,6 +29,7 @@ void switch_publisher::divide(one_send& s) {
         upper.outcomes[i].set(send_result::refused);
         upper.texts.set(i, why);
     }
+    choice_.end_batch();
     log_warning();
     const auto is_first = [&](std::uint32_t branch) { return branch == to.front(); };
     if (to.front() != none && std::ranges::all_of(to, is_first)) {

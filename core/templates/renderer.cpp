@@ -2,6 +2,7 @@
 
 #include "core/expressions/indexed_name.hpp"
 #include "core/expressions/json_text.hpp"
+#include "core/expressions/scratch.hpp"
 #include "core/metadata_edit.hpp"
 #include "core/random_id.hpp"
 #include "core/templates/text_forms.hpp"
@@ -67,7 +68,6 @@ struct renderer::task {
     std::string_view payload_fault = {};
     std::size_t name_begin = to.size();  // of a path: of the name that is being written
     std::uint32_t name_part = no_part;   // the first token in it
-    bool has_pinned_payload = false;     // so that all expressions share one parse
 
     static constexpr std::uint32_t no_part = UINT32_MAX;
     void lacks(lack what = lack::value, std::string_view reason = {}) noexcept { lacks_at(part, what, reason); }
@@ -87,7 +87,24 @@ renderer::renderer() : renderer(&wall_time_ns) {}
 
 renderer::renderer(wall_clock clock) : clock_(clock), random_(random_seed()), memory_(most_memory) {}
 
+void renderer::use_document(std::shared_ptr<expressions::json_document> shared) {
+    document_ = std::move(shared);
+    owns_document_ = false;
+    evaluator_.reset();
+}
+
+void renderer::trim() noexcept {
+    if (evaluator_) evaluator_->trim();
+    document_->shrink_to(expressions::max_idle_scratch);
+    expressions::trim_scratch(scratch_);
+}
+
 rendering renderer::append(std::string& to, const text_template& from, const message& of) {
+    if (owns_document_) document_->pin(of.payload.text());
+    return append_further(to, from, of);
+}
+
+rendering renderer::append_further(std::string& to, const text_template& from, const message& of) {
     const template_code& code = from.internal();
     if (from.is_constant()) {
         to += code.constant;
@@ -107,7 +124,7 @@ rendering renderer::append(std::string& to, const text_template& from, const mes
         t.result = {rendered::too_long, lack::value, t.part, no_memory};
     } catch (const expressions::arena::exhausted&) { t.result = {rendered::too_long}; }
     if (t.result.what == rendered::too_long) to.resize(t.begin);
-    if (t.payload != payload_state::unread || scratch_.capacity() > most_kept) shrink();
+    if (t.payload != payload_state::unread || evaluator_ || scratch_.capacity() > most_kept) shrink();
     return t.result;
 }
 
@@ -164,12 +181,8 @@ void renderer::write_generated(task& t, const template_part& part, std::uint64_t
 
 void renderer::write_expression(task& t, const template_part& part) {
     if (t.result.has_failed()) return;
-    if (!evaluator_) {
-        expression_document_ = std::make_shared<expressions::json_document>();
-        evaluator_.emplace(expression_document_);
-    }
-    if (!t.has_pinned_payload) expression_document_->pin(t.of.payload.text());
-    t.has_pinned_payload = true;
+    if (!evaluator_) evaluator_.emplace(document_);
+    t.payload = payload_state::unread;  // an evaluation frees the index of a very long payload
     const auto evaluation = evaluator_->evaluate(*part.expression, t.of);
     if (!evaluation) return fail_evaluation(t, evaluation.error().full_text());
     const auto [type, text] = *evaluation;
@@ -190,7 +203,7 @@ void renderer::fail_evaluation(task& t, std::string_view reason) {
 void renderer::write_field(task& t, const template_part& part) {
     if (!read_payload(t)) {
         t.lacks(t.of.payload.is_null() ? lack::value : lack::json, t.payload_fault);
-        t.result.json_offset = document_.fault_offset();
+        t.result.json_offset = document_->fault_offset();
         return;
     }
     const expressions::value v = field_of(part);
@@ -206,20 +219,20 @@ void renderer::write_field(task& t, const template_part& part) {
             return put(t, part, scratch_);
         default:
             scratch_.clear();
-            document_.append(scratch_, v, memory_);
+            document_->append(scratch_, v, memory_);
             return put(t, part, scratch_, !part.is_in_quotes);
     }
 }
 
 expressions::value renderer::field_of(const template_part& part) const {
-    expressions::value v = document_.at(0);
+    expressions::value v = document_->at(0);
     for (const path_step& step : part.path) {
         if (step.name.ends_with(']'))
-            v = indexed_member(document_, v, step.name);
+            v = indexed_member(*document_, v, step.name);
         else if (v.is_object())
-            v = document_.member_of(v.at, step.name);
+            v = document_->member_of(v.at, step.name);
         else if (v.is_list() && step.index != path_step::no_index)
-            v = document_.element_of(v.at, step.index);
+            v = document_->element_of(v.at, step.index);
         else
             return {};
     }
@@ -229,7 +242,7 @@ expressions::value renderer::field_of(const template_part& part) const {
 void renderer::write_payload(task& t, const template_part& part) {
     if (t.of.payload.is_null()) return t.lacks();
     const std::string_view text = t.of.payload.text();
-    if (is_json_value(t.code, part) && read_payload(t)) return put(t, part, document_.raw(0), true);
+    if (is_json_value(t.code, part) && read_payload(t)) return put(t, part, document_->raw(0), true);
     if (part.through == token_filter::base64 || simdjson::validate_utf8(text)) return put(t, part, text);
     t.lacks(lack::value, "the payload is not UTF-8");
     if (!t.has_room(text.size())) return;
@@ -320,7 +333,7 @@ void renderer::end_name(task& t, std::size_t end) {
 bool renderer::read_payload(task& t) {
     if (t.payload == payload_state::unread) {
         memory_.reset();
-        t.payload_fault = t.of.payload.is_null() ? std::string_view{"the message has no payload"} : document_.read(t.of.payload.text());
+        t.payload_fault = t.of.payload.is_null() ? std::string_view{"the message has no payload"} : document_->read(t.of.payload.text());
         t.payload = t.payload_fault.empty() ? payload_state::good : payload_state::broken;
     }
     return t.payload == payload_state::good;
@@ -328,7 +341,7 @@ bool renderer::read_payload(task& t) {
 
 // What a very long message needed is not kept.
 void renderer::shrink() noexcept {
-    document_.shrink();
+    document_->shrink();
     memory_.reset();
     if (scratch_.capacity() > most_kept) std::string{}.swap(scratch_);
 }

@@ -45,6 +45,12 @@ public:
 
     // Behind `to`. Nothing is allocated where the room of `to` is enough and the payload is not looked into.
     [[nodiscard]] rendering append(std::string& to, const text_template& from, const message& of);
+    // The same for a further template on the payload of the previous call, which is not parsed again.
+    [[nodiscard]] rendering append_further(std::string& to, const text_template& from, const message& of);
+    // Parses payloads into this document from now on. Its owner pins each payload.
+    void use_document(std::shared_ptr<expressions::json_document> shared);
+    // After a batch: frees what large messages needed.
+    void trim() noexcept;
     // The first warning of any `${expr:…}`, or null. It is returned only once.
     [[nodiscard]] const expressions::mistake* take_warning() noexcept { return evaluator_ ? evaluator_->take_warning() : nullptr; }
 
@@ -75,12 +81,12 @@ private:
     wall_clock clock_;
     message_ids ids_;
     std::uint64_t random_;
-    expressions::json_document document_;
+    std::shared_ptr<expressions::json_document> document_ = std::make_shared<expressions::json_document>();
+    bool owns_document_ = true;
     expressions::arena memory_;
     std::string scratch_;
     expressions::json_document value_;  // checks a string for put_json_value
-    // Both are created for the first expression.
-    std::shared_ptr<expressions::json_document> expression_document_;
+    // Created for the first expression.
     std::optional<expressions::evaluator> evaluator_;
     std::string evaluation_error_;
 };

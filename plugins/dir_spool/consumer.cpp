@@ -67,12 +67,13 @@ sdk::status consumer::receive(sdk::receive_call& call, std::chrono::milliseconds
         auto batch = batches_.open();
         batch->extra.spool = number_of_spool_;
         fill(call, batch);
-        if (batch->size() > 0) return batch.give(call);
+        if (batch->size() > 0) return batches_.give(batch, call);
         if (failed_) throw *std::exchange(failed_, {});
         return sdk::status::pending;
     }
     // What was given back and waits for its time is still to come.
     if (is_at_end && !backlog_.has_delayed() && (call.drains() || backlog_.unsettled() == 0)) return sdk::status::end;
+    batches_.trim();
     wait(slice);
     return sdk::status::pending;
 }

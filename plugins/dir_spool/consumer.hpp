@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include <mqb/sdk/batch_pool.hpp>
 #include <mqb/sdk/blocking_consumer.hpp>
 #include <mqb/sdk/promises.hpp>
+#include <mqb/sdk/trimmed_batch_pool.hpp>
 
 #include "backlog.hpp"
 #include "chunk_files.hpp"
@@ -72,7 +72,7 @@ private:
     chunk_reader reader_;
     claim claim_;
     backlog backlog_;
-    sdk::batch_pool<given> batches_;
+    sdk::trimmed_batch_pool<given> batches_;
     std::uint64_t number_of_spool_ = 0;  // another one when the path became another directory
     clock::time_point next_look_{};
     std::string listed_until_;  // where nothing is deleted and there was more than fits into a listing: the next one goes on behind it

@@ -9,6 +9,7 @@ mqb_add_python_test(e2e.file_compression file_compression_test.py PLUGINS file T
 mqb_add_python_test(e2e.file_csv_output file_csv_output_test.py PLUGINS file TIMEOUT 600)
 mqb_add_python_test(e2e.file_disk_full file_disk_full_test.py PLUGINS file dir_spool TIMEOUT 600)
 mqb_add_python_test(e2e.file_edition file_edition_test.py PLUGINS file)
+mqb_add_python_test(e2e.file_idle file_idle_test.py PLUGINS file)
 mqb_add_python_test(e2e.file_input file_input_test.py PLUGINS file TIMEOUT 600)
 mqb_add_python_test(e2e.file_parts file_parts_test.py PLUGINS file TIMEOUT 600)
 mqb_add_python_test(e2e.file_places file_places_test.py PLUGINS file TIMEOUT 600)

@@ -91,6 +91,21 @@ class Templates(bridge.Case):
         self.assertIn("id: mqb.id is not set for a message: ${payload:name} has no value; further cases are not logged", running.text)
         self.assertEqual(running.ledgers()["r"]["delivered"], 4)
 
+    def test_o12_steps_that_share_a_parse_see_each_change_and_warn_once(self):
+        steps = ("[id: '${payload:name}', metadata: {set: {a: '${payload:n}', b: '${expr:n + 1}', c: '${payload:name}'}}, filter: 'n > 0',"
+                 " transform: '{n: n * 2}', metadata: {set: {d: '${payload:n}'}}]")
+        for count in (3, 9000):
+            with self.subTest(count):
+                (self.folder / "out.jsonl").unlink(missing_ok=True)
+                # The warnings are about messages that the filter removes.
+                lines = [b'{"n":%d,"name":"x%d"}' % (n, n) if n % 3 else b'{"n":0}' for n in range(count)]
+                running = self.routes(f"r:\n  exit_on_empty: true\n  input: {{file: {{path: in.jsonl, format: raw}}}}\n  steps: {steps}\n"
+                                      "  output: {file: {path: out.jsonl, format: normal}}\n", lines)
+                found = [[json.loads(line)["metadata"][key] for key in ("mqb.id", "a", "b", "d")] for line in self.lines("out.jsonl")]
+                self.assertEqual(found, [[f"x{n}", str(n), str(n + 1), str(2 * n)] for n in range(count) if n % 3])
+                self.assertEqual(running.text.count("mqb.id is not set"), 1, running.text)
+                self.assertEqual(running.text.count('"c" is not set'), 1, running.text)
+
     def test_mistakes_are_told_with_place_and_excerpt(self):
         for route, said in (
                 ("input: {static: 'a ${gen:uid}'}", "r.yaml:1:21: r.input.static: unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, counter and "

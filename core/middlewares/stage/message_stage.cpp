@@ -12,6 +12,18 @@ namespace {
     for (std::size_t at = 0; at < std::min<std::size_t>(payload.size, 256); at += 64) __builtin_prefetch(payload.data + at);
 }
 
+// Any batch may be the last, so no member of a chain waits for the next one.
+std::vector<std::string> remaining_warnings(message_stage& chain) {
+    constexpr std::size_t max_warnings = 256;
+    std::vector<std::string> warnings;
+    while (warnings.size() < max_warnings) {
+        std::string text = chain.take_warning();
+        if (text.empty()) break;
+        warnings.push_back(std::move(text));
+    }
+    return warnings;
+}
+
 }  // namespace
 
 void staged_messages::apply(message_stage& stage, std::string_view name, const message_list& all) {
@@ -39,6 +51,7 @@ void staged_messages::apply(message_stage& stage, std::string_view name, const m
     stage.end_batch();
     if (warning_.empty())
         if (const std::string text = stage.take_warning(); !text.empty()) warning_ = named(text);
+    if (name.empty() && !warning_.empty()) further_warnings_ = remaining_warnings(stage);
     onward_ = is_untouched() ? all : message_list{std::span<const message>{part_}};
 }
 
@@ -58,6 +71,7 @@ void staged_messages::clear() noexcept {
     index_.clear();
     removed_.clear();
     warning_.clear();
+    further_warnings_.clear();
     blocks_.clear();
 }
 

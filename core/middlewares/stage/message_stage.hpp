@@ -4,6 +4,7 @@
 #include "core/message.hpp"
 #include "core/metadata_edit.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -47,6 +48,8 @@ public:
     virtual void use_field_watch(const std::shared_ptr<absent_field_watch>&) {}
     // Follows the last `apply` of a batch.
     virtual void end_batch() noexcept {}
+    // All instances of a stateless stage get the same flag, for a warning that only one of them should give.
+    virtual void use_warning_flag(const std::shared_ptr<std::atomic<bool>>&) {}
 };
 
 // The messages of one call behind a stage, and what became of the others. Used again and again.
@@ -71,6 +74,8 @@ public:
     [[nodiscard]] std::uint32_t index_of(std::uint32_t k) const noexcept { return index_.empty() ? k : index_[k]; }
     // Of a message that goes on, with the name of the middleware; empty: there is none.
     [[nodiscard]] const std::string& first_warning() const noexcept { return warning_; }
+    // Those of the other members of a chain.
+    [[nodiscard]] const std::vector<std::string>& further_warnings() const noexcept { return further_warnings_; }
     // A message that was thrown away; null: there is none.
     [[nodiscard]] const removed_message* first_discarded() const noexcept;
 
@@ -82,6 +87,7 @@ private:
     std::vector<std::uint32_t> index_;  // empty: none was removed
     std::vector<removed_message> removed_;
     std::string warning_;
+    std::vector<std::string> further_warnings_;
     std::vector<counted_block> blocks_;
 };
 

@@ -21,6 +21,7 @@ staged stage_chain::apply_members(message& m, std::vector<counted_block>& made, 
     document_->pin(m.payload.text());
     for (member& one : members_) {
         std::string reason;
+        const buffer payload = m.payload;
         const staged what = one.tally.apply(*one.stage, m, made, reason);
         after_member();
         const bool is_removed = what != staged::passes && what != staged::changed;
@@ -30,10 +31,10 @@ staged stage_chain::apply_members(message& m, std::vector<counted_block>& made, 
             why = std::move(reason);
             return what;
         }
-        if (why.empty() && !reason.empty()) why = std::move(reason);
+        if (!reason.empty() && one.warning.empty()) one.warning = std::move(reason);
         if (what == staged::passes) continue;
         result = staged::changed;
-        document_->pin(m.payload.text());
+        if (m.payload.data != payload.data || m.payload.size != payload.size) document_->pin(m.payload.text());
     }
     return result;
 }
@@ -70,8 +71,10 @@ void stage_chain::end_batch() noexcept {
 }
 
 std::string stage_chain::take_warning() {
-    for (const member& one : members_)
+    for (member& one : members_) {
+        if (!one.warning.empty()) return std::exchange(one.warning, {});
         if (const std::string text = one.stage->take_warning(); !text.empty()) return one.name + ": " + text;
+    }
     return {};
 }
 

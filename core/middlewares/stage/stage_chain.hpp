@@ -19,6 +19,7 @@ public:
         std::unique_ptr<message_stage> stage;
         step_cost* cost = nullptr;  // null in a chain that is not measured
         stage_tally tally{};
+        std::string warning{};  // about a message that passed it, kept here because a later member may remove that message
     };
     // In the order in which a message passes them.
     explicit stage_chain(std::vector<member> members);

@@ -34,6 +34,8 @@ public:
     void tell_warning(const staged_messages& messages) {
         const std::string& text = messages.first_warning();
         if (!text.empty() && warnings_.insert(text).second) write(text);
+        for (const std::string& further : messages.further_warnings())
+            if (warnings_.insert(further).second) write(further);
     }
     // The first time; from then on they are only counted.
     void tell_of_discarded(const staged_messages& messages) {

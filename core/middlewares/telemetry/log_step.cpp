@@ -64,6 +64,7 @@ public:
                            "; further cases are not reported");
         return staged::passes;
     }
+    void end_batch() noexcept override { reporter_.trim(); }
 
 private:
     static constexpr std::size_t max_line_bytes = 2000;

@@ -18,10 +18,13 @@ public:
     metric_stage(const instance_context& context, metric_options options)
         : options_(std::move(options)), reporter_(context), labels_(options_.labels.size()),
           family_(metric_registry::of_process().open(context.plugin_route.empty() ? context.route : context.plugin_route,
-                                                     options_.definition)) {}
+                                                     options_.definition)) {
+        reporter_.use_document(document_);
+    }
 
     staged apply(message& content, std::vector<counted_block>&, std::string&) override {
         if (is_table_marker(content)) return staged::passes;
+        document_->pin(content.payload.text());
         std::string value_text;
         const templates::rendering rendered = reporter_.render(value_text, options_.value, content);
         if (!rendered.is_whole()) return skip(templates::why_not(options_.value, rendered));
@@ -34,6 +37,7 @@ public:
         if (reporter_.logs(log_level::debug)) log_update(value_text);
         return staged::passes;
     }
+    void end_batch() noexcept override { reporter_.trim(); }
 
 private:
     static constexpr std::size_t max_label_bytes = 128;
@@ -86,6 +90,7 @@ private:
     void warn(const std::string& problem) const { reporter_.warn("metric: " + options_.definition.name + ' ' + problem); }
 
     const metric_options options_;
+    const std::shared_ptr<expressions::json_document> document_ = std::make_shared<expressions::json_document>();
     step_reporter reporter_;
     std::vector<std::string> labels_;  // the values for the current message
     std::string key_;

@@ -15,6 +15,9 @@ public:
 
     // Appends the text, in which credentials from the metadata are masked.
     templates::rendering render(std::string& to, const templates::text_template& source, message content);
+    // The owner of the document pins each payload, so that several templates share one parse.
+    void use_document(const std::shared_ptr<expressions::json_document>& shared) { renderer_.use_document(shared); }
+    void trim() noexcept { renderer_.trim(); }
     // One line of valid UTF-8 without the secrets of the route files. If it is longer than `max_bytes`, it is cut and ends with "…".
     [[nodiscard]] std::string safe_text(std::string_view text, std::size_t max_bytes) const;
 

@@ -3,12 +3,15 @@
 #include "core/expressions/call_counters.hpp"
 #include "core/expressions/evaluator.hpp"
 #include "core/expressions/functions.hpp"
+#include "core/expressions/scratch.hpp"
 #include "core/json_pointer.hpp"
+#include "core/load_snapshot.hpp"
 #include "core/metadata_entries.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/expression_warnings.hpp"
 #include "core/middlewares/field_case_check.hpp"
 #include "core/middlewares/text_pieces.hpp"
+#include "core/middlewares/transform/row_shortcut.hpp"
 #include "core/middlewares/transform/schema_keywords.hpp"
 #include "core/middlewares/transform/transform_failure.hpp"
 #include "core/middlewares/transform/transform_mapping.hpp"
@@ -120,6 +123,13 @@ public:
         } catch (const std::bad_alloc&) { why = "failed: out of memory"; }
         if (is_tombstone(m.payload, m.metadata)) why += "; to let tombstones pass or to filter them, set on_tombstone";
         return failed(m, made, why);
+    }
+    void end_batch() noexcept override {
+        evaluator_.trim();
+        memory_.reset();
+        expressions::trim_scratch(joined_);
+        expressions::trim_scratch(checked_);
+        if (config_.schema) config_.schema->shrink();
     }
     std::string take_warning() override {
         if (std::string text = case_check_.take_warning(); !text.empty()) return text;
@@ -241,14 +251,18 @@ private:
             now = *result;
             is_there = true;
         }
-        if (config_.schema) {
-            read(now, is_there);
-            if (inspects_) case_check_.inspect(now, schema_fields_);
-            begin(checked_);
-            config_.schema->shrink();
-            if (config_.schema->write(*document_, memory_, checked_)) now = checked_;
-        }
-        return now;
+        return config_.schema ? apply_schema(now, is_there) : now;
+    }
+
+    std::string_view apply_schema(std::string_view text, bool is_there) {
+        if (inspects_) case_check_.inspect(text, schema_fields_);
+        if (const std::string_view row = rows_.apply(text); !row.empty()) return row;
+        read(text, is_there);
+        begin(checked_);
+        config_.schema->shrink();
+        const bool has_changed = config_.schema->write(*document_, memory_, checked_);
+        rows_.learn(*config_.schema, *document_, memory_);
+        return has_changed ? checked_ : text;
     }
 
     void read(std::string_view text, bool is_there) {
@@ -290,6 +304,7 @@ private:
     expressions::evaluator evaluator_{document_};
     text_pieces mapped_;  // of the payload
     std::string joined_, checked_;
+    row_shortcut rows_;
     counted_block block_;
     std::size_t used_ = 0;
     field_case_check case_check_;
@@ -311,6 +326,18 @@ result<std::string> text_of_file(const std::string& path) {
     return std::string{std::istreambuf_iterator<char>{file}, {}};
 }
 
+result<std::string> text_as_loaded(const std::string& path) {
+    failure error = mistake("schema_file: " + path + ": cannot be read");
+    std::optional<std::string> text = load_snapshot::file(path, [&]() -> std::optional<std::string> {
+        auto content = text_of_file(path);
+        if (content) return std::move(*content);
+        error = content.error();
+        return std::nullopt;
+    });
+    if (!text) return error;
+    return std::move(*text);
+}
+
 result<std::unique_ptr<transform_schema>> read_schema(const json_view& all, expressions::arena& memory) {
     const auto is_on = [&](const char* key, bool standard) {
         const auto v = all.find_value(key);
@@ -322,7 +349,7 @@ result<std::unique_ptr<transform_schema>> read_schema(const json_view& all, expr
     if (inside && file) return mistake("set either schema or schema_file, not both");
     if (inside) return transform_schema::read(*inside, how);
     if (!file || !file->is_text()) return std::unique_ptr<transform_schema>{};
-    const auto text = text_of_file(file->text());
+    const auto text = text_as_loaded(file->text());
     if (!text) return text.error();
     expressions::json_document document;
     if (!document.read(*text).empty()) return mistake("schema_file: " + file->text() + ": is not valid JSON: " + document.fault());

@@ -14,6 +14,8 @@
 
 namespace mqb::core {
 
+class row_layout;
+
 namespace shapes {
 struct shape;
 }
@@ -41,6 +43,8 @@ public:
     void shrink();
     // True: the document is not as it was, and the new one is behind `to`. Throws transform_failure.
     bool write(const expressions::json_document& from, expressions::arena& memory, std::string& to);
+    // For rows like this one, which `write` has accepted. Null unless it is an object of strings with rules that a layout can apply.
+    [[nodiscard]] std::unique_ptr<row_layout> layout_of(const expressions::json_document& row, expressions::arena& memory) const;
 
 private:
     enum type : std::uint32_t { is_null = 1, is_bool = 2, is_integer = 4, is_number = 8, is_string = 16, is_list = 32, is_object = 64 };
@@ -98,6 +102,8 @@ private:
     [[nodiscard]] static result<std::uint32_t> read_types(const json_view& all, const std::string& where);
     [[nodiscard]] static std::uint32_t json_types_of(const shapes::shape& value);
     [[nodiscard]] shapes::shape result_shape(const rule* applied, shapes::shape value) const;
+    // False: a layout cannot apply the rule.
+    bool add_column(row_layout& layout, std::string_view prefix, const rule* applied) const;
     void put_document(const rule& r, const expressions::json_document& from, const place& at, expressions::arena& memory, std::string& to);
     void put(const rule& r, std::uint32_t where, const place& at, writing& w);
     void put_value(const rule& r, std::uint32_t where, const place& at, writing& w);

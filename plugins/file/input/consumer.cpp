@@ -19,6 +19,11 @@ namespace {
 // A block that has grown for a long record is not filled with the next ones: what was never written takes no memory.
 constexpr std::size_t most_read = 1 << 20;
 
+// The lower limit leaves enough text to detect the layout of a CSV file.
+std::size_t block_size_for(std::uint64_t byte_budget) noexcept {
+    return byte_budget == 0 ? block::usual : std::clamp<std::size_t>(byte_budget / 4, 64 << 10, block::usual);
+}
+
 std::unique_ptr<intake> configured_intake(const config& settings) {
     return settings.keep_empty_lines ? formats::make_raw_intake(settings, true) : make_intake(settings, settings.source());
 }
@@ -47,7 +52,7 @@ void require_state_directory(const config& settings) {
 
 consumer::consumer(const sdk::context& made, config chosen)
     : sdk::consumer(made), config_(with_checkpoints(normalized(std::move(chosen), MQB_SIDE_CONSUMER), made)), drains_(made.drains()),
-      files_(make_file_order(config_, host(), drains_)), intake_(configured_intake(config_)) {
+      files_(make_file_order(config_, host(), drains_)), block_(block_size_for(made.byte_budget())), intake_(configured_intake(config_)) {
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
     if (sdk::must_give_stamps(made) && record_stamps::are_possible(config_)) stamps_ = std::make_unique<record_stamps>(made, config_);
     if (stamps_ && config_.is_group()) marks_.emplace(config_, stamps_->directory());
@@ -82,6 +87,7 @@ void consumer::begin_file() {
     const std::uint64_t position = input().position();
     pass_on_warnings();
     has_begun_ = false;
+    idle_.note_activity();
     block_.clear();
     intake_ = configured_intake(config_);
     broken_ = {};
@@ -165,14 +171,29 @@ sdk::status consumer::receive(sdk::receive_call& call) {
             note.file = files_->current().number;
             if (stamps_) note.stamped = stamps_->stamp(*batch, note.ends, input());
             files_->gave(batch->size());
-            return batch.give(call);
+            idle_.note_activity();
+            return batches_.give(batch, call);
         }
         if (slice.has_expired()) return call.nothing_now();
     }
     if (postponed_) throw *std::exchange(postponed_, {});
     told_end_ = ended_;
     note_waiting(call);
-    return ended_ ? sdk::status::end : call.nothing_now();
+    free_buffers();
+    if (ended_) return sdk::status::end;
+    return !call.drains() && depends_only_on_file() ? idle_.answer(call, input(), config_.path) : call.nothing_now();
+}
+
+// Whether nothing but a change of the current file can bring a message.
+bool consumer::depends_only_on_file() {
+    if (is_pattern(config_.path) || config_.remove || packed_ || batches_.has_outstanding()) return false;
+    return unfinished() == 0 && input().can_change() && !files_->current().lost;
+}
+
+void consumer::free_buffers() {
+    batches_.trim();
+    block_.trim();
+    std::string().swap(decoded_);
 }
 
 void consumer::note_waiting(const sdk::receive_call& call) {

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include <mqb/sdk/batch_pool.hpp>
 #include <mqb/sdk/checkpoint_control.hpp>
 #include <mqb/sdk/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
+#include <mqb/sdk/trimmed_batch_pool.hpp>
 
 #include "checkpoint/group_marks.hpp"
 #include "config.hpp"
@@ -21,6 +21,7 @@
 #include "formats/intake/intake.hpp"
 #include "formats/intake/time_slice.hpp"
 #include "formats/text_decoder.hpp"
+#include "idle_wait.hpp"
 #include "packed/packed_input.hpp"
 #include "record_stamps.hpp"
 
@@ -31,7 +32,7 @@ namespace mqb::file {
 config with_checkpoints(config chosen, const sdk::context& made);
 void require_state_directory(const config& settings);
 
-// Everything answers at once: no thread, no lock. At the end of the file the host asks again after its poll interval.
+// Everything answers at once, except a receive that idle_wait holds. At the end of the file the host asks again after its poll interval.
 class consumer : public sdk::consumer {
 public:
     consumer(const sdk::context& made, config chosen);
@@ -40,6 +41,7 @@ public:
     void connect();
     sdk::status receive(sdk::receive_call& call);
     void settle(sdk::settle_call& call);
+    void cancel(std::uint64_t operation) { idle_.cancel(operation); }
     void free_batch(void* batch);
     sdk::status control(sdk::control_call& call);
 
@@ -108,6 +110,8 @@ private:
     void decode_into_block(std::string_view bytes);
     std::uint64_t line_at(std::size_t offset) const;
     std::string line_name(std::uint64_t line) const;
+    void free_buffers();
+    bool depends_only_on_file();
     void note_waiting(const sdk::receive_call& call);
 
     config config_;
@@ -121,7 +125,7 @@ private:
     std::unique_ptr<intake> intake_;
     std::unique_ptr<record_stamps> stamps_;  // null unless the route requires exactly_once
     std::optional<group_marks> marks_;       // with stamps and a group
-    sdk::batch_pool<given> batches_;
+    sdk::trimmed_batch_pool<given> batches_;
     std::uint64_t lane_ = 0;     // another one after a batch was freed unsettled
     std::uint64_t begin_ = 0;    // where reading of this file began
     std::uint64_t records_ = 0;  // of it so far
@@ -142,6 +146,7 @@ private:
     unfinished_file unfinished_file_;
     std::optional<sdk::failure> postponed_;  // to be told when what was read before it has been given
     sdk::checkpoint_control checkpoints_;
+    idle_wait idle_;
 };
 
 }  // namespace mqb::file

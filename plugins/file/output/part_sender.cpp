@@ -39,6 +39,7 @@ sdk::status part_sender::send(const sdk::send_call& call) {
         if (const int error = take(message, *at); error != 0) return fail(call, error);
     }
     if (const int error = finish(); error != 0) return fail(call, error);
+    buffer_.trim(0);
     if (const int error = answer(call); error != 0) return fail_sync(call, error);
     for (std::uint32_t i = 0; !has_position && i < call.size(); ++i)
         if (call[i].metadata().get("mqb.src.split_index"))

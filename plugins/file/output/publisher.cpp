@@ -364,7 +364,9 @@ int publisher::write_run(const sdk::send_call& call, std::uint32_t first, std::u
         if (error == not_written) break;
         if (error != 0) return error;
     }
-    return flush(true);
+    const int error = flush(true);
+    buffer_.trim(2 * std::min<std::size_t>(run_text_, piece));
+    return error;
 }
 
 // A file is never without a record for want of room.

@@ -144,6 +144,7 @@ sdk::status input::receive(sdk::receive_call& call, std::chrono::milliseconds sl
     if (open_next()) return read_batch(call);
     has_ended_ = stream_ || call.drains();
     if (has_ended_) return sdk::status::end;
+    batches_.trim();
     std::unique_lock lock(mutex_);
     woken_.wait_until(lock, next_listing_, [this] { return is_woken_; });
     is_woken_ = false;
@@ -177,7 +178,7 @@ sdk::status input::read_batch(const sdk::receive_call& call) {
         progress.records += batch->size();
     }
     if (is_at_end) finish_file(delivers);
-    return delivers ? batch.give(call) : sdk::status::pending;
+    return delivers ? batches_.give(batch, call) : sdk::status::pending;
 }
 
 // Returns true at the end of the file.

@@ -4,9 +4,9 @@
 #include <condition_variable>
 #include <deque>
 
-#include <mqb/sdk/batch_pool.hpp>
 #include <mqb/sdk/blocking_consumer_edge.hpp>
 #include <mqb/sdk/checkpoint_control.hpp>
+#include <mqb/sdk/trimmed_batch_pool.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include "file_listing.hpp"
@@ -76,7 +76,7 @@ private:
     std::chrono::steady_clock::time_point next_listing_;
     std::optional<open_file> file_;
     std::uint64_t lane_ = 0;
-    sdk::batch_pool<batch_origin> batches_;
+    sdk::trimmed_batch_pool<batch_origin> batches_;
     sdk::checkpoint_control checkpoints_;
 
     std::mutex mutex_;

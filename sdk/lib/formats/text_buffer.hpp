@@ -1,6 +1,7 @@
 // Text buffer: output that grows, written through a pointer and kept for the next batch.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <string_view>
 
@@ -38,13 +39,19 @@ public:
         }
     }
 
+    // After a batch: empties it and frees all but a small buffer. The next one starts with `expected` bytes, and need not grow in steps.
+    void trim(std::size_t expected) noexcept {
+        clear(16 << 10);
+        expected_ = expected;
+    }
+
     std::size_t size() const noexcept { return size_; }
     std::string_view text() const noexcept { return {bytes_.get(), size_}; }
     std::string_view from(std::size_t begin) const noexcept { return text().substr(begin); }
 
 private:
     void grow(std::size_t more) {
-        const std::size_t capacity = size_ + more > 2 * capacity_ ? size_ + more : 2 * capacity_;
+        const std::size_t capacity = std::max({size_ + more, 2 * capacity_, expected_});
         auto bytes = std::make_unique_for_overwrite<char[]>(capacity);
         if (size_ > 0) std::memcpy(bytes.get(), bytes_.get(), size_);
         bytes_ = std::move(bytes);
@@ -54,6 +61,7 @@ private:
     std::unique_ptr<char[]> bytes_;
     std::size_t size_ = 0;
     std::size_t capacity_ = 0;
+    std::size_t expected_ = 0;
 };
 
 }  // namespace mqb::formats

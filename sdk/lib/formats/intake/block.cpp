@@ -8,12 +8,12 @@ std::span<char> block::room() {
     const std::size_t unread = end_ - begin_;
     const bool is_large = capacity_ > large;
     const std::size_t most_unread = is_large ? capacity_ - capacity_ / 8 : capacity_ / 2;
-    if (capacity_ == 0) {
-        resize(usual);
+    if (capacity_ < usual_) {
+        resize(usual_);
     } else if (unread > most_unread) {
         resize(is_large ? capacity_ + capacity_ / 2 : 2 * capacity_);
-    } else if (unread == 0 && capacity_ > 4 * usual) {
-        resize(usual);
+    } else if (unread == 0 && capacity_ > 4 * usual_) {
+        resize(usual_);
     } else if (capacity_ - end_ < capacity_ - most_unread || (is_large && unread < begin_ / 8)) {
         std::memmove(bytes_.get(), bytes_.get() + begin_, unread);
         begin_ = 0;
@@ -29,6 +29,11 @@ void block::append(std::string_view text) {
         filled(size);
         text.remove_prefix(size);
     }
+}
+
+void block::trim() {
+    const std::size_t rest = end_ - begin_;
+    if (capacity_ >= usual_ && rest <= usual_ / 64) resize(rest);
 }
 
 void block::resize(std::size_t capacity) {

@@ -43,3 +43,14 @@ TEST_CASE("there is always room for half a block, and a long record makes it gro
     b.drop(kept.size());
     CHECK(b.room().size() == block::usual);
 }
+
+TEST_CASE("O05: a trimmed block keeps what is unread, and returns to its size") {
+    block b(4096);
+    read_into(b, "abc");
+    b.drop(1);
+    b.trim();
+    CHECK(b.unread() == "bc");
+    CHECK(b.room().size() == 4094);
+    read_into(b, "d");
+    CHECK(b.unread() == "bcd");
+}
