@@ -35,6 +35,7 @@ private:
     void close() noexcept override { source_->close(); }
     void interrupt() noexcept override { source_->interrupt(); }
     void serve() override { source_->serve(); }
+    broker::clock::time_point next_idle_turn() noexcept override { return broker::clock::time_point::max(); }  // take() sets the time
     pollfd watched() override { return is_asked() ? source_->watched() : pollfd{-1, 0, 0}; }
     void try_permissions() override;
     void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;

@@ -39,6 +39,7 @@ mqb_add_python_test(e2e.connect_avro connect_databases_test.py Avro PLUGINS sqlx
 mqb_add_python_test(e2e.postgres_distance brokers/database_distance_test.py PostgreSql PLUGINS sqlx)
 mqb_add_python_test(e2e.sqlx_exactly_once sqlx_exactly_once_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx split unique_id COST 30)
 mqb_add_python_test(e2e.sqlx_exactly_once_pooled sqlx_exactly_once_test.py PgBouncer PLUGINS sqlx split unique_id CONFIGURATIONS long)
+mqb_add_python_test(e2e.sqlx_pool sqlx_pool_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.sqlx_editions sqlx_editions_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.mirror_verify mirror_verify_test.py -k PostgresToPostgres -k damage -k MySqlToMySql -k collation PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.mirror_verify_across mirror_verify_test.py -k ToSqlite -k PostgresToMySql -k MySqlToPostgres PLUGINS sqlx CONFIGURATIONS long)

@@ -73,3 +73,22 @@ class UpsertByKey(UpsertByMessage):
     key = "k"
     keeps_last_value_only = True
     has_lane_per_key = True
+
+
+class Pooled(Table):
+    """O05: the output takes turns on one connection with a second route, which commits each row alone."""
+
+    output_row = Queue.output_row
+
+    def create(self):
+        super().create()
+        self.server.sql(f"CREATE TABLE {self.name}_other (n INT)")
+        self.path.write_text('{"n":1}\n' * 300)
+
+    def output(self):
+        return self.table(columns="auto", pool_size=1)
+
+    def other_routes(self):
+        source = {"file": {"path": str(self.path), "format": "raw", "mode": "consume"}}
+        target = self.table(table=self.name + "_other", columns="auto", pool_size=1)
+        return {"other": {"input": source, "output": target, "batch_size": 1, "send_window": 1, "reconnect_interval_ms": 300}}

@@ -60,7 +60,7 @@ void assembler::dispatch(const event& source) {
 void assembler::begin(const event& source) {
     if (current_) throw unreadable("a transaction has no end");
     const event_header& header = source;
-    current_.emplace(transaction{transaction_start::parse(source), header, spool(spool_directory_)});
+    current_.emplace(transaction{transaction_start::parse(source), header, spool(spool_directory_, memory_bytes_)});
     has_begun_ = current_->start.implies_begin;
     tables_.clear();
     savepoints_.clear();

@@ -32,7 +32,8 @@ public:
 // XA PREPARE. Errors: unreadable, after which only current() may be called, and those of the spool and the scope.
 class assembler {
 public:
-    assembler(capture_scope& scope, std::string spool_directory) noexcept : scope_(scope), spool_directory_(std::move(spool_directory)) {}
+    assembler(capture_scope& scope, std::string spool_directory, std::size_t memory_bytes = SIZE_MAX) noexcept
+        : scope_(scope), spool_directory_(std::move(spool_directory)), memory_bytes_(memory_bytes) {}
 
     // Returns the transaction that this event completes.
     std::optional<transaction> add(const event& source);
@@ -52,6 +53,7 @@ private:
 
     capture_scope& scope_;
     std::string spool_directory_;
+    std::size_t memory_bytes_;  // of each spool
     std::optional<transaction> current_;
     std::map<std::uint64_t, std::optional<table_name>> tables_;  // by id; no name if it is not selected
     std::map<std::string, std::size_t> savepoints_;              // the size of the spool at each

@@ -13,7 +13,7 @@ void spool::append(const event& entry) {
     tail_.append(reinterpret_cast<const char*>(&header), sizeof header);
     append_little(tail_, entry.body.size(), 4);
     tail_ += entry.body;
-    if (tail_.size() > max_tail_size) write_tail();
+    if (tail_.size() > std::min(max_tail_size, memory_bytes_)) write_tail();
 }
 
 void spool::truncate(std::size_t earlier_size) {

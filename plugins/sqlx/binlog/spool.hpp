@@ -10,7 +10,8 @@ namespace mqb::sqlx::binlog {
 // All writing precedes all reading. The content is the file's first `file_size_` bytes, followed by `tail_`. Errors: disconnected.
 class spool {
 public:
-    explicit spool(std::string directory = {}) noexcept : directory_(std::move(directory)) {}
+    explicit spool(std::string directory = {}, std::size_t memory_bytes = SIZE_MAX) noexcept
+        : directory_(std::move(directory)), memory_bytes_(memory_bytes) {}
 
     void append(const event& entry);
     std::size_t size() const noexcept { return file_size_ + tail_.size(); }
@@ -25,6 +26,7 @@ private:
     void require_io(bool has_succeeded) const;
 
     std::string directory_, tail_, buffer_;
+    std::size_t memory_bytes_;
     std::size_t file_size_ = 0, read_offset_ = 0;
     sdk::unique_fd file_;
 };

@@ -24,7 +24,8 @@ void log_slot_start(sdk::host_ref host, const std::string& name, const replicati
 }  // namespace
 
 change_source::change_source(const sdk::context& made, const capture_config& with)
-    : host_(made.host()), config_(with), records_(support::checkpoint_context(made), with), slot_(made, config_, records_) {
+    : host_(made.host()), config_(with), records_(support::checkpoint_context(made), with), slot_(made, config_, records_),
+      backlog_(broker::read_ahead_share(made.byte_budget())) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     if (sdk::must_give_stamps(made)) incarnations_ = std::make_unique<wal_incarnations>(made, config_);
 }
@@ -311,7 +312,8 @@ bool change_source::advance_snapshot() {
 
 milliseconds change_source::fill_from_stream(const sdk::receive_call& call) {
     // The server sends each change in a packet of its own. Letting a few accumulate saves most of the system calls.
-    constexpr milliseconds gathering{2}, position_poll{10}, idle{100};
+    constexpr milliseconds gathering{2}, position_poll{10};
+    const milliseconds idle{std::clamp(config_.status_interval_ms / 2, 100, 1000)};  // for status updates and checks of the catalog
     if (const auto now = broker::clock::now(); now < next_read_) return std::chrono::ceil<milliseconds>(next_read_ - now);
     if (call.drains() && !drain_end_) drain_end_ = flushed_position(*database_);
     const bool had_begun = stream_->has_begun_transaction(), has_more = read_stream(call);

@@ -24,7 +24,7 @@ replication_stream::replication_stream(const capture_config& with, const std::st
 
 bool replication_stream::read(change_encoder& encoder, const snapshots::engine& engine, const sdk::receive_call& call) {
     constexpr std::size_t max_bytes = 2 << 20, max_events = 100'000;
-    for (std::size_t events = 0; backlog_.size() < call.max_messages() && backlog_.bytes() < max_bytes && events < max_events; ++events) {
+    for (std::size_t events = 0; backlog_.size() < call.max_messages() && backlog_.has_room(max_bytes) && events < max_events; ++events) {
         const std::optional<std::string_view> message = replication_.next_copy_data();
         if (!message) {
             if (unanswered_since_ && broker::clock::now() - *unanswered_since_ > milliseconds(config_.query_timeout_ms))

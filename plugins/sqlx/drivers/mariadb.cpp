@@ -160,6 +160,7 @@ public:
     st_mysql* mariadb_handle() const noexcept override { return raw(); }
 
     void check_statement(const std::string& text) override { prepare(text); }
+    void forget_statements() noexcept override { prepared_.clear(); }
 
     void execute(const std::string& text) override {
         begin_call();

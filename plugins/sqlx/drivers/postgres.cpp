@@ -5,6 +5,7 @@
 #include <mqb/base/url.hpp>
 
 #include <openssl/x509.h>
+#include <unordered_set>
 
 namespace mqb::sqlx {
 
@@ -309,28 +310,49 @@ bool postgres::is_bytea(Oid parameter_type) {
     return bytea_types_[parameter_type];
 }
 
+// Takes one round trip for all. The server keeps the statements before one that fails, so limit_prepared() must learn of them.
 // The name is a hash of the text, so that it cannot mean another client's statement behind a pooler that was not recognized.
-const postgres::prepared& postgres::prepare(const std::string& text, bool is_named) {
+void postgres::prepare_missing(std::span<const std::string* const> texts, bool is_named) {
     auto& cache = is_named ? prepared_ : unnamed_;
-    if (const auto known = cache.find(text); known != cache.end()) return known->second;
-    prepared plan{is_named ? "mqb_" + broker::hex_of(content_id(text).data()) : "", {}};
+    std::unordered_set<std::string_view> requested;
+    std::vector<std::pair<std::string, prepared>> missing;
+    for (const std::string* const text : texts) {
+        if (cache.contains(*text) || !requested.insert(*text).second) continue;
+        missing.emplace_back(*text, prepared{is_named ? "mqb_" + broker::hex_of(content_id(*text).data()) : "", {}});
+    }
+    if (missing.empty()) return;
     require(PQenterPipelineMode(raw()));
-    require(PQsendPrepare(raw(), plan.name.c_str(), text.c_str(), 0, nullptr));
-    require(PQsendDescribePrepared(raw(), plan.name.c_str()));
+    for (const auto& [text, plan] : missing) {
+        require(PQsendPrepare(raw(), plan.name.c_str(), text.c_str(), 0, nullptr));
+        require(PQsendDescribePrepared(raw(), plan.name.c_str()));
+    }
     require(PQpipelineSync(raw()));
     flush();
-    result described;
+    std::vector<result> responses;  // two for each statement, of which the second describes it
     std::optional<sql_error> error;
     for (result next = next_result(); PQresultStatus(next.get()) != PGRES_PIPELINE_SYNC; next = next_result()) {
         if (next && PQresultStatus(next.get()) == PGRES_FATAL_ERROR && !error) error = error_of(next.get());
         if (error && error->answer == sdk::status::disconnected) throw sql_error(*error);
         require(PQstatus(raw()) == CONNECTION_OK ? 1 : 0);
-        if (next) described = std::move(next);
+        if (next && !error) responses.push_back(std::move(next));
     }
     require(PQexitPipelineMode(raw()));
-    if (error) throw sql_error(*error);
-    for (int i = 0; i < PQnparams(described.get()); ++i) plan.is_bytea.push_back(is_bytea(PQparamtype(described.get(), i)));
-    return cache.emplace(text, std::move(plan)).first->second;
+    for (std::size_t index = 0; index < responses.size() / 2; ++index) {
+        const PGresult* const described = responses[2 * index + 1].get();
+        prepared& plan = missing[index].second;
+        for (int i = 0; !error && i < PQnparams(described); ++i) plan.is_bytea.push_back(is_bytea(PQparamtype(described, i)));
+        cache.insert(std::move(missing[index]));
+    }
+    if (!error) return;
+    if (!responses.empty()) forget_statements();  // a failed transaction cannot look up the types of their parameters
+    throw sql_error(*error);
+}
+
+const postgres::prepared& postgres::prepare(const std::string& text, bool is_named) {
+    const auto& cache = is_named ? prepared_ : unnamed_;
+    if (const auto known = cache.find(text); known != cache.end()) return known->second;
+    prepare_missing(std::array{&text}, is_named);
+    return cache.at(text);
 }
 
 void postgres::check_statement(const std::string& text) {
@@ -363,26 +385,27 @@ void postgres::renew_formats_for(std::span<const statement> all) {
         if (std::ranges::any_of(write.parameters, has_backslash)) unnamed_.erase(write.sql);
 }
 
-void postgres::send(const statement& what, const prepared& as, bool is_parsed) {
+std::size_t postgres::send(const statement& what, const prepared& as, bool is_parsed) {
     const std::size_t count = what.parameters.size();
     std::size_t bytes = count;
     for (const value one : what.parameters) bytes += one.data.size();
-    terminated_.clear();
-    terminated_.reserve(bytes);
+    std::string terminated;
+    terminated.reserve(bytes);
     std::vector<const char*> data(count);
     std::vector<int> sizes(count), formats(count);
     for (std::size_t i = 0; i < count; ++i) {
         const value one = what.parameters[i];
         if (one.is_null()) continue;
-        data[i] = terminated_.data() + terminated_.size();
-        terminated_.append(one.data).push_back('\0');
+        data[i] = terminated.data() + terminated.size();
+        terminated.append(one.data).push_back('\0');
         sizes[i] = static_cast<int>(one.data.size());
         formats[i] = as.is_bytea[i] ? 1 : 0;
     }
     if (as.name.empty() && !is_parsed)
-        return require(
-            PQsendQueryParams(raw(), what.sql.c_str(), static_cast<int>(count), nullptr, data.data(), sizes.data(), formats.data(), 0));
-    require(PQsendQueryPrepared(raw(), as.name.c_str(), static_cast<int>(count), data.data(), sizes.data(), formats.data(), 0));
+        require(PQsendQueryParams(raw(), what.sql.c_str(), static_cast<int>(count), nullptr, data.data(), sizes.data(), formats.data(), 0));
+    else
+        require(PQsendQueryPrepared(raw(), as.name.c_str(), static_cast<int>(count), data.data(), sizes.data(), formats.data(), 0));
+    return bytes;
 }
 
 void postgres::query(const statement& what, const row_visitor& each) {
@@ -430,6 +453,10 @@ void postgres::send_copy(const statement& what) {
 void postgres::start_pipeline(std::span<const statement> all, bool is_checked) {
     limit_prepared();
     if (!is_checked) renew_formats_for(all);
+    std::vector<const std::string*> texts;
+    for (const statement& write : all)
+        if (texts.empty() || *texts.back() != write.sql) texts.push_back(&write.sql);
+    prepare_missing(texts, is_checked && !is_pooled_);
     std::vector<const prepared*> plans;
     is_version_check_.clear();
     for (const statement& write : all) {
@@ -437,7 +464,14 @@ void postgres::start_pipeline(std::span<const statement> all, bool is_checked) {
         is_version_check_.push_back(is_check_statement(write));
     }
     require(PQenterPipelineMode(raw()));
-    for (std::size_t i = 0; i < all.size(); ++i) send(all[i], *plans[i], i > 0 && plans[i] == plans[i - 1]);
+    constexpr std::size_t max_buffered_bytes = 64 << 10;  // libpq never shrinks its buffer
+    std::size_t buffered_bytes = 0;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        buffered_bytes += send(all[i], *plans[i], i > 0 && plans[i] == plans[i - 1]);
+        if (buffered_bytes < max_buffered_bytes) continue;
+        flush();
+        buffered_bytes = 0;
+    }
     const bool commits_early = all.front().sql == language.text.early_commit;
     require(commits_early ? PQpipelineSync(raw()) : PQsendFlushRequest(raw()));
     awaited_results_ = commits_early ? 0 : all.size();

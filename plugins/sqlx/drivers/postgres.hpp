@@ -19,6 +19,7 @@ public:
 
     void query(const statement& what, const row_visitor& each = {}) override;
     void check_statement(const std::string& text) override;
+    void forget_statements() noexcept override { has_outdated_statements_ = true; }
     void set_parameter(std::string_view name, std::string_view setting) override;
     void execute(const std::string& text) override;
     std::optional<table_description> describe(std::string_view name) override;
@@ -71,11 +72,13 @@ private:
     void in_one_session(const std::function<void()>& work);
     void send_text(const std::string& text);
     bool is_bytea(Oid parameter_type);
+    void prepare_missing(std::span<const std::string* const> texts, bool is_named);
     const prepared& prepare(const std::string& text, bool is_named);
     const prepared& prepare_for(const statement& what, bool may_be_named);
     void limit_prepared();
     void renew_formats_for(std::span<const statement> all);
-    void send(const statement& what, const prepared& as, bool is_parsed);
+    // Returns the size of the values.
+    std::size_t send(const statement& what, const prepared& as, bool is_parsed);
     void send_copy(const statement& what);
     void start_pipeline(std::span<const statement> all, bool is_checked);
     void start_writes(std::span<const statement> all, bool is_checked);
@@ -103,7 +106,6 @@ private:
     broker::clock::time_point last_progress_;
     std::optional<sql_error> first_error_;  // of the submitted transaction
     broker::owned<char, PQfreemem> copy_message_;
-    std::string terminated_;  // scratch for parameters
 };
 
 }  // namespace mqb::sqlx

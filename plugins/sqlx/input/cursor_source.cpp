@@ -32,7 +32,8 @@ void log_cursor_start(sdk::host_ref host, const config& settings, const std::str
 }  // namespace
 
 cursor_source::cursor_source(const sdk::context& made, const config& with)
-    : host_(made.host()), config_(with), guarantee_(made), context_(made), polls_(with), duplicates_(made) {
+    : host_(made.host()), config_(with), guarantee_(made), context_(made), backlog_(broker::read_ahead_share(made.byte_budget())),
+      polls_(with), duplicates_(made), page_(broker::read_ahead_share(made.byte_budget())) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
@@ -228,7 +229,7 @@ bool cursor_source::read_page(const owned_value& horizon) {
     const statement page = rows_up_to(selected, page_end ? *page_end : horizon) << std::to_string(limit);
     const bool is_whole_page = barrier_.value().read(page, [&](columns names, values row) {
         add_row(names, row);
-        return backlog_.bytes() < max_page_bytes;
+        return backlog_.has_room(max_page_bytes);
     });
     if (!is_whole_page && !is_order_unique_) finish_tie(selected, limit);
     const std::size_t rows = backlog_.size();

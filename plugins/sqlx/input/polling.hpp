@@ -32,12 +32,15 @@ private:
 // trip and each new size another, so pages from a distant server are larger and grow faster.
 class page_size {
 public:
+    // A page aims at half of `read_ahead_bytes`, because the rows that exceed them are fetched in vain.
+    explicit page_size(std::size_t read_ahead_bytes) noexcept : max_bytes_(read_ahead_bytes / 2) {}
+
     std::size_t rows() const noexcept { return rows_; }
     void set_distant(bool is_distant) noexcept { limits_ = is_distant ? distant : nearby; }
     void adapt(std::size_t fetched_rows, std::size_t bytes) noexcept {
         if (fetched_rows == 0) return;
         const std::size_t max_rows = std::min(limits_.growth * rows_, limits_.rows);
-        rows_ = std::bit_floor(std::clamp<std::size_t>(limits_.bytes / (bytes / fetched_rows + 1), 1, max_rows));
+        rows_ = std::bit_floor(std::clamp<std::size_t>(std::min(limits_.bytes, max_bytes_) / (bytes / fetched_rows + 1), 1, max_rows));
     }
 
 private:
@@ -47,6 +50,7 @@ private:
     static constexpr limits nearby{2 << 20, 2048, 4};
     static constexpr limits distant{6 << 20, 16'384, 1024};
 
+    std::size_t max_bytes_;
     limits limits_ = nearby;
     std::size_t rows_ = 16;
 };

@@ -9,7 +9,8 @@ namespace mqb::sqlx {
 
 queue_source::queue_source(const sdk::context& made, const config& with)
     : host_(made.host()), config_(with), guarantee_(made), keeps_order_(made.requires_order() && can_keep_order(with)),
-      may_scan_(made.drains() && !with.delete_after_read && !with.select_query && !with.auto_create_table), polls_(with) {
+      may_scan_(made.drains() && !with.delete_after_read && !with.select_query && !with.auto_create_table), polls_(with),
+      read_ahead_bytes_(broker::read_ahead_share(made.byte_budget())) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
 
@@ -21,7 +22,7 @@ void queue_source::open() {
         const table_description table = database_->require_table(config_.table);
         if (scan_ || config_.read_once || table.find("id") == nullptr || table.find("locked_until") == nullptr) {
             table_ = table.sql_name;
-            if (!scan_) scan_.emplace(host_, config_);
+            if (!scan_) scan_.emplace(host_, config_, read_ahead_bytes_);
             return scan_->open(*database_, table);
         }
         database_.reset();
@@ -130,7 +131,7 @@ bool queue_source::add_row(columns names, values row, sdk::batch& to, const sdk:
 
 milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     if (scan_) return scan_->take(to, receipts, call);
-    if (polls_.remaining() > milliseconds{}) return polls_.remaining();
+    if (polls_.remaining() > milliseconds{}) return next_turn();
     rows_.refresh();
     claimed_.clear();
     const auto claim = [&] {
@@ -150,7 +151,13 @@ milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, 
     }
     page_.adapt(to.size(), to.payload_bytes());
     to.size() > 0 ? polls_.found_rows() : polls_.found_nothing();
-    return polls_.remaining();
+    return next_turn();
+}
+
+// The leases of unsettled rows are renewed between polls too.
+milliseconds queue_source::next_turn() const noexcept {
+    constexpr milliseconds renewal_check{100};
+    return held_.empty() ? polls_.remaining() : std::min(polls_.remaining(), renewal_check);
 }
 
 // Rows that a crashed input has leased become available again, so a drain waits for them.

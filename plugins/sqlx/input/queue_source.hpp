@@ -48,6 +48,7 @@ private:
     void watch_other_leases();
     statement fetch(std::size_t rows);
     bool add_row(columns names, values row, sdk::batch& to, const sdk::receive_call& call);
+    milliseconds next_turn() const noexcept;
     void change(std::string_view start, const std::vector<owned_value>& ids);
     void set_lease(std::string_view until, const std::vector<owned_value>& ids);
     void release(const receipt& of, std::vector<owned_value>& to);
@@ -67,7 +68,8 @@ private:
     std::vector<owned_value> claimed_, acknowledged_, returned_;
     std::uint64_t next_number_ = 0;
     poll_timer polls_;
-    page_size page_;
+    const std::size_t read_ahead_bytes_;
+    page_size page_{read_ahead_bytes_};
     broker::pace renewed_;
     table_rows rows_{host_, config_};
     std::optional<table_scan> scan_;

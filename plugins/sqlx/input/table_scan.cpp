@@ -125,7 +125,7 @@ void table_scan::read_key_range() {
     const bool is_whole_page = database_->stream(std::move(query), [&](columns names, values row) {
         const std::string_view payload = rows_.encode(names, row.first(row.size() - key_.size()));
         push(payload, rows_.notation(), encode_position(row.last(key_.size())));
-        return backlog_.bytes() < max_page_bytes;
+        return backlog_.has_room(max_page_bytes);
     });
     is_read_ = is_whole_page && backlog_.size() < page_.rows();
     page_.adapt(backlog_.size(), backlog_.bytes());
@@ -157,7 +157,7 @@ void table_scan::read_spool() {
     off_t offset = broker::number_in<off_t>(position_).value_or(0);
     require_spool(::fseeko(spool_.get(), offset, SEEK_SET) == 0);
     std::string record;
-    while (backlog_.size() < max_rows && backlog_.bytes() < max_page_bytes) {
+    while (backlog_.size() < max_rows && backlog_.has_room(max_page_bytes)) {
         spool_header header;
         if (std::fread(&header, sizeof header, 1, spool_.get()) != 1) {
             require_spool(std::ferror(spool_.get()) == 0);

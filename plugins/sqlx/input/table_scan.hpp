@@ -17,7 +17,8 @@ namespace mqb::sqlx {
 class table_scan {
 public:
     // `settings` must outlive it.
-    table_scan(sdk::host_ref host, const config& settings) : settings_(settings), rows_(host, settings) {}
+    table_scan(sdk::host_ref host, const config& settings, std::size_t read_ahead_bytes)
+        : settings_(settings), rows_(host, settings), backlog_(read_ahead_bytes), page_(read_ahead_bytes) {}
 
     // For each connection.
     void open(connection& database, const table_description& table);

@@ -26,7 +26,8 @@ public:
     capture_source(const sdk::context& context, capture_settings settings)
         : host_(context.host()), settings_(std::move(settings)), context_(context), guarantee_(context),
           saved_position_(context_, settings_, "mysql_cdc:", position::parse),
-          saved_progress_(context_, settings_, "mysql_cdc_snapshot:", snapshots::validate_progress) {
+          saved_progress_(context_, settings_, "mysql_cdc_snapshot:", snapshots::validate_progress),
+          read_ahead_bytes_(broker::read_ahead_share(context.byte_budget())) {
         if (sdk::must_give_stamps(context)) incarnation_ = std::make_unique<log_incarnation>(context_, settings_);
     }
 
@@ -216,7 +217,8 @@ private:
 
     std::unique_ptr<transaction_reader> open_reader(const position& start) {
         const bool is_mariadb = session_->origin.is_mariadb();
-        return std::make_unique<transaction_reader>(session_->connect(log_cancellation_), is_mariadb, start, *session_, context_.directory);
+        return std::make_unique<transaction_reader>(session_->connect(log_cancellation_), is_mariadb, start, *session_, context_.directory,
+                                                    read_ahead_bytes_ / 2);
     }
 
     // The base class retries a failed reconnection for ever, so a loss that happens later is reported by take().
@@ -347,7 +349,8 @@ private:
     }
 
     milliseconds fill(const sdk::receive_call& call) {
-        constexpr milliseconds snapshot_poll{10}, idle{100};
+        constexpr milliseconds snapshot_poll{10};
+        const milliseconds idle{has_unsaved_messages_ ? 100 : 1000};  // for the checks of serve()
         awaits_events_ = false;
         if (is_finite()) return snapshot_->advance({UINT64_MAX}) ? milliseconds{} : snapshot_poll;
         if (stream_->stopped_by()) {
@@ -394,7 +397,8 @@ private:
     saved_text saved_position_, saved_progress_;
     support::interrupter query_cancellation_, log_cancellation_, snapshot_cancellation_, announcement_cancellation_;
     position position_;
-    backlog backlog_;
+    const std::size_t read_ahead_bytes_;  // shared by the backlog and the reader
+    backlog backlog_{read_ahead_bytes_ / 2};
     std::unique_ptr<session> session_;
     std::unique_ptr<connection> announcement_;
     std::unique_ptr<transaction_reader> reader_;

@@ -31,7 +31,7 @@ bool change_stream::read(std::size_t max_messages) {
     constexpr std::size_t max_bytes = 2 << 20, max_steps = 10'000;
     update_floor();
     try {
-        for (std::size_t steps = 0; steps < max_steps && backlog_.size() < max_messages && backlog_.bytes() < max_bytes; ++steps) {
+        for (std::size_t steps = 0; steps < max_steps && backlog_.size() < max_messages && backlog_.has_room(max_bytes); ++steps) {
             if (!step()) return false;
             if (is_between_transactions() && snapshot_.is_due(reader_.place().file, reader_.place().offset)) break;
         }

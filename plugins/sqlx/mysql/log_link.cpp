@@ -83,8 +83,9 @@ std::optional<std::uint64_t> fingerprint_at(connection& session, const log_coord
     }
 }
 
-log_link::log_link(std::unique_ptr<connection> session, bool is_mariadb, const binlog::gtid_set& known)
-    : session_(std::move(session)), socket_(::fcntl(static_cast<int>(mysql_get_socket(session_->mariadb_handle())), F_DUPFD_CLOEXEC, 0)) {
+log_link::log_link(std::unique_ptr<connection> session, bool is_mariadb, const binlog::gtid_set& known, std::size_t memory_bytes)
+    : session_(std::move(session)), socket_(::fcntl(static_cast<int>(mysql_get_socket(session_->mariadb_handle())), F_DUPFD_CLOEXEC, 0)),
+      max_queued_bytes_(std::min(read_ahead_bytes, memory_bytes / 2)) {
     if (is_mariadb) {
         session_->execute(sdk::join("SET @slave_connect_state = '", known.text(), '\''));
         start_dump(*session_, COM_BINLOG_DUMP, request_by_place({{}, first_event_offset}, false));
@@ -118,7 +119,7 @@ void log_link::read_ahead() noexcept {
 bool log_link::enqueue(std::string_view packet) {
     if (packet.empty()) throw sdk::disconnected("the server has stopped sending its binary log");
     std::unique_lock lock(mutex_);
-    has_room_.wait(lock, [this] { return is_closing_ || queued_.size() < read_ahead_bytes; });
+    has_room_.wait(lock, [this] { return is_closing_ || queued_.size() < max_queued_bytes_; });
     if (queued_.empty()) bell_.ring();
     binlog::append_little(queued_, packet.size(), 4);
     queued_ += packet;
@@ -129,9 +130,13 @@ bool log_link::enqueue(std::string_view packet) {
 std::optional<std::string_view> log_link::next() {
     if (unread_.empty()) {
         taken_.clear();
-        if (taken_.capacity() > 4 * read_ahead_bytes) taken_.shrink_to_fit();
+        if (taken_.capacity() > 4 * max_queued_bytes_) taken_.shrink_to_fit();
         const std::lock_guard lock(mutex_);
         if (queued_.empty() && error_) throw sdk::disconnected("cannot read the binary log: ", *error_);
+        if (queued_.empty() && idleness_.is_due(std::chrono::seconds(1))) {
+            taken_.shrink_to_fit();
+            queued_.shrink_to_fit();
+        }
         if (queued_.empty()) return {};
         bell_.reset();
         taken_.swap(queued_);

@@ -19,11 +19,11 @@ struct history_lost : sdk::failure {
 // The fingerprint of the event that begins there, if one does. The session is useless afterwards.
 std::optional<std::uint64_t> fingerprint_at(connection& session, const log_coordinates& place);
 
-// The library can only block, so a thread reads about a megabyte ahead. Errors: as for connection.
+// The library can only block, so a thread reads up to a megabyte ahead. Errors: as for connection.
 class log_link {
 public:
     // Asks for the transactions that are not in `known`. Throws history_lost.
-    log_link(std::unique_ptr<connection> session, bool is_mariadb, const binlog::gtid_set& known);
+    log_link(std::unique_ptr<connection> session, bool is_mariadb, const binlog::gtid_set& known, std::size_t memory_bytes);
     log_link(const log_link&) = delete;
     log_link& operator=(const log_link&) = delete;
     ~log_link();
@@ -39,6 +39,8 @@ private:
 
     std::unique_ptr<connection> session_;
     sdk::unique_fd socket_;  // a duplicate, because the library closes its own after an error
+    const std::size_t max_queued_bytes_;
+    broker::pace idleness_;
     broker::doorbell bell_;
     std::string taken_;
     binlog::byte_reader unread_{{}};  // in `taken_`

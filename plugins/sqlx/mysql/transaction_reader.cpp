@@ -3,10 +3,10 @@
 namespace mqb::sqlx::mysql {
 
 transaction_reader::transaction_reader(std::unique_ptr<connection> session, bool is_mariadb, const position& start,
-                                       binlog::capture_scope& scope, std::string spool_directory)
+                                       binlog::capture_scope& scope, std::string spool_directory, std::size_t memory_bytes)
     : passed_(start.gtids), seen_(start.xa_gtids ? binlog::gtid_set::parse(*start.xa_gtids) : start.gtids),
-      link_(std::move(session), is_mariadb, seen_), assembler_(scope, std::move(spool_directory)), mark_(start.mark),
-      is_replaying_(start.xa_gtids.has_value()) {}
+      link_(std::move(session), is_mariadb, seen_, memory_bytes / 2), assembler_(scope, std::move(spool_directory), memory_bytes / 2),
+      mark_(start.mark), is_replaying_(start.xa_gtids.has_value()) {}
 
 bool transaction_reader::read_event(std::optional<binlog::transaction>& completed) {
     const std::optional<std::string_view> packet = link_.next();

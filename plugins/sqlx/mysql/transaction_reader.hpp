@@ -14,7 +14,7 @@ class transaction_reader {
 public:
     // `scope` must outlive it.
     transaction_reader(std::unique_ptr<connection> session, bool is_mariadb, const position& start, binlog::capture_scope& scope,
-                       std::string spool_directory);
+                       std::string spool_directory, std::size_t memory_bytes = SIZE_MAX);
 
     // Reads one event, and sets `completed` if that ends a transaction. Returns false if no event has arrived.
     // A transaction is `xa_committed` only if its rows were prepared before the start, and are therefore missing.

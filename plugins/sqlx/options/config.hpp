@@ -69,6 +69,7 @@ struct config : server_settings {
     int polling_interval_ms, lease_seconds, stall_timeout_ms;
     std::optional<int> max_polling_interval_ms, cursor_delay_ms, reread_interval_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
+    std::uint32_t pool_size = 0;
     std::optional<bool> test_before_acquire, shared;
 
     static constexpr auto input_options() {
@@ -329,6 +330,11 @@ struct config : server_settings {
                 .publisher_only()
                 .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])")
                 .doc("How many columns `auto_create_table` may give a table. A message that needs more is rejected."),
+            option("pool_size", &config::pool_size)
+                .by_default(0)
+                .publisher_only()
+                .doc("How many connections this output shares with others that have the same server, login and settings. With 0, it "
+                     "has one of its own."),
             option("bulk_copy", &config::bulk_copy)
                 .templated_send_window("48")
                 .by_default(false)

@@ -1,4 +1,4 @@
-// Limits the rows of a transaction to what the server finishes in time.
+// Limits the rows of a transaction to what the server finishes in time, and their size to what the route may keep in memory.
 #pragma once
 
 #include <algorithm>
@@ -11,6 +11,11 @@ namespace mqb::sqlx {
 // well below that of the last timeout. The limit outlives connections.
 class batch_limit {
 public:
+    // One transaction runs while the next is collected, and COPY needs a second form of each.
+    explicit batch_limit(std::uint64_t byte_budget) noexcept
+        : bytes_(byte_budget == 0 ? SIZE_MAX : std::max<std::size_t>(byte_budget / 4, 64 << 10)) {}
+
+    std::size_t bytes() const noexcept { return bytes_; }
     std::size_t rows() const noexcept { return rows_; }
 
     void begin() noexcept { began_ = clock::now(); }
@@ -25,6 +30,7 @@ public:
 private:
     using clock = std::chrono::steady_clock;
 
+    std::size_t bytes_;
     std::size_t rows_ = SIZE_MAX;
     clock::time_point began_;
     clock::duration timeout_{};

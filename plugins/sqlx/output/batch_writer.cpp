@@ -50,6 +50,13 @@ batch_writer::batch_writer(sdk::host_ref host, const config& options, connection
       pending_(std::make_unique<bulk>(database.language)), is_distant_(is_distant(database)),
       expects_matches_(expects_matching_row(options.insert_query.text)) {}
 
+// A distant server is idle for a round trip after each transaction, so one should hold the whole send window.
+bool batch_writer::is_full() const noexcept {
+    constexpr std::size_t distant_bytes = 8 << 20;
+    const std::size_t max_bytes = std::min(is_distant_ ? distant_bytes : bulk::usual_bytes, limit_.bytes());
+    return pending_->is_full(max_bytes) || pending_->rows().size() >= limit_.rows();
+}
+
 // A slow statement can still commit after a crash. For a plain INSERT, that adds only duplicates.
 bool batch_writer::may_commit_early(row_span rows) const {
     if (stamps_ != nullptr) return false;

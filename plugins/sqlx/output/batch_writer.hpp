@@ -29,7 +29,7 @@ public:
                  stamped_transaction* stamps, row_probe* probe);
 
     bulk& pending() noexcept { return *pending_; }
-    bool is_full() const noexcept { return pending_->is_full() || pending_->rows().size() >= limit_.rows(); }
+    bool is_full() const noexcept;
     bool is_running() const noexcept { return running_ != nullptr; }
 
     // How long start() should wait for the rows that replace the last confirmed ones. Otherwise the route's send window splits into

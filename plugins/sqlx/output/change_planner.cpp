@@ -1,7 +1,5 @@
 #include "change_planner.hpp"
 
-#include "unwrapped_values.hpp"
-
 namespace mqb::sqlx {
 
 namespace {
@@ -28,6 +26,7 @@ change_planner::change_planner(sdk::host_ref host, const config& options, const 
 
 void change_planner::adopt(std::shared_ptr<const target_table> table) {
     table_ = std::move(table);
+    ambiguous_columns_ = ambiguous_columns_of(*table_);
     rows_.adopt(*table_);
     row_.clear(table_->columns.size());
 }
@@ -53,8 +52,8 @@ field_span change_planner::fields_of(const outgoing& item, const changes::row_va
     const field_span selected = selection_.apply(item, fields_.read_object(decoded.row), decoded.key);
     const field_span typed = typed_.apply_to_payload(selected, item.row_type.get(), table_.get());
     const bool may_guess = config_.on_unknown_encoding == changes::guess_policy::warn;
-    if (!table_ || config_.format != changes::format::row || may_guess) return typed;
-    const std::string problem = unwrapped_value_problem(item, typed, *table_);
+    if (ambiguous_columns_.empty() || config_.format != changes::format::row || may_guess) return typed;
+    const std::string problem = unwrapped_value_problem(item, typed, *table_, ambiguous_columns_);
     if (problem.empty()) return typed;
     if (config_.mirror || config_.on_unknown_encoding) throw sdk::rejected(problem);
     warn_once(problem);  // a step may have converted the value

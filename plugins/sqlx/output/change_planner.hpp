@@ -5,6 +5,7 @@
 #include "row_builder.hpp"
 #include "schema/typed_fields.hpp"
 #include "truncate_guard.hpp"
+#include "unwrapped_values.hpp"
 
 #include <set>
 
@@ -77,6 +78,7 @@ private:
     const dialect& language_;
     table_lookup& lookup_;
     std::shared_ptr<const target_table> table_;
+    std::vector<ambiguous_column> ambiguous_columns_;
     row_builder rows_{host_, config_, language_};
     field_selection selection_{config_};
     truncate_guard truncates_{host_};

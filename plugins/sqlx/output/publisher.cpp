@@ -41,7 +41,7 @@ auto unwritten_outcome(const std::optional<sdk::message_view>& message) {
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
-    : ordered_publisher(made, with), config_(with),
+    : ordered_publisher(made, with), config_(with), distance_(made), limit_(made.byte_budget()),
       reader_(
           with.format, [this](const std::string& text) { host().warn(text); }, event_settings_of(with)),
       retries_refused_(made.input_promises(MQB_REDELIVERS_REFUSED)) {
@@ -67,8 +67,18 @@ publisher::publisher(const sdk::context& made, const config& with)
     if (witness_) witness_->read_again_until(config_.read_again_until.value_or(""));
     keeps_order_ = config_.keep_order || made.requires_ordered_retry();
     config_.warn_of_server_risks(host());
-    if (config_.insert_query.text.empty() && config_.lookup_query.text.empty()) return;
+    // A route's own SQL can leave anything in its session. Mirrors and stamps check each new session for a restored database.
+    const bool has_query = !config_.insert_query.text.empty() || !config_.lookup_query.text.empty();
+    const dialect& language = dialect_of(config_.url);
+    const bool needs_own_session = has_query || config_.mirror || scope_ || !language.traits.is_server;
+    if (config_.pool_size > 0 && !needs_own_session) pooled_ = std::make_unique<pooled_connection>(host(), language, config_.pool_size);
+    if (!has_query) return;
     query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(config_.query()).sql()});
+}
+
+publisher::~publisher() {
+    if (pooled_) pooled_->interrupt();  // open() may be waiting for a session
+    stop();
 }
 
 sdk::promises publisher::promise(const config& with) {
@@ -87,8 +97,8 @@ void publisher::open() {
     broker::reread_secrets(config_);
     if (comparison_) return comparison_->open(cancellation_);
     const bool looks_up = !config_.lookup_query.text.empty();
-    database_ = connect_to(config_, looks_up ? access::read : config_.auto_create_table ? access::create : access::write, cancellation_);
-    if (!looks_up) make_durable();
+    open_connection();
+    distance_.measure([this] { database_->execute(database_->language == mariadb_dialect() ? "DO 1" : "SELECT 1"); });
     batch_writer::outcomes report;
     report.written = [this](const bulk::row& row) {
         if (mirror_logs_) mirror_logs_->confirm();
@@ -118,7 +128,7 @@ void publisher::open() {
     }
     writer_ = std::make_unique<batch_writer>(host(), config_, *database_, limit_, std::move(report), stamps_.get(), probe);
     if (stamps_) witness_->reconnect(std::bind_front(&publisher::check_marks, this));
-    if (!config_.mirror && !config_.portable_values) database_->language.use_server_interval_style(*database_);
+    if (!pooled_ && !config_.mirror && !config_.portable_values) database_->language.use_server_interval_style(*database_);
     if (query_) {
         if (config_.auto_create_table) database_->create_queue_table(config_.table);
         database_->use_server_sql_mode();
@@ -184,8 +194,35 @@ bool publisher::repairs_losses(std::span<const sdk::commit_mark> marks, std::spa
     return (is_accepted || needs_capture) && tables_->note_loss(is_accepted, needs_capture, is_dry_run_);
 }
 
-void publisher::make_durable() {
-    for (const std::string_view remedy : database_->language.request_durable_commits(*database_, scope_.has_value()))
+void publisher::open_connection() {
+    if (pooled_) {
+        database_ = pooled_.get();
+        return warn_of_durability(pooled_->open(config_));
+    }
+    const bool looks_up = !config_.lookup_query.text.empty();
+    own_session_ = connect_to(config_, looks_up ? access::read : config_.auto_create_table ? access::create : access::write, cancellation_);
+    database_ = own_session_.get();
+    if (!looks_up) warn_of_durability(database_->language.request_durable_commits(*database_, scope_.has_value()));
+}
+
+// Also between the transactions of a busy output, so that the others get their turn.
+void publisher::release_idle_session() noexcept {
+    if (pooled_ && !writer_->is_running()) pooled_->release();
+}
+
+void publisher::serve() {
+    if (!writer_) return;
+    writer_->finish(false);
+    release_idle_session();
+}
+
+// The transaction of a cancelled send still needs its timeout.
+broker::clock::time_point publisher::next_idle_turn() noexcept {
+    return writer_ && writer_->is_running() ? broker::clock::time_point() : broker::clock::time_point::max();
+}
+
+void publisher::warn_of_durability(std::span<const std::string_view> remedies) {
+    for (const std::string_view remedy : remedies)
         if (durability_remedies_.insert(remedy).second)
             host().warn(sdk::join("a crash of the database's machine can lose acknowledged messages; ", remedy));
 }
@@ -196,7 +233,9 @@ void publisher::close() noexcept {
     mappers_.clear();
     writer_.reset();
     stamps_.reset();
-    database_.reset();
+    database_ = nullptr;
+    own_session_.reset();
+    if (pooled_) pooled_->close();
 }
 
 std::unique_ptr<table_mapper> publisher::make_mapper(const std::string& table_name) {
@@ -354,8 +393,11 @@ void publisher::flush() {
     if (comparison_) return;
     turn_.restart();
     ++turns_;
-    if (const auto wait = writer_->gathering_time(); wait.count() > 0) return hurry(wait);
-    if (writer_->start()) hurry();
+    if (const auto wait = writer_->gathering_time(); wait.count() > 0)
+        hurry(wait);
+    else if (writer_->start())
+        hurry();
+    release_idle_session();
 }
 
 }  // namespace mqb::sqlx

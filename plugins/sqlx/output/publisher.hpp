@@ -3,6 +3,7 @@
 
 #include "changes/placeholder.hpp"
 #include "comparison/comparison_output.hpp"
+#include "drivers/pooled_connection.hpp"
 #include "exactly_once/stamped_transaction.hpp"
 #include "mirror_tables.hpp"
 #include "row_probe.hpp"
@@ -10,24 +11,26 @@
 #include "support/interrupter.hpp"
 #include "support/ordered_publisher.hpp"
 
+#include <mqb/sdk/distance.hpp>
+
 namespace mqb::sqlx {
 
 class publisher final : public support::ordered_publisher {
 public:
     publisher(const sdk::context& made, const config& with);
-    ~publisher() override { stop(); }
+    ~publisher() override;
     static sdk::promises promise(const config& with);
     sdk::status control(sdk::control_call& call);
 
 private:
     void open() override;
     void close() noexcept override;
-    void serve() override {
-        if (writer_) writer_->finish(false);
-    }
+    void serve() override;
+    broker::clock::time_point next_idle_turn() noexcept override;
     pollfd watched() override { return writer_ && writer_->is_running() ? database_->watched() : pollfd{-1, 0, 0}; }
     void interrupt() noexcept override {
         cancellation_.interrupt();
+        if (pooled_) pooled_->interrupt();
         probe_.interrupt();
         if (tables_) tables_->interrupt();
     }
@@ -45,7 +48,9 @@ private:
     std::string compare_positions(std::string_view request);
     bool repairs_losses(std::span<const sdk::commit_mark> marks, std::span<const std::optional<sdk::mark_loss>> losses);
     std::string report_tables(std::string_view request);
-    void make_durable();
+    void open_connection();
+    void release_idle_session() noexcept;
+    void warn_of_durability(std::span<const std::string_view> remedies);
     void warn_of_zero(values bound);
     values bind(sdk::message_view message);
     void look_up(broker::ticket number, sdk::message_view message);
@@ -53,7 +58,10 @@ private:
     config config_;
     const delete_policy deletes_ = config_.policy().deletes;
     support::interrupter cancellation_;
-    std::unique_ptr<connection> database_;
+    std::unique_ptr<pooled_connection> pooled_;  // null if the output has a session of its own
+    std::unique_ptr<connection> own_session_;
+    connection* database_ = nullptr;  // one of the two, while the output is open
+    sdk::distance_report distance_;
     std::optional<query_template> query_;
     std::shared_ptr<const row_shape> query_shape_;
     batch_limit limit_;

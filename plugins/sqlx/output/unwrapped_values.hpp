@@ -32,12 +32,27 @@ inline bool has_unknown_unit(const outgoing& item, const json_field& field) {
     return field.raw != "0" && is_json_number(field.raw) && has_debezium_metadata(item.message.metadata());
 }
 
-// Describes the first field that its column may misread. Empty if there is none.
-inline std::string unwrapped_value_problem(const outgoing& item, std::span<const json_field> fields, const table_description& table) {
-    for (const column& target : table.columns) {
+struct ambiguous_column {
+    std::size_t index;
+    bool is_bits;  // otherwise an interval
+};
+
+inline std::vector<ambiguous_column> ambiguous_columns_of(const table_description& table) {
+    std::vector<ambiguous_column> found;
+    for (std::size_t index = 0; index < table.columns.size(); ++index) {
+        const column& target = table.columns[index];
         const std::string_view declared = target.base_type.empty() ? target.declared_type : target.base_type;
         const bool is_bits = declared.starts_with("bit(") || declared.starts_with("bit varying");
-        if (!is_bits && !declared.starts_with("interval")) continue;
+        if (is_bits || declared.starts_with("interval")) found.push_back({index, is_bits});
+    }
+    return found;
+}
+
+// Describes the first field that one of these columns may misread. Empty if there is none.
+inline std::string unwrapped_value_problem(const outgoing& item, std::span<const json_field> fields, const table_description& table,
+                                           std::span<const ambiguous_column> candidates) {
+    for (const auto& [index, is_bits] : candidates) {
+        const column& target = table.columns[index];
         for (const json_field& field : fields) {
             const bool is_ambiguous = is_bits ? has_unknown_byte_order(item, field) : has_unknown_unit(item, field);
             if (!is_ambiguous || table.find(field.name) != &target) continue;

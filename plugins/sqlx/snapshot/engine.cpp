@@ -485,7 +485,7 @@ private:
     // Ranges of moved rows come first. They are read together, so that new ones cannot keep the rest of the table waiting.
     void read_page(const stream_point& point) {
         stalled_.restart();
-        while (backlog_.bytes() < max_page_bytes) {
+        while (backlog_.has_room(max_page_bytes)) {
             const bool is_last_range = schedule_.current().unread.size() == 1;
             if (!read_range(point, is_last_range)) return;
             if (is_last_range) return end_table(point);
@@ -511,7 +511,7 @@ private:
             last_key.clear();
             for (const value cell : key) last_key.emplace_back(cell);
             if (++rows % rows_per_mark == 0) mark();
-            return backlog_.bytes() < max_page_bytes && rows != rate;
+            return backlog_.has_room(max_page_bytes) && rows != rate;
         });
         if (rate != 0) pause_after(rows, rate, start);
         if (!has_ended) mark();

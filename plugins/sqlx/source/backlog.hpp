@@ -9,6 +9,11 @@ namespace mqb::sqlx {
 // Numbers the messages. Threads: one.
 class backlog {
 public:
+    backlog() = default;
+    explicit backlog(std::size_t max_bytes) noexcept : max_bytes_(max_bytes) {}
+
+    // Whether a reader that prefers pages of this size may add another message.
+    bool has_room(std::size_t page_bytes) const noexcept { return bytes() < std::min(page_bytes, max_bytes_); }
     // A payload with null data is a tombstone.
     void push(std::string_view payload, sdk::metadata_view metadata, const sdk::message_id& id, std::string position = {}) {
         const std::string_view stamp = stamps_.next();
@@ -38,6 +43,8 @@ public:
     std::string& last_position() noexcept { return entries_.back().position; }
 
     void move_to(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
+        if (entries_.empty()) return free_if_idle();
+        last_use_ = broker::clock::now();
         for (; next_ < entries_.size() && to.takes(call, entries_[next_].payload_size); ++next_) {
             entry& one = entries_[next_];
             const std::string_view rest = std::string_view(bytes_).substr(one.offset);
@@ -75,6 +82,11 @@ private:
         bool is_tombstone;
     };
 
+    void free_if_idle() noexcept {
+        if (broker::clock::now() - last_use_ < std::chrono::seconds(1)) return;
+        std::string().swap(bytes_);
+        std::vector<entry>().swap(entries_);
+    }
     void drop_entries() noexcept {
         constexpr std::size_t max_kept_capacity = 16 << 20;
         if (bytes_.capacity() > max_kept_capacity) std::string().swap(bytes_);
@@ -83,6 +95,8 @@ private:
         next_ = 0;
     }
 
+    std::size_t max_bytes_ = SIZE_MAX;
+    broker::clock::time_point last_use_;
     transaction_stamps stamps_;
     std::string bytes_;
     std::vector<entry> entries_;

@@ -5,6 +5,7 @@
 #include "sql/connection.hpp"
 
 #include <mqb/sdk/batch.hpp>
+#include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/checkpoint_control.hpp>
 #include <mqb/sdk/positions_control.hpp>
 
@@ -33,7 +34,7 @@ public:
     // Readable when take() may find more.
     virtual pollfd watched() { return {-1, 0, 0}; }
     virtual void try_permissions() = 0;
-    // Returns how soon to call it again if it found nothing.
+    // Returns how soon to call it again if it found nothing. Until then, only an event causes a serve().
     virtual milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) = 0;
     virtual bool is_drained() = 0;
     virtual bool is_finite() const noexcept { return false; }

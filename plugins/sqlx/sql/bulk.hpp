@@ -53,7 +53,8 @@ public:
     }
     std::span<const row> rows() const noexcept { return rows_; }
     // It should fit into the socket buffers, so that the next one can be prepared while the server works.
-    bool is_full() const noexcept { return bytes_ >= (3 << 20) || rows_.size() >= 32'768; }
+    static constexpr std::size_t usual_bytes = 3 << 20;
+    bool is_full(std::size_t max_bytes = usual_bytes) const noexcept { return bytes_ >= max_bytes || rows_.size() >= 32'768; }
 
     // The statements for all rows. A further call converts only the rows added since.
     std::span<const statement> statements();

@@ -29,6 +29,8 @@ public:
     virtual void query(const statement& what, const row_visitor& each = {}) = 0;
     // Prepares the statement without running it.
     virtual void check_statement(const std::string& sql) = 0;
+    // Later calls prepare their statements again.
+    virtual void forget_statements() noexcept {}
     // For statements without values, such as DDL.
     virtual void execute(const std::string& sql) = 0;
     // `name` is NAME or SCHEMA.NAME. Nothing: there is no such table or view.

@@ -83,3 +83,7 @@ class CursorWithManyWriters(Dialect, sql_tables.Cursor):
 
     def input(self):
         return self.table(cursor_column="id", cursor_id="c", cursor_delay_ms=50)
+
+
+class Pooled(Dialect, sql_tables.Pooled):
+    pass

@@ -92,3 +92,7 @@ class BulkCopy(Dialect, sql_tables.Table):
 
     def output(self):
         return self.table(columns="auto", bulk_copy=True)
+
+
+class Pooled(Dialect, sql_tables.Pooled):
+    is_main = True
