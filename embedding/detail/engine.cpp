@@ -1,6 +1,7 @@
 #include "embedding/detail/engine.hpp"
 
 #include "embedding/route.hpp"
+#include "host/runtime/process_limits.hpp"
 #include "host/runtime/type_lookup.hpp"
 #include "host/state/replay_plan.hpp"
 
@@ -35,8 +36,7 @@ loading::describer describer_of(const bridge_options& options) {
 engine::engine(bridge_options options)
     : edition_(options.edition), log_(std::move(options.log), options.lowest),
       catalogue_(search_of(options), std::make_shared<loading::plugin_services>(), describer_of(options)),
-      pool_(std::make_unique<host::thread_pool>(options.threads != 0 ? options.threads
-                                                                     : std::max(4u, 2 * std::thread::hardware_concurrency()))) {
+      pool_(std::make_unique<host::thread_pool>(options.threads != 0 ? options.threads : host::own_process_limits().pool_threads())) {
     host::add_built_in(own_types_);
 }
 

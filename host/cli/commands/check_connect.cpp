@@ -6,6 +6,7 @@
 #include "host/cli/commands/check_coordinator.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/routes/descriptor_limit.hpp"
 #include "host/cli/routes/local_files.hpp"
 #include "host/cli/routes/supervisor.hpp"
 #include "host/cli/verify/commands.hpp"
@@ -125,6 +126,7 @@ public:
 
     int run(const loaded_routes& loaded, const connect_reporter& report) {
         warning_collector log;
+        raise_descriptor_limit();
         std::unique_ptr<supervisor> all;
         const auto take = [&] {
             const std::vector<route_report> reports = all->reports();

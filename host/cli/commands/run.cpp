@@ -37,7 +37,7 @@ struct operator_interfaces {
           requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {
         all.on_stopping([this] { systemd.stopping(); });
         boost::asio::post(all.control(), [this] { systemd.ready(); });
-        systemd.report_status([this, &all] { return service_status_line(all.reports(), reloads.was_last_applied()); });
+        systemd.report_status([this, &all] { return service_status_line(all.briefs(), reloads.was_last_applied()); });
         // Messages are worth more than the status: a file system without sockets is told and no more.
         if (auto opened = admin::server::open(all.control(), kept.directory.socket_file(), requests))
             server = std::move(*opened);

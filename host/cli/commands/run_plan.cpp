@@ -2,6 +2,7 @@
 
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/logs/journal.hpp"
+#include "host/cli/routes/descriptor_limit.hpp"
 #include "host/cli/trace/route_tracing.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/signal_guard.hpp"
@@ -95,6 +96,7 @@ const std::string& either(const std::string& first, const std::string& second) {
 int run_plan(std::vector<config::planned_route> plan, const plan_surroundings& in,
              const std::function<int(const std::vector<route_report>&)>& tell) {
     ignore_signals();
+    raise_descriptor_limit();
     loading::crash_report_prefix = journal_prefix(STDERR_FILENO, core::log_level::error);
     loading::install_crash_naming();
     std::unique_ptr<supervisor> all;

@@ -1,5 +1,6 @@
 #include "net/acceptor.hpp"
 
+#include <mqb/base/descriptor_reserve.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <sys/socket.h>
@@ -45,12 +46,14 @@ void acceptor::wait() {
 
 void acceptor::accept_ready() {
     constexpr int most_per_turn = 64;
+    const auto accept_one = [this] { return ::accept4(socket_.native_handle(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC); };
     is_paused_ = true;  // if a callback throws, the next tick resumes
     for (int i = 0; i < most_per_turn; ++i) {
-        const int descriptor = ::accept4(socket_.native_handle(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+        const int descriptor = uses_reserve_ ? base::open_with_reserve(accept_one) : accept_one();
         if (descriptor >= 0) {
             callbacks_.on_connection(tcp_socket(socket_.get_executor(), protocol_, descriptor));
         } else if (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS) {
+            callbacks_.on_pause();
             if (!std::exchange(has_warned_, true))
                 callbacks_.on_warning(sdk::join("new connections must wait: ", std::generic_category().message(errno),
                                                 ". Raise the limit on open files, or lower max_connections"));

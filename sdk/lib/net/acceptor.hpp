@@ -12,6 +12,7 @@ public:
     struct callbacks {
         std::function<void(tcp_socket)> on_connection;
         std::function<void(std::string_view)> on_warning;
+        std::function<void()> on_pause = [] {};  // the process has run out of descriptors
     };
 
     acceptor(asio::io_context& context, callbacks with) : socket_(context.get_executor()), callbacks_(std::move(with)) {}
@@ -20,8 +21,11 @@ public:
     // Throws retry_later, or bad_config for a port that the process may not use.
     void open(const listen_address& address, int backlog);
     void close() noexcept;
+    bool is_paused() const noexcept { return is_paused_; }
     // Resumes after the process has run out of descriptors.
     void tick();
+    // For the admin listener, which must respond when the routes have taken all other descriptors.
+    void use_descriptor_reserve() noexcept { uses_reserve_ = true; }
 
 private:
     void wait();
@@ -31,6 +35,7 @@ private:
     tcp protocol_ = tcp::v4();
     callbacks callbacks_;
     bool is_paused_ = false, has_warned_ = false;
+    bool uses_reserve_ = false;
 };
 
 }  // namespace mqb::net
