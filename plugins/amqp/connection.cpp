@@ -75,7 +75,6 @@ void connection::open_at(const broker::url& server) {
     amqp_set_handshake_timeout(get(), &timeout);
     amqp_set_rpc_timeout(get(), &timeout);
     create_small_pools();
-    broker_heard_.restart();
     log_in(server);
     beat_sent_.restart();
     amqp_channel_open(get(), channel);

@@ -106,7 +106,7 @@ private:
     amqp_socket_t* tls_socket(const std::string& host);
     void resize_frames(int frame_max);
     void create_small_pools();
-    void exchange_heartbeats();
+    void send_heartbeat();
     void log_in(const broker::url& server);
     bool close_channel() noexcept;
     void cork(bool is_on) noexcept;
@@ -131,7 +131,7 @@ private:
     std::uint64_t size_limit_ = UINT64_MAX;      // which the broker tells only by closing a channel; outlives the connection
     std::unique_ptr<char[]> properties_buffer_;  // allocated by the first publish()
     broker::pace heartbeat_;
-    broker::pace beat_sent_, broker_heard_;  // never later than the times that the library keeps for itself
+    broker::pace beat_sent_;  // never later than the time that the library keeps for itself
     bool is_blocked_ = false, is_corked_ = false, has_side_channel_ = false;
 };
 

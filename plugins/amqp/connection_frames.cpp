@@ -28,7 +28,7 @@ incoming* connection::next() {
         amqp_maybe_release_buffers(get());
         amqp_frame_t frame;
         const bool checks_heartbeats = heartbeat_.is_due(std::chrono::seconds(1));
-        if (checks_heartbeats) exchange_heartbeats();
+        if (checks_heartbeats) send_heartbeat();
         // The library misses the heartbeats of the broker only in a call that waits.
         const timeval wait{0, checks_heartbeats ? 1 : 0};
         const int status = amqp_simple_wait_frame_noblock(get(), &frame, &wait);
@@ -115,12 +115,11 @@ void connection::request_counts(std::string_view queue) {
 
 // A heartbeat leaves a little early if the thread is awake, so one wake-up usually serves both directions. Pending input may be the
 // broker's reason for closing, so a failed write is left for the read to report.
-void connection::exchange_heartbeats() {
+void connection::send_heartbeat() {
     const std::chrono::milliseconds interval = std::chrono::seconds(amqp_get_heartbeat(get()));
     if (interval.count() == 0) return;
-    pollfd ready{socket_, POLLIN | POLLOUT, 0};
+    pollfd ready{socket_, POLLOUT, 0};
     ::poll(&ready, 1, 0);
-    if ((ready.revents & POLLIN) != 0) broker_heard_.restart();
     const amqp_frame_t beat{AMQP_FRAME_HEARTBEAT, 0, {}};
     if ((ready.revents & POLLOUT) != 0 && beat_sent_.is_due(interval * 3 / 4)) amqp_send_frame(get(), &beat);
 }
@@ -129,7 +128,11 @@ broker::clock::time_point connection::next_heartbeat() const noexcept {
     constexpr std::chrono::milliseconds slack{100};  // lets the broker's heartbeat come first
     const std::chrono::seconds interval(socket_ < 0 ? 0 : amqp_get_heartbeat(get()));
     if (interval.count() == 0) return broker::clock::time_point::max();
-    return std::min(beat_sent_.due_at(interval), broker_heard_.due_at(2 * interval)) + slack;
+    tcp_info traffic{};  // the library hides the broker's heartbeats
+    socklen_t size = sizeof traffic;
+    if (::getsockopt(socket_, IPPROTO_TCP, TCP_INFO, &traffic, &size) != 0) return {};
+    const auto heard_at = broker::clock::now() - std::chrono::milliseconds(traffic.tcpi_last_data_recv);
+    return std::min(beat_sent_.due_at(interval), heard_at + 2 * interval) + slack;
 }
 
 void connection::keep_alive() {

@@ -17,8 +17,7 @@ public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)), topology_(connection_, config_, made),
           stream_(made, config_, connection_), history_(made, config_), subscription_(made, config_, connection_),
-          delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)),
-          max_backlog_bytes_(std::min<std::size_t>(subscription::max_backlog_bytes, broker::read_ahead_share(made.byte_budget()))) {}
+          delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)) {}
     sdk::status control(sdk::control_call& call);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
@@ -43,7 +42,8 @@ private:
     void flush() override;
     std::optional<std::uint64_t> lag() override;
 
-    bool is_full() const noexcept { return backlog_bytes_ >= max_backlog_bytes_; }  // prefetch_count knows no sizes
+    // Independent of the byte budget: RabbitMQ drops a client that stops reading, and a quorum queue limits the redeliveries.
+    bool is_full() const noexcept { return backlog_bytes_ >= subscription::max_backlog_bytes; }  // prefetch_count knows no sizes
 
     static constexpr std::chrono::seconds competitor_interval{2};
 
@@ -72,7 +72,6 @@ private:
     queue_history history_;
     subscription subscription_;
     const bool delivers_pending_first_;
-    const std::size_t max_backlog_bytes_;
     broker::pace competitors_counted_;
     broker::clock::time_point opened_at_, last_full_at_;
     bool has_logged_wait_ = false, has_warned_of_competitor_ = false;

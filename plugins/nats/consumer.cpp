@@ -10,7 +10,6 @@ namespace mqb::nats {
 namespace {
 
 constexpr std::chrono::milliseconds status_delay{10}, long_status_delay{100};
-constexpr std::chrono::nanoseconds long_pull_time = std::chrono::seconds(5);
 constexpr std::int64_t pull_bytes = 8 << 20;
 
 // A received message is one allocation, which is a little larger than what the server counts against a pull.
@@ -220,7 +219,8 @@ void consumer::warn_of_last_deliveries() {
 void consumer::finish_pull() {
     collect_pulled();
     if (!pulls_.empty()) jetstream_->await_pulls(consumer_.name);
-    for (broker::pace waited; !pulls_.empty() && !waited.is_due(2 * pull_time); collect_pulled()) {
+    const auto deadline = std::max(broker::clock::now() + pull_time, pulls_end_at_) + pull_time;
+    for (; !pulls_.empty() && broker::clock::now() < deadline; collect_pulled()) {
         if (jetstream_->consumer(consumer_.name).ack_pending <= std::ssize(held_) + std::ssize(backlog_)) return;
         pollfd rung = connection_->watched();
         ::poll(&rung, 1, 10);
@@ -413,7 +413,7 @@ void consumer::pull_first(std::int64_t batch_size) {
     }
     // NATS 2.9 postpones a redelivery that exceeds the byte limit of a pull, and repeats another message. So the limit is generous, or
     // the number of messages bounds the size instead.
-    const std::int64_t max_bytes = 4 * bytes;
+    const std::int64_t max_bytes = 4 * std::max(pull_bytes, largest_message);
     const std::int64_t safe_count = std::max<std::int64_t>(std::min(max_bytes, byte_share_) / largest_message, 1);
     const std::int64_t likely_count = std::min(messages, messages_within(max_bytes) / 2);
     if (likely_count > safe_count && (!recovery_ || recovery_->tolerates_full_pull()))
@@ -445,9 +445,10 @@ std::uint64_t consumer::send_pull(std::int64_t messages, std::int64_t bytes) {
     bytes = within(bytes, consumer_.max_bytes);
     const auto round_trip = std::chrono::ceil<broker::clock::duration>(window_.round_trip());
     const bool is_long = may_pull_long();
-    const std::chrono::nanoseconds duration(within((is_long ? long_pull_time : pull_time).count(), consumer_.max_expires));
+    const std::chrono::nanoseconds duration(within((is_long ? long_pull_time_ : pull_time).count(), consumer_.max_expires));
     const auto deadline = broker::clock::now() + duration + round_trip + (is_long ? long_status_delay : status_delay);
     const std::uint64_t id = pulls_.add(messages, bytes, deadline);
+    pulls_end_at_ = std::max(pulls_end_at_, deadline);
     connection_->publish(sdk::join("$JS.API.CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_.name).c_str(),
                          sdk::join(R"({"batch":)", messages, R"(,"max_bytes":)", bytes, R"(,"expires":)", duration.count(), '}'),
                          sdk::join(inbox_, id).c_str());

@@ -26,7 +26,8 @@ public:
     consumer(const sdk::context& made, const config& with)
         : broker::log_consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made),
           requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)),
-          byte_share_(static_cast<std::int64_t>(broker::read_ahead_share(made.byte_budget()))), send_window_(sdk::send_window_of(made)) {
+          byte_share_(static_cast<std::int64_t>(broker::read_ahead_share(made.byte_budget()))), send_window_(sdk::send_window_of(made)),
+          long_pull_time_(std::clamp<std::chrono::nanoseconds>(made.shutdown_timeout() / 2, pull_time, 5 * pull_time)) {
         if (!config_.no_jetstream) gaps_.emplace(made, config_);
         if (!config_.no_jetstream && !config_.subscriber_mode && sdk::must_give_stamps(made)) stamper_.emplace(config_);
     }
@@ -91,6 +92,7 @@ private:
     const bool requires_order_;
     const std::int64_t byte_share_;
     const std::int64_t send_window_;
+    const std::chrono::nanoseconds long_pull_time_;  // of an idle input; a stop may have to wait for its end
     connector connector_{[this] { return is_stopping(); }};
     std::optional<connection> connection_;
     const std::string status_subject_ = sdk::join(inbox_prefix, broker::unique_name());
@@ -117,7 +119,7 @@ private:
     std::int64_t message_bytes_ = 0;  // the mean of the last arrivals
     bool is_redelivering_ = false;    // the server sends redeliveries first, so a new message ends them
     std::size_t batch_size_ = 0;
-    broker::clock::time_point taken_at_, arrived_at_;
+    broker::clock::time_point taken_at_, arrived_at_, pulls_end_at_;
     broker::pace extended_;
     bool has_unconfirmed_replies_ = false;
     std::vector<std::pair<receipt, std::string>> deferred_;  // acknowledgements that wait for those replies

@@ -1,6 +1,7 @@
 """What a broker endpoint costs while it is idle or its route is blocked, and what it still notices then."""
 
 import contextlib
+import os
 import pathlib
 import re
 import time
@@ -81,13 +82,22 @@ class Heartbeats(Sleeps):
 class Nats(Heartbeats, broker_faults.Case):
     server_class = servers.Nats
 
-    def test_O03_a_blocked_route_reads_ahead_within_its_share_and_larger_messages_pass(self):
-        payloads = [number.ljust(100_000, "x") for number in numbers(40)] + ["y" * 900_000, "last"]
-        self.send(payloads, self.server.output(self.name))
+    def observed_input(self):
         link = self.enterContext(Proxy())
         traffic = bytearray()
         link.target, link.rewrite = self.server.port, lambda piece: traffic.extend(piece) or piece
-        running = self.stall(self.server.input(self.name, **self.behind(link)), 1, max_in_flight_bytes="512KiB")
+        return self.server.input(self.name, **self.behind(link)), traffic
+
+    def test_O05_an_idle_pull_ends_within_half_of_the_shutdown_timeout(self):
+        source, traffic = self.observed_input()
+        self.resume(source, shutdown_timeout_ms=6000)
+        self.until(lambda: b'"expires":3000000000}' in traffic)
+
+    def test_O03_a_blocked_route_reads_ahead_within_its_share_and_larger_messages_pass(self):
+        payloads = [number.ljust(100_000, "x") for number in numbers(40)] + ["y" * 900_000, "last"]
+        self.send(payloads, self.server.output(self.name))
+        source, traffic = self.observed_input()
+        running = self.stall(source, 1, max_in_flight_bytes="512KiB")
         self.until(lambda: b"+WPI" in traffic)
         running.close()
         self.assertLessEqual(len(set(re.findall(rb"\n(\d+)xxx", bytes(traffic)))), 12)
@@ -116,8 +126,8 @@ class Rabbit(Heartbeats, broker_faults.Case):
             return self.memory_of(running)
 
         huge_pages = pathlib.Path("/sys/kernel/mm/transparent_hugepage/enabled")
-        if huge_pages.exists() and "[always]" in huge_pages.read_text():
-            self.skipTest("huge pages hide the size of a route")
+        if os.environ.get("MQB_SANITIZED") or (huge_pages.exists() and "[always]" in huge_pages.read_text()):
+            self.skipTest("sanitizers and huge pages hide the size of a route")
         self.assertLess(memory_with(11) - memory_with(1), 10 * 1500)
 
 

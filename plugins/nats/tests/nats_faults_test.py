@@ -49,6 +49,8 @@ class JetStream(broker_faults.Case):
         with target.down():
             self.publish(numbers(45))
             self.assertTrue(running.wait_for("near its limit of 50 messages, beyond which it drops unread messages"))
+            # An open pull would fetch one message for each that the stream drops.
+            self.until(lambda: self.ask(lambda api: api.consumer_info(self.name, "d")).num_waiting == 0)
             self.publish(numbers(55, 45))
             self.assertTrue(running.wait_for(r"discarded \d+ messages"))
             self.publish(numbers(100, 100))
