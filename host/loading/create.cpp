@@ -153,7 +153,7 @@ asio::awaitable<core::result<void>> creation::try_to_run(std::shared_ptr<creatio
     }
     const auto pool = co_await asio::this_coro::executor;
     const unsigned threads = core::threads_per_step(self->side_ == MQB_SIDE_PUBLISHER ? self->context_.concurrency : 1);
-    if (self->what_.factory->kind == offer_kind::middleware && threads > 1) self->instance_->host().set_sharing({pool, threads});
+    if (self->what_.factory->what.kind == offer_kind::middleware && threads > 1) self->instance_->host().set_sharing({pool, threads});
     core::result<void> prepared = self->prepare();
     if (!prepared) {
         self->give_up(false);

@@ -198,6 +198,7 @@ class Environment(Case):
         }
         with mock.patch.dict(os.environ, overrides):
             lines = self.succeed("upgrade", "--write", path).stderr.splitlines()
+        self.assertIn("set memory_limit to none", lines.pop())
         self.assertEqual(
             [line.split()[-1] for line in lines[1:]],
             [

@@ -97,6 +97,11 @@ std::vector<source_file> upgrader::run() {
     for (const config::finding& warning : original_.found.sorted())
         if (warning.text == "no route refers to it")
             remarks_.push_back(warning.line() + "; if another file does, upgrade both together, because its defaults depend on the route");
+    // A pin would override the limit of a file that was not given, and an embedding application would refuse it.
+    if (!original_.set.memory_limit.value)
+        remarks_.emplace_back(
+            "note: once all files are edition 2, the routes share 80% of a container's memory limit; "
+            "to turn that off, set memory_limit to none");
 
     std::vector<source_file> changed = files_;
     for (const source_file& file : files_)

@@ -53,9 +53,10 @@ void acceptor::accept_ready() {
         if (descriptor >= 0) {
             callbacks_.on_connection(tcp_socket(socket_.get_executor(), protocol_, descriptor));
         } else if (errno == EMFILE || errno == ENFILE || errno == ENOMEM || errno == ENOBUFS) {
+            const int error = errno;
             callbacks_.on_pause();
             if (!std::exchange(has_warned_, true))
-                callbacks_.on_warning(sdk::join("new connections must wait: ", std::generic_category().message(errno),
+                callbacks_.on_warning(sdk::join("new connections must wait: ", std::generic_category().message(error),
                                                 ". Raise the limit on open files, or lower max_connections"));
             return;
         } else {
