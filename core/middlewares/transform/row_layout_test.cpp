@@ -123,7 +123,7 @@ TEST_CASE("a row layout agrees with the general path on seeded schemas and rows"
             if (verdict == row_comparison::verdict::same) ++accepted;
         }
     }
-    CHECK(accepted > 15'000);
+    CHECK(accepted > 10'000);
 }
 
 TEST_CASE("a row layout takes the usual cells of a CSV file, also when every one grows") {

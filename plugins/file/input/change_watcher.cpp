@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstring>
 #include <system_error>
+#include <utility>
 
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -66,10 +67,12 @@ void change_watcher::cancel(const void* owner, std::uint64_t operation) {
     const auto found =
         std::ranges::find_if(held_, [&](const auto& entry) { return entry.second.owner == owner && entry.second.call.id() == operation; });
     if (found == held_.end()) return;
-    const auto cancelled = held_.extract(found);
-    remove_if_unused(cancelled.key());
+    const int watch = found->first;
+    sdk::operation<sdk::receive_call> cancelled = std::move(found->second.call);
+    held_.erase(found);
+    remove_if_unused(watch);
     lock.unlock();
-    cancelled.mapped().call.complete(sdk::status::cancelled);
+    cancelled.complete(sdk::status::cancelled);
 }
 
 void change_watcher::await_completions() { const std::lock_guard lock(completion_mutex_); }

@@ -33,8 +33,8 @@ class FileIdle(bridge.Case):
         form = "{0}:\n  input: {{file: {{path: {1}, format: raw}}}}\n  output: {{file: {{path: {0}.out, format: raw}}}}\n"
         self.write("routes.yaml", "".join(form.format(route, path) for route, path in sources.items()))
         running = self.start("run", "routes.yaml")
-        inodes = {path.stat().st_ino for path in files.values()}
-        self.until(lambda: self.watched_inodes(running) == inodes)
+        # On overlayfs, fdinfo and stat can give one file different numbers.
+        self.until(lambda: len(self.watched_inodes(running)) == len(files))
 
         for path in (files["appended"], target):
             with path.open("a") as file:
