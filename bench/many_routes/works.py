@@ -86,6 +86,8 @@ class Bench:
     def idle(self, program: Program) -> Figures:
         with self.queue() as source, self.queue() as target, program.running(self.all_routes(program, source.name, target.name)) as host:
             host.wait_until_connected(self.port, self.routes)
+            if self.kind == "kafka":  # a new broker can take longer to admit the groups than the probe waits
+                time.sleep(0.15 * self.routes)
             delivering = self.deliveries(source, target)
             seconds = self.seconds * (4 if program.name == "mqbridge" else 1)  # its heartbeats are up to 20 seconds apart
             time.sleep(0.4 * seconds)

@@ -96,7 +96,9 @@ bool is_warning(int level, std::string_view facility, std::string_view text) {
         facility == "CONFWARN" && text.find("enable.gapless.guarantee is experimental") != std::string_view::npos;
     // A new cluster answers its first producer in this way, and the library retries.
     const bool is_starting = facility == "GETPID" && text.find("Coordinator load in progress") != std::string_view::npos;
-    return level == 4 && !is_about_own_setting && !is_starting;
+    // It also retries a request that was sent on the bootstrap connection just before it dropped that.
+    const bool has_left_bootstrap = facility == "GETPID" && text.find("Broker handle destroyed") != std::string_view::npos;
+    return level == 4 && !is_about_own_setting && !is_starting && !has_left_bootstrap;
 }
 
 void forward_log(sdk::host_ref host, int level, std::string_view facility, std::string_view text) {
@@ -308,12 +310,15 @@ void client::recovered() {
     if (std::exchange(is_in_trouble_, false) && !is_muted_) host_.connected();
 }
 
-// librdkafka has no call for this. The pinned version reads the integer for each fetch, and derives nothing from it at the start.
+// librdkafka has no call for this, and no lock. In the audited version, rd_kafka_conf_set stores one aligned int, and a "modified" bit
+// that is set already. Only rd_kafka_broker_fetch_toppars reads that int after the start: for the request, for its timeout, and to
+// compare it with 1,000. Any mix of old and new values below 1,000 is valid there. Check this again before admitting another version.
 void client::set_fetch_wait(int milliseconds) {
-    for (const char* name : {"fetch.wait.max.ms", "fetch.min.bytes", "socket.timeout.ms"})
+    for (const char* name : {"fetch.wait.max.ms", "fetch.min.bytes", "socket.timeout.ms", "plugin.library.paths"})
         if (value_of(config_.consumer_options, name)) return;
-    static const bool is_pinned = is_library_patched();
-    if (!is_pinned) return;
+    constexpr int audited_version = 0x020e02ff;
+    static const bool is_audited = rd_kafka_version() == audited_version && is_library_patched();
+    if (!is_audited) return;
     auto* const live = const_cast<rd_kafka_conf_t*>(rd_kafka_conf(get()));
     char why[128];
     rd_kafka_conf_set(live, "fetch.wait.max.ms", std::to_string(milliseconds).c_str(), why, sizeof why);

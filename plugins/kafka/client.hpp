@@ -62,7 +62,7 @@ public:
     void leave_behind() noexcept { (void)handle_.release(); }
     // Makes a consumer fetch now, if its queue has room again.
     void wake_fetchers();
-    // For a consumer's next fetches. It has no effect if the user's properties decide the wait, or with an unpatched library.
+    // For a consumer's next fetches; below 1,000. It has no effect if the user's properties decide the wait, or with another library.
     void set_fetch_wait(int milliseconds);
     // Whether a broker answers a small request in time.
     bool is_answered(int timeout_ms) const;

@@ -95,6 +95,8 @@ void consumer::close() noexcept {
     settled_count_ = committing_count_ = 0;
     commit_window_ = {};
     commit_round_trip_ = broker::clock::duration::max();
+    timed_commits_ = 0;
+    max_uncommitted_ = base::growing_window(config_.max_uncommitted, config_.uncommitted_ceiling.value_or(0));
     is_quiet_ = false;
 }
 

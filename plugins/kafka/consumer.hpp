@@ -126,6 +126,7 @@ private:
     commit_window commit_window_;
     base::growing_window max_uncommitted_{config_.max_uncommitted, config_.uncommitted_ceiling.value_or(0)};
     broker::clock::duration commit_round_trip_ = broker::clock::duration::max();  // the shortest of this connection
+    std::uint64_t timed_commits_ = 0;
     broker::clock::time_point active_at_;
     bool is_quiet_ = false;  // every partition has been at its end for a while
 };

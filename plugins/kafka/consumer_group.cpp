@@ -326,6 +326,8 @@ void consumer::finish_commit(rd_kafka_event_t* answer) {
     note_commit(*started);
     const auto now = broker::clock::now();
     commit_round_trip_ = std::min(commit_round_trip_, now - *started);
+    constexpr std::uint64_t min_timed_commits = 8;  // the first ones can be slow on a near broker too
+    if (++timed_commits_ < min_timed_commits) return;
     max_uncommitted_.note_confirmed(commit_window_.committed_count() - earlier_count, commit_round_trip_, now.time_since_epoch());
 }
 

@@ -7,6 +7,7 @@ namespace {
 constexpr const char* unpacked_limit = "fetch.max.unpacked.bytes";
 
 // The limits at the full budget. A fetch starts only while the queue is below both of its limits.
+// queued_bytes and unpacked_bytes add up to half of that budget.
 struct fetch_sizes {
     std::uint64_t queued_records;
     std::uint64_t queued_bytes;
@@ -16,7 +17,7 @@ struct fetch_sizes {
 
 constexpr fetch_sizes usual_sizes{20'000, 16 << 20, 1 << 20, 16 << 20};
 // One fetch is in flight for each broker, so a higher limit on uncommitted records helps only with larger fetches.
-constexpr fetch_sizes growing_sizes{32'000, 12 << 20, 2 << 20, 24 << 20};
+constexpr fetch_sizes growing_sizes{32'000, 8 << 20, 2 << 20, 24 << 20};
 
 bool has_own_fetch_size(const properties& options) {
     constexpr std::array names{"fetch.max.bytes", "fetch.min.bytes", "max.partition.fetch.bytes", "fetch.message.max.bytes"};

@@ -21,6 +21,11 @@ INTENDED = {
     # Values stay the same on a server with the default settings.
     ("sqlx", "portable_values", True),
     ("postgres_cdc", "portable_values", True),
+    # Shared connections write the same rows.
+    ("sqlx", "pool_size", 10),
+    # Only the bound on duplicates grows, and Connect repeats everything since its last periodic commit.
+    ("kafka", "uncommitted_ceiling", 40000),
+    *(("route", "send_window_ceiling", 4 * window) for window in (8, 32, 128)),
     # These routes send no replies.
     ("ibmmq", "reply_format", "request"),
     ("ibmmq", "reply_correlation", "correlation_id"),

@@ -84,6 +84,8 @@ class Distance(routes.Case):
             self.assertLess(int(re.search(r"VmHWM:\s*(\d+)", status)[1]), (100 + larger_code) * 1024)
 
     def test_overlapping_commits_keep_the_bound_on_duplicates(self):
+        self.addCleanup(setattr, self.proxy, "round_trip", self.proxy.round_trip)
+        self.proxy.round_trip = 0.2  # so that the window limits the rate on a busy machine too
         self.produce(records(90000, 8))
         running = self.host(r=route(self.source(max_uncommitted=1000), file("out"), batch_size=10))
         self.until(lambda: len(self.lines()) > 10000)
@@ -94,6 +96,8 @@ class Distance(routes.Case):
         self.assertIn(len(self.lines()) - self.committed(), range(1000 + 10 * (8 + 2) + 1))
 
     def test_the_bound_on_duplicates_grows_to_its_ceiling(self):
+        self.addCleanup(setattr, self.proxy, "round_trip", self.proxy.round_trip)
+        self.proxy.round_trip = 0.2  # so that the window limits the rate on a busy machine too
         self.produce(records(90000, 8))
         source = self.source(max_uncommitted=20, uncommitted_ceiling=200)
         running = self.until_state(self.host(r=route(source, file("out"), batch_size=2)))
@@ -106,7 +110,7 @@ class Distance(routes.Case):
             written = len(self.lines())  # first, so that a delay can only lower the result
             return written - sum(max(0, partition.offset) for partition in consumer.committed(partitions, bridge.PATIENCE))
 
-        self.until(lambda: len(self.lines()) > 3000 and uncommitted() > 20 + in_flight)
+        self.until(lambda: len(self.lines()) > 1500 and uncommitted() > 20 + in_flight)
         running.process.send_signal(signal.SIGSTOP)
         self.proxy.cut()
         running.close()

@@ -14,14 +14,17 @@ public:
     explicit distance_report(const context& creation) noexcept
         : table_(creation.table_of<mqb_route_distance>("", MQB_ROUTE_DISTANCE_ID)), host_(creation.raw().host) {}
 
-    // Call it after each connect. `request` waits for something that the server answers at once. It runs up to three times, because one
-    // sample can include other delays, and not at all if the route's window is fixed. Returns whether the window can grow now.
+    // Call it after each connect. `request` waits for something that the server answers at once. A busy machine delays some
+    // answers, so the server counts as distant only if at least three in a row, over at least 100 ms, are slow. `request` does not run
+    // if the route's window is fixed. Returns whether the window can grow now.
     bool measure(const auto& request) const {
         if (table_ == nullptr) return false;
-        constexpr int max_samples = 3;
+        constexpr int min_samples = 3;
+        const auto earliest_end = std::chrono::steady_clock::now() + std::chrono::milliseconds(100);
         auto shortest = std::chrono::nanoseconds::max();
-        for (int sample = 0; sample < max_samples && shortest >= base::growing_window::min_round_trip; ++sample) {
+        for (int sample = 0; shortest >= base::growing_window::min_round_trip; ++sample) {
             const auto start = std::chrono::steady_clock::now();
+            if (sample >= min_samples && start >= earliest_end) break;
             request();
             shortest = std::min<std::chrono::nanoseconds>(shortest, std::chrono::steady_clock::now() - start);
         }
