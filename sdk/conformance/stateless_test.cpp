@@ -48,20 +48,16 @@ private:
     bool has_warned_ = false;
 };
 
-struct config {
-    static constexpr auto options() { return sdk::options(); }
-};
-
 template <class Base>
 struct side final : Base {
-    side(const sdk::context& context, const config&)
+    side(const sdk::context& context, const sdk::no_config&)
         : Base(context, "sample", payload::on_error::fail, [](const payload::step_context& own) { return std::make_unique<step>(own); }) {}
 };
 
 void expect(behaviour kind, const std::string& text) {
     selected = kind;
-    using input = sdk::offer_middleware<"sample", config, side<payload::stateless_consumer>>;
-    using output = sdk::offer_middleware<"sample", config, sdk::none, side<payload::stateless_publisher>>;
+    using input = sdk::offer_middleware<"sample", sdk::no_config, side<payload::stateless_consumer>>;
+    using output = sdk::offer_middleware<"sample", sdk::no_config, sdk::none, side<payload::stateless_publisher>>;
     for (const mqb_factory* factory : {&input::factory, &output::factory}) {
         const mqb_plugin plugin{sizeof(mqb_plugin), MQB_ABI_DRAFT, {"sample", 6}, {"1", 1}, {"MIT", 3}, &factory, 1, 0, nullptr};
         std::ostringstream report;

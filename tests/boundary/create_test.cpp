@@ -1,9 +1,14 @@
 // Factories: promises, create with all its ways to fail, tables that are short or have holes, and plugin middlewares.
 #include "factory_fixture.hpp"
+#include "host/loading/plugin_publisher.hpp"
+
+#include <mqb/stateless.h>
 
 #include <doctest/doctest.h>
+#include <boost/asio/executor_work_guard.hpp>
 
 #include <future>
+#include <latch>
 #include <stdexcept>
 
 using namespace mqb;
@@ -300,4 +305,48 @@ TEST_CASE_FIXTURE(factory_fixture, "a middleware changes the inner promises; wit
         "{}", core::consumer_side, inner);
     REQUIRE(kept.has_value());
     CHECK(kept->flags == inner.flags);
+}
+
+TEST_CASE_FIXTURE(factory_fixture, "O12: a stateless middleware works on an expensive batch with all allowed cores at once") {
+    static constexpr std::uint32_t cores = 6;
+    mqb_host* host = nullptr;
+    const mqb_stateless* table = nullptr;
+    test_factory::create = [&](mqb_create* c) {
+        host = c->host;
+        table = static_cast<const mqb_stateless*>(host->table->table_of(host, text(""), text(MQB_STATELESS_ID)));
+        c->made = &publisher;
+        return MQB_OK;
+    };
+    fake_publisher output;
+    loading::plugin_publisher inner{make_instance(side), &output.base, fake_publisher::table};
+    core::set_allowed_cores(cores);
+    auto outer = run(
+        loading::plugin_middleware_factory{made_by.offered(loading::offer_kind::middleware), services}.wrap(side.context(), "{}", inner));
+    core::set_allowed_cores(0);
+    REQUIRE(outer.has_value());
+    REQUIRE(table != nullptr);
+    REQUIRE(table->max_workers(host) == cores);
+
+    std::latch all_workers{cores};
+    const auto be_slow = [](void*, std::uint32_t, std::uint32_t, std::uint32_t) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    };
+    const auto meet = [](void* latch, std::uint32_t, std::uint32_t begin, std::uint32_t end) {
+        CHECK(end - begin == 1);
+        static_cast<std::latch*>(latch)->count_down(end - begin);
+        while (!static_cast<std::latch*>(latch)->try_wait()) std::this_thread::yield();
+    };
+    publisher.send = [&](mqb_send*) {
+        CHECK(table->run(host, 1, be_slow, nullptr) == MQB_OK);
+        return table->run(host, cores, meet, &all_workers);
+    };
+    io.restart();
+    std::vector<std::jthread> pool(cores - 1);
+    const auto running = boost::asio::make_work_guard(io);
+    for (std::jthread& thread : pool) thread = std::jthread([this] { io.run(); });
+    recorded<core::send_call> c;
+    CHECK((*outer)->send(c) == status::ok);
+    io.stop();
+    CHECK(close(side, **outer) == status::ok);
+    CHECK(close(side, inner) == status::ok);
 }

@@ -64,10 +64,15 @@ class Components(web.Case):
             project(middleware LANGUAGES CXX)
             find_package(mqbridge-sdk REQUIRED COMPONENTS payload OPTIONAL_COMPONENTS http_client)
             find_package(mqbridge-sdk REQUIRED COMPONENTS json payload)
+            mqb_add_plugin(reverse SOURCES plugin.cpp LIBS mqb::payload)
         """
+        guide = (TREE / "docs/stateless-steps.md").read_text()
+        self.write("plugin.cpp", guide.partition("```cpp\n")[2].partition("```")[0])
         self.write("CMakeLists.txt", project)
         self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON")
-        self.cmake("--build", "build", "--target", "mqb_json", "mqb_payload")
+        self.cmake("--build", "build", "--target", "mqb_json", "mqb_payload", "all")
+        report = self.bridge("conformance", "build/libmqb_reverse.so", "--case", "middleware_stateless").stdout
+        self.assertRegex(report, "pass +reverse/middleware_stateless")
 
 
 if __name__ == "__main__":
