@@ -58,6 +58,13 @@ void weaken_by_pipes(const planned_ends& ends, guarantee& has) {
                               : ends.output_chain.front().name + " writes to a pipe, which does not confirm delivery";
 }
 
+// Such an output needs its sends in order, and therefore promises `ordered`.
+void weaken_by_overlap(const planned_ends& ends, const core::route_definition& route, guarantee& has) {
+    if (!has.is_ordered || route.keep_order || route.order_by || !ends.facts.output.contains("overlaps_keys")) return;
+    has.is_ordered = false;
+    has.disorder = ends.output_chain.front().name + " keeps only the order of each key, unless the route has require: [ordered]";
+}
+
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints, types.middlewares);
@@ -99,6 +106,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         to.warning(from.at, from.path, text);
     warn_of_loss(from, ends, *route.has, to);
     weaken_by_pipes(ends, *route.has);
+    weaken_by_overlap(ends, effective, *route.has);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;

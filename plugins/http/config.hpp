@@ -71,6 +71,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     std::uint32_t internal_buffer_size = 0, concurrency_limit = 0, max_connections = 0, workers = 0;
     std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, interval_ms = 0;
     bool follow_redirects = true;
+    bool limit_read_ahead = false;
     std::uint64_t max_body_bytes = 0;
     std::optional<http_pages::settings> pages;
 
@@ -80,6 +81,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     batch_format batch = batch_format::none;
     bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
     bool reply_needs_address = false;
+    bool fast_https = false;
     sdk::child_field stream_response_to;
     sdk::name_field url_from;
     std::vector<std::string> allowed_hosts;
@@ -209,6 +211,9 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .by_default(100)
                 .at_least(1)
                 .doc("How many requests may wait for the route. Further ones get 503 unless there is room within a second."),
+            listener_option("limit_read_ahead", &config::limit_read_ahead)
+                .by_default(false)
+                .doc("If the route's memory budget is below 64 MiB, leaves bodies unread while half of it is waiting for the route."),
             listener_option("max_body_bytes", &config::max_body_bytes)
                 .by_default("256 MiB")
                 .size()
@@ -272,6 +277,9 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
             output_option("expect_continue", &config::expect_continue)
                 .by_default(false)
                 .doc("Sends `Expect: 100-continue`, and waits up to a second for the server's consent before it sends the body."),
+            output_option("fast_https", &config::fast_https)
+                .by_default(false)
+                .doc("Reads HTTP/1 responses over TLS with the faster and stricter parser of plain HTTP."),
             output_option("metadata_headers", &config::metadata_headers)
                 .by_default(true)
                 .doc("Sends a message's metadata as request headers."),

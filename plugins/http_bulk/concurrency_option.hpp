@@ -10,8 +10,6 @@ constexpr auto concurrency_option(auto member) {
         .at_least(1)
         .at_most(64)
         .publisher_only()
-        .warns(R"([{"limit":true,"above":1,"without":["generate_ids"],"text":"order holds for each document; for order between )"
-               R"(documents, add `ordered` to the route's `require`"}])")
         .doc("The number of write requests in flight. They never share a document, and a route that asks for order sends one at a time.");
 }
 

@@ -42,6 +42,7 @@ private:
         request.keeps_headers = needs_response() || request.is_stream;
         if (sink_.builder_->link_hosts()) return request_link();
         request.may_leave_curl = true;
+        request.may_leave_curl_with_tls = sink_.session_.settings().fast_https;
         return step::send();
     }
 

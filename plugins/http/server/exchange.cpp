@@ -24,7 +24,7 @@ void exchange::tick(net::clock::time_point now) {
     if (owner_->is_route_blocked() && is_waiting_for_route())
         return finish(unavailable("The route cannot deliver messages at the moment; the message may still be delivered"));
     if (now < deadline_) return;
-    if (is_paused() && !is_waiting_for_route()) return finish(service::overloaded());
+    if (owner_->settings().limit_read_ahead && is_paused() && !is_waiting_for_route()) return finish(service::overloaded());
     if (is_waiting_for_route()) owner_->warn_of_timeout();
     finish(is_waiting_for_route() ? text_response(504, "The route did not finish in time; the message may still be delivered")
                                   : text_response(408, "The request body arrived too slowly"));

@@ -18,6 +18,8 @@ class Surface(edition_routes.Case):
             ("input", LISTENER | {"mode": "poll"}, "makes the input a client"),
             ("input", RESOURCE | {"mode": "poll", "poll_interval": "1m"}, {"interval_ms": 60000, "answer_head_and_options": None}),
             ("output", ORIGIN, {"forward_method": False, "forward_credentials": False, "plain_headers": True}),
+            ("input", LISTENER, {"limit_read_ahead": True}),
+            ("output", {"url": "https://localhost/events"}, {"fast_https": True}),
             ("output", RESOURCE | {"format": "lines"}, {"format": "raw"}),
         ]
         self.assert_cases("http", {}, cases)

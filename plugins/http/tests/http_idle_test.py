@@ -57,7 +57,7 @@ class Idle(web.Case):
     def test_O05_polling_inputs_sleep_between_requests(self):
         stub = self.stub(lambda request: request.reply(200, b'{"items":[]}'))
         poll = {"url": stub.url, "mode": "poll", "interval_ms": 3_600_000}
-        pages = poll | {"pages": {"items": "/items"}}
+        pages = poll | {"pages": {"items": "/items", "cursor": {"link": True}}}
         running = self.host(r=route({"http": poll}, None), pages=route({"http": pages}, None))
         self.until(lambda: len(stub.requests) == 2)
         self.until_asleep(running)
@@ -78,14 +78,14 @@ class Idle(web.Case):
 
 class Budget(web.Case):
     def test_O03_bodies_beyond_the_budget_wait_and_pass(self):
-        self.until_state(self.host(r=route(self.listener(), web.ECHO, max_in_flight_bytes="256KiB")))
+        self.until_state(self.host(r=route(self.listener(limit_read_ahead=True), web.ECHO, max_in_flight_bytes="256KiB")))
         body = b"x" * 400_000
         with concurrent.futures.ThreadPoolExecutor(16) as pool:
             self.assertTrue(all(pool.map(lambda _: self.post(body).body == body, range(48))))
 
     def test_O03_a_blocked_route_stops_reading_bodies(self):
         output = {"http": {"url": self.stub(web.Handler.hang).url}}
-        self.until_state(self.host(r=route(self.listener(), output, max_in_flight_bytes="256KiB")))
+        self.until_state(self.host(r=route(self.listener(limit_read_ahead=True), output, max_in_flight_bytes="256KiB")))
         head = b"POST / HTTP/1.1\r\nhost: h\r\ncontent-length: %d\r\n\r\n"
         for _ in range(40):
             self.connect().sendall(head % 30_000 + bytes(30_000))

@@ -40,7 +40,7 @@ class Options(Case):
 
     def test_requests_overlap_only_where_the_documents_are_known(self):
         def search(action, **options):
-            return endpoint("http_bulk", upsert={"path": "/i/_bulk", "action": action}, **options)
+            return endpoint("http_bulk", upsert={"path": "/i/_bulk", "action": json.dumps(action)}, **options)
 
         keyed = {"_id": "${payload:id}"}
         outputs = [
@@ -48,12 +48,17 @@ class Options(Case):
             (endpoint("opensearch", index="i", pipeline="p"), {"concurrency": None}),
             (endpoint("opensearch", index="i", pipeline="p", concurrency=2), "has no effect"),
             (search({"index": keyed}), {"concurrency": 4}),
-            (search(json.dumps({"index": keyed})), {"concurrency": 4}),
             (search({"create": keyed}), {"concurrency": None}),
             (search({"index": {}}, concurrency=2), "has no effect"),
         ]
         self.assert_defaults("output", outputs)
-        self.assertIn("order holds for each document", self.assert_check(self.route_file(target=outputs[0][0])))
+        for target, expected in outputs:
+            if isinstance(expected, dict):
+                report = self.assert_check(self.route_file(target=target))
+                self.assertIn("only the order of each key" if expected["concurrency"] else ", ordered", report)
+        for written, order in ((None, ", ordered"), (1, ", ordered"), (2, ", not ordered")):
+            self.assertIn(order, self.assert_check(self.route_file(target=endpoint("opensearch", index="i", concurrency=written))))
+        self.assertIn(", ordered", self.assert_check(self.route_file(target=outputs[0][0], require=["ordered"])))
         ordered = [(outputs[0][0], {"concurrency": None}), (endpoint("opensearch", index="i", concurrency=2), "asks for order")]
         self.assert_defaults("output", ordered, require=["ordered"])
 

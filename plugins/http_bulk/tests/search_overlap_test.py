@@ -60,7 +60,7 @@ class Overlap:
 
     def start_route(self, index, documents, output_options, **options):
         output = self.output(self.stub(index).url, operation="${payload:op}", **output_options)
-        return self.host("--drain", r=web.route(self.source(documents), output, batch_size=2, **options))
+        return self.host("--drain", r=web.route(self.source(documents), output, batch_size=2, send_window=8, **options))
 
     def write_all(self, index, documents, output_options, **options):
         running = self.start_route(index, documents, output_options, **options)

@@ -30,7 +30,8 @@ struct request {
     bool keeps_headers = true;                    // of the response
     bool only_connects = false;                   // nothing is sent
     bool expects_continue = false;                // the body waits for status 100
-    bool may_leave_curl = false;                  // despite keeps_headers or TLS, once the server has sent a strict response
+    bool may_leave_curl = false;                  // despite keeps_headers, once the server has sent a strict response
+    bool may_leave_curl_with_tls = false;         // extends may_leave_curl to HTTPS
 };
 
 enum class fault {

@@ -269,7 +269,7 @@ void poller::report_failure(const sdk::failure& error) {
         state_ = state::failed;
         last_error_ = error.what();
         last_activity_ = clock::now();
-        return;
+        return session_.tick_at(last_activity_);
     }
     if (!std::exchange(is_failing_, true))
         host_.reconnecting(error.what());
