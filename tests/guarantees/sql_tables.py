@@ -91,4 +91,5 @@ class Pooled(Table):
     def other_routes(self):
         source = {"file": {"path": str(self.path), "format": "raw", "mode": "consume"}}
         target = self.table(table=self.name + "_other", columns="auto", pool_size=1)
+        target["middlewares"] = [{"limiter": {"messages_per_second": 10}}]  # its requests count towards the limit during an outage
         return {"other": {"input": source, "output": target, "batch_size": 1, "send_window": 1, "reconnect_interval_ms": 300}}

@@ -312,8 +312,7 @@ bool change_source::advance_snapshot() {
 
 milliseconds change_source::fill_from_stream(const sdk::receive_call& call) {
     // The server sends each change in a packet of its own. Letting a few accumulate saves most of the system calls.
-    constexpr milliseconds gathering{2}, position_poll{10};
-    const milliseconds idle{std::clamp(config_.status_interval_ms / 2, 100, 1000)};  // for status updates and checks of the catalog
+    constexpr milliseconds gathering{2}, position_poll{10}, idle{100};
     if (const auto now = broker::clock::now(); now < next_read_) return std::chrono::ceil<milliseconds>(next_read_ - now);
     if (call.drains() && !drain_end_) drain_end_ = flushed_position(*database_);
     const bool had_begun = stream_->has_begun_transaction(), has_more = read_stream(call);

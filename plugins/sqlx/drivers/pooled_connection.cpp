@@ -41,7 +41,13 @@ void pooled_connection::close() noexcept {
     set_pool(nullptr);
 }
 
+void pooled_connection::cancel_wait() noexcept {
+    const std::lock_guard lock(pool_mutex_);
+    if (pool_) pool_->cancel_wait(lease_);
+}
+
 void pooled_connection::interrupt() noexcept {
+    cancel_wait();
     const std::lock_guard lock(pool_mutex_);
     if (pool_) pool_->interrupt(lease_);
 }

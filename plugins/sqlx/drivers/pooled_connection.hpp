@@ -7,7 +7,8 @@ namespace mqb::sqlx {
 
 // Any call borrows a session, and all calls use that one until release(). All sessions between open() and close() are at one address,
 // and commit durably. A SET lasts until release(), which then closes the session.
-// Threads: one, except for interrupt(). Errors: as for connection, and `disconnected` if no session can be had.
+// Threads: one, except for cancel_wait() and interrupt().
+// Errors: as for connection, and `disconnected` if no session can be had.
 class pooled_connection final : public connection {
 public:
     pooled_connection(sdk::host_ref host, const dialect& kind, std::size_t pool_size) noexcept
@@ -20,6 +21,9 @@ public:
     void release() noexcept;
     // Closes a borrowed session, which rolls back.
     void close() noexcept;
+    // Ends the wait for a session.
+    void cancel_wait() noexcept;
+    // Also ends a blocked call on the session.
     void interrupt() noexcept;
 
     void query(const statement& what, const row_visitor& each) override;
@@ -48,7 +52,7 @@ private:
     sdk::host_ref host_;
     const std::size_t pool_size_;
     server_settings server_;
-    std::mutex pool_mutex_;  // for changing `pool_`, and for reading it in interrupt()
+    std::mutex pool_mutex_;  // for changing `pool_`, and for reading it on another thread
     std::shared_ptr<session_pool> pool_;
     session_pool::lease lease_;
     session_state state_ = session_state::reusable;

@@ -107,7 +107,11 @@ void session_pool::report_failed_connection(const sdk::failure& error) {
 
 void session_pool::interrupt(lease& target) noexcept {
     const std::lock_guard lock(mutex_);
-    if (target.session_) return target.session_->cancellation.interrupt();
+    if (target.session_) target.session_->cancellation.interrupt();
+}
+
+void session_pool::cancel_wait(lease& target) noexcept {
+    const std::lock_guard lock(mutex_);
     target.failure_ = sdk::disconnected("the wait for a connection of the pool was cancelled");
     target.wakeup_.notify_one();
 }

@@ -51,14 +51,16 @@ public:
     static std::shared_ptr<session_pool> of(const server_settings& server, std::size_t size);
     explicit session_pool(std::size_t size) noexcept : size_(size) {}
 
-    // Waits for a session, and returns how many leases it has found stalled. Throws after interrupt() or report_failed_connection().
+    // Waits for a session, and returns how many leases it has found stalled. Throws after cancel_wait() or report_failed_connection().
     std::size_t acquire(lease& request);
     void release(lease& held, session_state state) noexcept;
     // The holder begins a request, so its last one is not blocked.
     void note_call(lease& held);
     // Unless another lease works, the waiting outputs get the same error, instead of each waiting for a timeout in turn.
     void report_failed_connection(const sdk::failure& error);
-    // Ends the wait for a session, or the blocked call on it. It cannot reach a session that was released.
+    // Has no effect on a later acquire().
+    void cancel_wait(lease& target) noexcept;
+    // Ends a blocked call. It cannot reach a session that was released.
     void interrupt(lease& target) noexcept;
 
     // A prepared statement keeps the types of a table that is altered. Each new version of a table therefore begins an epoch.

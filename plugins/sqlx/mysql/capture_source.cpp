@@ -349,8 +349,7 @@ private:
     }
 
     milliseconds fill(const sdk::receive_call& call) {
-        constexpr milliseconds snapshot_poll{10};
-        const milliseconds idle{has_unsaved_messages_ ? 100 : 1000};  // for the checks of serve()
+        constexpr milliseconds snapshot_poll{10}, idle{100};
         awaits_events_ = false;
         if (is_finite()) return snapshot_->advance({UINT64_MAX}) ? milliseconds{} : snapshot_poll;
         if (stream_->stopped_by()) {

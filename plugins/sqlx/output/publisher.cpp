@@ -81,6 +81,12 @@ publisher::~publisher() {
     stop();
 }
 
+// interrupt() would come too late for a route whose shutdown timeout has expired.
+void publisher::cancel(std::uint64_t id) {
+    ordered_publisher::cancel(id);
+    if (pooled_) pooled_->cancel_wait();
+}
+
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
     const bool is_always_ordered = with.keep_order || with.mirror || with.stop_at_refusal;

@@ -21,6 +21,7 @@ public:
     ~publisher() override;
     static sdk::promises promise(const config& with);
     sdk::status control(sdk::control_call& call);
+    void cancel(std::uint64_t id);
 
 private:
     void open() override;

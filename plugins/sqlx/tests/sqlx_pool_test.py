@@ -8,7 +8,7 @@ from typing import Any
 import bridge
 import databases
 from database_editions import Case
-from routes import route
+from routes import file
 
 Config = dict[str, Any]
 GROWTH = "beyond pool_size"
@@ -57,10 +57,13 @@ class PostgreSql(Case):
         self.server.sql("DROP USER IF EXISTS bob", *self.user_creation)
         self.write("password", "first")
 
-    def run_routes(self, tables: list[str], **options: object) -> Any:
+    def run_routes(self, tables: list[str], shutdown_timeout: str = "10s", **options: object) -> Any:
         login = {"url": self.server.url(user="bob"), "password": f"${{file:{self.folder}/password}}"}
-        outputs = [self.server.table(table, **login, **options) for table in tables]
-        routes = {f"r{n}": route(self.append([], f"in{n}"), output) for n, output in enumerate(outputs)}
+        timing = {"reconnect_interval": "1s", "shutdown_timeout": shutdown_timeout}
+        routes = {}
+        for n, table in enumerate(tables):
+            self.append([], f"in{n}")
+            routes[f"r{n}"] = {"input": file(f"in{n}", resume=True), "output": self.server.table(table, **login, **options)} | timing
         self.running = self.start("run", self.write("pool.json", json.dumps({"edition": 2, "routes": routes})), "--state-dir", "state")
         self.running.state = "state"
         return self.running
@@ -102,6 +105,18 @@ class PostgreSql(Case):
             self.until_rows(self.name, 1)
         self.until_rows(self.other, 20)
         self.until(lambda: len(self.sessions()) <= 10)
+
+    def test_O05_routes_that_wait_for_the_pool_stop_without_loss(self) -> None:
+        self.feed(range(20), id=100)
+        running = self.run_routes([self.other] * 20, shutdown_timeout="100ms", pool_size=1)
+        self.until_rows(self.other, 20)
+        with self.blocked(range(1)):
+            self.feed(range(1, 20))
+            self.until(lambda: len(self.sessions(self.is_blocked)) > 1)
+            running.process.terminate()
+            self.assertIn(running.end(), (0, 1), running.text)
+        self.run_routes([self.other] * 20, pool_size=1)
+        self.until(lambda: self.server.sql(f"SELECT count(DISTINCT id) FROM {self.other}") == [(21,)])
 
     def test_O05_a_refused_row_affects_no_other_route(self) -> None:
         self.feed([0, 1], id=-1)
