@@ -36,6 +36,7 @@ export interface RouteConfig {
   "batch_bytes"?: number | bigint | string | Variable;
   "max_in_flight_bytes"?: number | bigint | string | Variable;
   "send_window"?: number | bigint | Variable;
+  "send_window_ceiling"?: number | bigint | Variable;
   "commit_concurrency_limit"?: number | bigint | Variable;
   "order_by"?: string;
   "trace_key"?: string;
@@ -484,6 +485,7 @@ export interface _InputHttp {
   "server_protocol"?: "auto" | "http1_only" | "http2_only" | Variable;
   "concurrency_limit"?: number | bigint | Variable;
   "internal_buffer_size"?: number | bigint | Variable;
+  "limit_read_ahead"?: boolean | Variable | null;
   "max_body_bytes"?: number | bigint | string | Variable;
   "header_read_timeout_ms"?: number | bigint | Variable;
   "idle_timeout_ms"?: number | bigint | Variable;
@@ -698,6 +700,7 @@ export interface _InputKafka {
   "group_id"?: string | null;
   "start"?: string | null;
   "max_uncommitted"?: number | bigint | Variable;
+  "uncommitted_ceiling"?: number | bigint | Variable | null;
   "transactional_id"?: string;
   "transaction_interval_ms"?: number | bigint | Variable;
   "transaction_timeout_ms"?: number | bigint | Variable;
@@ -1599,6 +1602,7 @@ export interface _OutputElasticsearch {
   "delete_values"?: ReadonlyArray<string>;
   "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
+  "concurrency"?: number | bigint | Variable | null;
   "api_key"?: string;
   "auth"?: _InputHttpBulkAuth;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
@@ -1734,6 +1738,7 @@ export interface _OutputHttp {
   "batch_format"?: "none" | "ndjson" | "json_array" | "lines" | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | "snappy" | "brotli" | Variable;
   "expect_continue"?: boolean | Variable;
+  "fast_https"?: boolean | Variable | null;
   "metadata_headers"?: boolean | Variable;
   "allow_metadata_override"?: boolean | Variable;
   "url_from"?: string;
@@ -1849,6 +1854,7 @@ export interface _OutputHttpBulk {
   "upsert"?: _OutputHttpBulkUpsert;
   "update"?: _OutputHttpBulkUpsert;
   "delete"?: _OutputHttpBulkDelete;
+  "concurrency"?: number | bigint | Variable | null;
   "query"?: _OutputHttpBulkQuery;
   "auth"?: _InputHttpBulkAuth;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
@@ -2061,6 +2067,7 @@ export interface _OutputMariadb {
   "lookup_query"?: string;
   "auto_create_table"?: boolean | Variable;
   "max_columns"?: number | bigint | Variable;
+  "pool_size"?: number | bigint | Variable | null;
   "bulk_copy"?: boolean | Variable;
   "accept_loss_until"?: string;
   "read_again_until"?: string;
