@@ -63,8 +63,20 @@ void consumer::open() {
 }
 
 // Service Bus keeps the locks of a closed link until they expire. Other brokers requeue its messages.
+// A lock outlives its link. While the link has credit, messages can be in transit, and the server can lock released ones again.
+void consumer::end_deliveries() noexcept try {
+    receiver& input = source_.input();
+    if (!client_.transport().is_open() || pn_link_credit(input.raw()) <= 0) return;
+    pn_link_drain(input.raw(), 0);
+    client_.transport().wait_for(std::chrono::seconds(1), [&] {
+        while (const auto message = input.next()) backlog_.push_back({message->delivery, {}});
+        return input.has_ended() || pn_link_credit(input.raw()) <= 0;
+    });
+} catch (const std::exception&) {}  // the remaining locks expire
+
 void consumer::close() noexcept {
     if (locks_ && !source_.input().has_ended()) {
+        end_deliveries();
         release_returned();
         for (const received_message& message : backlog_) release(message.delivery);
     }

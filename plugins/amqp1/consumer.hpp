@@ -55,6 +55,7 @@ private:
     void grant_credit();
     void release(receipt delivery);
     void release_returned();
+    void end_deliveries() noexcept;
     void release_excess();
 
     config config_;
