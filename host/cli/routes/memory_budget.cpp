@@ -35,12 +35,12 @@ struct memory_claim {
 
 // 0 if there is no limit.
 std::uint64_t container_memory(config::findings& found) {
-    constexpr const char* variable = "MQB_CONTAINER_MEMORY";
-    const char* const value = std::getenv(variable);
+    const char* const value = std::getenv("MQB_CONTAINER_MEMORY");
     const std::string_view text = value != nullptr ? value : "";
     if (text.empty()) return own_process_limits().memory_bytes.value_or(0);
     const std::uint64_t bytes = config::read_size(text).value_or(0);
-    if (bytes == 0 && text != "none") found.error({0, 0, found.source(variable)}, "", "must be a size such as 512MiB, or none");
+    if (bytes == 0 && text != "none")
+        found.error({0, 0, found.source("MQB_CONTAINER_MEMORY")}, "", "must be a size such as 512MiB, or none");
     return bytes;
 }
 
