@@ -7,6 +7,7 @@
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
 #include "host/config/route_set.hpp"
+#include "host/config/state_inventory.hpp"
 
 #include <map>
 #include <optional>
@@ -38,6 +39,7 @@ struct planned_route {
     std::vector<std::string> crash_notes = {};
     bool has_max_in_flight_bytes = false;
     std::uint64_t memory_limit = 0;  // of its host; 0 if there is none
+    std::vector<state_item> inventory = {};
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.
