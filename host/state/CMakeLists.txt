@@ -3,6 +3,7 @@ add_library(mqb_state STATIC
     database.cpp
     dead_letter_source.cpp
     dead_letter_source_factory.cpp
+    disk_reserve.cpp
     journal_block.cpp
     journal_file.cpp
     journal_index.cpp
@@ -19,8 +20,11 @@ add_library(mqb_state STATIC
     metadata_entry.cpp
     phase_mark_files.cpp
     replay_plan.cpp
+    route_file_copy.cpp
+    server_store.cpp
     sqlite_dead_letters.cpp
     state_directory.cpp
+    state_server.cpp
     task_thread.cpp
     utf8.cpp)
 add_library(mqb::state ALIAS mqb_state)

@@ -1,5 +1,6 @@
 #include "host/state/letter_archive.hpp"
 
+#include "host/state/disk_reserve.hpp"
 #include "host/state/letter_tables.hpp"
 #include "host/state/utf8.hpp"
 
@@ -84,6 +85,7 @@ letter read(const statement& row) {
 
 result<letter_archive> letter_archive::open(const std::filesystem::path& file) {
     auto opened = open_letters(file);
+    if (!opened && is_disk_full(file.parent_path())) opened = open_letters_alone(file);
     if (!opened) return opened.error();
     return letter_archive{std::move(*opened)};
 }
@@ -148,6 +150,7 @@ result<std::int64_t> letter_archive::last_id() {
 
 result<std::uint64_t> letter_archive::purge(const letter_filter& filter) {
     const conditions where{filter};
+    const reserve_loan loan{in_->file().parent_path()};
     std::uint64_t gone = 0;
     std::uint64_t at_a_time = purge_at_a_time;
     while (filter.limit == 0 || gone < filter.limit) {

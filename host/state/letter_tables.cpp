@@ -98,10 +98,7 @@ result<void> make_tables(database& in, std::chrono::milliseconds patience) {
     return why;
 }
 
-}  // namespace
-
-result<std::unique_ptr<database>> open_letters(const std::filesystem::path& file, std::chrono::milliseconds patience) {
-    auto opened = database::open(file, patience);
+result<std::unique_ptr<database>> with_letter_tables(result<std::unique_ptr<database>> opened, std::chrono::milliseconds patience) {
     if (!opened) return opened;
     database& in = **opened;
     if (auto checked = check_version(in); !checked) return checked.error();
@@ -110,6 +107,19 @@ result<std::unique_ptr<database>> open_letters(const std::filesystem::path& file
     if (*owner != program)
         if (auto made = make_tables(in, patience); !made) return made.error();
     return opened;
+}
+
+}  // namespace
+
+result<std::unique_ptr<database>> open_letters(const std::filesystem::path& file, std::chrono::milliseconds patience) {
+    return with_letter_tables(database::open(file, patience), patience);
+}
+
+// If this mode is set before the first access, SQLite keeps the index of its log in memory instead of in a file.
+result<std::unique_ptr<database>> open_letters_alone(const std::filesystem::path& file, std::chrono::milliseconds patience) {
+    auto opened = database::open(file, patience);
+    if (opened && !(*opened)->run("PRAGMA locking_mode = EXCLUSIVE")) return (*opened)->fault();
+    return with_letter_tables(std::move(opened), patience);
 }
 
 // Only a file that is not there is opened here: closing any descriptor of a database takes SQLite's locks on it away.

@@ -18,5 +18,8 @@ inline constexpr std::int64_t letters_version = 1;  // SQLite's user_version
 // The same, and makes the file where there is none: for its one writer.
 [[nodiscard]] core::result<std::unique_ptr<database>> make_letters(const std::filesystem::path& file,
                                                                    std::chrono::milliseconds patience = std::chrono::seconds{10});
+// Like open_letters, but needs no free space, and locks all other connections out.
+[[nodiscard]] core::result<std::unique_ptr<database>> open_letters_alone(const std::filesystem::path& file,
+                                                                         std::chrono::milliseconds patience = std::chrono::seconds{10});
 
 }  // namespace mqb::state

@@ -1,5 +1,6 @@
 #include "host/state/letter_writer.hpp"
 
+#include "host/state/disk_reserve.hpp"
 #include "host/state/letter.hpp"
 #include "host/state/letter_edits.hpp"
 #include "host/state/letter_stamp.hpp"
@@ -68,18 +69,25 @@ std::optional<bool> is_stored(database& store, const std::string& route, const c
 
 constexpr std::uintmax_t most_checked = 256 << 20;  // bytes of a store that is looked through when it is opened
 
-}  // namespace
-
-core::result<std::unique_ptr<letter_writer>> letter_writer::open(std::filesystem::path file, letter_limits limits) {
-    auto opened = make_letters(file, limits.patience);
+core::result<std::unique_ptr<database>> make_checked_letters(const std::filesystem::path& file, std::chrono::milliseconds patience) {
+    auto opened = make_letters(file, patience);
     if (!opened) return opened.error();
     // Letters that go into a damaged file may never come out again.
     std::error_code ignored;
     if (std::filesystem::file_size(file, ignored) <= most_checked) {
-        auto looking = database::open(file, limits.patience);  // what it has read is not kept
+        auto looking = database::open(file, patience);  // what it has read is not kept
         if (!looking) return looking.error();
         if (auto sound = (*looking)->check(); !sound) return sound.error();
     }
+    return opened;
+}
+
+}  // namespace
+
+core::result<std::unique_ptr<letter_writer>> letter_writer::open(std::filesystem::path file, letter_limits limits) {
+    auto opened = make_checked_letters(file, limits.patience);
+    if (!opened && !is_disk_full(file.parent_path())) return opened.error();
+    if (!opened) return std::unique_ptr<letter_writer>{new letter_writer{std::move(file), std::move(limits), std::unique_ptr<database>{}}};
     return std::unique_ptr<letter_writer>{new letter_writer{std::move(file), std::move(limits), std::move(*opened)}};
 }
 
@@ -120,8 +128,9 @@ void letter_writer::write_waiting() {
 core::result<void> letter_writer::write(std::span<burial* const> all) {
     if (in_ && in_->is_gone()) in_.reset();
     if (!in_) {
-        auto opened = make_letters(file_, limits_.patience);
+        auto opened = is_checked_ ? make_letters(file_, limits_.patience) : make_checked_letters(file_, limits_.patience);
         if (!opened) return opened.error();
+        is_checked_ = true;
         in_ = std::move(*opened);
     }
     if (!write_transaction(all)) {

@@ -32,7 +32,7 @@ struct burial : core::mail {
 // Thread-safe.
 class letter_writer {
 public:
-    // Fails where the database cannot be used.
+    // Fails where the database cannot be used. On a full disk, the first write opens it instead.
     [[nodiscard]] static core::result<std::unique_ptr<letter_writer>> open(std::filesystem::path file, letter_limits limits);
 
     // The burial and its call stay in place until it comes back.
@@ -61,6 +61,7 @@ private:
     std::filesystem::path file_;
     letter_limits limits_;
     std::unique_ptr<database> in_;  // null after a fault that a new connection may heal
+    bool is_checked_ = in_ != nullptr;
     std::mutex mutex_;
     std::vector<burial*> waiting_;
     task_thread thread_;  // the last member: it ends before what it uses

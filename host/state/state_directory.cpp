@@ -1,5 +1,6 @@
 #include "host/state/state_directory.hpp"
 
+#include "host/state/disk_reserve.hpp"
 #include "host/state/file_fault.hpp"
 
 #include <mqb/base/files.hpp>
@@ -14,6 +15,7 @@
 #include <array>
 #include <charconv>
 #include <cstdlib>
+#include <mutex>
 
 namespace mqb::state {
 
@@ -151,7 +153,8 @@ result<void> state_directory::lock() {
         return fault(path_, "is in use by another mqbridge (process " + (process.empty() ? "unknown" : process) +
                                 "): stop that process, or choose another directory with --state-dir");
     }
-    if (!write_whole(opened.get(), std::to_string(::getpid()) + '\n')) return system_fault(path_, "cannot be written");
+    const std::string own_id = std::to_string(::getpid()) + '\n';  // the lock works without it
+    if (!write_whole(opened.get(), own_id) && !is_space_error(errno)) return system_fault(path_, "cannot be written");
     lock_ = std::move(opened);
     return {};
 }
@@ -173,11 +176,11 @@ result<unsigned> state_directory::read_format() const {
     return number;
 }
 
-// Either the whole file is there after a crash or none.
+// Either the whole file is there after a crash or none. A full disk leaves it to the next start.
 result<void> state_directory::write_format() const {
     const std::string text = std::string{format_word} + std::to_string(state_format) + '\n';
     const int error = base::replace_file(path_ / "format", text, {.mode = 0600, .sync = base::durability::full});
-    if (error != 0) return system_fault(path_, "its format cannot be written", error);
+    if (error != 0 && !is_space_error(error)) return system_fault(path_, "its format cannot be written", error);
     return {};
 }
 
@@ -187,6 +190,10 @@ fs::path state_directory::instance_path(std::string_view route, std::string_view
 
 result<fs::path> state_directory::instance_directory(std::string_view route, std::string_view endpoint) const {
     fs::path out = instance_path(route, endpoint);
+    if (make_private(out)) return out;
+    static std::mutex one_loan;
+    const std::lock_guard turn{one_loan};
+    const reserve_loan loan{path_};
     if (auto made = make_private(out); !made) return fault(path_, made.error().text);
     return out;
 }

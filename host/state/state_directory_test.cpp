@@ -162,7 +162,7 @@ TEST_CASE("a directory that cannot be written is refused in one sentence") {
     fs::permissions(in.path(), fs::perms::owner_all);  // so that it can be removed
 }
 
-TEST_CASE("a read-only and a full file system are named") {
+TEST_CASE("a full file system is accepted, and a read-only one is named") {
     scratch_folder in;
     const std::string said = with_small_disk(in.path(), 64 << 10, [&] {
         std::ofstream{in.path() / "fill"} << std::string(1 << 20, 'x');
@@ -173,7 +173,6 @@ TEST_CASE("a read-only and a full file system are named") {
     });
     if (said.empty()) return;
     const std::string begin = "state directory " + in.path().string();
-    CHECK(said == begin + ": cannot be written: No space left on device" + advice + '\n' + begin +
-                      ": cannot be written: Read-only file system" + advice + '\n' + begin + "/new: " + in.path().string() +
+    CHECK(said == '\n' + begin + ": cannot be written: Read-only file system" + advice + '\n' + begin + "/new: " + in.path().string() +
                       "/new: cannot be created: Read-only file system" + advice);
 }

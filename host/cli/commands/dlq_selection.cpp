@@ -66,6 +66,7 @@ core::result<std::optional<state::letter_archive>> open_archive(const dlq_place&
     if (!directory) return directory.error();
     std::error_code fault;
     if (!std::filesystem::exists(directory->letters_file(), fault) && !fault) return std::optional<state::letter_archive>{};
+    if (std::filesystem::file_size(directory->letters_file(), fault) == 0) return std::optional<state::letter_archive>{};  // a full disk
     auto opened = state::letter_archive::open(directory->letters_file());
     if (!opened) return opened.error();
     return std::optional{std::move(*opened)};

@@ -21,6 +21,7 @@ bool has_space_for_letters(const std::filesystem::path& file, const std::string&
 
     const auto store = state::database::open(file, std::chrono::seconds{1});
     if (!store) return false;
+    if ((*store)->number("SELECT count(*) FROM sqlite_schema") == 0) return can_grow;  // it was created on a full disk
     const bool has_free_pages = (*store)->number("PRAGMA freelist_count").value_or(0) > 0;
     if (!can_grow && !has_free_pages) return false;
     state::statement usage{**store, "SELECT coalesce(max(taken), 0) FROM totals WHERE route = ?1"};

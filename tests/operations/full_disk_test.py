@@ -1,0 +1,73 @@
+"""A state disk that is full before the host starts."""
+
+import contextlib
+import ctypes
+import json
+import shutil
+import subprocess
+
+import bridge
+import operations
+from operations import copying, with_middlewares
+from routes import route
+
+CLONE_NEWNS = 0x20000
+
+
+class FullDisk(operations.Case):
+    def setUp(self):
+        super().setUp()
+        if ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0 or subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode != 0:
+            self.skipTest("this user cannot mount a file system")
+        self.disk = self.folder / "state"
+        subprocess.run(["mount", "--mkdir", "-t", "tmpfs", "-o", "size=8m,mode=700", "tmpfs", self.disk], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", self.disk], check=True)
+        rejecting = with_middlewares({"null": {}}, {"transform": {"expression": "amount + 1"}})
+        self.definitions = {"r": copying(), "bad": route(self.append(["not JSON"], "bad"), rejecting)}
+
+    def fill(self):
+        with contextlib.suppress(OSError):
+            (self.disk / "fill").write_bytes(bytes(9 << 20))
+        self.assertEqual(shutil.disk_usage(self.disk).free, 0)
+
+    def store_a_letter(self):
+        self.configure(self.definitions)
+        done = self.bridge("run", "routes.json", "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def dlq(self, *arguments):
+        done = self.bridge("dlq", *arguments, "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
+    def assert_only_one_route_waits(self):
+        self.fill()
+        running = self.serve(self.definitions)
+        self.assertTrue(running.wait_for("the file system is full"))
+        self.wait_for_route("bad", state="paused")
+        self.append(["x"])
+        self.until(lambda: self.lines() == ["x"])
+        (self.disk / "fill").unlink()
+        self.wait_for_route("bad", state="running", dead_lettered=1)
+
+    def test_o11_a_restart_pauses_only_the_route_with_a_dead_letter(self):
+        self.store_a_letter()
+        self.append(["not JSON either"], "bad")
+        self.assert_only_one_route_waits()
+        self.assertEqual(len(self.dlq("list")), 2)
+
+    def test_o11_a_first_start_creates_the_store_later(self):
+        self.assert_only_one_route_waits()
+        self.assertEqual(len(self.dlq("list")), 1)
+
+    def test_o11_dead_letters_are_listed_and_purged(self):
+        self.store_a_letter()
+        self.fill()
+        self.assertEqual(len(self.dlq("list")), 1)
+        self.assertEqual(self.dlq("purge", "--all"), {"purged": 1})
+        self.assertEqual(self.dlq("list"), [])
+        self.assertEqual((self.disk / "reserve").stat().st_size, 512 << 10)
+
+
+if __name__ == "__main__":
+    bridge.main()
