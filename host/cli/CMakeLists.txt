@@ -25,6 +25,7 @@ add_library(mqb_host STATIC
     admin/step_metrics.cpp
     admin/tap_condition.cpp
     admin/tap_request.cpp
+    checkpoints/borrowed_files.cpp
     checkpoints/endpoint_checkpoints.cpp
     checkpoints/idle_route.cpp
     checkpoints/route_access.cpp
@@ -100,6 +101,8 @@ add_library(mqb_host STATIC
     reference/function_page.cpp
     reference/option_rows.cpp
     routes/descriptor_limit.cpp
+    routes/file_record.cpp
+    routes/file_uploader.cpp
     routes/host_state.cpp
     routes/letter_space.cpp
     routes/local_files.cpp
@@ -113,6 +116,8 @@ add_library(mqb_host STATIC
     routes/route_exchange.cpp
     routes/route_files.cpp
     routes/route_recovery.cpp
+    routes/separate_files.cpp
+    routes/shared_files.cpp
     routes/supervisor.cpp
     routes/supervisor_requests.cpp
     routes/table_status.cpp
@@ -120,6 +125,8 @@ add_library(mqb_host STATIC
     services/admin_listener.cpp
     services/lease.cpp
     services/load_services.cpp
+    services/plugin_state_server.cpp
+    services/state_flags.cpp
     services/status_line.cpp
     services/systemd.cpp
     terminal.cpp

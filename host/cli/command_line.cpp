@@ -7,6 +7,7 @@
 #include "host/cli/env_files.hpp"
 #include "host/cli/isolation/child_main.hpp"
 #include "host/cli/logs/journal.hpp"
+#include "host/cli/services/state_flags.hpp"
 #include "host/config/environment.hpp"
 #include "host/config/scalar.hpp"
 #include "host/loading/describe.hpp"
@@ -74,6 +75,8 @@ void add_run(CLI::App& app, run_options& into) {
         ->type_name("HOST:PORT");
     command.add_flag("--watch", into.watch, "Reload the routes whenever their files change");
     command.add_flag("--reload-on-sighup", into.reload_on_sighup, "Reload the routes on SIGHUP instead of stopping");
+    command.add_flag("--separate-files", into.has_separate_files,
+                     "Apply each file of a directory separately; a faulty one keeps its last valid version");
     command
         .add_option("--on-route-failure", into.on_route_failure,
                     "Restart a failed route (default), exit with code 1, or wait for resume or reload")
@@ -147,6 +150,25 @@ void add_env_file_options(CLI::App& command) {
         ->allow_extra_args(false);
 }
 
+void add_state_server_options(CLI::App& command) {
+    const std::vector<CLI::App*> subcommands = command.get_subcommands([](CLI::App*) { return true; });
+    for (CLI::App* subcommand : subcommands) add_state_server_options(*subcommand);
+    if (!subcommands.empty()) return;
+    state_flags& flags = state_flags::of_process();
+    const auto refuse_empty = [](const std::string& text) { return std::string{text.empty() ? "must not be empty" : ""}; };
+    command.add_option("--state-url", flags.url, "URL of the state server (default: state.url in the route file)")
+        ->type_name("URL")
+        ->check(refuse_empty);
+    command.add_option("--state-deployment", flags.deployment, "Name of the deployment on the state server")
+        ->type_name("NAME")
+        ->check(refuse_empty);
+}
+
+bool uses_state_server(CLI::App* command) {
+    constexpr std::string_view names[] = {"run", "check", "status", "pause", "resume", "verify", "dlq", "checkpoint", "state"};
+    return std::ranges::count(names, std::string_view{command->get_name()}) != 0;
+}
+
 // False after an error.
 bool print_env_file_diagnostics() {
     const config::findings& diagnostics = env_files::of_process().diagnostics();
@@ -184,7 +206,7 @@ int run_conformance(int count, char** arguments) {
 
 // Accepts `mqbridge --plugin FILE COMMAND …` by moving the options that several commands share behind the command's own arguments.
 void move_leading_options(int count, char** arguments) {
-    constexpr std::string_view shared[] = {"--plugin", "--plugin-dir", "--state-dir", "--log-level", "--log-format", "--env-file"};
+    constexpr std::string_view shared[] = {"--plugin", "--plugin-dir", "--state-dir", "--log-level", "--log-format", "--env-file", "--state-url", "--state-deployment"};
     int command = 1;
     while (command < count) {
         const std::string_view word = arguments[command], name = word.substr(0, word.find('='));
@@ -239,6 +261,7 @@ int run_command_line(int count, char** arguments) {
                             {app.get_subcommand("describe"), [&] { return describe(to.describe); }},
                             {app.get_subcommand("new")->get_subcommand("plugin"), [&] { return new_plugin(to.plugin); }}};
     add_tool_commands(app, actions);
+    for (CLI::App* command : app.get_subcommands(uses_state_server)) add_state_server_options(*command);
     add_env_file_options(app);
     std::vector<std::string> given = arguments_of(count, arguments);
     try {

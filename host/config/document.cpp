@@ -68,18 +68,18 @@ node_ptr read_document(std::string_view file_name, const std::string& whole, fin
     return tree.root();
 }
 
-node_ptr read_document_file(const std::string& path, findings& to) {
+std::optional<std::string> read_document_text(const std::string& path, findings& to) {
     to.in_file(path);
     const std::string too_large = "is larger than " + std::to_string(largest_file >> 20) + " MiB";
     std::error_code failed;
     if (std::filesystem::is_directory(path, failed)) {
         to.error({}, "", "cannot be read: is a directory");
-        return nullptr;
+        return std::nullopt;
     }
     // Before a byte is read; what has no size beforehand is cut off below.
     if (std::filesystem::is_regular_file(path, failed) && std::filesystem::file_size(path, failed) > largest_file && !failed) {
         to.error({}, "", too_large);
-        return nullptr;
+        return std::nullopt;
     }
     errno = 0;
     std::ifstream file{path, std::ios::binary};
@@ -91,13 +91,17 @@ node_ptr read_document_file(const std::string& path, findings& to) {
     }
     if (!file.eof() && text.size() <= largest_file) {
         to.error({}, "", std::string{"cannot be read: "} + std::strerror(errno != 0 ? errno : EIO));
-        return nullptr;
+        return std::nullopt;
     }
     if (text.size() > largest_file) {
         to.error({}, "", too_large);
-        return nullptr;
+        return std::nullopt;
     }
-    const auto decoded = decode_text(std::move(text), to);
+    return decode_text(std::move(text), to);
+}
+
+node_ptr read_document_file(const std::string& path, findings& to) {
+    const auto decoded = read_document_text(path, to);
     return decoded ? read_document(path, *decoded, to) : nullptr;
 }
 

@@ -61,14 +61,28 @@ std::string outcome_json(const reload_outcome& outcome) {
         for (const std::string& text : texts) out.emplace_back(state::storable_text(text, 1 << 16));
         return out;
     };
-    return json::serialize(json::object{{"result", reload_result_names.at(static_cast<std::size_t>(outcome.result))},
-                                        {"added", array_of(outcome.added)},
-                                        {"changed", array_of(outcome.changed)},
-                                        {"removed", array_of(outcome.removed)},
-                                        {"unchanged", outcome.unchanged},
-                                        {"errors", array_of(outcome.errors)},
-                                        {"warnings", array_of(outcome.warnings)},
-                                        {"failed", array_of(outcome.failed)}});
+    json::object fields{{"result", reload_result_names.at(static_cast<std::size_t>(outcome.result))},
+                        {"added", array_of(outcome.added)},
+                        {"changed", array_of(outcome.changed)},
+                        {"removed", array_of(outcome.removed)},
+                        {"unchanged", outcome.unchanged},
+                        {"errors", array_of(outcome.errors)},
+                        {"warnings", array_of(outcome.warnings)},
+                        {"failed", array_of(outcome.failed)}};
+    if (!outcome.refused_files.empty()) fields["refused_files"] = array_of(outcome.refused_files);
+    return json::serialize(fields);
+}
+
+// Adds a member to the JSON object `status`.
+std::string with_refused_files(std::string status, const std::vector<refused_file>& files, const scrubber& clean) {
+    if (files.empty()) return status;
+    json::object by_name;
+    for (const refused_file& file : files) {
+        json::array& lines = by_name[state::storable_text(file.name, 1 << 16)].emplace_array();
+        for (const std::string& line : file.lines()) lines.emplace_back(state::storable_text(clean.clean(line), 1 << 16));
+    }
+    status.insert(status.size() - 1, ",\"refused_files\":" + json::serialize(by_name));
+    return status;
 }
 
 std::string open_files_json(const supervisor& routes) {
@@ -151,7 +165,7 @@ std::string replay_request(std::string_view route, const replay_options& options
 std::string host_requests::status() const {
     std::vector<route_report> routes = all_.all_reports();
     for (route_report& route : routes) route.warnings = log_.recent_warnings(route.name);
-    return status_json(host_, routes, clean_);
+    return with_refused_files(status_json(host_, routes, clean_), reloads_.refused_files(), clean_);
 }
 
 void host_requests::start_recording() {

@@ -25,6 +25,7 @@ struct run_options {
     bool watch = false;
     bool reload_on_sighup = false;
     std::string on_route_failure;  // restart, exit or wait; empty: restart
+    bool has_separate_files = false;
 };
 [[nodiscard]] int run(const run_options& options);
 

@@ -2,6 +2,7 @@
 
 #include "host/cli/routes/memory_budget.hpp"
 #include "host/cli/services/load_services.hpp"
+#include "host/cli/services/state_flags.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/runtime/scrubber.hpp"
 
@@ -52,6 +53,9 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     refuse_no_routes(set, out.found);
     for (config::route_file& file : set.files)
         for (config::route_shape& route : file.routes) route.definition.drain |= options.drain;
+    for (const config::route_file& file : set.files)
+        for (const config::route_shape& route : file.routes) out.file_of_route.emplace(route.definition.name, file.name);
+    if (!set.files.empty()) set.files.back().set.state = state_flags::of_process().applied_to(set.all_settings().state, out.found);
     out.set = set.all_settings();
     plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());
     add_built_in(out.types);
@@ -72,6 +76,7 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets, options.upgrade);
     if (!instead.add_types) share_memory(set, out.types, out.routes, out.found);
     for (config::planned_route& route : out.routes) {
+        if (!route.feeder.empty()) out.file_of_route.emplace(route.definition.name, out.file_of_route[route.feeder]);
         if (!route.isolated) continue;
         route.isolated->plugin_dirs = plugins.dirs;
         route.isolated->plugin_files = plugins.files;

@@ -18,6 +18,7 @@ struct loaded_routes {
     std::vector<std::string> secrets;
     std::vector<std::string> warnings;  // of the search for plugins
     services helpers;
+    std::map<std::string, std::string> file_of_route = {};
 };
 
 // What a test puts in the place of the world.

@@ -9,6 +9,7 @@
 #include "host/cli/routes/route_recovery.hpp"
 #include "host/cli/services/admin_listener.hpp"
 #include "host/cli/services/status_line.hpp"
+#include "host/state/disk_reserve.hpp"
 
 #include <boost/asio/post.hpp>
 
@@ -67,12 +68,16 @@ failure_action failure_action_of(const run_options& options) {
 }
 
 route_source source_of(const run_options& options) {
-    const auto load = [&options](const config::known_types& known) {
+    std::shared_ptr<separate_files> separate;
+    if (options.has_separate_files) separate = std::make_shared<separate_files>(options.files, options.state_dir);
+    const auto load = [&options, separate](const config::known_types& known) {
         load_options loading{options.metrics_addr, &known, env_files::of_process().diagnostics()};
         loading.drain = options.drain;
+        if (separate) loading.texts = separate->texts();
         return load_routes_with(options.files, options.plugins, loading);
     };
-    return {[&options] { return route_files::examine(options.files, options.plugins.dirs); }, load};
+    const auto examine = [&options] { return route_files::examine(options.files, options.plugins.dirs); };
+    return {.examine = examine, .load = load, .separate = separate};
 }
 
 // Makes reloads check and record their positions.
@@ -99,12 +104,33 @@ bool check_positions(position_guard& guard, const loaded_routes& loaded, const s
     return std::ranges::count(found, config::severity::error, &config::finding::how) == 0;
 }
 
+// Positions can be checked only once the state is open, so this chooses among the separate files again. False: no choice is valid.
+bool refuse_abandoning_files(const route_source& source, const std::shared_ptr<position_guard>& guard, loaded_routes& loaded,
+                             scrubber clean) {
+    if (std::ranges::count(guard->check(loaded), config::severity::error, &config::finding::how) == 0) return true;
+    loaded = guarded(source, guard).select(loaded.types);
+    clean.add(loaded.secrets);
+    return !loaded.found.has_errors() || tell_findings(loaded);
+}
+
+void prepare_state_disk(const std::filesystem::path& directory, core::logger& log) {
+    state::keep_disk_reserve(directory);
+    if (!state::is_disk_full(directory)) return;
+    log.write(core::log_level::warning, "", "",
+              "state directory " + directory.string() +
+                  ": the file system is full, which affects the routes that write to it; free some space or purge dead letters");
+}
+
 }  // namespace
 
 int run(const run_options& options) {
+    const route_files files = route_files::examine(options.files, options.plugins.dirs);  // before anything reads them
     const route_source source = source_of(options);
-    const route_files files = source.examine();
-    loaded_routes loaded = source.load({});
+    if (source.separate && !source.separate->has_directories()) {
+        std::cerr << "mqbridge run: --separate-files applies to the files in a directory, but no argument is a directory\n";
+        return exit_bad_input;
+    }
+    loaded_routes loaded = source.select({});
     const json_stderr errors{log_format_of(options.log_format, loaded.set.log_format)};
     if (!tell_findings(loaded)) return exit_bad_input;
     if (const auto why = why_no_summary(options.summary)) {
@@ -112,6 +138,7 @@ int run(const run_options& options) {
         return exit_bad_input;
     }
     const scrubber clean{loaded.secrets};
+    state::set_process_server(loaded.helpers.server);
     core::result<host_state> kept = core::failure{};
     if (const auto place = find_state_directory(options.state_dir, loaded.set.state_dir))
         kept = open_host_state(*place, clean);
@@ -124,9 +151,13 @@ int run(const run_options& options) {
     line_logger log{STDERR_FILENO, log_level_of(options.log_level, loaded.set.log_level),
                     log_format_of(options.log_format, loaded.set.log_format)};
     log.set_scrubber(clean);
+    prepare_state_disk(kept->directory.path(), log);
     const auto guard = std::make_shared<position_guard>(kept->directory, log);
+    if (source.separate && !refuse_abandoning_files(source, guard, loaded, clean)) return exit_bad_input;
     if (!check_positions(*guard, loaded, clean)) return exit_bad_input;
     guard->commit();
+    if (source.separate) source.separate->commit(log);
+    const bool is_partial_drain = options.drain && source.separate && !source.separate->refused().empty();
     operator_interfaces* interfaces = nullptr;
     const auto open_interfaces = [&](supervisor& all) {
         host_configuration current{files, std::make_shared<const config::known_types>(loaded.types), fixed_settings_of(loaded)};
@@ -148,7 +179,8 @@ int run(const run_options& options) {
     if (options.reload_on_sighup) in.on_hangup = [&] { interfaces->reloads.reload(); };
     try {
         return run_plan(std::move(loaded.routes), in, [&](const std::vector<route_report>& routes) {
-            return tell_end(routes, {options.summary, options.strict}, clean, log);
+            const int code = tell_end(routes, {options.summary, options.strict}, clean, log);
+            return is_partial_drain ? int{exit_failed} : code;
         });
     } catch (const listen_error& error) {
         std::cerr << "mqbridge run: " << clean.clean(error.what()) << '\n';

@@ -139,6 +139,8 @@ void print(const json::object& status, bool shows_points) {
         const char* const attempt = text_at(of, "state") == "failed" ? ": restarts at " : ": next connection attempt at ";
         if (text_at(of, "next_try") != "-") causes += name + attempt + text_at(of, "next_try") + '\n';
     }
+    for (const auto& file : object_at(status, "refused_files"))
+        for (const json::value& line : file.value().as_array()) causes += harmless(line.as_string().c_str(), true) + '\n';
     std::cout << aligned(rows, 2) << causes << points;
 }
 

@@ -1,8 +1,9 @@
-// Replaces the routes of a running host with those in its route files, as a whole or not at all.
+// Replaces the routes of a running host with those in its route files, as a whole or not at all, except for refused separate files.
 #pragma once
 
 #include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/routes/route_files.hpp"
+#include "host/cli/routes/separate_files.hpp"
 #include "host/cli/routes/supervisor.hpp"
 #include "host/cli/routes/wait_for_idle.hpp"
 #include "host/cli/services/systemd.hpp"
@@ -20,6 +21,7 @@ struct reload_outcome {
     std::size_t unchanged = 0;
     std::vector<std::string> failed;            // the routes that are failed afterwards
     std::vector<std::string> errors, warnings;  // without secrets
+    std::vector<std::string> refused_files;
 };
 
 struct reload_request {
@@ -35,6 +37,11 @@ struct route_source {
     std::function<loaded_routes(const config::known_types& known)> load;
     // Called on the thread of `load` when the routes that it returned last have replaced the running ones.
     std::function<void()> on_applied = [] {};
+    // Chooses the texts that `load` reads. Null without --separate-files.
+    std::shared_ptr<separate_files> separate = {};
+
+    // Calls `load`, with separate files as often as it takes to find their valid versions.
+    [[nodiscard]] loaded_routes select(const config::known_types& known) const;
 };
 
 // What the host was started with.
@@ -60,16 +67,21 @@ public:
 
     [[nodiscard]] std::uint64_t count(reload_result result) const noexcept { return counts_[static_cast<std::size_t>(result)]; }
     [[nodiscard]] bool is_reloading() const noexcept { return !queue_.empty(); }
-    [[nodiscard]] bool was_last_applied() const noexcept { return was_last_applied_; }
+    [[nodiscard]] bool was_last_applied() const noexcept { return was_last_applied_ && refused_.empty(); }
+    [[nodiscard]] const std::vector<refused_file>& refused_files() const noexcept { return refused_; }
 
 private:
     struct attempt;
 
     void begin();
     void load(attempt& one) const;
+    void select_again(attempt& one, std::function<void()> then);
+    [[nodiscard]] std::vector<deployed_route> take_routes(attempt& one);
     void check(attempt& one);
     void apply(attempt& one);
     void verify(attempt& one);
+    void roll_back_files(attempt& one);
+    void commit(attempt& one);
     void roll_back(attempt& one);
     void advance(attempt& one, std::function<void()> then);
     void finish(reload_result result);
@@ -84,6 +96,7 @@ private:
     std::deque<std::shared_ptr<attempt>> queue_;  // the first is in progress
     std::array<std::uint64_t, reload_result_names.size()> counts_{};
     bool was_last_applied_ = true;
+    std::vector<refused_file> refused_;
     route_files last_tried_, last_seen_;
     boost::asio::steady_timer poll_timer_, watch_timer_;
     state::task_thread thread_;  // the last member, so that it ends first

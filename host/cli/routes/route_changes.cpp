@@ -124,6 +124,8 @@ std::vector<deployed_route> deployable(std::vector<config::planned_route> plan, 
 
 bool uses_channels(const deployed_route& route) { return !channels_read_by(route).all.empty() || !channels_written_by(route).empty(); }
 
+bool reads_channel(const deployed_route& route, const std::string& channel) { return channels_read_by(route).all.contains(channel); }
+
 bool have_same_resources(const deployed_route& first, const deployed_route& second) {
     return resources_of(first.plan.definition) == resources_of(second.plan.definition);
 }

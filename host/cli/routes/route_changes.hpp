@@ -41,6 +41,7 @@ struct route_changes {
 
 // Whether the route reads or writes an in-process channel.
 [[nodiscard]] bool uses_channels(const deployed_route& route);
+[[nodiscard]] bool reads_channel(const deployed_route& route, const std::string& channel);
 // Whether two versions of a route have the same endpoints and stores, apart from credentials.
 [[nodiscard]] bool have_same_resources(const deployed_route& first, const deployed_route& second);
 [[nodiscard]] bool have_same_lease(const deployed_route& first, const deployed_route& second);

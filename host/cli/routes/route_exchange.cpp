@@ -144,6 +144,18 @@ void route_exchange::reverse() {
     last_progress_ = clock::now();
 }
 
+void route_exchange::tolerate(const std::string& name) {
+    replacement& route = *std::ranges::find(replacements_, name, &replacement::name);
+    route.was_connected = false;
+    route.may_fail = true;
+}
+
+void route_exchange::undo_part_of(const route_exchange& complete) {
+    for (const replacement& route : replacements_) tolerate(route.name);
+    completed_ = complete.completed_;
+    is_reversed_ = true;
+}
+
 bool route_exchange::is_complete() const {
     return std::ranges::all_of(replacements_, [](const replacement& route) { return route.at >= stage::starting; });
 }

@@ -23,13 +23,17 @@ namespace mqb::host {
 // Threads: the supervisor's.
 class route_exchange {
 public:
-    // `before` has the reports of all running routes. The arguments outlive the exchange.
+    // `before` has the reports of all running routes. The other arguments outlive the exchange.
     route_exchange(supervisor& routes, const route_changes& changes, const std::map<std::string, route_report>& before);
 
     // Returns true if the exchange is complete, or cannot continue because a new version fails or does not connect.
     [[nodiscard]] bool advance();
     // From now on, advance() restores the previous versions of the routes that it has touched.
     void reverse();
+    // The exchange continues if this route fails or does not connect.
+    void tolerate(const std::string& name);
+    // Makes this exchange, before it has advanced, the rollback of a part of `complete`.
+    void undo_part_of(const route_exchange& complete);
 
     [[nodiscard]] bool is_complete() const;
     // The versions that have been started in the current direction.
