@@ -31,6 +31,11 @@ void operator_requests::open() {
     is_open_ = true;
 }
 
+void operator_requests::open_for_lag() {
+    const std::lock_guard lock{mutex_};
+    is_open_for_lag_ = true;
+}
+
 void operator_requests::close() {
     complete_lag(std::nullopt);
     complete_control({});
@@ -45,7 +50,7 @@ void operator_requests::ask_lag(std::function<void()> done) {
     {
         const std::lock_guard lock{mutex_};
         lag_.reset();
-        if (is_open_) lag_requesters_.push_back(std::exchange(done, nullptr));
+        if (is_open_ || is_open_for_lag_) lag_requesters_.push_back(std::exchange(done, nullptr));
     }
     if (done) return done();
     is_lag_due_ = true;
@@ -55,7 +60,7 @@ void operator_requests::ask_lag(std::function<void()> done) {
 void operator_requests::start_lag(consumer& input) {
     if (is_lag_pending_) return;
     lag_call_.id = "lag";
-    lag_call_.request = "{}";
+    lag_call_.request = is_open_for_lag_ && !is_open_ ? R"({"early":true})" : "{}";  // only this thread writes them
     lag_call_.answer.clear();
     lag_call_.texts.clear();
     is_lag_pending_ = true;
@@ -74,7 +79,7 @@ void operator_requests::complete_lag(std::optional<source_lag> lag) {
         const std::lock_guard lock{mutex_};
         lag_ = lag;
         requesters.swap(lag_requesters_);
-        if (shutdown_.is_stopping()) is_open_ = false;
+        if (shutdown_.is_stopping()) is_open_ = is_open_for_lag_ = false;
     }
     for (const auto& done : requesters) done();
 }

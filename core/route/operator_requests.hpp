@@ -11,6 +11,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace mqb::core {
@@ -18,6 +19,7 @@ namespace mqb::core {
 // Invariants:
 //   - A stop is never withdrawn. Of pause and resume, the last one counts.
 //   - Every callback is called once, without the mutex. Before `open` and after `close`, that happens at once.
+//     `open_for_lag` admits lag requests earlier.
 //   - At most one lag request is in flight at the input, and its answer serves all who have asked meanwhile.
 //   - At most one control is in flight. It belongs to the route's coroutine while `control_requester_` is set.
 //
@@ -40,6 +42,10 @@ public:
     void note_own_stop() noexcept { wants_stop_ = true; }
     [[nodiscard]] bool note_own_pause() noexcept { return wants_pause_.exchange(true); }
     void open();
+    void open_for_lag();
+    // True once, when the first lag request is due. The caller then connects the input ahead of the output.
+    [[nodiscard]] bool claim_early_input() noexcept { return is_lag_due_ && !std::exchange(has_early_input_, true); }
+    [[nodiscard]] bool has_early_input() const noexcept { return has_early_input_; }
     // Starts the calls that are due.
     void serve(consumer& input) {
         if (is_lag_due_.exchange(false)) start_lag(input);
@@ -73,10 +79,12 @@ private:
     std::atomic<bool> is_control_due_{false};
     input_call lag_call_;
     bool is_lag_pending_ = false;
+    bool has_early_input_ = false;
     input_call control_call_;
 
     mutable std::mutex mutex_;  // guards what follows
     bool is_open_ = false;
+    bool is_open_for_lag_ = false;
     std::optional<source_lag> lag_;
     std::vector<std::function<void()>> lag_requesters_;
     control_callback control_requester_;

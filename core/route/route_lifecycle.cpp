@@ -10,11 +10,13 @@
 #include "core/route/nested_chain.hpp"
 #include "core/route/operator_requests.hpp"
 #include "core/route/output_distance.hpp"
+#include "core/route/parsed_schema.hpp"
 #include "core/route/position_exchange.hpp"
 #include "core/route/route_shutdown.hpp"
 #include "core/route/route_status.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/route/table_exchange.hpp"
+#include "core/route/table_report.hpp"
 
 #include <mqb/base/growing_window.hpp>
 
@@ -48,6 +50,16 @@ route_definition with_order_warning(route_definition definition, logger& log) {
     if (auto* key = definition.order_by.target<fallible_order_key>())
         key->warn = [&log, route = definition.name](const std::string& text) { log.write(log_level::warning, route, "order_by", text); };
     return definition;
+}
+
+// Whether the input may connect ahead of the output to report its lag. Such an input takes no message before the first receive.
+bool reports_lag_early(const route_definition& route, promises of_input, const route_environment& in) {
+    if (route.drain || route.connect_only || route.requires_exactly_once || !of_input.has(promises::keeps_position)) return false;
+    const auto factory = in.endpoints.find(route.input.type);
+    if (!factory) return false;
+    const boost::json::value& surface = table_report::member(parsed_schema(factory->schema()), "x-mqb-surface");
+    const bool* const flag = table_report::member(surface, "early_lag").if_bool();
+    return flag != nullptr && *flag;
 }
 
 std::unique_ptr<limit_meter> limit_meter_for(const route_definition& route) {
@@ -167,7 +179,7 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     for (auto& slot : slots_)
         if (connected && slot.worker) connected = co_await connect_one(nullptr, slot.top, definition_.output.path);
     if (connected && dead_target_) connected = co_await connect_one(nullptr, dead_target_.get(), dead_letters_path);
-    if (connected) connected = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
+    if (connected && !requests_->has_early_input()) connected = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
     for (auto& m : input_->middlewares)
         if (connected) connected = co_await connect_one(m.get(), nullptr, definition_.input.path);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
@@ -220,8 +232,19 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
     connecting->ends_with(c ? c->connect(*connecting) : p->connect(*connecting));
     shutdown_->note_awaited(path + ": connect");
     bool has_cancelled = false;
+    bool is_input_usable = true;
     while (!connecting->ended && !shutdown_->is_too_late()) {
-        const bool gives_up = shutdown_->has_failed() && !has_cancelled;
+        const bool is_waiting = !lost_cause_.empty() && !requests_->wants_stop() && !shutdown_->has_failed() && !shutdown_->is_stopping();
+        if (is_waiting && p && input_ && reports_lag_early(definition_, input_->leaf, in_)) {
+            requests_->open_for_lag();
+            if (requests_->claim_early_input()) {
+                is_input_usable = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
+                shutdown_->note_awaited(path + ": connect");
+                continue;
+            }
+            if (requests_->has_early_input()) requests_->serve(*input_->book);
+        }
+        const bool gives_up = (shutdown_->has_failed() || !is_input_usable) && !has_cancelled;
         if ((requests_->wants_stop() && !shutdown_->is_stopping()) || gives_up) {
             begin_stopping();
             has_cancelled = true;

@@ -37,8 +37,8 @@ void refuse_settings(const config::settings& set, const std::string& file_name, 
 void refuse_services(const config::route_set& set, config::findings& to) {
     constexpr const char* text = "is supported only by the program mqbridge, not in an embedded route file";
     for (const config::route_file& file : set.files) {
-        for (const config::service_setting* one :
-             {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator, &file.set.journal, &file.set.otel, &file.set.memory_limit})
+        for (const config::service_setting* one : {&file.set.admin, &file.set.metrics_addr, &file.set.coordinator, &file.set.journal,
+                                                   &file.set.otel, &file.set.memory_limit, &file.set.state, &file.set.replicas})
             if (one->value) to.error(one->where.at, one->where.path, text);
         for (const config::route_shape& route : file.routes)
             for (const auto& option : {route.options.exclusive, route.options.isolate})
@@ -130,6 +130,10 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
             log_.write(core::log_level::warning, "", "", catalogue_.warnings()[warnings_told_]);
     }
     out.routes = config::plan_routes(set, *types, found, secrets);
+    for (const config::planned_route& planned : out.routes)
+        if (!planned.feeder.empty())
+            found.error({}, planned.feeder,
+                        R"(a buffer's "to" needs the program mqbridge; remove it, and add a route that reads the buffer)");
     if (from != origin::text)
         for (config::planned_route& planned : out.routes) clear_step_lines(planned.definition);
     log_.add_secrets(secrets);

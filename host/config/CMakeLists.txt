@@ -24,6 +24,7 @@ add_library(mqb_config STATIC
     field_warnings.cpp
     finding.cpp
     format_planner.cpp
+    forwarding.cpp
     guarantee.cpp
     isolation.cpp
     json_reader.cpp
@@ -36,6 +37,7 @@ add_library(mqb_config STATIC
     overrides.cpp
     plan.cpp
     references.cpp
+    replicas.cpp
     rotated_secrets.cpp
     route_file.cpp
     route_options.cpp
@@ -50,6 +52,7 @@ add_library(mqb_config STATIC
     shared_positions.cpp
     stamp_rules.cpp
     stamp_scopes.cpp
+    state_placement.cpp
     step_keys.cpp
     steps.cpp
     store_shape.cpp

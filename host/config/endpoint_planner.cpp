@@ -11,6 +11,7 @@
 #include "host/config/format_planner.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/option_warnings.hpp"
+#include "host/config/state_placement.hpp"
 #include "host/config/step_keys.hpp"
 #include "host/config/steps.hpp"
 #include "host/config/store_shape.hpp"
@@ -165,8 +166,9 @@ void endpoint_planner::plan_unused() {
             const auto found = types_.middlewares.find(m.type);
             return found && (found->sides() & core::consumer_side) == 0;
         };
-        const bool is_input =
-            factory && (factory->sides() & core::consumer_side) != 0 && std::ranges::none_of(shape.middlewares, is_for_outputs);
+        typed_config probe = shape.what;
+        const bool is_input = factory && (factory->sides() & core::consumer_side) != 0 &&
+                              std::ranges::none_of(shape.middlewares, is_for_outputs) && !take_forwarding(probe, factory->schema(), to_);
         (void)plan(std::move(shape), is_input ? core::consumer_side : core::publisher_side, {name}, 0);
     }
 }
@@ -203,6 +205,8 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     }
     shape = names_.resolve(std::move(shape), which, is_enabled_ ? severity::error : severity::warning, open, to_);
     if (shape.is_empty && shape.has_to_be_said && which == core::publisher_side) refuse_empty(shape);
+    if (const auto type = types_.endpoints.find(shape.what.type); type && which == core::publisher_side)
+        if (auto forwarded = take_forwarding(shape.what, type->schema(), to_)) out_.forwarded.push_back(std::move(*forwarded));
     resolver_.resolve(shape, which, nesting_);
     const typed_config& what = shape.what;
     out.definition.type = what.type;
@@ -342,6 +346,8 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
         table = "mqb_" + given.store + (number == 1 ? "" : std::to_string(number)) + '_' + route_;
     }
     if (const auto schema = schema_of(factory->schema())) what.config = fields_of_store(what, **schema, table, to_);
+    const node_ptr written = what.config;
+    const std::size_t listed = out_.inventory.size();
     resolver_.resolve(what, factory->schema(), core::consumer_side);
     core::nested_definition out{given.where, {what.type, "{}", inside_route(given.path), {}, {}}, factory};
     if (to_.error_count() == before) out.endpoint.config = config(what, "", factory->schema(), core::consumer_side, core::consumer_side);
@@ -349,6 +355,14 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
     out.endpoint.nested = plan_nested(what, core::publisher_side, {}, deepest_endpoints, owner::puts_aside).definitions;
     if (may_ask(what, before))
         if (const auto checked = factory->check(out.endpoint.config); !checked) tell(what, checked.error());
+    if (!may_ask(what, before)) return out;
+    if (out_.inventory.size() > listed) {
+        describe_embedded_store(out_.inventory[listed], out, *written);
+        out_.inventory[listed].path = given.path;
+        if (has_state_server_) move_store_to_server(out, out_.inventory[listed], *written, types_, to_);
+    } else if (!core::store_traits(out.endpoint, *factory).in_memory) {
+        out_.inventory.push_back({state_kind::external_store, given.path, given.at, "the store is on a server", false, {}, {}, out});
+    }
     return out;
 }
 
@@ -432,7 +446,10 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     warn_of_content(what, out, to_);
     if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters)
         warn_of_filter(*what.config, where, *input_, to_);
-    warn_of_options(what.config ? *what.config : node{}, **schema, where, {accepts_loss_, is_exclusive_, input_ ? &*input_ : nullptr}, to_);
+    // With a state server, place_state warns of what stays local.
+    const route_traits traits{accepts_loss_, is_exclusive_ && !has_state_server_, input_ ? &*input_ : nullptr};
+    warn_of_options(what.config ? *what.config : node{}, **schema, where, traits, to_);
+    add_local_state(what.config ? *what.config : node{}, **schema, where, out_.inventory);
     if (what.config && is_enabled_ && !route_.empty()) add_process_resources(*what.config, **schema, where, route_, resources_);
     if (what.config && where.side == core::publisher_side)
         for (const entry& one : what.config->entries)

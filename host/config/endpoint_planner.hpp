@@ -5,6 +5,7 @@
 #include "host/config/cycles.hpp"
 #include "host/config/editions/resolver.hpp"
 #include "host/config/exclusive.hpp"
+#include "host/config/forwarding.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
 #include "host/config/option_warnings.hpp"
@@ -46,6 +47,8 @@ struct planned_ends {
     route_facts facts = {};
     std::vector<reader_position> positions = {};
     std::vector<std::string> crash_notes = {};  // as in planned_route
+    std::vector<state_item> inventory = {};
+    std::vector<forwarded_output> forwarded = {};
 };
 
 class endpoint_planner {
@@ -59,6 +62,7 @@ public:
         resolver_.collect_formats_in(into);
     }
     void note_upgrade_in(upgrade_notes* notes) { resolver_.note_upgrade_in(notes); }
+    void use_state_server() { has_state_server_ = true; }
     [[nodiscard]] planned_ends plan_ends(const route_shape& route);
     // The named endpoints that nothing has referred to until now: their mistakes are mistakes too.
     void plan_unused();
@@ -128,6 +132,7 @@ private:
     findings& to_;
     validation checks_;
     type_names* wanted_ = nullptr;
+    bool has_state_server_ = false;
     resolver resolver_;
     std::vector<exclusive_use> uses_;
     std::vector<endpoint_address> addresses_;

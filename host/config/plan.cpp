@@ -8,6 +8,7 @@
 #include "host/config/metric_names.hpp"
 #include "host/config/send_window.hpp"
 #include "host/config/shared_positions.hpp"
+#include "host/config/state_placement.hpp"
 #include "host/config/tracing.hpp"
 #include "host/config/type_warnings.hpp"
 
@@ -177,13 +178,16 @@ void set_replay_default(planned_route& route) {
 struct route_notes {
     std::vector<const endpoint_shape*> omitted_outputs;
     std::set<std::string> awaiting_reader;  // the names of the routes whose output has the fact `awaits_reader`
+    std::vector<route_shape> forwarders;
 };
 
 planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to, route_notes& notes) {
     planned_route out;
     out.definition = from.definition;
     out.is_enabled = from.options.enabled;
+    const std::size_t earlier_errors = to.error_count();
     planned_ends ends = each.plan_ends(from);
+    out.feeder = from.feeder;
     out.is_exclusive = from.options.exclusive.has_value();
     out.lacks_output = ends.lacks_output;
     out.has_shutdown_timeout = from.options.has_shutdown_timeout;
@@ -191,8 +195,9 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.options_json = from.options.json;
     out.edition = from.edition;
     out.has_verifiable_input = ends.facts.input.contains("verifiable");
-    out.has_mirror_output = ends.facts.output.contains("mirror");
+    out.has_mirror_output = ends.facts.output.contains("mirror") && ends.forwarded.empty();
     out.positions = std::move(ends.positions);
+    out.inventory = std::move(ends.inventory);
     out.definition.keep_order = ends.facts.is_ordered;
     if (ends.facts.is_ordered && !from.definition.keep_order && !out.options_json.empty()) out.options_json.insert(1, R"("ordered":true,)");
     if (ends.lacks_output && from.edition >= 2)
@@ -223,6 +228,8 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
         warn_of_responses(ends, to);
         warn_of_types(from, out.definition, ends, types, to);
     }
+    if (to.error_count() == earlier_errors)  // a forwarder would repeat them
+        for (route_shape& forwarder : forwarders_of(from, ends, to)) notes.forwarders.push_back(std::move(forwarder));
     return out;
 }
 
@@ -284,20 +291,30 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     std::vector<planned_route> out;
     endpoint_planner each{types, set.names, to, secrets};
     each.note_upgrade_in(upgrade);
+    const settings shared_settings = set.all_settings();
+    if (shared_settings.state.value) each.use_state_server();
     route_notes notes;
     scope_owners scopes;
     const tracing_plan tracing = plan_tracing(set.all_settings(), each, to);
     metric_names metrics;
+    const auto add_route = [&](const route_shape& route) {
+        planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
+        place_state(planned, route, shared_settings, to);
+        apply_tracing(tracing, planned.definition);
+        if (!planned.is_enabled || !planned.has) return;
+        if (const std::string text = scopes.claim(planned.definition, types); !text.empty()) to.error(route.at, route.path, text);
+        for (const declared_metric& metric : metrics_of(planned.definition, types.middlewares))
+            if (const std::string text = metrics.claim(metric); !text.empty()) to.error(route.at, joined(route.path, metric.path), text);
+    };
     for (const route_file& file : set.files)
-        for (const route_shape& route : file.routes) {
-            planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
-            apply_tracing(tracing, planned.definition);
-            if (!planned.is_enabled || !planned.has) continue;
-            if (const std::string text = scopes.claim(planned.definition, types); !text.empty()) to.error(route.at, route.path, text);
-            for (const declared_metric& metric : metrics_of(planned.definition, types.middlewares))
-                if (const std::string text = metrics.claim(metric); !text.empty())
-                    to.error(route.at, joined(route.path, metric.path), text);
-        }
+        for (const route_shape& route : file.routes) add_route(route);
+    for (const route_shape& forwarder : notes.forwarders) {  // these have none of their own, so the list does not grow
+        const std::string& name = forwarder.definition.name;
+        if (std::ranges::any_of(out, [&](const planned_route& other) { return other.definition.name == name; }))
+            to.error(forwarder.at, forwarder.input.what.path, "adds the route " + name + R"(, which already exists; set another "name")");
+        else
+            add_route(forwarder);
+    }
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);
     refuse_split_resources(each.process_resources(), out, to);

@@ -3,6 +3,7 @@
 
 #include "host/config/editions/reader_position.hpp"
 #include "host/config/editions/upgrade_notes.hpp"
+#include "host/config/file_sharing.hpp"
 #include "host/config/finding.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
@@ -40,6 +41,8 @@ struct planned_route {
     bool has_max_in_flight_bytes = false;
     std::uint64_t memory_limit = 0;  // of its host; 0 if there is none
     std::vector<state_item> inventory = {};
+    file_sharing shared_files = file_sharing::none;
+    std::string feeder = {};  // of a forwarder, which is in no file: the route that writes its input
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

@@ -8,10 +8,17 @@
 
 #include <chrono>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace mqb::config {
+
+// The setting `replicas`.
+struct replica_setting {
+    std::uint32_t count = 0;  // 0: not declared
+    bool only_warns = false;
+};
 
 struct route_shape {
     core::route_definition definition;  // without its endpoints
@@ -24,6 +31,13 @@ struct route_shape {
     int edition = 1;
     bool is_named = true;
     bool is_copy = false;  // of the command `copy`
+    replica_setting replicas = {};
+
+    // Several hosts run it at the same time.
+    [[nodiscard]] bool is_replicated() const noexcept { return replicas.count > 1 && options.enabled && !options.exclusive; }
+    // Of a forwarder: the route that writes its input, and what the input of that route says about the messages.
+    std::string feeder = {};
+    std::set<std::string> input_facts = {};
 };
 
 // A setting that is validated later, against the schema of a plugin.
@@ -38,8 +52,9 @@ struct settings {
     std::string state_dir;
     std::string log_level;
     std::string log_format;
-    service_setting admin = {}, metrics_addr = {}, coordinator = {}, journal = {}, otel = {};
+    service_setting admin = {}, metrics_addr = {}, coordinator = {}, journal = {}, otel = {}, state = {};
     service_setting memory_limit = {};  // a valid size, "auto" or "none"
+    service_setting replicas = {};      // validated by declare_replicas
 };
 
 struct route_file {

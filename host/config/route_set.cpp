@@ -3,6 +3,7 @@
 #include "host/config/document.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/overrides.hpp"
+#include "host/config/replicas.hpp"
 #include "host/config/route_sources.hpp"
 #include "host/config/tracing.hpp"
 #include "host/config/variables.hpp"
@@ -52,6 +53,7 @@ route_set read(const std::vector<std::string>& names, const std::vector<node_ptr
         out.files.push_back(read_route_tree(names[i], *trees[i], paths[i], out.names, to, secrets, editions[i]));
     }
     refuse_repeated_names(out.files, to);
+    declare_replicas(out, to);
     return out;
 }
 
@@ -65,6 +67,8 @@ settings route_set::all_settings() const {
         if (!s.state_dir.empty()) out.state_dir = s.state_dir;
         if (!s.log_level.empty()) out.log_level = s.log_level;
         if (!s.log_format.empty()) out.log_format = s.log_format;
+        if (s.replicas.value) out.replicas = s.replicas;
+        if (s.state.value) out.state = s.state;
         if (s.memory_limit.value) out.memory_limit = s.memory_limit;
         for (const auto service : {&settings::admin, &settings::metrics_addr, &settings::coordinator, &settings::journal, &settings::otel})
             if ((s.*service).value) out.*service = s.*service;
@@ -79,7 +83,8 @@ type_names route_set::unknown_names(const known_types& known) const {
     endpoint_planner each{known, names, ignored, no_secrets};
     each.only_collect(out);
     for (const route_file& file : files)
-        for (const route_shape& r : file.routes) (void)each.plan_ends(r);
+        for (const route_shape& r : file.routes)
+            for (const route_shape& forwarder : forwarders_of(r, each.plan_ends(r), ignored)) (void)each.plan_ends(forwarder);
     each.plan_unused();
     (void)plan_tracing(all_settings(), each, ignored);
     return out;

@@ -58,7 +58,7 @@ if(COMMAND mqb_add_test)
 endif()
 
 mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws SQLite::SQLite3
-    SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp ordered_pipeline.cpp
+    SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp group_lag.cpp ordered_pipeline.cpp
             partition_gate.cpp plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
             mirror/first_start.cpp mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp

@@ -2,6 +2,7 @@
 
 #include "admin.hpp"
 #include "fetch_limits.hpp"
+#include "group_lag.hpp"
 #include "login/diagnosis.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
@@ -295,6 +296,18 @@ std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::comm
     if (!config_.group_id) return {};
     if (!marks_.is_loaded()) marks_.load(*client_, topics_, config_.connect_timeout_ms);
     return marks_.exchange(changed, partitions_);
+}
+
+// A route that still waits for its output has no partitions, so it reports the lag of the whole group.
+sdk::status consumer::control(sdk::control_call& call) {
+    const bool is_early_lag = call.name() == "lag" && call.request().find("\"early\"") != std::string_view::npos;
+    if (!is_early_lag) return broker::log_consumer<receipt>::control(call);
+    return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
+        if (const sdk::failure* const error = why_closed()) return taken.complete(*error);
+        const std::optional<std::uint64_t> waiting = lag_of_group(*client_, topics_, config_.start_position());
+        if (waiting) taken->answer(sdk::join("{\"messages\":", *waiting, '}'));
+        taken.complete(waiting ? sdk::status::done : sdk::status::unsupported);
+    });
 }
 
 std::optional<std::uint64_t> consumer::lag() { return assigned_at_ ? partitions_.lag(*client_) : std::nullopt; }

@@ -32,6 +32,7 @@ public:
     static sdk::promises promise(const config& with);
     void lanes_done(std::uint64_t token);
     void free_batch(void* raw);
+    sdk::status control(sdk::control_call& call);
 
 private:
     // The end of a partition is told by a fetch that finds nothing: each drain waits for one.

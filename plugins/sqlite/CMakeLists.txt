@@ -6,4 +6,4 @@ if(NOT TARGET mqb::sdk)
 endif()
 find_package(SQLite3 3.35 REQUIRED)
 
-mqb_add_plugin(sqlite SURFACE surface.json SOURCES connection.cpp entries.cpp plugin.cpp queue.cpp store_file.cpp LIBS SQLite::SQLite3 CONFORMANCE conformance.json)
+mqb_add_plugin(sqlite SURFACE surface.json SOURCES buffer.cpp buffer_file.cpp connection.cpp entries.cpp plugin.cpp queue.cpp store_file.cpp LIBS SQLite::SQLite3 CONFORMANCE conformance.json)

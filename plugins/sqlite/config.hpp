@@ -44,6 +44,7 @@ struct config {
 struct queue_config {
     std::string path, tree;
     bool read_from_start = false, delete_after_read = false;
+    std::string file_name = "queues.sqlite";  // not an option
 
     static constexpr auto options() {
         using sdk::option;

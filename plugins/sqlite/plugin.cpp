@@ -1,10 +1,12 @@
-// The stores embedded (also as sled, the name in files of others) and sqlite. The endpoint sled keeps queues in the same kind of file.
+// The stores embedded (also as sled, the name in files of others) and sqlite. The endpoints sled and disk_buffer keep queues.
+#include "buffer.hpp"
 #include "queue.hpp"
 #include "store_file.hpp"
 
 #include <mqb/sdk/blocking_store.hpp>
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/surface.hpp>
+#include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
 namespace mqb::sqlite {
@@ -33,10 +35,13 @@ private:
     std::string prefix_;
 };
 
+using buffer_offer = sdk::with_traits<sdk::offer_endpoint<"disk_buffer", buffer_config, buffer_consumer, buffer_publisher>,
+                                      R"({"forwards":["path","max_age","max_age_ms"]})">;
+
 }  // namespace mqb::sqlite
 
 using namespace mqb::sqlite;
 
 MQB_PLUGIN("sqlite", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_store<"embedded", config, store<true>>,
            mqb::sdk::offer_store<"sled", config, store<true>>, mqb::sdk::offer_store<"sqlite", config, store<false>>,
-           mqb::sdk::offer_endpoint<"sled", queue_config, queue_consumer, queue_publisher>, mqb::sdk::offer_surface);
+           mqb::sdk::offer_endpoint<"sled", queue_config, queue_consumer, queue_publisher>, buffer_offer, mqb::sdk::offer_surface);

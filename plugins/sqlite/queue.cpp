@@ -5,16 +5,13 @@
 
 namespace mqb::sqlite {
 
-namespace {
-
-constexpr std::uint64_t queue_format = 1;
-
 std::unique_ptr<connection> open_queues(const queue_config& with) {
+    constexpr std::uint64_t queue_format = 1;
     const std::filesystem::path directory = std::filesystem::absolute(with.path);
     if (std::error_code unknown; std::filesystem::exists(directory / "conf", unknown) && std::filesystem::exists(directory / "db", unknown))
         throw sdk::bad_config("path: '", with.path,
                               "' holds a sled database, which mqbridge cannot read; empty it with mq-bridge, and use a new directory");
-    auto file = std::make_unique<connection>(directory / "queues.sqlite");
+    auto file = std::make_unique<connection>(directory / with.file_name);
     const std::uint64_t format = statement(*file, "PRAGMA user_version")().number(0);
     if (format > queue_format)
         throw sdk::bad_config(file->name(), " has the format ", format, ", and this plugin reads ", queue_format,
@@ -36,6 +33,8 @@ bool was_replaced(const connection& file) {
     return has_moved != 0;
 }
 
+namespace {
+
 std::string_view start_description(const queue_config& settings) {
     if (settings.delete_after_read) return "its oldest message, because `delete_after_read` leaves only unacknowledged ones";
     if (settings.read_from_start) return "its oldest message at each start; set `delete_after_read: true` to read each message once";
@@ -55,7 +54,7 @@ void queue_publisher::send(sdk::send_call& call) {
     if (!file_) throw sdk::disconnected("the queue is not open");
     if (was_replaced(*file_)) throw sdk::disconnected(file_->name(), " was removed or replaced");
     try {
-        const statement insert(*file_, "INSERT INTO mqb_messages(tree, id, metadata, is_null, payload) VALUES (?, ?, ?, ?, ?)");
+        const statement insert(*file_, insert_into_queue);
         sdk::metadata_block metadata;
         file_->run("BEGIN IMMEDIATE");
         for (const sdk::message_view message : call) {
@@ -83,10 +82,15 @@ sdk::promises queue_consumer::promise(const queue_config& with) {
     return with.read_from_start ? all : all.clear(MQB_ACKNOWLEDGES);
 }
 
-void queue_consumer::open() {
-    file_ = open_queues(config_);
-    const bool starts_at_end = !config_.read_from_start && !config_.delete_after_read;
+std::unique_ptr<connection> queue_consumer::open_file() {
+    std::unique_ptr<connection> file = open_queues(config_);
     if (!settled_) host().info("the queue '", config_.tree, "' is read from ", start_description(config_));
+    return file;
+}
+
+void queue_consumer::open() {
+    file_ = open_file();
+    const bool starts_at_end = !config_.read_from_start && !config_.delete_after_read;
     if (!settled_) settled_ = starts_at_end ? statement(*file_, "SELECT max(number) FROM mqb_messages")().number(0) : 0;
     read_ = *settled_;
     flush();
@@ -136,8 +140,12 @@ void queue_consumer::give_back(const queue_receipt& of) {
 void queue_consumer::flush() {
     const std::uint64_t settled = settled_.value_or(0);
     if (!config_.delete_after_read || settled <= deleted_) return;
-    statement(*file_, "DELETE FROM mqb_messages WHERE tree = ? AND number <= ?")(config_.tree, settled);
+    remove_through(settled);
     deleted_ = settled;
+}
+
+void queue_consumer::remove_through(std::uint64_t number) {
+    statement(*file_, "DELETE FROM mqb_messages WHERE tree = ? AND number <= ?")(config_.tree, number);
 }
 
 std::optional<std::uint64_t> queue_consumer::lag() {

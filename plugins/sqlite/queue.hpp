@@ -11,6 +11,11 @@
 
 namespace mqb::sqlite {
 
+inline constexpr const char* insert_into_queue = "INSERT INTO mqb_messages(tree, id, metadata, is_null, payload) VALUES (?, ?, ?, ?, ?)";
+
+std::unique_ptr<connection> open_queues(const queue_config& with);
+bool was_replaced(const connection& file);
+
 class queue_publisher : public sdk::blocking_publisher {
 public:
     queue_publisher(const sdk::context& made, const queue_config& with) : blocking_publisher(made), config_(with) {
@@ -31,13 +36,19 @@ struct queue_receipt {
     std::uint64_t number, rewinds;  // of the message in the file, and before it was read
 };
 
-class queue_consumer final : public sdk::broker::consumer<queue_receipt> {
+class queue_consumer : public sdk::broker::consumer<queue_receipt> {
 public:
     queue_consumer(const sdk::context& made, const queue_config& with) : consumer(made), config_(with) {}
     ~queue_consumer() override { stop(); }
     static sdk::promises promise(const queue_config& with);
 
+protected:
+    [[nodiscard]] const connection& open_connection() const noexcept { return *file_; }
+    [[nodiscard]] std::uint64_t last_read() const noexcept { return read_; }
+
 private:
+    virtual std::unique_ptr<connection> open_file();
+    virtual void remove_through(std::uint64_t number);
     void open() override;
     void close() noexcept override { file_.reset(); }
     void serve() override {}

@@ -143,7 +143,7 @@ class Gallery(web.Case):
             running = self.until_state(self.example(), name="collect")
             self.send("123", mqtt.output("sensors/hall"))
             self.until(lambda: self.status(running, "collect")["delivered"] == 3)
-        self.until(lambda: self.status(running, "upload")["delivered"] == 3)
+        self.until(lambda: self.status(running, "collect_buffer")["delivered"] == 3)
         self.assert_all(self.received(kafka.input("readings")), list("123"))
 
     def test_enrichment(self):

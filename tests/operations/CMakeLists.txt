@@ -11,6 +11,7 @@ mqb_add_python_test(e2e.checkpoint_lease operations/checkpoint_lease_test.py PLU
 mqb_add_python_test(e2e.disk_buffer operations/disk_buffer_test.py Buffer PLUGINS dir_spool http nats sqlite)
 mqb_add_python_test(e2e.early_lag operations/disk_buffer_test.py Brokers PLUGINS amqp http kafka nats sqlite SHARED amqp kafka)
 mqb_add_python_test(e2e.memory_limit operations/memory_limit_test.py PLUGINS admin)
+mqb_add_python_test(e2e.state_placement operations/placement_test.py PLUGINS admin etcd sqlite sqlx timer window COST 30)
 mqb_add_python_test(e2e.points operations/points_test.py PLUGINS admin pack split)
 mqb_add_python_test(e2e.separate_files operations/separate_files_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.full_disk operations/full_disk_test.py PLUGINS admin)

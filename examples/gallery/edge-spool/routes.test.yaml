@@ -7,7 +7,7 @@ tests:
     expect:
       settled: [unsettled]
   - name: after an outage the readings arrive in order
-    route: upload
+    route: collect_buffer
     input: &readings [payload: {n: 1}, payload: {n: 2}, payload: {n: 3}]
     mocks:
       output: [{fail: retryable, times: 100}]

@@ -1,15 +1,15 @@
 edition: 2
 routes:
   collect:
+    ordered: true
     input:
       mqtt: {url: "${MQTT_URL:-mqtt://localhost:1883}", topic: "sensors/#", client_id: edge}
     output:
-      dir_spool: {path: spool}
-  upload:
-    require: [ordered]
-    input:
-      dir_spool: {path: spool}
-    output:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: readings, partition: 0}   # Kafka keeps the order only within a partition
-      steps:
-        - limiter: {messages_per_second: 500}
+      disk_buffer:
+        path: spool
+        max_bytes: 1GiB
+        to:
+          # The key tells the sensors apart, and keeps the readings of each in one partition.
+          kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: readings, key: "${metadata:mqb.src.mqtt_topic}"}
+          steps:
+            - limiter: {messages_per_second: 500}

@@ -4,6 +4,7 @@
 #include "host/cli/routes/memory_budget.hpp"
 #include "host/cli/routes/replay.hpp"
 #include "host/cli/routes/resident_memory.hpp"
+#include "host/cli/routes/shared_files.hpp"
 #include "host/cli/trace/route_tracing.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/watchdog.hpp"
@@ -78,7 +79,33 @@ void supervisor::start_all(const std::vector<watched*>& routes) {
             static_cast<std::size_t>(std::ranges::count_if(routes, [](const watched* w) { return w->plan.broken.empty() && !w->leases; })));
     for (watched* w : routes) start(*w);
     unconnected_routes_.reset();
+    watch_forwarders();
     watch_leases();
+}
+
+// A draining forwarder ends after its feeder. If it fails, the feeder is stopped, which would wait for ever at a full buffer.
+// The control is repeated, because an input gets it only while it is connected.
+void supervisor::watch_forwarders() {
+    const auto is_over = [this](const watched& w) { return w.has_ended && !w.restart_at && !is_replacing_; };
+    bool is_waiting = false;
+    for (const auto& forwarder : routes_) {
+        if (forwarder->plan.feeder.empty() || !forwarder->plan.definition.drain || forwarder->replays) continue;
+        const auto found = find(forwarder->plan.feeder);
+        if (!found) continue;
+        watched& feeder = **found;
+        is_waiting = is_waiting || !is_over(feeder) || !is_over(*forwarder);
+        if (is_over(feeder) && forwarder->route && !forwarder->has_ended)
+            forwarder->route->control_input("writer.ended", "{}", [](const core::control_outcome&) {});
+        const bool has_failed = is_over(*forwarder) && report_of(*forwarder).snapshot.state == core::route_state::failed;
+        if (!has_failed || feeder.has_ended || feeder.is_stopped) continue;
+        stop(feeder);
+        look_at_limits();
+    }
+    if (!is_waiting || is_stopping_) return;
+    forwarder_timer_.expires_after(std::chrono::milliseconds{50});
+    forwarder_timer_.async_wait([this](const boost::system::error_code& cancelled) {
+        if (!cancelled) watch_forwarders();
+    });
 }
 
 void supervisor::start(watched& w) {
@@ -110,7 +137,8 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
         w.route =
             std::make_unique<isolated_run>(control_, w.order ? w.replays->plan : w.plan, w.order, kept_->directory.path(), w.monitor, log_);
     else
-        w.route = std::make_unique<local_run>(with_tracing(w.plan.definition, in, *w.monitor, kept_), in);
+        w.route = std::make_unique<local_run>(with_tracing(w.plan.definition, in, *w.monitor, kept_),
+                                              with_shared_files(in, w.plan.definition, w.plan.shared_files, kept_));
     if (w.starts_paused) w.route->pause();
     w.route->start([this, &w] { boost::asio::post(control_, [this, &w] { on_ended(w); }); });
 }

@@ -144,6 +144,7 @@ private:
     [[nodiscard]] clock::time_point deadline_of(const watched& w) const;
     static void end_run(watched& w);
     void restart_due_routes();
+    void watch_forwarders();
     void watch_leases();
     void start_if_leased(watched& w);
     void yield_if_unleased(watched& w);
@@ -180,6 +181,7 @@ private:
     boost::asio::steady_timer timer_{control_};
     boost::asio::steady_timer lease_timer_{control_};
     boost::asio::steady_timer restart_timer_{control_};
+    boost::asio::steady_timer forwarder_timer_{control_};
     bool is_stopping_ = false;
     bool keeps_running_ = false;
     bool defers_stop_ = false, has_deferred_stop_ = false;

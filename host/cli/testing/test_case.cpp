@@ -46,8 +46,11 @@ public:
         out_.expect = written_.find("expect")->value;
         const std::string& wanted = field_of(written_, "route").text;
         std::vector<std::string> names;
-        for (const config::planned_route& one : routes)
-            if (names.emplace_back(one.definition.name) == wanted || (wanted.empty() && routes.size() == 1)) out_.route = &one;
+        const auto written = std::ranges::count(routes, std::string{}, &config::planned_route::feeder);
+        for (const config::planned_route& one : routes) {
+            const bool is_default = wanted.empty() && written == 1 && one.feeder.empty();
+            if (names.emplace_back(one.definition.name) == wanted || is_default) out_.route = &one;
+        }
         if (!out_.route) return require_one_of(names, wanted, "route", written_.at, joined(path_, "route")), out_;
         for (const config::node_ptr& step : field_of(written_, "skip").items) {
             require_one_of(step_names(out_.route->definition), step->text, "step", step->at, joined(path_, "skip"));

@@ -44,6 +44,19 @@ boost::json::array json_list(const Texts& texts) {
     return list;
 }
 
+bool has_external_text(const node_ptr& value) {
+    return value->is_external || std::ranges::any_of(value->items, has_external_text) ||
+           std::ranges::any_of(value->entries, has_external_text, &entry::value);
+}
+
+boost::json::array options_with_variables(const node_ptr& options) {
+    boost::json::array names;
+    if (!options) return names;
+    for (const entry& option : options->entries)
+        if (has_external_text(option.value)) names.emplace_back(option.key);
+    return names;
+}
+
 bool has_rules(const schema& options) { return options.appearance && options.appearance->is_declared; }
 
 // A step may encode on an input, or decode on an output.
@@ -96,6 +109,7 @@ void resolver::start_route(const route_shape* route) {
     nested_inputs_ = 0;
     positions_.clear();
     if (!route || wanted_) return;
+    facts_.input = route->input_facts;
     facts_.reads_source = has_source_key(route->options.limits.order_by);
     facts_.is_repeatable = !route->options.handler;
     endpoint_shape input = route->input;
@@ -226,6 +240,7 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.route["named"] = route.is_named;
     context.route["copy"] = route.is_copy;
     context.route["exclusive"] = route.options.exclusive.has_value();
+    context.route["replicated"] = route.is_replicated();
     context.route["at_least_once"] = route.definition.requires_at_least_once;
     context.route["exactly_once"] = route.definition.requires_exactly_once;
     context.route["max_deliveries"] = route.definition.max_deliveries;
@@ -239,6 +254,8 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.place["reader"] = place.within.empty() ? name : name + '_' + std::to_string(nested_inputs_);
     context.place["within"] = json_list(place.within);
     context.place["siblings"] = json_list(place.siblings);
+    context.place["variables"] = options_with_variables(component.config);
+    context.only_warns_of_replicas = route.replicas.only_warns;
     return context;
 }
 

@@ -1,0 +1,46 @@
+// The endpoint disk_buffer: an embedded queue with limits of size and age (docs/disk-buffer.md).
+#pragma once
+
+#include "buffer_file.hpp"
+
+namespace mqb::sqlite {
+
+class buffer_publisher : public sdk::blocking_publisher {
+public:
+    buffer_publisher(const sdk::context& made, buffer_config settings);
+    static sdk::promises promise(const buffer_config& settings);
+
+    void connect();
+    void send(sdk::send_call& call);
+    void idle();
+    void disconnect() { file_.reset(); }
+
+private:
+    // Returns how many leading messages it has stored, dropped or skipped as too large.
+    std::uint32_t write(const sdk::send_call& call);
+    [[nodiscard]] bool is_too_large(sdk::message_view message) const;
+
+    const buffer_config settings_;
+    std::unique_ptr<connection> file_;
+};
+
+class buffer_consumer final : public queue_consumer {
+public:
+    buffer_consumer(const sdk::context& made, const buffer_config& settings);
+    ~buffer_consumer() override { stop(); }
+    static sdk::promises promise(const buffer_config& settings) { return queue_consumer::promise(queue_of_buffer(settings)); }
+
+    sdk::status control(sdk::control_call& call);
+
+private:
+    std::unique_ptr<connection> open_file() override;
+    void remove_through(std::uint64_t number) override;
+    void serve() override;
+    bool is_drained() override { return !awaits_writer_; }
+    std::optional<std::uint64_t> lag() override { return buffer_rows(open_connection()).count_after(last_read()); }
+
+    const buffer_config settings_;
+    bool awaits_writer_;
+};
+
+}  // namespace mqb::sqlite

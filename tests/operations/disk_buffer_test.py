@@ -1,0 +1,147 @@
+"""Disk buffers, and the lag of a route whose output is down."""
+
+import json
+import pathlib
+
+import bridge
+import operations
+import routes
+import servers
+from routes import file, route
+
+SMALL = 128 << 10
+
+
+def readings(count):
+    return [f"{number:046}" for number in range(count)]
+
+
+def buffered(target, **options):
+    return {"disk_buffer": {"path": "buffer", "to": target} | options}
+
+
+def unreachable():
+    return {"nats": {"url": f"nats://127.0.0.1:{servers.free_port()}", "stream": "s", "subject": "s.all"}}
+
+
+class Case(routes.Case):
+    def wait_for_status(self, running, name="r", **expected):
+        self.until(lambda: expected.items() <= self.status(running, name).items())
+
+
+class Buffer(Case):
+    def fill(self, count, **options):
+        return self.host(r=route(self.append(readings(count)), buffered(unreachable(), **options)))
+
+    def rest(self):
+        return self.received({"disk_buffer": {"path": "buffer"}})
+
+    def size(self):
+        return sum(path.stat().st_size for path in (self.folder / "buffer").iterdir())
+
+    def test_O09_a_backlog_is_visible_and_survives_a_kill(self):
+        nats = self.enterContext(servers.Nats())
+        source, target = self.prepare(server=nats)
+        with nats.down():
+            running = self.host(r=route(self.append(readings(2000)), buffered(target)))
+            self.wait_for_status(running, delivered=2000)
+            self.wait_for_status(running, "r_buffer", lag={"messages": 2000})
+            running.process.kill()
+            running.end()
+        self.drain(self.append([], "empty"), buffered(target))
+        self.assertCountEqual(self.received(source), readings(2000))
+        self.assertEqual(self.rest(), [])
+
+    def test_O09_a_reading_takes_at_most_300_bytes(self):
+        self.send(readings(7000), {"disk_buffer": {"path": "buffer"}})
+        self.assertLessEqual(self.size(), 300 * 7000)
+
+    def test_O09_a_full_buffer_blocks_and_loses_nothing(self):
+        running = self.fill(3000, max_bytes=SMALL)
+        self.assertTrue(running.wait_for("is full"))
+        self.assertLess(self.status(running)["delivered"], 3000)
+        reader = self.host(r=route({"disk_buffer": {"path": "buffer"}}, file("out")))
+        self.wait_for_status(reader, delivered=3000)
+        self.assertEqual(self.lines(), readings(3000))
+
+    def test_a_drain_passes_more_than_the_buffer_holds(self):
+        for isolate in (False, True):
+            with self.subTest(isolate=isolate):
+                self.write("out", "")
+                self.send(readings(3000), buffered(file("out"), max_bytes=SMALL), isolate=isolate, require=["ordered"])
+                self.assertEqual(self.lines(), readings(3000))
+
+    def test_O09_dropped_messages_are_counted(self):
+        for policy in ("drop_oldest", "drop_newest"):
+            with self.subTest(policy):
+                running = self.send(readings(3000), {"disk_buffer": {"path": "buffer", "max_bytes": SMALL, "when_full": policy}})
+                dropped = self.counts(running)["buffer_dropped"]
+                self.assertLess(dropped, 2700)
+                self.assertLessEqual(self.size(), SMALL + (16 << 10))
+                self.assertEqual(self.rest(), readings(3000)[dropped:] if policy == "drop_oldest" else readings(3000)[:-dropped])
+
+    def test_O09_old_messages_expire_during_an_outage(self):
+        running = self.fill(10, max_age="1ms")
+        self.until(lambda: self.status(running).get("counts", {}).get("buffer_expired") == 10)
+        self.assertEqual(self.rest(), [])
+
+    def test_young_messages_stay_and_an_oversized_one_is_a_dead_letter(self):
+        running = self.host(r=route(self.append(["a", "x" * SMALL, "b"]), buffered(file("out"), max_bytes=SMALL, max_age="1h")))
+        self.wait_for_status(running, delivered=2, dead_lettered=1)
+        self.wait_for_status(running, "r_buffer", delivered=2)
+        self.assertEqual(self.lines(), ["a", "b"])
+
+    def test_H10_a_buffered_branch_does_not_hold_up_requests(self):
+        port = servers.free_port()
+        running = self.host(r=route({"http": {"url": f"127.0.0.1:{port}"}}, {"fanout": [file("out"), buffered(unreachable())]}))
+        self.until_state(running)
+        for reading in readings(10):
+            self.assertLess(operations.fetch(port, "/", method="POST", body=reading).status, 300)
+        self.assertEqual((self.lines(), self.rest()), (readings(10), readings(10)))
+
+    def test_mistakes_are_refused(self):
+        first = buffered(file("a"))
+        for target, more, text in (
+            ({"fanout": [first, buffered(file("b"), path="other")]}, {}, 'set another "name"'),
+            ({"fanout": [first, buffered(file("b"), name="other")]}, {}, "is written by"),
+            (buffered(first, path="other"), {}, "behind another buffer"),
+            (buffered(None), {}, "would be discarded"),
+            (buffered(file("a", pth=1)), {}, "unknown key"),
+            (buffered(file("a"), when_full="drop_oldest"), {"require": ["at_least_once"]}, "requires at_least_once"),
+        ):
+            with self.subTest(text):
+                done = self.bridge("check", self.write("check.json", json.dumps({"r": route(self.append([]), target, **more)})))
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertIn(text, done.stderr)
+
+    def test_O09_a_spool_reports_its_lag_before_the_output_connects(self):
+        spool = {"dir_spool": {"path": "spool"}}
+        self.send(readings(5), spool)
+        nats = self.enterContext(servers.Nats())
+        with nats.down():
+            running = self.host(r=route(spool, nats.output(self.name)))
+            self.wait_for_status(running, state="reconnecting", received=0, lag={"messages": 5})
+        self.wait_for_status(running, state="running", delivered=5)
+
+
+class Brokers(Case):
+    def test_O09_a_broker_reports_its_lag_and_keeps_its_messages_for_others(self):
+        for kind in (servers.Kafka, servers.Rabbit, servers.Nats):
+            with self.subTest(kind.type), kind.shared() as server:
+                source, target = self.prepare(server=server)
+                self.send(readings(5), target)
+                running = self.host(r=route(source, unreachable()))
+                self.wait_for_status(running, received=0, lag={"messages": 5})
+                self.assertCountEqual(self.received(source), readings(5))
+                self.wait_for_status(running, lag={"messages": 0})
+                self.stop(running)
+
+    def test_the_documented_example_is_valid(self):
+        page = pathlib.Path(operations.TREE, "docs/disk-buffer.md").read_text()
+        done = self.bridge("check", "--strict", self.write("routes.yaml", page.split("```yaml\n")[1].split("```")[0]))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("events_buffer", done.stdout)
+
+
+if __name__ == "__main__":
+    bridge.main()
