@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/route.hpp"
+#include "host/config/file_sharing.hpp"
 #include "host/config/known_types.hpp"
 
 #include <chrono>
@@ -17,6 +18,7 @@ struct isolation {
     std::chrono::milliseconds hang_timeout{0}, stall_timeout{0};
     std::string order_by;        // the source of route_definition::order_by
     bool input_resumes = false;  // after a restart, it continues where it was
+    file_sharing shared_files = file_sharing::none;
     // What the child needs to load the route. They are set once all files have been read.
     std::vector<std::string> plugin_dirs, plugin_files, secrets;
 };

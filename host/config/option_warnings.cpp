@@ -89,6 +89,13 @@ std::string warning_text(const warning_rule& rule) {
            ". Unless all hosts share that disk, a host that takes over continues from its own copy, and repeats or skips messages";
 }
 
+// NAME and /NAME are tables for an input that also opens the URLs of databases.
+bool names_checkpoint_file(const schema& option, const std::string& value) {
+    if (option.own_schemes.empty() || value.empty()) return false;
+    if (base::has_scheme(value)) return value.starts_with("file:");
+    return option.own_schemes.size() == 1 || value.find('/', 1) != std::string::npos || value.ends_with(".json");
+}
+
 // A file by its canonical path, and a URL by its host and port.
 std::string resource_name(std::string value, const schema& of) {
     std::error_code ignored;
@@ -120,6 +127,31 @@ void warn_of_options(const node& options, const schema& against, const place& wh
         if (written->value->what == shape::map) warn_of_options(*written->value, option.what, here, route, to);
         if (written->value->what == shape::null && !has_warned && holds_credential(option.what))
             to.warning(here.at, here.path, "has no value, so it is switched off; give it a value, or remove the key if that is intended");
+    }
+}
+
+void add_local_state(const node& options, const schema& against, const place& where, std::vector<state_item>& inventory) {
+    for (const property& option : against.properties) {
+        if ((option.what.sides & where.side) == 0) continue;
+        const auto found = std::ranges::find(options.entries, &option, [&](const entry& given) { return against.find(given.key); });
+        const entry* const written = found == options.entries.end() ? nullptr : &*found;
+        if (!written && option.what.warnings.empty()) continue;
+        const place here{written ? written->at : where.at, joined(where.path, written ? written->name() : option.name), where.side};
+        if (written && written->value->what == shape::map) add_local_state(*written->value, option.what, here, inventory);
+
+        const std::string value = given_value(options, against, option.name).value_or("");
+        const auto rule = std::ranges::find_if(option.what.warnings, [&](const warning_rule& one) {
+            const bool is_relevant = one.is_about_local_state && (one.sides & where.side) != 0;
+            return is_relevant && warns_of_form(one, written) && applies(one, value, options, against);
+        });
+        const bool has_rule = rule != option.what.warnings.end();
+        if (!has_rule && !names_checkpoint_file(option.what, value)) continue;
+        state_item item{state_kind::file, here.path, here.at, has_rule ? rule->text : "the position is saved in a file"};
+        if (item.text.ends_with("in the state directory"))
+            item.kind = state_kind::position;
+        else if (option.name == "path" || option.what.uri == "path" || !option.what.store.empty())
+            item.local_path = value.starts_with("file://") ? value.substr(7) : value;
+        inventory.push_back(std::move(item));
     }
 }
 

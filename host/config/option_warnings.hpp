@@ -1,6 +1,7 @@
 // Warnings about options that are valid but have no effect or weaken delivery, as their schemas declare them.
 #pragma once
 
+#include "host/config/state_inventory.hpp"
 #include "host/config/validation.hpp"
 
 namespace mqb::config {
@@ -20,6 +21,9 @@ struct route_traits {
 
 // `options` is the map of one endpoint or middleware.
 void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to);
+
+// Adds what the options keep on the local disk.
+void add_local_state(const node& options, const schema& against, const place& where, std::vector<state_item>& inventory);
 
 // `options` are those of a `filter` in the route of `input`.
 void warn_of_filter(const node& options, const place& where, const input_options& input, findings& to);

@@ -3,6 +3,8 @@
 #include "host/cli/admin/client.hpp"
 #include "host/cli/admin/host_requests.hpp"
 #include "host/cli/checkpoints/request.hpp"
+#include "host/cli/fleet/registry.hpp"
+#include "host/state/state_server.hpp"
 
 #include <fmt/format.h>
 #include <boost/json/parse.hpp>
@@ -21,11 +23,24 @@ void poll_until(const std::function<bool()>& condition, std::chrono::seconds lim
     while (!condition() && std::chrono::steady_clock::now() < deadline) std::this_thread::sleep_for(std::chrono::milliseconds{10});
 }
 
+// `asked` hosts have already said that they do not run the route.
+void require_no_other_hosts(const std::string& route, std::size_t asked) {
+    const auto server = state::process_server();
+    if (!server) return;
+    const auto hosts = running_hosts(*server);
+    if (!hosts) throw checkpoint_error(hosts.error().text);
+    if (hosts->size() > asked)
+        throw checkpoint_error(fmt::format(
+            R"(the route "{}" may be running on another host; stop the hosts, or set "enabled: false" on the route and reload them)",
+            route));
+}
+
 }  // namespace
 
 route_access::route_access(std::filesystem::path state_path) : path_(std::move(state_path)) {
     struct stat format {};
     if (::stat((path_ / "format").c_str(), &format) != 0 && errno == ENOENT) {
+        if (state::process_server()) return;
         std::cerr << fmt::format("warning: no host has used the state directory {}; if the route uses another, pass --state-dir\n",
                                  path_.string());
         return;
@@ -46,11 +61,15 @@ route_access::~route_access() {
 }
 
 void route_access::require_stopped(const config::planned_route& route, const std::shared_ptr<coordinator>& leases) {
-    if (auto locked = state::state_directory::open(path_))
+    auto locked = state::state_directory::open(path_);
+    if (locked)
         directory_ = std::move(*locked);
     else
         require_stopped_in_host(route.definition.name, locked.error().text);
-    if (route.is_exclusive && leases) acquire_lease(route.definition.name, leases);
+    if (route.is_exclusive && leases)
+        acquire_lease(route.definition.name, leases);
+    else if (route.is_enabled)
+        require_no_other_hosts(route.definition.name, locked ? 0U : 1U);
 }
 
 void route_access::require_stopped_in_host(const std::string& route, const std::string& lock_error) const {
@@ -86,6 +105,10 @@ void route_access::acquire_lease(const std::string& route, const std::shared_ptr
     if (!current.term)
         throw checkpoint_error(
             fmt::format("the route \"{}\" may be running on another host: {}; stop it everywhere", route, current.cause));
+    const auto server = state::process_server();
+    if (!server) return;
+    const auto raised = server->raise_fence(route, [&] { return !current.term->is_over(); });
+    if (!raised) throw checkpoint_error(raised.error().text);
 }
 
 std::string route_access::instance_directory(std::string_view route, std::string_view endpoint) const {

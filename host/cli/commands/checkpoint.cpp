@@ -1,5 +1,6 @@
 #include "host/cli/commands/checkpoint.hpp"
 
+#include "host/cli/checkpoints/borrowed_files.hpp"
 #include "host/cli/checkpoints/endpoint_checkpoints.hpp"
 #include "host/cli/checkpoints/route_access.hpp"
 #include "host/cli/commands/dlq_text.hpp"
@@ -62,7 +63,16 @@ private:
         try {
             if (!plan.broken.empty()) throw checkpoint_error(plan.broken);
             if (is_change()) access.require_stopped(plan, loaded_.helpers.leases);
-            idle_route route{name, [&](std::string_view, std::string_view path) { return access.instance_directory(name, path); }};
+            borrowed_.reset();
+            if (loaded_.helpers.server && plan.shared_files != config::file_sharing::none) {
+                const std::filesystem::path local = access.instance_directory(name, "input");
+                borrowed_.emplace(*loaded_.helpers.server, name, local.parent_path());
+            }
+            const auto directory_of = [&](std::string_view, std::string_view path) {
+                const bool is_borrowed = borrowed_ && borrowed_->is_from_server();
+                return is_borrowed ? borrowed_->instance_directory(path) : access.instance_directory(name, path);
+            };
+            idle_route route{name, directory_of};
             std::vector<input_checkpoints> inputs;
             collect(route, plan.definition.input, inputs);
             visit_endpoints(plan.definition.output, [&](const core::endpoint_definition& output) {
@@ -72,6 +82,7 @@ private:
             check_selection(name, inputs);
             for (const input_checkpoints& before : inputs) {
                 const checkpoint_reports after = is_change() ? perform(route, *before.input, options_.request) : before.reports;
+                if (is_change() && borrowed_) borrowed_->save();
                 for (const checkpoint_report& previous : before.reports) print(name, *before.input, previous, after);
             }
         } catch (const checkpoint_error& error) { report_error(name + ": ", error); }
@@ -116,7 +127,8 @@ private:
         boost::json::object fields{{"route", route}, {"endpoint", input.path}, {"type", input.type}};
         if (!options_.json) std::cout << harmless(fmt::format("{}: {} ({})", route, input.path, input.type)) << '\n';
         const auto add = [&](const char* key, const std::optional<std::string>& value, bool is_always_printed) {
-            const std::string text = scrubber_.clean(value.value_or("none"));
+            const std::string given = value.value_or("none");
+            const std::string text = scrubber_.clean(borrowed_ ? borrowed_->with_server_place(given) : given);
             fields[key] = value ? boost::json::value(text) : boost::json::value();
             if (!options_.json && (value || is_always_printed)) std::cout << fmt::format("  {:<10}{}\n", key, harmless(text));
         };
@@ -137,6 +149,7 @@ private:
     const checkpoint_options& options_;
     const loaded_routes& loaded_;
     const scrubber scrubber_;
+    std::optional<borrowed_files> borrowed_;  // of the current route
     boost::json::array printed_;
     int exit_code_ = exit_done;
 };
@@ -153,6 +166,7 @@ int run_checkpoint_command(const checkpoint_options& options) {
     }
     const loaded_routes loaded = load_routes(options.files, options.plugins);
     if (loaded.found.has_errors() && !tell_findings(loaded)) return exit_bad_input;
+    state::set_process_server(loaded.helpers.server);
     return checkpoint_command(options, loaded).run();
 }
 

@@ -4,6 +4,8 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/isolation/quarantine.hpp"
 #include "host/cli/isolation/wire.hpp"
+#include "host/cli/routes/shared_files.hpp"
+#include "host/cli/services/plugin_state_server.hpp"
 #include "host/cli/trace/route_tracing.hpp"
 #include "host/config/order_key.hpp"
 #include "host/config/rotated_secrets.hpp"
@@ -109,6 +111,14 @@ config::known_types types_for(child_order& order) {
     return types;
 }
 
+void join_state_server(const child_order& order) {
+    if (order.state_config.empty()) return;
+    loading::plugin_catalogue catalogue = open_catalogue({order.options.plugin_dirs, order.options.plugin_files});
+    const auto server = required(reopen_state_server(order.state_config, catalogue));
+    server->adopt_fence({order.route.name, order.fence_epoch});
+    state::set_process_server(server);
+}
+
 // It is never destroyed: the process ends with the route.
 class child_route {
 public:
@@ -134,7 +144,8 @@ public:
         in.observer = monitor_ = std::make_shared<route_monitor>(
             std::shared_ptr<route_probes>{memory_, new (&memory_->probes) route_probes}, term_, std::move(hooks));
         monitor_->observe_points(planned_points);
-        route_.emplace(with_tracing(std::move(order.route), in, *monitor_, &kept_), in);
+        const core::route_environment with_files = with_shared_files(in, order.route, order.options.shared_files, &kept_);
+        route_.emplace(with_tracing(std::move(order.route), in, *monitor_, &kept_), with_files);
         obey(order.command);
         (void)memory_->probes.tap.supply(command_.taps);
         route_->start([this] { update([&] { status_.has_ended = true; }); });
@@ -255,6 +266,7 @@ int run_isolated_route() {
         link.level = order.log_level;
         link.clean.add(order.options.secrets);
         for (const std::string& path : order.secret_files) config::rotated_secrets::of_process().watch(path, {});
+        join_state_server(order);
         (new child_route{std::move(order), link})->serve();
     } catch (const std::exception& error) {
         const std::string report = std::string{"mqbridge: its process cannot run it: "} + error.what() + '\n';

@@ -42,8 +42,8 @@ MQB_WIRE_MEMBERS(core::point_counts, received, passed, skipped, dropped, failed)
 MQB_WIRE_MEMBERS(core::point_summary, path, name, type, counts)
 MQB_WIRE_MEMBERS(core::route_snapshot, state, since, cause, totals, in_flight_bytes, seconds, is_quiet, abandoned, next_try, lag, counts,
                  has_connected, needs_operator, awaits_dead_letters, created, limits, is_idle, points)
-MQB_WIRE_MEMBERS(config::isolation, max_memory_bytes, hang_timeout, stall_timeout, order_by, input_resumes, plugin_dirs, plugin_files,
-                 secrets)
+MQB_WIRE_MEMBERS(config::isolation, max_memory_bytes, hang_timeout, stall_timeout, order_by, input_resumes, shared_files, plugin_dirs,
+                 plugin_files, secrets)
 MQB_WIRE_MEMBERS(core::metric_definition, name, type, help, labels, bounds, max_series)
 MQB_WIRE_MEMBERS(core::metric_series, value, buckets)
 MQB_WIRE_MEMBERS(core::metric_values, route, definition, series, overflows, errors)
@@ -56,7 +56,7 @@ MQB_WIRE_MEMBERS(tap_sample, message, point, kind, reason, before)
 MQB_WIRE_MEMBERS(tap_batch, samples, is_incomplete)
 MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, taps, lease_duration,
                  lease_extended_from, controls, control_name, control_request, byte_share)
-MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop)
+MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop, state_config, fence_epoch)
 MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
 MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions, tables,
                  metrics)

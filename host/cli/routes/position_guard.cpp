@@ -15,6 +15,8 @@ namespace mqb::host {
 namespace {
 
 constexpr std::size_t source_digest_length = 16;
+constexpr const char* position_record_table = "host";
+constexpr const char* position_record_key = "readers.json";
 constexpr std::string_view upgrade_advice = R"(remove "edition: 2" and run `mqbridge upgrade`)";
 
 bool will_run(const config::planned_route& route) { return route.is_enabled && route.broken.empty(); }
@@ -171,12 +173,23 @@ bool has_option_value(const core::endpoint_definition& input, const std::string&
 }  // namespace
 
 position_guard::position_guard(const state::state_directory& directory, core::logger& log) : directory_(directory), log_(log) {
-    auto record = read_position_record(directory.readers_file());
+    auto record = read_record();
     is_record_lost_ = !record;
     if (record)
         recorded_ = std::move(*record);
     else
         log.write(core::log_level::warning, "", "", record.error().text + "; a position that this start abandons is not noticed");
+}
+
+core::result<position_record> position_guard::read_record() {
+    if (const auto server = state::process_server()) {
+        const auto saved = server->get(position_record_table, position_record_key);
+        if (!saved) return saved.error();
+        server_ = server;
+        if (saved->has_value()) return parse_position_record((*saved)->value, "the state server's record of positions");
+        is_missing_on_server_ = true;
+    }
+    return read_position_record(directory_.readers_file());
 }
 
 std::vector<config::finding> position_guard::check(const loaded_routes& loaded) {
@@ -223,9 +236,12 @@ void position_guard::check_unrecorded(const config::planned_route& route, config
 }
 
 void position_guard::commit() {
-    if (proposed_ == recorded_) return;
+    if (proposed_ == recorded_ && !is_missing_on_server_) return;
+    is_missing_on_server_ = false;
     recorded_ = proposed_;
-    if (const auto written = write_position_record(directory_.readers_file(), recorded_); !written)
+    const auto written = server_ ? server_->put(position_record_table, position_record_key, position_record_text(recorded_))
+                                 : write_position_record(directory_.readers_file(), recorded_);
+    if (!written)
         log_.write(core::log_level::warning, "", "", written.error().text + "; a position that the next start abandons is not noticed");
 }
 

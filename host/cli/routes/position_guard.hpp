@@ -5,10 +5,11 @@
 #include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/routes/position_record.hpp"
 #include "host/state/state_directory.hpp"
+#include "host/state/state_server.hpp"
 
 namespace mqb::host {
 
-// Used by one thread at a time. All functions may block on the file system. A record that cannot be read or written stops no route.
+// Used by one thread at a time. All functions may block on I/O. A record that cannot be read or written stops no route.
 class position_guard {
 public:
     position_guard(const state::state_directory& directory, core::logger& log);
@@ -19,6 +20,7 @@ public:
     void commit();
 
 private:
+    [[nodiscard]] core::result<position_record> read_record();
     void check_unrecorded(const config::planned_route& route, config::findings& found) const;
 
     const state::state_directory& directory_;
@@ -26,6 +28,8 @@ private:
     position_record recorded_;
     position_record proposed_;
     bool is_record_lost_ = false;
+    std::shared_ptr<state::state_server> server_;  // null unless it has answered, so that an unread record is not replaced
+    bool is_missing_on_server_ = false;
 };
 
 }  // namespace mqb::host

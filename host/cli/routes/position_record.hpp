@@ -24,6 +24,10 @@ struct recorded_position {
 // By route. A route that ran without a position has an empty list.
 using position_record = std::map<std::string, std::vector<recorded_position>>;
 
+// `origin` names the text in a failure.
+[[nodiscard]] core::result<position_record> parse_position_record(const std::string& text, const std::string& origin);
+[[nodiscard]] std::string position_record_text(const position_record& record);
+
 // A missing file is an empty record.
 [[nodiscard]] core::result<position_record> read_position_record(const std::filesystem::path& file);
 [[nodiscard]] core::result<void> write_position_record(const std::filesystem::path& file, const position_record& record);

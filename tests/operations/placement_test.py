@@ -1,0 +1,118 @@
+"""With `state`, checkpoints and stores are on a real PostgreSQL, and survive the loss of a host's disk."""
+
+import json
+
+import bridge
+import deployment
+import operations
+from routes import file, route
+
+SOURCE = file("in", mode="group_subscribe", group_id="g", position_in_state_dir=True)
+COPY = route(SOURCE, file("out"))
+
+
+class Placement(deployment.Case):
+    def checkpoint(self, *words: str) -> list[dict]:
+        """Runs the command as on a machine that has never run the route."""
+        done = self.bridge("checkpoint", *words, "--json", "--state-dir", "operator.state")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return json.loads(done.stdout)["checkpoints"]
+
+    def wait_until_saved(self) -> None:
+        end = str((self.folder / "in").stat().st_size)
+        self.until(lambda: "files/r" in self.stored())
+        self.until(lambda: [one["position"] for one in self.checkpoint("show", "a.json")] == [end])
+
+    def drain_on(self, disk: str) -> str:
+        done = self.bridge("run", "routes.json", "--drain", "--state-dir", disk)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stderr
+
+    def test_o02_a_checkpoint_survives_the_disk(self) -> None:
+        self.append(["1", "2"])
+        host = self.add_host("a", {"r": COPY})
+        self.wait_until_saved()
+        self.destroy(host)
+        self.append(["3"])
+        self.restart(host)
+        self.wait_until_saved()
+        self.assertEqual(self.lines(), ["1", "2", "3"])
+
+    def test_o02_a_stop_saves_the_position_of_an_isolated_route_and_an_old_disk_is_outdated(self) -> None:
+        self.configure({"r": COPY | {"isolate": True}})
+        for number, disk in enumerate(["first", "second", "first"]):
+            self.append([number])
+            self.drain_on(disk)
+        self.assertEqual(self.lines(), ["0", "1", "2"])
+
+    def test_o02_a_local_checkpoint_is_adopted(self) -> None:
+        for number, (settings, disk) in enumerate([({}, "first"), (self.shared, "first"), (self.shared, "second")]):
+            self.settings = settings
+            self.configure({"r": COPY})
+            self.append([number])
+            self.drain_on(disk)
+        self.assertEqual(self.lines(), ["0", "1", "2"])
+
+    def test_o02_checkpoint_commands_change_the_server(self) -> None:
+        self.configure({"r": COPY})
+        self.append(["1", "2"])
+        self.drain_on("disk")
+        self.configure({"r": COPY | {"enabled": False}}, "disabled.json")
+        (changed,) = self.checkpoint("set", "r", "disabled.json", "--to", "2")
+        self.assertIn("state:files/r/input", changed["location"])
+        self.drain_on("disk")
+        self.checkpoint("reset", "r", "disabled.json")
+        self.drain_on("disk")
+        self.assertEqual(self.lines(), ["1", "2", "2", "1", "2"])
+
+    def test_o02_only_a_route_with_a_checkpoint_waits_for_the_server(self) -> None:
+        self.append(["1"])
+        self.append(["x"], "other")
+        with self.postgres.down():
+            host = self.add_host("a", {"r": COPY, "free": operations.copying("other", "free")})
+            self.until(lambda: self.lines("free") == ["x"] and host.status().get("cause"))
+            self.assertEqual(self.lines(), [])
+        self.wait_until_saved()
+        with self.postgres.down():
+            self.append(["2"])
+            self.until(lambda: "cannot save the route's state" in (host.status().get("cause") or ""))
+            self.append(["3"])
+            self.until(lambda: self.lines() == ["1", "2", "3"])
+        self.wait_until_saved()
+        self.until(lambda: host.status().get("state") == "running")
+
+    def test_o02_another_host_continues_an_open_window(self) -> None:
+        def events(*times: str) -> None:
+            self.append(json.dumps({"at": f"2020-03-01T10:{time}Z"}) for time in times)
+
+        self.use_etcd()
+        window = {"size": "1m", "time": "at", "fields": {"n": "count"}, "partitions": 1, "idle_timeout": "0s", "store": "./windows"}
+        definitions = {"r": COPY | {"exclusive": True, "steps": [{"window": window}]}}
+        events("00:01", "00:02")
+        first = self.add_host("a", definitions)
+        self.wait_until_saved()
+        self.destroy(first)
+        self.add_host("b", definitions)
+        events("00:03", "05:00")
+        self.until(self.lines)
+        self.assertEqual(json.loads(self.lines()[0])["n"], 3)
+        self.assertIn("store/windows/mqb_state_r", self.stored())
+        self.assertFalse((self.folder / "windows").exists())
+
+    def test_o02_a_new_host_notices_a_renamed_route(self) -> None:
+        self.append(["1"])
+        self.configure({"r": COPY})
+        self.drain_on("first")
+        self.configure({"renamed": COPY})
+        self.assertIn('abandons the position "g" of the route "r"', self.drain_on("second"))
+
+    def test_o02_check_names_a_checkpoint_that_stays_local(self) -> None:
+        timer = {"interval_ms": 1000, "cursor_id": "c"}
+        for options, is_local in [(timer, False), (timer | {"checkpoint_store": "ticks.json"}, True)]:
+            self.configure({"r": route({"timer": options}, file("out"))})
+            done = self.bridge("check", "routes.json")
+            self.assertEqual((done.returncode, "does not put on the server" in done.stderr), (0, is_local), done.stderr)
+
+
+if __name__ == "__main__":
+    bridge.main()
