@@ -104,6 +104,7 @@ add_library(mqb_host STATIC
     routes/file_record.cpp
     routes/file_uploader.cpp
     routes/host_state.cpp
+    routes/letter_retention.cpp
     routes/letter_space.cpp
     routes/local_files.cpp
     routes/memory_budget.cpp

@@ -206,7 +206,8 @@ int run_conformance(int count, char** arguments) {
 
 // Accepts `mqbridge --plugin FILE COMMAND …` by moving the options that several commands share behind the command's own arguments.
 void move_leading_options(int count, char** arguments) {
-    constexpr std::string_view shared[] = {"--plugin", "--plugin-dir", "--state-dir", "--log-level", "--log-format", "--env-file", "--state-url", "--state-deployment"};
+    constexpr std::string_view shared[] = {"--plugin",     "--plugin-dir", "--state-dir", "--log-level",
+                                           "--log-format", "--env-file",   "--state-url", "--state-deployment"};
     int command = 1;
     while (command < count) {
         const std::string_view word = arguments[command], name = word.substr(0, word.find('='));

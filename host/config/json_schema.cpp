@@ -364,6 +364,9 @@ json::object setting_keys() {
     out["coordinator"] = json::object{{"anyOf", map_or_empty}, {"description", "The service that grants the leases of exclusive routes."}};
     out["memory_limit"] = json::object{{"type", json::array{"string", "integer"}},
                                        {"description", "The target for the host's resident memory: a size, `auto` or `none`."}};
+    out["replicas"] = json::object{{"type", json::array{"integer", "string", "object"}},
+                                   {"description", "The number of hosts that run these routes, or a map with `count` and `on_conflict`."}};
+    out["state"] = json::object{{"type", "object"}, {"description", "The server that keeps the state: its `url`, and a `deployment`."}};
     out["journal"] = writer{3}.write(journal_schema());
     out["otel"] = json::object{{"type", "object"}, {"description", "Traces all routes. It takes the options of the step `otel`."}};
     return out;
@@ -388,7 +391,7 @@ std::string json_schema(const known_types& types) {
     for (const auto& [key, value] : settings)
         if (!lone["properties"].get_object().contains(key)) lone["properties"].get_object().emplace(key, value);
     json::object bare = settings;
-    for (const char* const name : {"edition", "shutdown_timeout", "journal", "memory_limit"})
+    for (const char* const name : {"edition", "shutdown_timeout", "journal", "memory_limit", "replicas"})
         add_alternative(bare[name], reference("route"));
     json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
                      {"title", "mqbridge route file"},

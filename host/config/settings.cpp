@@ -9,12 +9,12 @@ namespace mqb::config {
 
 namespace {
 
-constexpr std::array used{"plugins",     "state_dir", "log",     "log_level",           "logger",
-                          "endpoints",   "env_vars",  "envVars", "shutdown_timeout_ms", "shutdown_timeout",
-                          "memory_limit"};
+constexpr std::array used{"plugins",      "state_dir", "log",     "log_level",           "logger",
+                          "endpoints",    "env_vars",  "envVars", "shutdown_timeout_ms", "shutdown_timeout",
+                          "memory_limit", "replicas"};
 // Keys of the peer's own program: its files load here, and these have no meaning here.
 constexpr std::array unused{"history", "default_tab", "config_security", "extract_secrets", "ui_addr"};
-constexpr std::array services{"admin", "metrics_addr", "coordinator", "journal", "otel"};
+constexpr std::array services{"admin", "metrics_addr", "coordinator", "journal", "otel", "state"};
 constexpr std::array entities{"consumers", "publishers"};
 
 template <std::size_t N>
@@ -91,6 +91,12 @@ void read_tracing(const entry& from, const std::string& path, service_setting& i
     into = {from.value, {.at = from.at, .path = path, .edition = 2}};
 }
 
+// An empty value is an error, so that an unset variable cannot make the state local.
+void read_state_setting(const entry& from, const std::string& path, settings& into, findings& to) {
+    if (from.value->what != shape::map) return to.error(from.at, path, R"(must be a map; write "state: {url: …}")");
+    into.state = {from.value, {.at = from.at, .path = path, .edition = 2}};
+}
+
 void read_memory_limit(const entry& from, const std::string& path, settings& into, findings& to) {
     const std::string& text = from.value->text;
     const bool is_valid = text == "auto" || text == "none" || read_size(text).value_or(0) != 0;
@@ -105,7 +111,8 @@ bool is_setting(std::string_view key) {
 }
 
 bool may_name_route(std::string_view key) {
-    return key == "coordinator" || key == "shutdown_timeout" || key == "journal" || key == "otel" || key == "memory_limit";
+    return key == "state" || key == "coordinator" || key == "shutdown_timeout" || key == "journal" || key == "otel" ||
+           key == "memory_limit" || key == "replicas";
 }
 
 std::vector<std::string> setting_names() {
@@ -131,10 +138,14 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         to.warning(from.at, path, "is ignored; it is accepted for compatibility with mq-bridge");
     } else if (key == "journal" || key == "otel") {
         read_tracing(from, path, key == "journal" ? into.journal : into.otel, to);
+    } else if (key == "state") {
+        read_state_setting(from, path, into, to);
     } else if (is_one_of(key, services)) {
         read_service(from, path, into, to);
     } else if (key == "memory_limit") {
         read_memory_limit(from, path, into, to);
+    } else if (key == "replicas") {
+        into.replicas = {from.value, {from.at, path}};
     } else if (key == "plugins") {
         read_plugins(from, path, into, to);
     } else if (key == "log") {

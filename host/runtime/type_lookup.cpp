@@ -14,6 +14,7 @@
 #include "host/config/schema.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/state/phase_mark_files.hpp"
+#include "host/state/server_store.hpp"
 
 #include <filesystem>
 
@@ -87,6 +88,7 @@ void add_built_in(config::known_types& to) {
     to.endpoints.add("sequence", std::make_shared<core::sequence_factory>(std::make_shared<state::phase_mark_files>()));
     to.endpoints.add("switch", std::make_shared<core::switch_factory>());
 #endif
+    to.stores.add(state::server_store_type, state::make_server_store_factory());
     core::add_builtin(to.middlewares);
 }
 

@@ -16,15 +16,20 @@ add_library(mqb_state STATIC
     letter_json.cpp
     letter_stamp.cpp
     letter_tables.cpp
+    letter_transaction.cpp
+    letter_transfer.cpp
     letter_writer.cpp
     metadata_entry.cpp
     phase_mark_files.cpp
+    replay_claim.cpp
     replay_plan.cpp
     route_file_copy.cpp
     server_store.cpp
+    server_letters.cpp
     sqlite_dead_letters.cpp
     state_directory.cpp
     state_server.cpp
+    stored_letter.cpp
     task_thread.cpp
     utf8.cpp)
 add_library(mqb::state ALIAS mqb_state)

@@ -9,6 +9,7 @@
 #include <mqb/route.h>
 #include <mqb/service.h>
 #include <mqb/stamp.h>
+#include <mqb/state_server.h>
 #include <mqb/stateless.h>
 #include <mqb/support.h>
 

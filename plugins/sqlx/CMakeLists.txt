@@ -41,6 +41,7 @@ endfunction()
 
 mqb_sqlx_library(database DIRECTORIES sql dialects drivers options
     LIBS mqb::changes mqb::mirror mqb::support mqb::types PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 mqb::json OpenSSL::Crypto)
+mqb_sqlx_library(state DIRECTORIES state USES database)
 mqb_sqlx_library(digest DIRECTORIES digest USES database)
 mqb_sqlx_library(output DIRECTORIES schema repair exactly_once output USES digest)
 mqb_sqlx_library(events DIRECTORIES source events snapshot USES database)
@@ -50,11 +51,11 @@ mqb_sqlx_library(mysql_capture DIRECTORIES binlog mysql USES events LIBS ZLIB::Z
 mqb_sqlx_library(comparison_input DIRECTORIES comparison_input USES digest postgres_capture mysql_capture)
 
 mqb_add_plugin(sqlx SURFACE surface.json SOURCES consumer.cpp endpoint_config.cpp plugin.cpp store.cpp
-    LIBS sqlx_comparison_input sqlx_input sqlx_output sqlx_postgres_capture sqlx_mysql_capture)
+    LIBS sqlx_comparison_input sqlx_input sqlx_output sqlx_postgres_capture sqlx_mysql_capture sqlx_state)
 
-mqb_add_test(sqlx_unit SINGLE_THREADED LABEL unit LIBS sqlx_output sqlx_postgres_capture sqlx_mysql_capture
+mqb_add_test(sqlx_unit SINGLE_THREADED LABEL unit LIBS sqlx_output sqlx_postgres_capture sqlx_mysql_capture sqlx_state
     SOURCES binlog/assembler_test.cpp capture/pgoutput_test.cpp dialects/type_mapping_test.cpp output/change_planner_test.cpp
-        output/table_statements_test.cpp schema/field_converter_test.cpp
+        output/table_statements_test.cpp schema/field_converter_test.cpp state/decision_test.cpp
     DEFINITIONS MQB_SQLX_RECORDED="${CMAKE_CURRENT_SOURCE_DIR}/tests/recorded")
 
 if(MQB_BUILD_TESTS)

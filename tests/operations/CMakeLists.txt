@@ -15,4 +15,5 @@ mqb_add_python_test(e2e.state_placement operations/placement_test.py PLUGINS adm
 mqb_add_python_test(e2e.points operations/points_test.py PLUGINS admin pack split)
 mqb_add_python_test(e2e.separate_files operations/separate_files_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.full_disk operations/full_disk_test.py PLUGINS admin)
+mqb_add_python_test(e2e.state_server operations/state_server_test.py PLUGINS admin etcd sqlx)
 mqb_add_python_test(e2e.service operations/service_test.py PLUGINS admin)

@@ -12,6 +12,8 @@
 #include "host/cli/verify/commands.hpp"
 #include "host/config/stamp_scopes.hpp"
 
+#include <mqb/base/url.hpp>
+
 #include <boost/json/parse.hpp>
 
 #include <chrono>
@@ -217,6 +219,15 @@ private:
     std::vector<config::planned_route> plan_;
 };
 
+// Writes an entry that expires at once.
+connect_result try_state_server(state::state_server& server) {
+    state::server_operation probe{state::server_verb::put, "probe", "check"};
+    probe.expiry_ns = 1;
+    const auto reply = server.transact({probe});
+    const std::string address = server.address();
+    return {"", "state", std::string{base::split_url(address).scheme}, reply ? "" : reply.error().text};
+}
+
 }  // namespace
 
 int connect_all(const loaded_routes& loaded, const std::string& state_dir, const connect_reporter& report) {
@@ -229,6 +240,8 @@ int connect_all(const loaded_routes& loaded, const std::string& state_dir, const
         if (d.dead_letters.endpoint) each.add(r, *d.dead_letters.endpoint, core::publisher_side);
     }
     for (connect_result& result : try_coordinator(loaded, usual_limit)) each.add_result(std::move(result));
+    state::set_process_server(loaded.helpers.server);
+    if (loaded.helpers.server) each.add_result(try_state_server(*loaded.helpers.server));
     return each.run(loaded, report);
 }
 

@@ -104,7 +104,7 @@ void print_check(const loaded_routes& loaded, bool begins_with_verdict) {
 
 void print_connects(const std::vector<connect_result>& results, const scrubber& clean) {
     for (const connect_result& c : results) {
-        std::cout << c.route << ": " << c.path << '.' << c.type << ": ";
+        std::cout << c.route << (c.route.empty() ? "" : ": ") << c.path << '.' << c.type << ": ";
         if (!c.skipped.empty())
             std::cout << "not tried: " << clean.clean(c.skipped);
         else if (c.why.empty())

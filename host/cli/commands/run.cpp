@@ -34,7 +34,7 @@ struct operator_interfaces {
     operator_interfaces(supervisor& all, route_source source, host_configuration current, const host_state& kept, const scrubber& clean,
                         line_logger& log, failure_action on_failure)
         : systemd(all.control()), reloads(all, std::move(source), std::move(current), clean, log, systemd),
-          recovery(all, reloads, on_failure, kept.directory.letters_file(), log),
+          recovery(all, reloads, on_failure, kept.letters_location(), log),
           requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {
         all.on_stopping([this] { systemd.stopping(); });
         boost::asio::post(all.control(), [this] { systemd.ready(); });

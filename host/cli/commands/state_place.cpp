@@ -3,9 +3,12 @@
 #include "host/cli/admin/client.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/services/load_services.hpp"
+#include "host/cli/services/state_flags.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/route_set.hpp"
 #include "host/runtime/scrubber.hpp"
+#include "host/runtime/type_lookup.hpp"
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -23,8 +26,28 @@ bool read_state_place(const std::vector<std::string>& files, state_place& into) 
     const scrubber clean{into.secrets};
     for (const config::finding& f : found.sorted()) std::cerr << clean.clean(f.line()) << '\n';
     if (found.has_errors()) return false;
-    into.from_files = set.all_settings().state_dir;
+    into.set = set.all_settings();
+    into.from_files = into.set.state_dir;
+    into.found = std::move(found);
     return true;
+}
+
+core::result<std::shared_ptr<state::state_server>> find_state_server(const state_place& from) {
+    config::findings found = from.found;
+    std::vector<std::string> secrets = from.secrets;
+    config::service_setting setting = from.set.state;
+    if (config::environment variables = config::process_environment(); !setting.value && variables.contains("MQB__STATE__URL")) {
+        std::erase_if(variables, [](const auto& variable) { return !variable.first.starts_with("MQB__STATE__"); });
+        setting = config::read_route_set({}, variables, found, secrets).all_settings().state;
+    }
+    setting = state_flags::of_process().applied_to(setting, found);
+    std::shared_ptr<state::state_server> server;
+    if (!setting.value) return server;
+    loading::plugin_catalogue plugins = open_catalogue({{}, from.set.plugins});
+    server = load_state_server(setting, plugins, found, secrets);
+    for (const config::finding& finding : found.sorted())
+        if (finding.how == config::severity::error) return core::failure{core::status::bad_config, scrubber{secrets}.clean(finding.line())};
+    return server;
 }
 
 std::string why_nobody_answers(const state::state_directory& directory) {

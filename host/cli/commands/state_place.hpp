@@ -2,7 +2,9 @@
 #pragma once
 
 #include "core/result.hpp"
+#include "host/config/route_file.hpp"
 #include "host/state/state_directory.hpp"
+#include "host/state/state_server.hpp"
 
 #include <chrono>
 #include <filesystem>
@@ -20,10 +22,15 @@ struct place_options {
 struct state_place {
     std::string from_files;  // the key state_dir; empty: none
     std::vector<std::string> secrets;
+    config::settings set = {};
+    config::findings found = {};  // knows the files of the positions in `set`
 };
 
 // Reads the files, without their plugins. Prints what is wrong with them; false: a file cannot be used.
 [[nodiscard]] bool read_state_place(const std::vector<std::string>& files, state_place& into);
+
+// The server that the files, MQB__STATE__URL or --state-url name; null: the state is local. It does not connect.
+[[nodiscard]] core::result<std::shared_ptr<state::state_server>> find_state_server(const state_place& from);
 
 // Why nobody can be asked on a directory whose socket takes no connection: no host runs there, or one that has lost its socket.
 [[nodiscard]] std::string why_nobody_answers(const state::state_directory& directory);

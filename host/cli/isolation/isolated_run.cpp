@@ -1,6 +1,7 @@
 #include "host/cli/isolation/isolated_run.hpp"
 
 #include "core/middlewares/telemetry/metric_registry.hpp"
+#include "host/cli/services/plugin_state_server.hpp"
 #include "host/config/rotated_secrets.hpp"
 
 #include <fmt/format.h>
@@ -63,6 +64,10 @@ isolated_run::isolated_run(boost::asio::io_context& control, const config::plann
 
 void isolated_run::start(std::function<void()> on_ended) {
     on_ended_ = std::move(on_ended);
+    if (const auto server = state::process_server()) {
+        order_.state_config = state_config_of(*server);
+        order_.fence_epoch = server->fence_of(order_.route.name).epoch;
+    }
     spawn();
 }
 

@@ -48,7 +48,7 @@ MQB_WIRE_MEMBERS(core::metric_definition, name, type, help, labels, bounds, max_
 MQB_WIRE_MEMBERS(core::metric_series, value, buckets)
 MQB_WIRE_MEMBERS(core::metric_values, route, definition, series, overflows, errors)
 MQB_WIRE_MEMBERS(suspect, limit, crash)
-MQB_WIRE_MEMBERS(replay_options, which, mode)
+MQB_WIRE_MEMBERS(replay_options, which, mode, rate)
 MQB_WIRE_MEMBERS(replay_order, options, is_route_running, borrows_output)
 MQB_WIRE_MEMBERS(sampled_message, id, size, payload, metadata)
 MQB_WIRE_MEMBERS(tap_order, at, view, max_messages, max_bytes)
@@ -56,7 +56,8 @@ MQB_WIRE_MEMBERS(tap_sample, message, point, kind, reason, before)
 MQB_WIRE_MEMBERS(tap_batch, samples, is_incomplete)
 MQB_WIRE_MEMBERS(child_command, is_paused, is_stopping, drains_at_stop, resumptions, lag_questions, taps, lease_duration,
                  lease_extended_from, controls, control_name, control_request, byte_share)
-MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop, state_config, fence_epoch)
+MQB_WIRE_MEMBERS(child_order, route, options, state_directory, log_level, replay, suspects, command, secret_files, may_extend_stop,
+                 state_config, fence_epoch)
 MQB_WIRE_MEMBERS(child_log_line, level, is_collapsed, endpoint, text, is_recovery)
 MQB_WIRE_MEMBERS(child_status, snapshot, blocked, lag_answers, skipped, has_ended, samples, controls, control, stop_extensions, tables,
                  metrics)

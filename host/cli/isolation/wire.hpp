@@ -40,6 +40,8 @@ struct child_order {
     child_command command;
     std::vector<std::string> secret_files = {};
     bool may_extend_stop = false;
+    std::string state_config = {};  // empty: there is no state server
+    std::uint64_t fence_epoch = 0;
 };
 
 struct child_log_line {

@@ -4,8 +4,10 @@
 #include "core/result.hpp"
 #include "core/route.hpp"
 #include "host/runtime/scrubber.hpp"
+#include "host/state/letter_archive.hpp"
 #include "host/state/sqlite_dead_letters.hpp"
 #include "host/state/state_directory.hpp"
+#include "host/state/state_server.hpp"
 
 #include <filesystem>
 #include <memory>
@@ -17,7 +19,9 @@ struct host_state {
     state::state_directory directory;
     state::text_filter clean;  // takes secrets out of a text
     std::unique_ptr<state::sqlite_dead_letters> letters;
+    std::shared_ptr<state::state_server> server = state::process_server();  // null: the state is local
 
+    [[nodiscard]] state::letter_location letters_location() const { return {directory.letters_file(), server}; }
     [[nodiscard]] core::dead_letter_stores* letters_for(const core::route_definition& route) const noexcept {
         return route.requires_exactly_once ? letters->without_repeats() : letters.get();
     }

@@ -203,6 +203,8 @@ void reloader::check(attempt& one) {
         const bool is_error = std::exchange(found.how, config::severity::error) == config::severity::error;  // only warnings have a label
         (is_error ? errors : warnings).push_back(found.line());
     }
+    if (errors.empty() && (one.loaded.helpers.server == nullptr) != (state::process_server() == nullptr))
+        errors.emplace_back("state: a reload cannot add or remove this setting; stop the host, and run `mqbridge state move`");
     if (!errors.empty()) return finish(reload_result::invalid);
 
     for (const auto& setting : fixed_settings_of(one.loaded))

@@ -1,5 +1,6 @@
 #include "host/cli/services/load_services.hpp"
 
+#include "host/cli/services/plugin_state_server.hpp"
 #include "host/config/editions/name_translator.hpp"
 
 #include <fmt/format.h>
@@ -82,6 +83,17 @@ public:
         return made;
     }
 
+    void load_state(const service_setting& given, services& into) {
+        const config::entry* const url = given.value->find("url");
+        const auto table = find_state_table(url != nullptr ? url->value->text : "", plugins_);
+        if (!table) return found_.error(url != nullptr ? url->at : given.where.at, given.where.path, table.error().text);
+        auto made = std::make_unique<state_service>();
+        made->table = *table;
+        if (!configure(*made, "", *given.value, given.where)) return;
+        into.server_settings = made->settings;
+        into.server = state_client_of(std::move(made));
+    }
+
 private:
     struct table_kind {
         std::string_view id, noun;
@@ -97,6 +109,15 @@ private:
         into.table = static_cast<const Table*>(loading::table_of_open_library(plugin, kind.id));
         if (into.table == nullptr || !is_usable(*into.table))
             return fail(fmt::format("no plugin offers the {} \"{}\"; `mqbridge plugins` lists the installed plugins", kind.noun, plugin));
+        return configure(into, plugin, options, where);
+    }
+
+    template <class Table>
+    bool configure(service<Table>& into, const std::string& plugin, const config::node& options, const config::place& where) {
+        const auto fail = [&](std::string text) {
+            found_.error(where.at, where.path, std::move(text));
+            return false;
+        };
         const auto schema = config::read_schema({into.table->schema.data, into.table->schema.size});
         if (!schema) return fail(schema.error().text);
         const std::size_t errors = found_.error_count();
@@ -107,6 +128,7 @@ private:
         const bool rereads_secrets = (*schema)->rereads_secrets && !secret_files.empty();
         if (rereads_secrets) json.insert(1, R"("x-mqb-secret-files":{)" + secret_files + "},");
         into.settings = plugin + (rereads_secrets ? without_reread_secrets(json, **schema) : json);
+        into.options_json = json;
         std::string why;
         if (into.table->create(borrowed_text(json), sink_into(why), &into.instance) == MQB_OK) return true;
         return fail(why.substr(why.starts_with(where.path + ": ") ? where.path.size() + 2 : 0));
@@ -128,6 +150,13 @@ service_setting address_from_option(const std::string& text, config::findings& f
 
 }  // namespace
 
+std::shared_ptr<state::state_server> load_state_server(const config::service_setting& given, loading::plugin_catalogue& plugins,
+                                                       config::findings& found, std::vector<std::string>& secrets) {
+    services loaded;
+    service_loader{plugins, found, secrets}.load_state(given, loaded);
+    return loaded.server;
+}
+
 services load_services(const config::route_set& set, const std::string& metrics_addr, loading::plugin_catalogue& plugins,
                        config::findings& found, std::vector<std::string>& secrets) {
     const config::settings all = set.all_settings();
@@ -135,6 +164,7 @@ services load_services(const config::route_set& set, const std::string& metrics_
     services out;
     out.admin = loader.load_admin(all.admin, metrics_addr.empty() ? all.metrics_addr : address_from_option(metrics_addr, found));
     if (all.coordinator.value) out.leases = loader.load_coordinator(all.coordinator);
+    if (all.state.value) loader.load_state(all.state, out);
     bool has_exclusive_route = false;
     for (const config::route_file& file : set.files) {
         for (const config::route_shape& route : file.routes) {

@@ -1,6 +1,8 @@
 // An instance of one of the services in <mqb/service.h>.
 #pragma once
 
+#include "host/state/state_server.hpp"
+
 #include <mqb/service.h>
 
 #include <memory>
@@ -21,6 +23,7 @@ struct service {
     const Table* table = nullptr;
     void* instance = nullptr;
     std::string settings;  // equal for two instances with the same plugin and configuration
+    std::string options_json;
 };
 
 using admin_service = service<mqb_admin>;
@@ -34,6 +37,8 @@ struct coordinator : service<mqb_coordinator> {
 struct services {
     std::shared_ptr<admin_service> admin;
     std::shared_ptr<coordinator> leases;
+    std::shared_ptr<state::state_server> server;
+    std::string server_settings;
 };
 
 [[nodiscard]] inline mqb_text borrowed_text(std::string_view text) noexcept { return {text.data(), text.size()}; }

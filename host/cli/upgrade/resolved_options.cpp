@@ -94,6 +94,7 @@ json::object route_options_of(const config::planned_route& route) {
     options["shutdown_timeout_ms"] = route.definition.shutdown_timeout.count();
     json::object& limits = options["dead_letters"].emplace_object();
     limits["max_bytes"] = route.definition.dead_letters.max_bytes;
+    if (route.max_letter_age.count() != 0) limits["max_age_ms"] = route.max_letter_age.count();
     limits["stop_after"] = route.definition.dead_letters.stop_after;
     if (route.definition.dead_letters.replays_to_failed_branches.value_or(false)) limits["replay_to"] = "failed_branches";
     return options;
@@ -113,9 +114,11 @@ json::object settings_of(const config::settings& given) {
     add_service("metrics_addr", given.metrics_addr);
     add_service("admin", given.admin);
     add_service("coordinator", given.coordinator);
+    add_service("state", given.state);
     add_service("journal", given.journal);
     add_service("otel", given.otel);
     add_service("memory_limit", given.memory_limit);
+    add_service("replicas", given.replicas);
     return settings;
 }
 

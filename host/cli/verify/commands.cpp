@@ -96,6 +96,7 @@ int verify_mirrors(const verify_options& options) {
     const loaded_routes loaded = load_routes_with(options.files, options.plugins, {"", nullptr, env_files::of_process().diagnostics()});
     if (!tell_findings(loaded)) return exit_bad_input;
     const scrubber clean{loaded.secrets};
+    state::set_process_server(loaded.helpers.server);
     std::string problem;
     try {
         return verify_selected(options, loaded, clean);
