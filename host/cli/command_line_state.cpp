@@ -79,6 +79,10 @@ void add_dlq(CLI::App& app, state_words& into) {
         replay.add_flag("--unchanged", into.replay.unchanged, "Send the stored bytes to the output, bypassing the input middlewares");
     replay.add_flag("--force", into.replay.force, "Also replay the dead letters that would be skipped, such as unparsable records")
         ->excludes(unchanged);
+    replay.add_option("--rate", into.replay.rate, "Send at most N dead letters of a route per second")
+        ->type_name("N")
+        ->check(CLI::Range(1, 1'000'000'000).description(""));
+    replay.add_option("--to-route", into.replay.target, "Send them through this route instead of their own")->type_name("ROUTE");
     add_plugin_options(replay, into.replay.plugins);
     replay.add_flag("--json", into.replay.json, for_scripts);
     CLI::App& purge = add_command(dlq, "purge", "Delete dead letters permanently", "mqbridge dlq purge --route orders --until 30d");
@@ -213,9 +217,9 @@ int run_checkpoint(const CLI::App& command, state_words& given) {
 
 template <class Options>
 int with_place(const place_options& from, Options options, int (*run)(const Options&)) {
-    state_place found;
-    if (!read_state_place(from.files, found)) return exit_bad_input;
-    options.place = {from.state_dir, found.from_files, found.secrets};
+    std::optional<dlq_place> found = find_dlq_place(from);
+    if (!found) return exit_bad_input;
+    options.place = std::move(*found);
     return run(options);
 }
 

@@ -209,6 +209,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.definition.output = std::move(ends.output);
     out.definition.dead_letters.endpoint = std::move(ends.dead_letters);
     set_replay_default(out);
+    out.max_letter_age = from.options.max_letter_age;
     out.definition.sends_requests = ends.facts.output.contains("sends_requests");
     out.definition.trace.input_gives_source = ends.facts.input.contains("gives_source");
     out.definition.has_one_stack = ends.has_one_stack;

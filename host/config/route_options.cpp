@@ -48,6 +48,7 @@ constexpr std::string_view schema_text = R"({
     "dead_letters": {"type": "object", "description": "The handling of failed messages that no `dlq` middleware has taken.", "additionalProperties": false, "properties": {
       "endpoint": {"x-mqb-endpoint": "publisher", "description": "An endpoint that receives dead letters instead of the host's dead-letter store."},
       "max_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 1073741824, "description": "The size of stored dead letters at which the route pauses."},
+      "max_age_ms": {"type": "integer", "minimum": 1000, "maximum": 315360000000, "description": "The time after its last failure at which a stored dead letter is deleted. By default it is kept."},
       "replay_to": {"type": "string", "enum": ["all_branches", "failed_branches"], "description": "The branches of a `fanout` that get a replayed dead letter. The default is `all_branches`, and `failed_branches` in edition 2."},
       "stop_after": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 1000, "description": "The number of consecutive dead letters that pauses the route. 0 means no limit."}
     }},
@@ -237,6 +238,11 @@ route_options read_route_options(const node& written, const place& where, core::
         const reader inside{dead->get_object()};
         inside.into("max_bytes", definition.dead_letters.max_bytes);
         inside.into("stop_after", definition.dead_letters.stop_after);
+        inside.into("max_age_ms", out.max_letter_age);
+        const entry* const given = value.find("dead_letters");
+        if (out.max_letter_age.count() != 0 && given != nullptr && given->value->find("endpoint") != nullptr)
+            to.warning(given->at, joined(where.path, "dead_letters"),
+                       "max_age has no effect on the messages that go to dead_letters.endpoint");
         std::string branches;
         inside.into("replay_to", branches);
         if (!branches.empty()) definition.dead_letters.replays_to_failed_branches = branches == "failed_branches";

@@ -37,6 +37,7 @@ struct route_options {
     std::string json;  // the options that have an effect, with their defaults and without the endpoints
     std::optional<place> send_window_ceiling = {};
     bool has_max_in_flight_bytes = false;
+    std::chrono::milliseconds max_letter_age{0};
 };
 
 [[nodiscard]] const schema& route_schema();

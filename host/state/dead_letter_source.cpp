@@ -3,10 +3,12 @@
 #include "core/ledger/branch_receipts.hpp"
 #include "core/route/dead_letter_expiry.hpp"
 #include "host/state/letter_stamp.hpp"
+#include "host/state/replay_claim.hpp"
 
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <thread>
 #include <utility>
 
 namespace mqb::state {
@@ -119,14 +121,24 @@ void dead_letter_source::run(core::call& c, status (dead_letter_source::*work)(c
 
 status dead_letter_source::connect(core::call& c) { return run(c, &dead_letter_source::open_archive), status::pending; }
 
+status dead_letter_source::hold_claim(core::call& c) {
+    if (!rules_.server) return status::ok;
+    if (!claim_) claim_ = std::make_unique<replay_claim>(rules_.server, filter_.route);
+    const auto held = claim_->hold();
+    if (held) return status::ok;
+    c.texts.set(core::whole_call, held.error().text);
+    return held.error().what;
+}
+
 status dead_letter_source::open_archive(core::call& c) {
     archive_.reset();
+    if (const status held = hold_claim(c); held != status::ok) return held;
     std::error_code ignored;
-    if (!std::filesystem::exists(file_, ignored)) {  // nothing was ever stored
+    if (!rules_.server && !std::filesystem::exists(file_, ignored)) {  // nothing was ever stored
         last_ = 0;
         return status::ok;
     }
-    auto opened = letter_archive::open(file_);
+    auto opened = letter_location{file_, rules_.server}.open();
     if (!opened) return c.texts.set(core::whole_call, opened.error().text), opened.error().what;
     archive_.emplace(std::move(*opened));
     if (last_) return status::ok;  // a second connect goes on where the first one stood
@@ -140,10 +152,14 @@ status dead_letter_source::receive(core::receive_call& c) { return run(c, &dead_
 
 status dead_letter_source::read(core::call& c) {
     auto& receive = static_cast<core::receive_call&>(c);
+    std::this_thread::sleep_until(next_read_);  // for a second at most
+    const auto start = std::chrono::steady_clock::now();
+    if (const status held = hold_claim(c); held != status::ok) return held;
     auto made = std::make_unique<batch>();
     const auto filled = fill(*made, receive);
     if (!filled) return c.texts.set(core::whole_call, filled.error().text), status::disconnected;
     if (made->messages.empty()) return status::end;
+    if (rules_.rate != 0) next_read_ = start + std::chrono::nanoseconds{std::ssize(made->messages) * 1'000'000'000 / rules_.rate};
     made->settled.resize(made->messages.size());
     receive.messages = core::message_list{std::span<const core::message>{made->messages}};
     receive.batch = made.release();
@@ -153,10 +169,12 @@ status dead_letter_source::read(core::call& c) {
 // Stops at the bounds of the call, the filter's limit, the end, or before what cannot be read, which the next call finds again. A letter
 // that was purged meanwhile is passed over.
 core::result<bool> dead_letter_source::fill(batch& to, const core::receive_call& c) {
+    constexpr std::uint32_t batches_per_second = 20;
+    const std::uint32_t max_messages = rules_.rate == 0 ? c.max_messages : std::min(c.max_messages, rules_.rate / batches_per_second + 1);
     std::uint64_t bytes = 0;
-    while (archive_ && at_ < *last_ && to.messages.size() < c.max_messages) {
+    while (archive_ && at_ < *last_ && to.messages.size() < max_messages) {
         const std::uint64_t left = filter_.limit == 0 ? UINT64_MAX : filter_.limit - given_;
-        const auto most = static_cast<std::uint32_t>(std::min<std::uint64_t>({heads_at_a_time, left, c.max_messages - to.messages.size()}));
+        const auto most = static_cast<std::uint32_t>(std::min<std::uint64_t>({heads_at_a_time, left, max_messages - to.messages.size()}));
         const auto heads = archive_->list(filter_, at_, most);
         if (!heads && !to.messages.empty()) return true;
         if (!heads) return heads.error();
@@ -216,6 +234,7 @@ core::result<void> dead_letter_source::record_entries(core::settle_call& c) {
     if (!failed.empty())
         if (auto added = archive_->add_attempts(failed); !added) return added;
     for (std::uint32_t i = 0; i < c.entries.count; ++i) from.settled[c.entries[i].index] = true;
+    archive_->shrink();
     return {};
 }
 
@@ -235,6 +254,7 @@ void dead_letter_source::free_batch(void* given) {
 status dead_letter_source::close(core::call& c) { return run(c, &dead_letter_source::close_archive), status::pending; }
 
 status dead_letter_source::close_archive(core::call&) {
+    claim_.reset();
     archive_.reset();
     return status::ok;
 }

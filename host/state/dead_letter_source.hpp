@@ -10,6 +10,7 @@
 #include "host/state/letter_json.hpp"
 #include "host/state/task_thread.hpp"
 
+#include <chrono>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -17,14 +18,18 @@
 
 namespace mqb::state {
 
+class replay_claim;
+
 // Decides whether a selected record is replayed. One that is not stays in the store untouched and counts towards the filter's limit.
 // Called once for each record, on the source's own thread. Empty: all are replayed.
 using letter_screen = std::function<bool(const letter&)>;
 
-// What a replay derives from its route.
+// What a replay derives from its route and its host.
 struct replay_rules {
     std::vector<std::string> expiry_keys;  // of its outputs
     bool skips_delivered_branches = false;
+    std::uint32_t rate = 0;                     // messages per second; 0: no limit
+    std::shared_ptr<state_server> server = {};  // replaces the file
 };
 
 // Gives each letter that the filter names once, in the order of their ids, and ends; letters that are stored meanwhile wait for the
@@ -48,7 +53,7 @@ public:
     core::status receive(core::receive_call& c) override;
     core::status settle(core::settle_call& c) override;
     void free_batch(void* batch) override;
-    void cancel(core::call& c) override { (void)c; }  // nothing in here waits for anything but the disk
+    void cancel(core::call& c) override { (void)c; }  // every wait in here is short
     core::status close(core::call& c) override;
     void listen(core::event_sink* sink) override { (void)sink; }
 
@@ -67,6 +72,7 @@ private:
     [[nodiscard]] letter_archive::attempt attempt_of(const batch& from, std::size_t index, std::string error) const;
     [[nodiscard]] core::result<void> record_entries(core::settle_call& c);
     [[nodiscard]] core::result<bool> fill(batch& to, const core::receive_call& c);
+    [[nodiscard]] core::status hold_claim(core::call& c);
 
     std::filesystem::path file_;
     letter_filter filter_;
@@ -80,6 +86,8 @@ private:
     std::optional<std::int64_t> last_;       // where the replay ends
     std::int64_t at_ = 0;                    // the last letter given
     std::uint64_t given_ = 0;
+    std::chrono::steady_clock::time_point next_read_;  // that the rate allows
+    std::unique_ptr<replay_claim> claim_;              // only on a state server
     task_thread thread_;  // the last member: it ends before what it uses
 };
 

@@ -1,7 +1,9 @@
 #include "host/state/letter_archive.hpp"
 
 #include "host/state/disk_reserve.hpp"
+#include "host/state/letter_edits.hpp"
 #include "host/state/letter_tables.hpp"
+#include "host/state/server_letters.hpp"
 #include "host/state/utf8.hpp"
 
 #include <algorithm>
@@ -90,6 +92,21 @@ result<letter_archive> letter_archive::open(const std::filesystem::path& file) {
     return letter_archive{std::move(*opened)};
 }
 
+result<letter_archive> letter_location::open() const {
+    if (server) return letter_archive{server};
+    return letter_archive::open(file);
+}
+
+result<void> letter_archive::edit(std::int64_t id, const std::optional<std::string>& payload) {
+    if (server_) return server_letters{*server_}.edit(id, payload);
+    return edit_payload(*in_, id, payload);
+}
+
+result<std::optional<std::string>> letter_archive::original(std::int64_t id) {
+    if (server_) return server_letters{*server_}.original(id);
+    return original_payload(*in_, id);
+}
+
 // The fault, after the transaction that it happened in is undone.
 core::failure letter_archive::undo() {
     core::failure why = in_->fault();
@@ -98,6 +115,7 @@ core::failure letter_archive::undo() {
 }
 
 result<std::vector<letter>> letter_archive::list(const letter_filter& filter, std::int64_t after, std::uint32_t most) {
+    if (server_) return server_letters{*server_}.list(filter, after, most);
     const conditions where{filter};
     statement select{
         *in_, "SELECT " + std::string{columns} + " FROM letters WHERE " + where.sql() + " ORDER BY id LIMIT " + std::to_string(most)};
@@ -110,6 +128,7 @@ result<std::vector<letter>> letter_archive::list(const letter_filter& filter, st
 }
 
 result<std::vector<letter_archive::usage>> letter_archive::usage_by_route() {
+    if (server_) return server_letters{*server_}.usage_by_route();
     statement select{*in_, "SELECT route, letters, taken FROM totals"};
     std::vector<usage> out;
     step got;
@@ -121,6 +140,7 @@ result<std::vector<letter_archive::usage>> letter_archive::usage_by_route() {
 }
 
 result<std::optional<letter>> letter_archive::find(std::int64_t id) {
+    if (server_) return server_letters{*server_}.find(id);
     statement select{*in_, "SELECT " + std::string{columns} + " FROM letters WHERE id = ?1"};
     const step got = select.bind(1, id).next();
     if (got == step::fault) return in_->fault();
@@ -128,6 +148,7 @@ result<std::optional<letter>> letter_archive::find(std::int64_t id) {
 }
 
 result<std::optional<letter_content>> letter_archive::content(std::int64_t id) {
+    if (server_) return server_letters{*server_}.content(id);
     statement select{*in_, "SELECT message_id, lane, delivery_count, metadata, payload FROM letters WHERE id = ?1"};
     const step got = select.bind(1, id).next();
     if (got == step::fault) return in_->fault();
@@ -143,12 +164,14 @@ result<std::optional<letter_content>> letter_archive::content(std::int64_t id) {
 }
 
 result<std::int64_t> letter_archive::last_id() {
+    if (server_) return server_letters{*server_}.last_id();
     const auto last = in_->number("SELECT max(id) FROM letters");
     if (!last) return in_->fault();
     return *last;
 }
 
 result<std::uint64_t> letter_archive::purge(const letter_filter& filter) {
+    if (server_) return server_letters{*server_}.purge(filter);
     const conditions where{filter};
     const reserve_loan loan{in_->file().parent_path()};
     std::uint64_t gone = 0;
@@ -175,13 +198,23 @@ result<std::uint64_t> letter_archive::purge(const letter_filter& filter) {
         (void)in_->run(empty_journal);
         if (static_cast<std::uint64_t>(erased) < most) break;
     }
-    if (gone != 0) give_back();
+    if (gone != 0 || in_->number("PRAGMA freelist_count").value_or(0) != 0) give_back();
     return gone;
+}
+
+void letter_archive::shrink() {
+    constexpr std::int64_t min_free_pages = 1024;
+    if (in_ && in_->number("PRAGMA freelist_count").value_or(0) >= min_free_pages) vacuum();
+}
+
+void letter_archive::give_back() {
+    vacuum();
+    (void)in_->run("PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
 // Gives free pages back to the file system, as far as there is room to move others into them; those that stay are used by what is
 // buried next.
-void letter_archive::give_back() {
+void letter_archive::vacuum() {
     constexpr const char* free_pages = "PRAGMA freelist_count";
     std::uint64_t at_a_time = vacuum_at_a_time;
     std::int64_t before = INT64_MAX;
@@ -195,20 +228,17 @@ void letter_archive::give_back() {
         }
         (void)in_->run(empty_journal);
     }
-    (void)in_->run("PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
 result<void> letter_archive::remove(std::span<const std::int64_t> ids, std::span<const std::string_view> replayed) {
+    if (server_) return server_letters{*server_}.remove(ids, replayed);
     if (!in_->run("BEGIN IMMEDIATE")) return undo();
     {
         statement erase{*in_, "DELETE FROM letters WHERE id = ?1"};
-        statement keep_edited{
-            *in_,
-            "UPDATE letters SET may_have_arrived = 1, error = 'edited during a replay, which processed the earlier payload;"
-            " replay it to send the edit too, or purge it' WHERE id = ?1 AND payload IS NOT ?2"};
+        statement keep_edited{*in_, "UPDATE letters SET may_have_arrived = 1, error = ?3 WHERE id = ?1 AND payload IS NOT ?2"};
         for (std::size_t i = 0; i < ids.size(); ++i) {
             if (!replayed.empty()) {
-                if (!keep_edited.bind(1, ids[i]).bind_bytes(2, replayed[i]).run()) return undo();
+                if (!keep_edited.bind(1, ids[i]).bind_bytes(2, replayed[i]).bind_text(3, edited_during_replay).run()) return undo();
                 if (in_->changes() != 0) continue;
             }
             if (!erase.bind(1, ids[i]).run()) return undo();
@@ -219,6 +249,7 @@ result<void> letter_archive::remove(std::span<const std::int64_t> ids, std::span
 }
 
 result<void> letter_archive::add_attempts(std::span<const attempt> failed) {
+    if (server_) return server_letters{*server_}.add_attempts(failed);
     constexpr std::size_t longest_error = 16384;
     if (!in_->run("BEGIN IMMEDIATE")) return undo();
     {

@@ -12,11 +12,14 @@
 
 namespace mqb::state {
 
+class state_server;
+
 // Not thread-safe. Every call is a transaction of its own, and short: a host that writes meanwhile is not held up.
 class letter_archive {
 public:
     // Of a file that exists.
     [[nodiscard]] static core::result<letter_archive> open(const std::filesystem::path& file);
+    explicit letter_archive(std::shared_ptr<state_server> server) : server_(std::move(server)) {}
 
     // The letters that the filter names, with ids above `after`, in the order of their ids, at most `most`. For all of them: again with
     // the last id, until the answer is empty. The filter's own limit is the caller's to count.
@@ -49,15 +52,32 @@ public:
     };
     [[nodiscard]] core::result<void> add_attempts(std::span<const attempt> failed);
 
-    // The connection, for the functions of letter_edits.hpp.
+    // Replaces the payload and keeps the original. Setting the original again undoes all edits.
+    [[nodiscard]] core::result<void> edit(std::int64_t id, const std::optional<std::string>& payload);
+    [[nodiscard]] core::result<std::optional<std::string>> original(std::int64_t id);
+    // Returns the space of removed letters to the file system, if it amounts to a few MiB.
+    void shrink();
+
+    // The connection of an archive in a file.
     [[nodiscard]] database& store() noexcept { return *in_; }
 
 private:
     explicit letter_archive(std::unique_ptr<database> in) : in_(std::move(in)) {}
     [[nodiscard]] core::failure undo();
     void give_back();
+    void vacuum();
 
+    // Exactly one is set.
     std::unique_ptr<database> in_;
+    std::shared_ptr<state_server> server_;
+};
+
+// Dead letters are on the state server if there is one, and otherwise in the file.
+struct letter_location {
+    std::filesystem::path file;
+    std::shared_ptr<state_server> server = {};
+
+    [[nodiscard]] core::result<letter_archive> open() const;
 };
 
 }  // namespace mqb::state

@@ -27,11 +27,9 @@ UPDATE letters SET taken = taken + size,
                     '$.edited_at', strftime('%Y-%m-%dT%H:%M:%SZ', 'now'))
   WHERE id = (SELECT id FROM originals WHERE id = ?1))";
 
-core::failure no_such_letter(std::int64_t id) { return {core::status::rejected, "there is no dead letter " + std::to_string(id)}; }
-
 // Leaves the transaction open if it fails.
 core::result<void> commit_edit(database& store, std::int64_t id, std::string_view payload) {
-    if (!store.run("BEGIN IMMEDIATE") || !store.run(originals_schema)) return store.fault();
+    if (!store.run("BEGIN IMMEDIATE") || !create_originals(store)) return store.fault();
     if (!statement(store, keep_original_sql).bind(1, id).run()) return store.fault();
     if (!statement(store, replace_payload_sql).bind(1, id).bind_bytes(2, payload).run()) return store.fault();
     if (store.changes() == 0) return no_such_letter(id);
@@ -42,6 +40,10 @@ core::result<void> commit_edit(database& store, std::int64_t id, std::string_vie
 }
 
 }  // namespace
+
+core::failure no_such_letter(std::int64_t id) { return {core::status::rejected, "there is no dead letter " + std::to_string(id)}; }
+
+bool create_originals(database& store) { return store.run(originals_schema); }
 
 core::result<void> edit_payload(database& store, std::int64_t id, const std::optional<std::string>& payload) {
     auto outcome = commit_edit(store, id, payload ? std::string_view{*payload} : std::string_view{});

@@ -5,6 +5,13 @@
 
 namespace mqb::state {
 
+inline constexpr std::string_view edited_during_replay =
+    "edited during a replay, which processed the earlier payload; replay it to send the edit too, or purge it";
+
+[[nodiscard]] core::failure no_such_letter(std::int64_t id);
+// Creates the table `originals` if it is missing.
+[[nodiscard]] bool create_originals(database& store);
+
 // Durable when it returns. Adds `edited_at` to the record's source, and marks an unparsable record as a complete message.
 // Setting the original payload again undoes all edits. An empty optional is a null payload.
 [[nodiscard]] core::result<void> edit_payload(database& store, std::int64_t id, const std::optional<std::string>& payload);

@@ -5,6 +5,7 @@
 #include "host/state/letter_edits.hpp"
 #include "host/state/letter_stamp.hpp"
 #include "host/state/letter_tables.hpp"
+#include "host/state/server_letters.hpp"
 #include "host/state/utf8.hpp"
 
 #include <sys/statvfs.h>
@@ -19,6 +20,7 @@ constexpr std::size_t longest_error = 16384;           // bytes; an error may qu
 constexpr std::size_t longest_name = 4096;             // bytes, of a route or an endpoint
 constexpr std::uint64_t taken_by_columns = 256;        // about what a row and its index take beside its contents
 constexpr std::uint64_t largest_letter = 990'000'000;  // SQLite takes rows of up to 1,000,000,000 bytes
+constexpr std::uint64_t largest_shared_letter = 256 << 20;
 constexpr std::string_view insert_sql =
     "INSERT INTO letters (route, endpoint, class, error, attempts, first_at, last_at, may_have_arrived, source, size, taken, message_id, "
     "lane,"
@@ -112,6 +114,7 @@ void letter_writer::write_waiting() {
         std::lock_guard lock{mutex_};
         all.swap(waiting_);
     }
+    if (server_) return write_to_server(all);
     for (std::size_t at = 0; at < all.size(); at += most_at_a_time) {
         const auto part = std::span<burial* const>{all}.subspan(at, std::min(most_at_a_time, all.size() - at));
         if (auto written = write(part); !written) {
@@ -122,6 +125,40 @@ void letter_writer::write_waiting() {
         }
         for (burial* one : part) one->box->put(*one);
     }
+}
+
+std::uint64_t letter_writer::epoch_of(const std::string& route) const { return server_ ? server_->fence_of(route).epoch : 0; }
+
+// In an outage, only the first of them waits for the server.
+void letter_writer::write_to_server(std::span<burial* const> all) {
+    core::result<void> stored;
+    for (burial* one : all) {
+        if (stored || stored.error().what != core::status::disconnected) stored = store_on_server(*one);
+        one->answer = stored ? core::status::ok : core::status::retry;
+        if (!stored) one->text = stored.error().text;
+        one->box->put(*one);
+    }
+}
+
+core::result<void> letter_writer::store_on_server(burial& one) {
+    server_letters shared{*server_};
+    const std::string route = storable_text(*one.route, longest_name);
+    const auto taken = shared.bytes_of(route);
+    if (!taken) return taken.error();
+    room unlimited;
+    if (std::string obstacle = fault_in_room(one, static_cast<std::uint64_t>(*taken), unlimited); !obstacle.empty())
+        return core::failure{core::status::retry, std::move(obstacle)};
+    std::vector<stored_letter> letters;
+    for (const core::dead_letter& dead : one.call->letters) {
+        const core::message& message = *dead.what;
+        stored_letter& added = letters.emplace_back();
+        added.head = {record_of(dead, route), taken_by(dead)};
+        added.body.content = {message.id, message.lane, message.delivery_count, std::nullopt, std::string{message.metadata.text()}};
+        if (!message.payload.is_null()) added.body.content.payload = message.payload.text();
+    }
+    if (one.skips_repeats)
+        if (auto dropped = shared.drop_repeats(letters); !dropped) return dropped;
+    return shared.insert(std::move(letters), fence{*one.route, one.epoch});
 }
 
 // Each burial gets its answer, unless there is a fault: then nothing is stored.
@@ -171,11 +208,12 @@ bool letter_writer::write_transaction(std::span<burial* const> all) {
 
 // Why this burial has to wait for room; empty: it has some, which `left` loses.
 std::string letter_writer::fault_in_room(burial& one, std::uint64_t taken, room& left) const {
+    const std::uint64_t size_limit = server_ ? largest_shared_letter : largest_letter;
     std::uint64_t needed = 0;
     for (const core::dead_letter& letter : one.call->letters) {
         const std::uint64_t bytes = taken_by(letter);
-        if (bytes > largest_letter)
-            return "a message of " + size_text(bytes) + " exceeds the maximum size of a dead letter (" + size_text(largest_letter) +
+        if (bytes > size_limit)
+            return "a message of " + size_text(bytes) + " exceeds the maximum size of a dead letter (" + size_text(size_limit) +
                    "): set dead_letters.endpoint for this route";
         needed += bytes;
     }
@@ -214,16 +252,29 @@ letter_writer::room letter_writer::find_room() {
     return out;
 }
 
-bool letter_writer::store(const core::dead_letter& one, const std::string& route, statement& insert) const {
+letter letter_writer::record_of(const core::dead_letter& one, const std::string& route) const {
     static const core::failure_note nothing;
     const core::failure_note& note = one.note ? *one.note : nothing;
+    letter record;
+    record.route = route;
+    record.endpoint = storable_text(note.endpoint, longest_name);
+    record.why = one.why;
+    record.error = storable_text(limits_.clean ? limits_.clean(note.error) : note.error, longest_error);
+    record.attempts = note.attempts;
+    record.first_at = note.first_at;
+    record.last_at = note.last_at;
+    record.may_have_arrived = note.may_have_arrived;
+    record.source = source_json(*one.what, note, limits_.needs_handler && limits_.needs_handler(route));
+    record.size = one.what->payload.size;
+    return record;
+}
+
+bool letter_writer::store(const core::dead_letter& one, const std::string& route, statement& insert) const {
+    const letter record = record_of(one, route);
     const core::message& m = *one.what;
-    const std::string endpoint = storable_text(note.endpoint, longest_name);
-    const std::string error = storable_text(limits_.clean ? limits_.clean(note.error) : note.error, longest_error);
-    const std::string source = source_json(m, note, limits_.needs_handler && limits_.needs_handler(route));
-    insert.bind_text(1, route).bind_text(2, endpoint).bind_text(3, class_name(one.why)).bind_text(4, error);
-    insert.bind(5, note.attempts).bind(6, as_signed(note.first_at)).bind(7, as_signed(note.last_at)).bind(8, note.may_have_arrived);
-    insert.bind_text(9, source).bind(10, as_signed(m.payload.size)).bind(11, as_signed(taken_by(one)));
+    insert.bind_text(1, route).bind_text(2, record.endpoint).bind_text(3, class_name(one.why)).bind_text(4, record.error);
+    insert.bind(5, record.attempts).bind(6, as_signed(record.first_at)).bind(7, as_signed(record.last_at)).bind(8, record.may_have_arrived);
+    insert.bind_text(9, record.source).bind(10, as_signed(record.size)).bind(11, as_signed(taken_by(one)));
     insert.bind_bytes(12, {reinterpret_cast<const char*>(m.id.data()), m.id.size()});
     insert.bind(13, as_signed(m.lane)).bind(14, m.delivery_count);
     insert.bind_bytes(15, m.metadata.data ? m.metadata.text() : std::string_view{""}).bind_bytes(16, m.payload.text());

@@ -17,6 +17,8 @@
 
 namespace mqb::state {
 
+class state_server;
+
 // One call on its way through the writer. Comes back through the mailbox with its answer.
 struct burial : core::mail {
     core::bury_call* call = nullptr;
@@ -27,6 +29,7 @@ struct burial : core::mail {
     std::string text;            // why it is not ok
     bool is_near = false;        // with these letters the route has used four fifths of its bound
     bool skips_repeats = false;  // see sqlite_dead_letters::without_repeats
+    std::uint64_t epoch = 0;     // of the route's fence on a state server
 };
 
 // Thread-safe.
@@ -34,7 +37,9 @@ class letter_writer {
 public:
     // Fails where the database cannot be used. On a full disk, the first write opens it instead.
     [[nodiscard]] static core::result<std::unique_ptr<letter_writer>> open(std::filesystem::path file, letter_limits limits);
+    letter_writer(std::shared_ptr<state_server> server, letter_limits limits) : limits_(std::move(limits)), server_(std::move(server)) {}
 
+    [[nodiscard]] std::uint64_t epoch_of(const std::string& route) const;
     // The burial and its call stay in place until it comes back.
     void submit(burial& one);
     // True: it was not begun, and does not come back by itself.
@@ -48,6 +53,9 @@ private:
     void write_waiting();
     [[nodiscard]] core::result<void> write(std::span<burial* const> all);
     [[nodiscard]] bool write_transaction(std::span<burial* const> all);
+    void write_to_server(std::span<burial* const> all);
+    [[nodiscard]] core::result<void> store_on_server(burial& one);
+    [[nodiscard]] letter record_of(const core::dead_letter& one, const std::string& route) const;
     // Bytes that letters may take.
     struct room {
         std::uint64_t on_disk = UINT64_MAX;      // of the file system
@@ -62,6 +70,7 @@ private:
     letter_limits limits_;
     std::unique_ptr<database> in_;  // null after a fault that a new connection may heal
     bool is_checked_ = in_ != nullptr;
+    std::shared_ptr<state_server> server_;  // replaces the file
     std::mutex mutex_;
     std::vector<burial*> waiting_;
     task_thread thread_;  // the last member: it ends before what it uses

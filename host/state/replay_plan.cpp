@@ -113,12 +113,13 @@ std::string replay_name(const std::string& route) { return route + " (replay)"; 
 
 core::route_definition replay_of(const core::route_definition& route, letter_filter which,
                                  std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares,
-                                 core::CustomEndpointFactory& endpoints) {
+                                 core::CustomEndpointFactory& endpoints, replay_rules rules) {
     const std::string type = "dead letters of " + route.name;  // cannot collide with a plugin's names, which have no spaces
-    source->follow({core::expiry_keys_within(route.output, endpoints, core::letter_path::replay),
-                    route.dead_letters.replays_to_failed_branches.value_or(false)});
+    rules.expiry_keys = core::expiry_keys_within(route.output, endpoints, core::letter_path::replay);
+    rules.skips_delivered_branches = route.dead_letters.replays_to_failed_branches.value_or(false);
+    source->follow(std::move(rules));
     endpoints.add(type, std::move(source));
-    which.route = route.name;
+    if (which.route.empty()) which.route = route.name;
     core::route_definition replay = route;
     replay.name = replay_name(route.name);
     replay.replayed_route = route.name;

@@ -50,9 +50,11 @@ private:
 [[nodiscard]] std::string replay_name(const std::string& route);  // "orders (replay)"
 
 // Adds `source` to `endpoints` as the input type of the replay. The replay ends after each record has been read once. A record
-// that fails again stays in the store with one more attempt.
+// that fails again stays in the store with one more attempt. If `which` names no route, the records are those of `route`.
+// Of `rules`, it sets what follows from the route.
 [[nodiscard]] core::route_definition replay_of(const core::route_definition& route, letter_filter which,
                                                std::shared_ptr<dead_letter_source_factory> source,
-                                               const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints);
+                                               const core::CustomMiddlewareFactory& middlewares, core::CustomEndpointFactory& endpoints,
+                                               replay_rules rules = {});
 
 }  // namespace mqb::state

@@ -22,6 +22,7 @@ public:
         made->route = &route_;
         made->max_bytes = max_bytes_;
         made->skips_repeats = skips_repeats_;
+        made->epoch = epoch_;
         made->store = this;
         made->deliver = [](core::mail& m) noexcept { static_cast<route_burial&>(m).store->come_back(static_cast<route_burial&>(m)); };
         c.below = static_cast<burial*>(made.get());
@@ -57,6 +58,7 @@ private:
     core::mailbox& box_;
     core::logger& log_;
     bool skips_repeats_;
+    const std::uint64_t epoch_ = writer_.epoch_of(route_);
 };
 
 class letters_without_repeats final : public core::dead_letter_stores {
@@ -78,6 +80,11 @@ core::result<std::unique_ptr<sqlite_dead_letters>> sqlite_dead_letters::open(con
     auto writer = letter_writer::open(file, std::move(limits));
     if (!writer) return writer.error();
     return std::unique_ptr<sqlite_dead_letters>{new sqlite_dead_letters{std::move(*writer)}};
+}
+
+std::unique_ptr<sqlite_dead_letters> sqlite_dead_letters::on_server(std::shared_ptr<state_server> server, letter_limits limits) {
+    auto writer = std::make_unique<letter_writer>(std::move(server), std::move(limits));
+    return std::unique_ptr<sqlite_dead_letters>{new sqlite_dead_letters{std::move(writer)}};
 }
 
 sqlite_dead_letters::sqlite_dead_letters(std::unique_ptr<letter_writer> writer)

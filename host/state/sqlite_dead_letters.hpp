@@ -1,4 +1,4 @@
-// sqlite_dead_letters: the host's store of dead letters, in a SQLite database.
+// sqlite_dead_letters: the host's store of dead letters, in a SQLite database or on a state server.
 #pragma once
 
 #include "core/dead_letters.hpp"
@@ -12,6 +12,7 @@
 namespace mqb::state {
 
 class letter_writer;
+class state_server;
 
 // A letter is on the disk (synced) before bury answers ok. A bound that is reached, a file system that is full or read-only and a
 // damaged database answer retry, with a text that says what to do; they are tried anew with each call. The stores that it opens
@@ -21,6 +22,8 @@ public:
     // `file`: state_directory::letters_file(). Fails where it cannot be used: a route would learn so only with its first dead letter.
     [[nodiscard]] static core::result<std::unique_ptr<sqlite_dead_letters>> open(const std::filesystem::path& file,
                                                                                  letter_limits limits = {});
+    // Does not connect. An outage and an outdated fence answer retry.
+    [[nodiscard]] static std::unique_ptr<sqlite_dead_letters> on_server(std::shared_ptr<state_server> server, letter_limits limits);
     ~sqlite_dead_letters() override;
     std::unique_ptr<core::dead_letter_store> open(const std::string& route, std::uint64_t max_bytes, core::mailbox& box,
                                                   core::logger& log) override;

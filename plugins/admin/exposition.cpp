@@ -63,6 +63,11 @@ public:
         each_route("dead_letter_bytes", "gauge", "Size of the records in the dead-letter store.", "/details/dead_letters/bytes");
         each_route("dead_letter_limit_bytes", "gauge", "Size of stored dead letters at which the route pauses.",
                    "/details/dead_letters/max_bytes");
+        each_route("dead_letters_expired_total", "counter", "Dead letters that this host deleted because of their age.",
+                   "/details/expired_dead_letters");
+        family("orphaned_dead_letters", "gauge", "Records in the dead-letter store whose route this host does not have.");
+        for (const value& orphan : items_of(host_.at("details"), "orphaned_dead_letters"))
+            sample({label("route", orphan.at("route").as_string())}, orphan.at("count"));
         write_points();
         write_events();
         write_tables();

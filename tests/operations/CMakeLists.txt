@@ -16,4 +16,5 @@ mqb_add_python_test(e2e.points operations/points_test.py PLUGINS admin pack spli
 mqb_add_python_test(e2e.separate_files operations/separate_files_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.full_disk operations/full_disk_test.py PLUGINS admin)
 mqb_add_python_test(e2e.state_server operations/state_server_test.py PLUGINS admin etcd sqlx)
+mqb_add_python_test(e2e.shared_letters operations/shared_letters_test.py PLUGINS admin sqlx COST 30)
 mqb_add_python_test(e2e.service operations/service_test.py PLUGINS admin)

@@ -6,6 +6,8 @@
 
 #include <boost/json/array.hpp>
 
+#include <set>
+
 namespace mqb::host::admin {
 
 namespace {
@@ -41,9 +43,18 @@ boost::json::array stages_json(const station_line& line, const stage_notes& note
     return out;
 }
 
+boost::json::array orphaned_letters_json(const supervisor& routes, const std::vector<state::letter_archive::usage>& stored) {
+    std::set<std::string> names;
+    for (const deployed_route* route : routes.deployed()) names.insert(route->name());
+    boost::json::array orphans;
+    for (const state::letter_archive::usage& usage : stored)
+        if (!names.contains(usage.route)) orphans.push_back(boost::json::object{{"route", usage.route}, {"count", usage.letters}});
+    return orphans;
+}
+
 }  // namespace
 
-void add_details(boost::json::object& status, const supervisor& routes, const reloader& reloads,
+void add_details(boost::json::object& status, const supervisor& routes, const reloader& reloads, const letter_retention& retention,
                  const std::vector<state::letter_archive::usage>* stored) {
     boost::json::object counts;
     for (std::size_t i = 0; i < reload_result_names.size(); ++i)
@@ -55,6 +66,7 @@ void add_details(boost::json::object& status, const supervisor& routes, const re
         {"reloads", std::move(counts)},
         {"last_reload_applied", reloads.was_last_applied()},
         {"bucket_bounds", boost::json::array(histogram::bounds_seconds.begin(), histogram::bounds_seconds.end())}};
+    if (stored != nullptr) status["host"].at("details").as_object()["orphaned_dead_letters"] = orphaned_letters_json(routes, *stored);
     for (const deployed_route* route : routes.deployed()) {
         const core::route_definition& definition = route->plan.definition;
         const route_metrics& metrics = routes.probes_of(route->name()).value()->metrics;
@@ -67,6 +79,7 @@ void add_details(boost::json::object& status, const supervisor& routes, const re
                                     {"latency", histogram_json(metrics.latency)},
                                     {"send_duration", histogram_json(metrics.send_duration)}};
         if (route->plan.memory_limit != 0) status["host"].at("details").as_object()["memory_limit"] = route->plan.memory_limit;
+        if (route->plan.max_letter_age.count() != 0) details["expired_dead_letters"] = retention.expired(route->name());
         if (stored != nullptr) {
             const auto usage = std::ranges::find(*stored, route->name(), &state::letter_archive::usage::route);
             details["dead_letters"] = {{"count", usage == stored->end() ? 0 : usage->letters},

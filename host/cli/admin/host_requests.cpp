@@ -10,6 +10,7 @@
 #include "host/state/dead_letter_source.hpp"
 #include "host/state/utf8.hpp"
 
+#include <fmt/format.h>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -158,8 +159,12 @@ std::string route_request(std::string_view what, std::string_view route) {
 }
 
 std::string replay_request(std::string_view route, const replay_options& options) {
-    return "{\"do\":\"replay\",\"route\":" + json_string(route) + ",\"filter\":" + state::to_config(options.which) +
-           ",\"mode\":" + json_string(mode_names.at(static_cast<std::size_t>(options.mode))) + '}';
+    const std::string& origin = options.which.route;
+    // An older host must refuse a rate or another route's dead letters, and would ignore unknown members of `replay`.
+    const bool is_plain = options.rate == 0 && (origin.empty() || origin == route);
+    return fmt::format(R"({{"do":"{}","route":{},"filter":{},"mode":{},"rate":{}}})", is_plain ? "replay" : "replay_with",
+                       json_string(route), state::to_config(options.which),
+                       json_string(mode_names.at(static_cast<std::size_t>(options.mode))), options.rate);
 }
 
 std::string host_requests::status() const {
@@ -178,7 +183,7 @@ void host_requests::send_details(const answer& give, bool has_step_metrics) {
         all_.ask_lags([this, give, has_step_metrics, usage = stored ? std::optional{*stored} : std::nullopt] {
             const std::string text = status();
             json::value all = json::parse(state::storable_text(text, text.size() * 3));  // a plugin's error may not be UTF-8
-            add_details(all.as_object(), all_, reloads_, usage ? &*usage : nullptr);
+            add_details(all.as_object(), all_, reloads_, retention_, usage ? &*usage : nullptr);
             all.at("host").at("details").as_object()["start_seconds"] =
                 std::chrono::duration<double>(host_.since.time_since_epoch()).count();
             history_.note_fresh_lags();
@@ -259,10 +264,7 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
         request_repair(all_, read, clean_, give);
         return nullptr;
     }
-    if (what == "replay") {
-        const json::value* filter = asked.if_contains("filter");
-        return replay(route, filter ? json::serialize(*filter) : "{}", text_at(asked, "mode"), give);
-    }
+    if (what == "replay" || what == "replay_with") return replay(route, asked, give);
     if (what != "pause" && what != "resume") return refuse("the host does not support the request \"" + what + '"'), nullptr;
     const auto done = what == "pause" ? all_.pause(route) : all_.resume(route);
     if (done)
@@ -272,14 +274,17 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     return nullptr;
 }
 
-std::function<void()> host_requests::replay(const std::string& route, const std::string& filter, const std::string& mode,
-                                            const answer& give) {
+std::function<void()> host_requests::replay(const std::string& route, const json::object& request, const answer& give) {
     const auto refuse = [&](const std::string& text) { give("{\"error\":" + json_string(clean_.clean(text)) + '}'); };
-    auto which = state::filter_of(filter);
+    const json::value* const filter = request.if_contains("filter");
+    auto which = state::filter_of(filter ? json::serialize(*filter) : "{}");
     if (!which) return refuse("filter: " + which.error().text), nullptr;
+    if (text_at(request, "do") == "replay") which->route = route;
+    const auto rate = static_cast<std::uint32_t>(std::min<std::uint64_t>(number_at<std::uint64_t>(request, "rate"), UINT32_MAX));
+    const std::string mode = text_at(request, "mode");
     const auto* const named = mode.empty() ? mode_names.begin() : std::ranges::find(mode_names, mode);
     if (named == mode_names.end()) return refuse("mode: must be checked, forced or unchanged"), nullptr;
-    const auto begun = all_.replay(route, {std::move(*which), static_cast<replay_mode>(named - mode_names.begin())},
+    const auto begun = all_.replay(route, {std::move(*which), static_cast<replay_mode>(named - mode_names.begin()), rate},
                                    [this, give](const route_report& r) { give(summary_of(r, clean_)); });
     if (!begun) return refuse(begun.error().text), nullptr;
     return [this, route] { all_.stop_replay(route); };

@@ -11,8 +11,11 @@
 #include "host/cli/admin/server.hpp"
 #include "host/cli/admin/tap_request.hpp"
 #include "host/cli/logs/line_logger.hpp"
+#include "host/cli/routes/letter_retention.hpp"
 #include "host/cli/routes/reloader.hpp"
 #include "host/cli/routes/supervisor.hpp"
+
+#include <boost/json/object.hpp>
 
 namespace mqb::host::admin {
 
@@ -20,9 +23,9 @@ class host_requests final : public requests {
 public:
     host_requests(supervisor& all, reloader& reloads, const host_state& kept, const scrubber& clean, line_logger& log, host_facts host)
         : all_(all), reloads_(reloads), clean_(clean), log_(log), host_(std::move(host)),
-          letters_(all.control(), kept.directory.letters_file(), clean) {}
+          letters_(all.control(), kept.letters_location(), clean), retention_(all, kept.letters_location(), log) {}
     std::function<void()> handle(std::string_view request, answer give) override;
-    [[nodiscard]] bool finish_io() { return letters_.finish_io(); }
+    [[nodiscard]] bool finish_io() { return letters_.finish_io() && retention_.finish_io(); }
     // Keeps what only the listener serves: the history and the values of `metric` steps. Call it before the routes start.
     void start_recording();
 
@@ -30,7 +33,7 @@ private:
     [[nodiscard]] std::string status() const;
     void send_details(const answer& give, bool has_step_metrics);
     [[nodiscard]] std::string health() const;
-    std::function<void()> replay(const std::string& route, const std::string& filter, const std::string& mode, const answer& give);
+    std::function<void()> replay(const std::string& route, const boost::json::object& request, const answer& give);
 
     supervisor& all_;
     reloader& reloads_;
@@ -39,6 +42,7 @@ private:
     const host_facts host_;
     route_history history_{all_};
     letter_queries letters_;
+    letter_retention retention_;
     tap_sessions taps_{all_.control(), clean_};
 };
 

@@ -4,7 +4,6 @@
 #include "host/cli/credential_mask.hpp"
 #include "host/cli/trace/trace_report.hpp"
 #include "host/config/scalar.hpp"
-#include "host/state/letter_edits.hpp"
 #include "host/state/letter_json.hpp"
 
 #include <fmt/format.h>
@@ -36,7 +35,7 @@ bool is_exact_preview(const boost::json::object& preview, const std::optional<st
 }
 
 core::result<std::string> store_edit(state::letter_archive& archive, std::int64_t id, const std::optional<std::string>& payload) {
-    const auto stored = state::edit_payload(archive.store(), id, payload);
+    const auto stored = archive.edit(id, payload);
     if (!stored) return stored.error();
     return std::string{"{}"};
 }
@@ -46,13 +45,26 @@ core::result<std::string> store_edit(state::letter_archive& archive, std::int64_
 void letter_queries::read_usage(std::function<void(const usage*)> then) {
     usage_waiters_.push_back(std::move(then));
     if (usage_waiters_.size() > 1) return;
+    if (location_.server) {
+        usage_timer_.expires_after(std::chrono::seconds{2});
+        usage_timer_.async_wait([this](const boost::system::error_code& cancelled) {
+            if (!cancelled) report_usage(nullptr);
+        });
+    }
+    if (std::exchange(is_reading_usage_, true)) return;
     thread_.post([this] {
-        auto archive = state::letter_archive::open(file_);
+        auto archive = location_.open();
         core::result<usage> found = archive ? archive->usage_by_route() : core::result<usage>{archive.error()};
         boost::asio::post(control_, [this, found = std::move(found)] {
-            for (const auto& waiter : std::exchange(usage_waiters_, {})) waiter(found ? &*found : nullptr);
+            is_reading_usage_ = false;
+            report_usage(found ? &*found : nullptr);
         });
     });
+}
+
+void letter_queries::report_usage(const usage* found) {
+    usage_timer_.cancel();
+    for (const auto& waiter : std::exchange(usage_waiters_, {})) waiter(found);
 }
 
 void letter_queries::list(const letter_search& search, requests::answer give) {
@@ -70,7 +82,7 @@ void letter_queries::show(std::int64_t id, requests::answer give) {
         auto content = archive.content(id);
         if (!content) return content.error();
         if (!*record || !*content) return core::failure{core::status::rejected, fmt::format("there is no dead letter {}", id)};
-        auto original = state::original_payload(archive.store(), id);
+        auto original = archive.original(id);
         if (!original) return original.error();
 
         state::letter_content& message = content->value();
@@ -95,7 +107,7 @@ void letter_queries::edit(std::int64_t id, const std::string& payload, requests:
 
 void letter_queries::restore(std::int64_t id, requests::answer give) {
     const auto query = [id](state::letter_archive& archive) -> core::result<std::string> {
-        const auto original = state::original_payload(archive.store(), id);
+        const auto original = archive.original(id);
         if (!original) return original.error();
         return store_edit(archive, id, *original);
     };
@@ -114,14 +126,14 @@ void letter_queries::remove(const state::letter_filter& filter, requests::answer
 void letter_queries::trace(const std::string& value, const std::string& route, requests::answer give) {
     if (!trace_thread_) trace_thread_.emplace();
     trace_thread_->post([this, value, route, give = std::move(give)]() mutable {
-        std::string text = trace_report(file_.parent_path(), value, route, clean_);
+        std::string text = trace_report(location_.file.parent_path(), value, route, clean_);
         boost::asio::post(control_, [give = std::exchange(give, nullptr), text = std::move(text)] { give(text); });
     });
 }
 
 void letter_queries::respond(std::function<core::result<std::string>(state::letter_archive&)> query, requests::answer give) {
     thread_.post([this, query = std::move(query), give = std::move(give)]() mutable {
-        auto archive = state::letter_archive::open(file_);
+        auto archive = location_.open();
         const core::result<std::string> found = archive ? query(*archive) : core::result<std::string>{archive.error()};
         std::string text = found ? *found : "{\"error\":" + config::json_string(clean_.clean(found.error().text)) + '}';
         boost::asio::post(control_, [give = std::exchange(give, nullptr), text = std::move(text)] { give(text); });

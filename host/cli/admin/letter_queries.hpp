@@ -7,6 +7,8 @@
 #include "host/runtime/scrubber.hpp"
 #include "host/state/letter_archive.hpp"
 
+#include <boost/asio/steady_timer.hpp>
+
 namespace mqb::host::admin {
 
 // Callbacks run on the thread of `control`.
@@ -14,10 +16,10 @@ class letter_queries {
 public:
     using usage = std::vector<state::letter_archive::usage>;
 
-    letter_queries(boost::asio::io_context& control, std::filesystem::path file, const scrubber& clean)
-        : control_(control), file_(std::move(file)), clean_(clean) {}
+    letter_queries(boost::asio::io_context& control, state::letter_location location, const scrubber& clean)
+        : control_(control), location_(std::move(location)), clean_(clean) {}
 
-    // Passes null if the store cannot be read.
+    // Passes null if the store cannot be read, or if a state server takes more than two seconds.
     void read_usage(std::function<void(const usage*)> then);
     void list(const letter_search& search, requests::answer give);
     void group(const std::string& route, requests::answer give);
@@ -33,12 +35,15 @@ public:
     [[nodiscard]] bool finish_io() { return wait_for_idle(thread_) && (!trace_thread_ || wait_for_idle(*trace_thread_)); }
 
 private:
+    void report_usage(const usage* found);
     void respond(std::function<core::result<std::string>(state::letter_archive&)> query, requests::answer give);
 
     boost::asio::io_context& control_;
-    const std::filesystem::path file_;
+    const state::letter_location location_;
     const scrubber& clean_;
     std::vector<std::function<void(const usage*)>> usage_waiters_;
+    bool is_reading_usage_ = false;
+    boost::asio::steady_timer usage_timer_{control_};
     std::optional<state::task_thread> trace_thread_;  // a search waits for the writers, which must not delay the metrics
     state::task_thread thread_;                       // the last member, so that it ends first
 };

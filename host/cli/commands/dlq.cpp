@@ -5,7 +5,6 @@
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/credential_mask.hpp"
-#include "host/state/letter_edits.hpp"
 
 #include <iostream>
 
@@ -62,6 +61,19 @@ core::result<std::uint64_t> list_json(state::letter_archive& in, const state::le
 
 }  // namespace
 
+std::optional<dlq_place> find_dlq_place(const place_options& options) {
+    state_place found;
+    if (!read_state_place(options.files, found)) return std::nullopt;
+    const auto server = find_state_server(found);
+    dlq_place place{options.state_dir, found.from_files, found.secrets};
+    if (!server) {
+        failed(server.error(), cleaner(place));
+        return std::nullopt;
+    }
+    place.server = *server;
+    return place;
+}
+
 int dlq_list(const dlq_list_options& options) {
     const state::text_filter clean = cleaner(options.place);
     const auto filter = read_selection(options.which, wall_ns());
@@ -93,7 +105,7 @@ int dlq_show(const dlq_show_options& options) {
     if (!content) return failed(content.error(), clean);
     if (!*head || !*content) return failed(missing, clean);
     if (options.original) {
-        auto payload = state::original_payload((*archive)->store(), options.id);
+        auto payload = (*archive)->original(options.id);
         if (!payload) return failed(payload.error(), clean);
         (*head)->size = *payload ? (*payload)->size() : 0;
         (*content)->payload = std::move(*payload);

@@ -4,6 +4,7 @@
 
 #include "host/cli/commands/state_place.hpp"
 #include "host/runtime/type_lookup.hpp"
+#include "host/state/state_server.hpp"
 
 #include <cstdint>
 #include <string>
@@ -16,7 +17,10 @@ struct dlq_place {
     std::string state_dir;             // --state-dir; empty: not given
     std::string state_dir_of_file;     // the key state_dir of a route file that was given; empty: none
     std::vector<std::string> secrets;  // of such a file: taken out of what is printed
+    std::shared_ptr<state::state_server> server = {};  // null: they are in the state directory
 };
+// Prints the error if there is none.
+[[nodiscard]] std::optional<dlq_place> find_dlq_place(const place_options& options);
 
 // Which letters, as on the command line; all that is set has to be met.
 struct letter_selection {
@@ -62,6 +66,8 @@ struct dlq_replay_options {
     bool json = false;
     bool force = false;      // also replay the records that would be skipped
     bool unchanged = false;  // bypass the input middlewares
+    std::uint32_t rate = 0;  // messages per second; 0: no limit
+    std::string target = {};  // the route that sends them; empty: their own
 };
 // Sends letters through their routes again: the host that runs on the directory does it, and where none runs, this
 // process. 1: letters are left, or it could not be done; 2: no host runs and no usable route file was given.

@@ -3,7 +3,6 @@
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/terminal.hpp"
-#include "host/state/letter_edits.hpp"
 #include "host/state/utf8.hpp"
 
 #include <fmt/format.h>
@@ -64,7 +63,7 @@ core::result<std::string> edit_draft(const std::string& path, const std::string&
     return edited;
 }
 
-// The draft is in the state directory, which other users cannot read.
+// Other users cannot read the draft.
 core::result<std::string> payload_from_editor(const std::filesystem::path& directory, const std::string& payload) {
     if (!is_terminal(STDIN_FILENO))
         return bad_edit("an editor needs a terminal; use --payload TEXT, or --payload-file FILE (- for standard input)");
@@ -78,12 +77,13 @@ core::result<std::string> payload_from_editor(const std::filesystem::path& direc
     return edited;
 }
 
-core::result<std::optional<std::string>> requested_payload(const dlq_edit_options& options, state::database& store,
+core::result<std::optional<std::string>> requested_payload(const dlq_edit_options& options, state::letter_archive& archive,
                                                            const std::string& current) {
-    if (options.restore) return state::original_payload(store, options.id);
+    if (options.restore) return archive.original(options.id);
     if (options.payload) return options.payload;
-    auto payload =
-        options.payload_file ? read_new_payload(*options.payload_file) : payload_from_editor(store.file().parent_path(), current);
+    std::error_code ignored;
+    const auto directory = options.place.server ? std::filesystem::temp_directory_path(ignored) : archive.store().file().parent_path();
+    auto payload = options.payload_file ? read_new_payload(*options.payload_file) : payload_from_editor(directory, current);
     if (!payload) return payload.error();
     return std::optional{std::move(*payload)};
 }
@@ -102,7 +102,7 @@ core::result<std::string> apply_edit(const dlq_edit_options& options) {
     if (!*record || !*content) return missing;
 
     const std::optional<std::string>& current = content->value().payload;
-    const auto payload = requested_payload(options, archive.store(), current.value_or(""));
+    const auto payload = requested_payload(options, archive, current.value_or(""));
     if (!payload) return payload.error();
     if (*payload == current) return fmt::format("dead letter {} is unchanged", options.id);
     const auto latest = archive.content(options.id);  // an editor may have been open for long
@@ -110,7 +110,7 @@ core::result<std::string> apply_edit(const dlq_edit_options& options) {
     if (*latest && latest->value().payload != current)
         return core::failure{core::status::rejected,
                              fmt::format("dead letter {} was changed meanwhile, so this edit was not saved; edit it again", options.id)};
-    if (const auto stored = state::edit_payload(archive.store(), options.id, *payload); !stored) return stored.error();
+    if (const auto stored = archive.edit(options.id, *payload); !stored) return stored.error();
     if (options.restore) return fmt::format("dead letter {} has its original payload again", options.id);
     if (state::is_unreadable(record->value()).value_or(false))
         std::cerr << "mqbridge dlq: warning: the input does not parse this record again, so the payload must be the message that it "

@@ -5,6 +5,8 @@
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/fleet/registry.hpp"
+#include "host/cli/routes/letter_hint.hpp"
 #include "host/cli/routes/replay.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
@@ -34,6 +36,7 @@ struct share {
     std::uint64_t dropped = 0;                   // of those replayed: filtered, duplicate or discarded
     std::uint64_t skipped = 0;                   // of those left: not attempted
     std::shared_ptr<replay_screen> screen = {};  // of a replay in this process
+    std::string target = {};                     // the route that sends them
 };
 
 core::failure failed_with(std::string text) { return {core::status::retry, std::move(text)}; }
@@ -90,7 +93,7 @@ core::result<bool> ask_host_to_replay(const std::filesystem::path& socket, const
         // Whoever answers this is at work; the replay itself may take as long as it takes.
         const auto lives = admin::ask(socket, admin::status_request());
         if (!lives) return lives.error();
-        const auto said = admin::ask(socket, admin::replay_request(one.route, options_for(one, how)), std::nullopt);
+        const auto said = admin::ask(socket, admin::replay_request(one.target, options_for(one, how)), std::nullopt);
         if (!said) return said.error();
         if (!*said && &one == &all.front()) return false;
         if (!*said) return failed_with("the host has exited");
@@ -99,21 +102,28 @@ core::result<bool> ask_host_to_replay(const std::filesystem::path& socket, const
     return true;
 }
 
+bool may_run_elsewhere(const host_state& kept) {
+    if (!kept.server) return false;
+    const auto hosts = running_hosts(*kept.server);
+    return !hosts || !hosts->empty();
+}
+
 std::vector<config::planned_route> plan_of(loaded_routes& loaded, const replay_options& how, const host_state& kept,
                                            std::vector<share>& all) {
     const std::vector<config::planned_route>& known = loaded.routes;
     std::vector<std::string> names;
     for (const config::planned_route& r : known) names.push_back(r.definition.name);
+    const bool is_running = may_run_elsewhere(kept);
     std::vector<config::planned_route> out;
     for (share& one : all) {
-        const auto at = std::ranges::find(known, one.route, [](const auto& r) -> const std::string& { return r.definition.name; });
+        const auto at = std::ranges::find(known, one.target, [](const auto& r) -> const std::string& { return r.definition.name; });
         if (at == known.end()) {
-            one.cause = "no such route in the file" + config::did_you_mean(one.route, names);
+            one.cause = "no such route in the file" + config::did_you_mean(one.target, names);
         } else if (!at->broken.empty()) {
             one.cause = at->broken;
         } else {
             planned_replay planned =
-                plan_replay(at->definition, options_for(one, how), false, kept, loaded.types.middlewares, loaded.types.endpoints);
+                plan_replay(at->definition, options_for(one, how), is_running, kept, loaded.types.middlewares, loaded.types.endpoints);
             one.screen = std::move(planned.screen);
             out.push_back({std::move(planned.definition), true, {}, {}});
         }
@@ -125,13 +135,14 @@ int replay_here(const dlq_replay_options& options, const std::filesystem::path& 
     loaded_routes loaded = load_routes(options.place.files, options.plugins);
     if (!tell_findings(loaded)) return exit_bad_input;
     const scrubber clean{loaded.secrets};
+    state::set_process_server(loaded.helpers.server);
     const auto kept = open_host_state(path, clean);
     if (!kept) return std::cerr << "mqbridge dlq: " << clean.clean(kept.error().text) << '\n', exit_bad_input;
     line_logger log{STDERR_FILENO, core::log_level::warning};
     log.set_scrubber(clean);
     const auto take = [&](const std::vector<route_report>& routes) {
         for (route_report r : routes) {
-            const auto of = std::ranges::find(all, r.name, [](const share& s) { return replay_name(s.route); });
+            const auto of = std::ranges::find(all, r.name, [](const share& s) { return replay_name(s.target); });
             if (of == all.end()) continue;
             add_skipped(of->screen.get(), r);
             const core::ledger_totals& totals = r.snapshot.totals;
@@ -180,9 +191,9 @@ int tell(const std::vector<share>& all, const state::text_filter& clean, bool as
 }  // namespace
 
 int dlq_replay(const dlq_replay_options& options) {
-    state_place from;
-    if (!read_state_place(options.place.files, from)) return exit_bad_input;
-    const dlq_place place{options.place.state_dir, from.from_files, from.secrets};
+    const std::optional<dlq_place> found = find_dlq_place(options.place);
+    if (!found) return exit_bad_input;
+    const dlq_place& place = *found;
     const state::text_filter clean = cleaner(place);
     const auto failed = [&](const core::failure& why, int code = exit_failed) {
         std::cerr << "mqbridge dlq: " << clean(why.text) << '\n';
@@ -195,16 +206,22 @@ int dlq_replay(const dlq_replay_options& options) {
     auto all = shares_of(place, *which);
     if (!all) return failed(all.error());
     if (all->empty()) return tell(*all, clean, options.json);
+    if (!options.target.empty() && all->size() > 1)
+        return failed(failed_with("--to-route: these dead letters belong to several routes; select one with --route"), exit_bad_input);
+    for (share& one : *all) one.target = options.target.empty() ? one.route : options.target;
     const auto directory = state::state_directory::visit(*path);
-    if (!directory) return failed(directory.error());
+    if (!directory && !place.server) return failed(directory.error());
+    const bool has_same_store = directory && (!place.server || read_letter_hint(*path) == letter_hint_for(place.server.get()));
     replay_options how{*which};
+    how.rate = options.rate;
     if (options.force) how.mode = replay_mode::forced;
     if (options.unchanged) how.mode = replay_mode::unchanged;
-    const auto asked = ask_host_to_replay(directory->socket_file(), how, *all);
+    const auto asked = has_same_store ? ask_host_to_replay(directory->socket_file(), how, *all) : core::result<bool>{false};
     if (!asked) return failed(asked.error());
     if (!*asked) {
-        const std::string why = why_nobody_answers(*directory);
-        if (directory->holder()) return failed(failed_with(why));
+        const std::string why =
+            has_same_store ? why_nobody_answers(*directory) : "no host of this deployment uses the state directory " + path->string();
+        if (has_same_store && directory->holder()) return failed(failed_with(why));
         if (options.place.files.empty())
             return failed(failed_with(why + ": to replay without a host, pass the route file as an argument"), exit_bad_input);
         if (const int code = replay_here(options, *path, how, *all); code != exit_done) return code;

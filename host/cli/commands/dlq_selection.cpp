@@ -1,6 +1,7 @@
 #include "host/cli/commands/dlq_selection.hpp"
 
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/routes/letter_hint.hpp"
 #include "host/state/state_directory.hpp"
 
 #include <mqb/base/time_scanner.hpp>
@@ -60,11 +61,15 @@ core::result<state::letter_filter> read_selection(const letter_selection& which,
 }
 
 core::result<std::optional<state::letter_archive>> open_archive(const dlq_place& place) {
+    if (place.server) return std::optional{state::letter_archive{place.server}};
     const auto path = find_state_directory(place.state_dir, place.state_dir_of_file);
     if (!path) return path.error();
     const auto directory = state::state_directory::visit(*path);
     if (!directory) return directory.error();
     std::error_code fault;
+    const std::string hint = read_letter_hint(*path);
+    if (!hint.empty() && (directory->holder() || !std::filesystem::exists(directory->letters_file(), fault)))
+        return failure{status::bad_config, "the dead letters of this host are on " + hint + "; pass the route file or --state-url"};
     if (!std::filesystem::exists(directory->letters_file(), fault) && !fault) return std::optional<state::letter_archive>{};
     if (std::filesystem::file_size(directory->letters_file(), fault) == 0) return std::optional<state::letter_archive>{};  // a full disk
     auto opened = state::letter_archive::open(directory->letters_file());

@@ -1,5 +1,7 @@
 #include "host/cli/routes/host_state.hpp"
 
+#include "host/cli/routes/letter_hint.hpp"
+
 #include <utility>
 
 namespace mqb::host {
@@ -11,6 +13,8 @@ core::result<host_state> state_in(core::result<state::state_directory> directory
     state::letter_limits limits;
     const state::text_filter filter = [clean](std::string_view text) { return clean.clean(text); };
     limits.clean = filter;
+    if (const auto server = state::process_server())
+        return host_state{std::move(*directory), filter, state::sqlite_dead_letters::on_server(server, std::move(limits))};
     auto letters = state::sqlite_dead_letters::open(directory->letters_file(), std::move(limits));
     if (!letters) return core::failure{letters.error().what, "dead letters: " + letters.error().text};
     return host_state{std::move(*directory), filter, std::move(*letters)};
@@ -19,7 +23,9 @@ core::result<host_state> state_in(core::result<state::state_directory> directory
 }  // namespace
 
 core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean) {
-    return state_in(state::state_directory::open(path), clean);
+    auto kept = state_in(state::state_directory::open(path), clean);
+    if (kept) write_letter_hint(path, kept->server.get());
+    return kept;
 }
 
 core::result<host_state> join_host_state(const std::filesystem::path& path, const scrubber& clean) {

@@ -2,6 +2,7 @@
 
 #include "host/state/database.hpp"
 #include "host/state/letter_limits.hpp"
+#include "host/state/server_letters.hpp"
 
 #include <sys/statvfs.h>
 
@@ -9,7 +10,15 @@
 
 namespace mqb::host {
 
-bool has_space_for_letters(const std::filesystem::path& file, const std::string& route, std::uint64_t max_bytes) {
+bool has_space_for_letters(const state::letter_location& location, const std::string& route, std::uint64_t max_bytes) {
+    const auto is_within_limit = [max_bytes](std::int64_t bytes) {
+        return max_bytes == 0 || static_cast<std::uint64_t>(bytes) <= max_bytes / 5 * 4;
+    };
+    if (location.server) {
+        const auto bytes = state::server_letters{*location.server}.bytes_of(route);
+        return bytes && is_within_limit(*bytes);
+    }
+    const std::filesystem::path& file = location.file;
     constexpr std::uint64_t min_free_bytes = 64 << 10;
     struct statvfs disk {};
     if (::statvfs(file.parent_path().c_str(), &disk) != 0 || (disk.f_flag & ST_RDONLY) != 0) return false;
@@ -26,7 +35,7 @@ bool has_space_for_letters(const std::filesystem::path& file, const std::string&
     if (!can_grow && !has_free_pages) return false;
     state::statement usage{**store, "SELECT coalesce(max(taken), 0) FROM totals WHERE route = ?1"};
     if (usage.bind_text(1, route).next() != state::statement::step::row) return false;
-    return max_bytes == 0 || static_cast<std::uint64_t>(usage.number(0)) <= max_bytes / 5 * 4;
+    return is_within_limit(usage.number(0));
 }
 
 }  // namespace mqb::host

@@ -23,7 +23,10 @@ planned_replay plan_replay(const core::route_definition& route, replay_options o
         admits = [screen = out.screen](const state::letter& record) { return screen->admits(record); };
     }
     auto source = std::make_shared<state::dead_letter_source_factory>(kept.directory.letters_file(), kept.clean, std::move(admits));
-    out.definition = state::replay_of(route, std::move(options.which), std::move(source), middlewares, endpoints);
+    state::replay_rules rules;
+    rules.rate = options.rate;
+    rules.server = kept.server;
+    out.definition = state::replay_of(route, std::move(options.which), std::move(source), middlewares, endpoints, std::move(rules));
     if (options.mode == replay_mode::unchanged) {
         out.definition.input.middlewares.clear();
         out.definition.requires_exactly_once = false;  // the way to write a message whose id was used for another one

@@ -21,8 +21,9 @@ enum class replay_mode : std::uint8_t {
 };
 
 struct replay_options {
-    state::letter_filter which;
+    state::letter_filter which;  // its route may differ from the one that sends them; empty: it is that one
     replay_mode mode = replay_mode::checked;
+    std::uint32_t rate = 0;  // messages per second; 0: no limit
 };
 
 // What another process needs to plan the same replay.

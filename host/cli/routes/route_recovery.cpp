@@ -48,9 +48,9 @@ std::chrono::seconds route_recovery::incident::take_delay(std::chrono::seconds m
     return current;
 }
 
-route_recovery::route_recovery(supervisor& routes, const reloader& reloads, failure_action action, std::filesystem::path letters_file,
+route_recovery::route_recovery(supervisor& routes, const reloader& reloads, failure_action action, state::letter_location letters,
                                line_logger& log)
-    : routes_(routes), reloads_(reloads), action_(action), letters_file_(std::move(letters_file)), log_(log), timer_(routes.control()) {
+    : routes_(routes), reloads_(reloads), action_(action), letters_(std::move(letters)), log_(log), timer_(routes.control()) {
     routes_.on_route_failed([this] { schedule_review(std::chrono::milliseconds::zero()); });
     schedule_review(review_interval);
 }
@@ -152,7 +152,7 @@ void route_recovery::on_store_full(const config::planned_route& plan) {
     current.is_probing = true;
     if (!disk_thread_) disk_thread_.emplace();
     disk_thread_->post([this, name = route.name, max_bytes = route.dead_letters.max_bytes] {
-        const bool has_space = has_space_for_letters(letters_file_, name, max_bytes);
+        const bool has_space = has_space_for_letters(letters_, name, max_bytes);
         boost::asio::post(routes_.control(), [this, name, has_space] { on_probed(name, has_space); });
     });
 }

@@ -15,8 +15,7 @@ enum class failure_action { restart, exit, wait };
 // Threads: the supervisor's. The dead-letter store is examined on a thread of its own.
 class route_recovery {
 public:
-    route_recovery(supervisor& routes, const reloader& reloads, failure_action action, std::filesystem::path letters_file,
-                   line_logger& log);
+    route_recovery(supervisor& routes, const reloader& reloads, failure_action action, state::letter_location letters, line_logger& log);
 
     // False if the destructor would block.
     [[nodiscard]] bool finish_io() { return !disk_thread_ || wait_for_idle(*disk_thread_); }
@@ -48,7 +47,7 @@ private:
     supervisor& routes_;
     const reloader& reloads_;
     const failure_action action_;
-    const std::filesystem::path letters_file_;
+    const state::letter_location letters_;
     line_logger& log_;
     std::map<std::string, incident> incidents_;
     std::size_t routes_at_descriptor_warning_ = 0;

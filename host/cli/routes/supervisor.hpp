@@ -123,7 +123,8 @@ private:
         bool is_yielding = false;  // it is stopping because its lease is running out
         lease::status standby;     // as last logged
         // Of a replay only:
-        watched* replays = nullptr;  // the route whose letters they are
+        watched* replays = nullptr;  // the route that it copies
+        std::string origin;          // the route whose letters they are
         bool is_alone = false;       // that one is paused meanwhile
         bool resumes = false;        // and goes on afterwards
         clock::time_point asked;

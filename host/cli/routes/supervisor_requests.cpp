@@ -159,7 +159,11 @@ result<void> supervisor::replay(const std::string& route, replay_options options
     const std::string name = replay_name(route);
     if (std::ranges::any_of(routes_, [&](const auto& w) { return w->plan.definition.name == name && !w->has_ended; }))
         return refusal("a replay of " + in_quotes(route) + " is already running");
+    const std::string origin = options.which.route.empty() ? route : options.which.route;
+    if (std::ranges::any_of(routes_, [&](const auto& w) { return w->origin == origin && !w->has_ended; }))
+        return refusal("a replay of " + in_quotes(origin) + " is already running");
     watched& made = *routes_.emplace_back(std::make_unique<watched>());
+    made.origin = origin;
     made.types = of.types;
     made.endpoints = of.types->endpoints;
     const bool is_running = of.route && !of.has_ended;

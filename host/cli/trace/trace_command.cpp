@@ -111,6 +111,10 @@ int trace_message(const trace_options& options) {
     if (!path) return fail(path.error().text, exit_bad_input);
     if (const auto directory = state::state_directory::visit(*path); !directory) return fail(directory.error().text, exit_failed);
 
+    const auto server = find_state_server(place);
+    if (!server) return fail(server.error().text, exit_bad_input);
+    state::set_process_server(*server);
+
     const std::string text = trace_report(*path, options.value, options.route, clean);
     const boost::json::value report = fields::parse(text);
     if (const std::string error = fields::text(report, "error"); !error.empty()) return fail(error, exit_bad_input);

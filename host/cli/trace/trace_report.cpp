@@ -4,6 +4,7 @@
 #include "host/state/journal_search.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
+#include "host/state/server_letters.hpp"
 #include "host/state/utf8.hpp"
 
 #include <mqb/base/hex.hpp>
@@ -63,12 +64,33 @@ json::object entry_json(const state::journal_entry& entry) {
     return shown;
 }
 
+// A state server has no index by time, so this reads its dead letters for two seconds at most.
+void add_shared_dead_letters(state::state_server& server, const std::vector<state::journal_entry>& entries, json::array& shown) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{2};
+    std::int64_t after = 0;
+    while (std::chrono::steady_clock::now() < deadline) {
+        const auto records = state::server_letters{server}.list({}, after, 256);
+        if (!records || records->empty()) return;
+        after = records->back().id;
+        for (const state::letter& record : *records) {
+            for (std::size_t i = 0; i < entries.size(); ++i) {
+                const bool is_same = entries[i].first_failure_ns == record.first_at && entries[i].route == record.route &&
+                                     record.source.find(base::to_hex(entries[i].id)) != std::string::npos;
+                if (!is_same || !shown[i].at("dead_letter").is_null()) continue;
+                shown[i].get_object()["dead_letter"] = json::object{{"id", record.id}, {"error", record.error}};
+                break;
+            }
+        }
+    }
+}
+
 // The error comes from the dead letter, so it disappears together with the payload that it may quote.
 void add_dead_letters(const std::filesystem::path& file, const std::vector<state::journal_entry>& entries, json::array& shown) {
     std::string times;
     for (const state::journal_entry& entry : entries)
         if (entry.outcome == "dead_lettered") times.append(times.empty() ? "" : ",").append(std::to_string(entry.first_failure_ns));
     if (times.empty()) return;
+    if (const auto server = state::process_server()) return add_shared_dead_letters(*server, entries, shown);
     const auto store = state::database::open(file, std::chrono::seconds{1});
     if (!store) return;
     state::statement letters{**store, "SELECT first_at, message_id, route, id, error FROM letters WHERE first_at IN (" + times + ')'};

@@ -1,0 +1,13 @@
+// Decodes any bytes as the head and as the body of a dead letter on a state server. A valid value has only one encoding.
+#include "host/state/stored_letter.hpp"
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    using namespace mqb::state;
+    const std::string_view value{reinterpret_cast<const char*>(data), size};
+    stored_letter whole;
+    if (decode_letter(value, whole.head) && encode_letter(whole.head) != value) std::abort();
+    if (decode_letter(value, whole.body) && encode_letter(whole.body) != value) std::abort();
+    return 0;
+}

@@ -1,0 +1,131 @@
+"""The life of dead letters, in the state directory and on a state server."""
+
+import base64
+import json
+import shutil
+import subprocess
+
+import bridge
+import deployment
+import operations
+from operations import AUTHORIZED, copying
+
+
+def long_lines(count):
+    return [f"message {number}" for number in range(count)]
+
+
+class LifeCycle:
+    """The cases for both places."""
+
+    state_options = ()
+
+    def dlq(self, *arguments, code=0):
+        done = self.bridge("dlq", *arguments, *self.state_options)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr if code else done.stdout
+
+    def listed(self, *filters, key="id"):
+        return [letter[key] for letter in json.loads(self.dlq("list", "--json", *filters))]
+
+    def payload(self, *arguments):
+        return base64.b64decode(json.loads(self.dlq("show", "--json", *arguments))["payload_base64"])
+
+    def refuse(self, lines, name="r", **options):
+        self.append(lines, name)
+        self.configure({name: copying(name, max_message_bytes=5) | options})
+        done = self.bridge("run", "routes.json", "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_O02_filters_edits_and_failed_replays(self):
+        self.refuse(long_lines(300), "other")
+        self.refuse(long_lines(2))
+        self.assertEqual(self.listed(), list(range(1, 303)))
+        self.assertEqual(self.listed("--route", "r"), [301, 302])
+        self.assertEqual(self.listed(302, 7, 999), [7, 302])
+        self.assertEqual(self.listed("--search", "MESSAGE 299"), [300])
+        self.assertEqual(self.listed("--error", "no such text"), [])
+        self.assertEqual(self.dlq("purge", "--route", "other", "--limit", 299), "299 dead letters purged\n")
+
+        unedited = self.dlq("show", 301, "--json")
+        self.dlq("edit", 301, "--payload", "")
+        self.assertEqual((self.payload(301), self.payload(301, "--original")), (b"", b"message 0"))
+        self.dlq("edit", 301, "--restore")
+        self.assertEqual(self.dlq("show", 301, "--json"), unedited)
+        self.dlq("edit", 301, "--payload", "ok")
+        self.assertIn("1 of 2 replayed", self.dlq("replay", "--route", "r", "routes.json", code=1))
+        self.assertEqual((self.lines(), self.listed(), self.listed(key="attempts")), (["ok"], [300, 302], [1, 2]))
+
+    def test_O08_a_replay_takes_a_target_route(self):
+        self.refuse(long_lines(4), "old")
+        self.refuse(long_lines(1), "new")
+        self.configure({"new": copying("new")})
+        self.assertIn("select one with --route", self.dlq("replay", "--to-route", "new", "routes.json", code=2))
+        self.assertIn("--rate", self.dlq("replay", "--rate", 0, code=2))
+        self.dlq("replay", 1, "--to-route", "new", "routes.json")
+        self.serve({"new": copying("new")})
+        self.wait_for_route("new", state="running")
+        self.until(lambda: self.metrics().get('mqbridge_orphaned_dead_letters{route="old"}') == 3)
+        self.assertEqual(self.dlq("replay", "--route", "old", "--to-route", "new", "--rate", 10), "old: 3 of 3 replayed\n")
+        self.assertEqual((self.lines(), self.listed(key="route")), (long_lines(4), ["new"]))
+
+    def test_O08_retention_counts_what_it_deletes(self):
+        limits = {"kept": {}, "young": {"max_age": "30d"}, "r": {"max_age": "1s"}}
+        for name in limits:
+            self.refuse(long_lines(2), name)
+        running = self.serve({name: copying(name, f"{name}.out") | {"dead_letters": limit} for name, limit in limits.items()})
+        self.assertTrue(running.wait_for("older than dead_letters.max_age"))
+        self.until(lambda: self.metrics().get('mqbridge_dead_letters_expired_total{route="r"}') == 2)
+        self.assertEqual(self.listed(key="route"), ["kept", "kept", "young", "young"])
+
+
+class Local(LifeCycle, operations.Case):
+    def test_O08_a_replay_returns_the_space(self):
+        self.refuse(["x" * 100_000] * 120)
+        self.configure({"r": copying("r")})
+        self.dlq("replay", "routes.json")
+        self.assertLess((self.folder / "state/letters.db").stat().st_size, 5 << 20)
+        self.dlq("purge", "--all")
+        self.assertLess((self.folder / "state/letters.db").stat().st_size, 1 << 20)
+
+
+class Shared(LifeCycle, deployment.Case):
+    def test_O02_they_outlive_the_disk_and_any_host_shows_them(self):
+        self.refuse(long_lines(20), isolate=True)
+        self.assertIn("--state-url", self.bridge("dlq", "list").stderr)
+        shutil.rmtree(self.folder / "state")
+        self.assertEqual(len(self.listed()), 20)
+        self.serve({"r": copying("r")})
+        self.until(lambda: self.metrics().get('mqbridge_dead_letters{route="r"}') == 20)
+        self.assertIn("message 19", self.get("/api/letter?id=20", AUTHORIZED).text)
+        self.dlq("purge", "--all")
+        left = {table: list(entries.values()) for table, entries in self.stored().items() if table.startswith("letters")}
+        self.assertEqual(left, {"letters/counts": [b"0"], "letters/sizes": [b"0"], "letters/sequence": [b"20"]})
+
+    def test_O02_an_outage_pauses_the_route_until_it_is_over(self):
+        self.serve({"r": copying(max_message_bytes=5)})
+        self.wait_for_route(state="running")
+        with self.postgres.down():
+            self.append(long_lines(1))
+            self.wait_for_route(state="paused", dead_lettered=0)
+            self.assertEqual(self.get("/metrics").status, 200)
+        self.wait_for_route(dead_lettered=1)
+        self.assertEqual([self.payload(number) for number in self.listed()], [b"message 0"])
+
+    def test_O02_two_processes_do_not_replay_the_same_letters(self):
+        self.refuse(long_lines(300))
+        self.configure({"r": copying("r", "slow")}, "slow.json")
+        self.configure({"r": copying("r")})
+        command = [bridge.BINARY, "dlq", "replay", "slow.json", "--rate", "1", "--state-dir", "elsewhere"]
+        slow = subprocess.Popen(command, cwd=self.folder, env=bridge.environment())
+        self.addCleanup(lambda: (slow.kill(), slow.wait()))
+        self.until(lambda: self.lines("slow"))
+        self.assertIn("another process is replaying", self.dlq("replay", "routes.json", code=1))
+        slow.terminate()
+        slow.wait(bridge.PATIENCE)
+        self.dlq("replay", "routes.json")
+        self.assertEqual(self.lines("slow", "out"), long_lines(300))
+
+
+if __name__ == "__main__":
+    bridge.main()
