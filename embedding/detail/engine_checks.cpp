@@ -41,7 +41,7 @@ void refuse_services(const config::route_set& set, config::findings& to) {
                                                    &file.set.otel, &file.set.memory_limit, &file.set.state, &file.set.replicas})
             if (one->value) to.error(one->where.at, one->where.path, text);
         for (const config::route_shape& route : file.routes)
-            for (const auto& option : {route.options.exclusive, route.options.isolate})
+            for (const auto& option : {route.options.exclusive, route.options.isolate, route.options.letter_retention})
                 if (option) to.error(option->at, option->path, text);
     }
 }

@@ -240,9 +240,10 @@ route_options read_route_options(const node& written, const place& where, core::
         inside.into("stop_after", definition.dead_letters.stop_after);
         inside.into("max_age_ms", out.max_letter_age);
         const entry* const given = value.find("dead_letters");
-        if (out.max_letter_age.count() != 0 && given != nullptr && given->value->find("endpoint") != nullptr)
-            to.warning(given->at, joined(where.path, "dead_letters"),
-                       "max_age has no effect on the messages that go to dead_letters.endpoint");
+        if (out.max_letter_age.count() != 0 && given != nullptr)
+            out.letter_retention = place{given->at, joined(joined(where.path, "dead_letters"), "max_age")};
+        if (given != nullptr && out.letter_retention && given->value->find("endpoint") != nullptr)
+            to.warning(given->at, out.letter_retention->path, "has no effect on the messages that go to dead_letters.endpoint");
         std::string branches;
         inside.into("replay_to", branches);
         if (!branches.empty()) definition.dead_letters.replays_to_failed_branches = branches == "failed_branches";

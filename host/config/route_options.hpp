@@ -38,6 +38,7 @@ struct route_options {
     std::optional<place> send_window_ceiling = {};
     bool has_max_in_flight_bytes = false;
     std::chrono::milliseconds max_letter_age{0};
+    std::optional<place> letter_retention = {};  // of that option
 };
 
 [[nodiscard]] const schema& route_schema();
