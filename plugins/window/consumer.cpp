@@ -258,7 +258,9 @@ status consumer::deliver(const sdk::receive_call& call) {
         const std::string payload = table_.result_of(*closed);
         if (!batch->takes(call, payload.size())) break;
         const std::int64_t start = closed->first.first;
-        const sdk::message_id id = sdk::id_from_text(sdk::join(payload, start, "/", layout_.size, "/window/", route_));
+        std::string identity = sdk::join(payload, start, "/", layout_.size, "/window/", route_);
+        if (closed->second.digest != 0) identity += sdk::join("/", closed->second.digest);
+        const sdk::message_id id = sdk::id_from_text(identity);
         batch->add(payload)
             .id(id.data())
             .text("content_type", "application/json")

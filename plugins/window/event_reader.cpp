@@ -9,6 +9,19 @@ namespace mqb::windowing {
 
 namespace {
 
+struct event_hash {
+    std::uint64_t value = 0;
+
+    void mix(std::uint64_t word) {
+        value = (value ^ word) * 0x9e37'79b9'7f4a'7c15;
+        value ^= value >> 29;
+    }
+    void mix_text(std::string_view text) {
+        mix(text.size());
+        for (const char byte : text) mix(static_cast<unsigned char>(byte));
+    }
+};
+
 // Removes the quotes and escapes of a string. The result may be in `buffer`.
 std::string_view unquote(std::string_view json, std::string& buffer) {
     if (!json.starts_with('"')) return json;
@@ -55,6 +68,7 @@ const event& event_reader::read(const mqb_message& message, std::int64_t wall_ms
         value.number = *number;
     }
     event_.fingerprint = fingerprint(message);
+    event_.identity = identity(message);
     return event_;
 }
 
@@ -116,23 +130,25 @@ std::uint64_t event_reader::fingerprint(const mqb_message& message) {
     if (!config_.id.is_set() && !sdk::message_view(&message).has_id()) return 0;
     const std::string_view id = config_.id.is_set() ? render("id", config_.id, message) : sdk::view(sdk::byte_view(message.id));
     if (id.empty()) throw sdk::rejected("id: the value is empty");
-    std::uint64_t hash = 0;
-    const auto mix = [&](std::uint64_t word) {
-        hash = (hash ^ word) * 0x9e37'79b9'7f4a'7c15;
-        hash ^= hash >> 29;
-    };
-    const auto mix_text = [&](std::string_view text) {
-        mix(text.size());
-        for (const char byte : text) mix(static_cast<unsigned char>(byte));
-    };
-    mix_text(id);
-    mix_text(event_.window.second);
-    for (const event::value& value : event_.values) mix_text(value.json);
+    event_hash hash;
+    hash.mix_text(id);
+    hash.mix_text(event_.window.second);
+    for (const event::value& value : event_.values) hash.mix_text(value.json);
     if (config_.time) {
-        mix(static_cast<std::uint64_t>(event_.time.ms));
-        mix(static_cast<std::uint64_t>(event_.time.ns));
+        hash.mix(static_cast<std::uint64_t>(event_.time.ms));
+        hash.mix(static_cast<std::uint64_t>(event_.time.ns));
     }
-    return hash;
+    return hash.value;
+}
+
+std::uint64_t event_reader::identity(const mqb_message& message) {
+    event_hash hash;
+    if (config_.result_id == id_basis::payloads)
+        hash.mix_text(sdk::view(message.payload));
+    else
+        hash.mix(event_.fingerprint != 0 ? event_.fingerprint : random_());
+    hash.mix(0);  // identities are added up, so similar events must not give similar ones
+    return hash.value;
 }
 
 }  // namespace mqb::windowing

@@ -6,6 +6,8 @@
 
 #include "json/path.hpp"
 
+#include <random>
+
 namespace mqb::windowing {
 
 // Threads: one.
@@ -22,6 +24,7 @@ private:
     event_time read_time(const mqb_message& message, std::int64_t wall_ms);
     void read_group(const mqb_message& message);
     std::uint64_t fingerprint(const mqb_message& message);
+    std::uint64_t identity(const mqb_message& message);
 
     const sdk::host_ref host_;
     const config& config_;
@@ -30,6 +33,7 @@ private:
     json::node root_;  // absent until a field of this message is needed
     std::string rendered_;
     event event_;
+    std::mt19937_64 random_{std::random_device{}()};
 };
 
 }  // namespace mqb::windowing

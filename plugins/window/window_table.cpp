@@ -17,6 +17,9 @@ constexpr char removal_record = 'R';
 constexpr char closing_record = 'C';
 constexpr char id_record = 'I';
 
+// A digest follows its window as the removal of a group that cannot exist, so that earlier releases still read the log.
+constexpr char digest_mark = '#';
+
 std::size_t empty_window_bytes(const window_key& key, std::size_t field_count) {
     constexpr std::size_t node_bytes = 128;
     return node_bytes + key.second.size() + field_count * sizeof(accumulator);
@@ -103,6 +106,7 @@ void window_table::add(const event& incoming) {
     for (std::size_t i = 0; i < layout_.fields.size(); ++i)
         if (!incoming.values[i].json.empty()) accumulate(layout_.fields[i], target.fields[i], incoming.values[i], incoming.time);
     open_bytes_ += window_bytes(*found);
+    target.digest += incoming.identity;
     if (!std::exchange(target.is_changed, true)) changed_.push_back(&*found);
     if (incoming.fingerprint == 0) return;
     ids_.add(incoming.fingerprint);
@@ -162,6 +166,9 @@ void window_table::log_window(entry& changed, bool is_snapshot) {
         put_text(log_, std::string_view(state.json).substr(kept));
         state.logged_size = state.json.size();
     }
+    std::string digest(1, digest_mark);
+    put_number(digest, changed.second.digest);
+    put_key(log_, removal_record, {0, digest});
     changed.second.is_changed = false;
 }
 
@@ -183,8 +190,9 @@ std::string window_table::take_records(bool is_snapshot) {
     return std::exchange(log_, {});
 }
 
-void window_table::restore_window(record_reader& reader) {
-    std::vector<accumulator>& fields = windows_[read_key(reader)].fields;
+window_key window_table::restore_window(record_reader& reader) {
+    window_key key = read_key(reader);
+    std::vector<accumulator>& fields = windows_[key].fields;
     const std::uint64_t field_count = reader.number();
     for (std::size_t i = 0; i < field_count; ++i) {
         accumulator& state = i < fields.size() ? fields[i] : fields.emplace_back();
@@ -198,16 +206,29 @@ void window_table::restore_window(record_reader& reader) {
         state.json.resize(kept);
         state.json += reader.text();
     }
+    return key;
+}
+
+void window_table::restore_removal(const window_key& key, const window_key& last_restored) {
+    if (!key.second.starts_with(digest_mark)) {
+        windows_.erase(key);
+        return;
+    }
+    const auto owner = windows_.find(last_restored);
+    if (owner == windows_.end()) throw damaged_state();
+    record_reader digest(std::string_view(key.second).substr(1));
+    owner->second.digest = digest.number();
 }
 
 void window_table::restore(std::string_view log) {
     std::string_view signature;
     std::int64_t closed = no_time;
+    window_key last_restored;
     for (record_reader reader(log); !reader.at_end();) {
         switch (reader.bytes(1).front()) {
             case layout_record: signature = reader.text(); break;
-            case window_record: restore_window(reader); break;
-            case removal_record: windows_.erase(read_key(reader)); break;
+            case window_record: last_restored = restore_window(reader); break;
+            case removal_record: restore_removal(read_key(reader), last_restored); break;
             case closing_record: closed = reader.integer(); break;
             case id_record: ids_.add(reader.number()); break;
             default: throw damaged_state();

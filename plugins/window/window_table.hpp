@@ -22,6 +22,7 @@ struct event {
     window_key window;
     event_time time;
     std::uint64_t fingerprint = 0;  // 0: the message has no id
+    std::uint64_t identity = 0;     // its part in the id of the result
     std::vector<value> values;      // one for each field
 };
 
@@ -36,6 +37,7 @@ struct accumulator {
 struct window {
     std::vector<accumulator> fields;
     bool is_changed = false;
+    std::uint64_t digest = 0;  // the sum of its events' identities; 0 if an earlier release stored it
 };
 
 // A window is open, then closed, then removed once its result is delivered. It is closed if it starts before closed_until(), which never
@@ -71,7 +73,8 @@ public:
 private:
     void check_capacity(const event& incoming, const window* existing) const;
     void log_window(entry& changed, bool is_snapshot);
-    void restore_window(record_reader& reader);
+    window_key restore_window(record_reader& reader);
+    void restore_removal(const window_key& key, const window_key& last_restored);
 
     const layout& layout_;
     const std::uint64_t max_bytes_;
