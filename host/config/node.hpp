@@ -44,6 +44,7 @@ struct node {
     std::vector<file_span> files = {};  // in the order of the text
     bool is_omitted = false;            // a null that is not spelled out, as after `key:`
     position text_start = {};           // of a text that keeps the lines of its file, as a `|` block does; each line starts in this column
+    bool is_external = false;           // a variable or a file gave some of its text, so it can differ between hosts
 
     // Null if the map has no such key.
     [[nodiscard]] const entry* find(std::string_view key) const noexcept {

@@ -139,6 +139,7 @@ private:
         made->what = shape::scalar;
         made->at = at_;
         made->text = value_;
+        made->is_external = true;
         return made;
     }
 

@@ -6,6 +6,7 @@
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 #include "host/config/metric_names.hpp"
+#include "host/config/replicas.hpp"
 #include "host/config/send_window.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/config/state_placement.hpp"
@@ -301,6 +302,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     const auto add_route = [&](const route_shape& route) {
         planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
         place_state(planned, route, shared_settings, to);
+        check_replicas(planned, route, notes.forwarders, types, to);
         apply_tracing(tracing, planned.definition);
         if (!planned.is_enabled || !planned.has) return;
         if (const std::string text = scopes.claim(planned.definition, types); !text.empty()) to.error(route.at, route.path, text);
@@ -320,6 +322,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     refuse_shared(each.exclusive_uses(), to);
     refuse_split_resources(each.process_resources(), out, to);
     check_shared_positions(out, to);
+    warn_of_local_dead_letters(set, to);
     if (to.has_errors()) return out;
     for (const endpoint_shape* output : notes.omitted_outputs)
         to.warning(output->what.at, output->path,

@@ -185,6 +185,7 @@ private:
 
     // False: an error was told.
     bool put(const reference& what, std::string_view as_written, node& into, const std::string& path) {
+        into.is_external |= what.space.empty() || what.space == "env" || what.space == "file";
         if (what.space == "file") return put_file(std::string{what.name}, into, path);
         if (what.space == "meta" && edition_ >= 2) {
             into.text.append("${metadata:").append(what.name).append("}");

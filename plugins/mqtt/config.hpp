@@ -20,6 +20,7 @@ struct config : broker::settings, broker::header_settings {
     std::string url;
     sdk::name_field topic;
     std::optional<std::string> client_id, reply_topic, psk, psk_identity;
+    std::optional<bool> unique_client_id;
     std::uint16_t keep_alive_seconds;
     std::optional<std::uint16_t> max_inflight, queue_capacity;
     std::optional<std::uint32_t> session_expiry_interval;
@@ -52,6 +53,10 @@ struct config : broker::settings, broker::header_settings {
                        .not_empty()
                        .doc("The client identifier, which names the session. The default is `mq-bridge-ROUTE`, followed by `-out` on an "
                             "output."),
+                   option("unique_client_id", &config::unique_client_id)
+                       .publisher_only()
+                       .doc("Appends a random part to the client id, so that replicas do not disconnect each other. If unset, a default "
+                            "id gets one when another client seems to use it."),
                    option("qos", &config::qos)
                        .by_default(1)
                        .warns(

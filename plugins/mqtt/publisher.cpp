@@ -17,18 +17,31 @@ broker::window_limits publisher::limits_of(const config& options, const sdk::con
     return {.initial = min_default_window, .max_messages = options.window(), .max_bytes = creation.byte_budget() / 2};
 }
 
+// The access rules of a broker can depend on the default id, so it stays until it is contested.
+std::string publisher::next_client_id() {
+    constexpr std::size_t random_digits = 12;
+    std::string unique = sdk::join(id_.text(), '-', name().substr(name().size() - random_digits));
+    if (config_.unique_client_id.value_or(false)) return unique;
+    if (config_.unique_client_id.has_value() || config_.client_id || !takeovers_.is_contested()) return id_.claim();
+    host().warn(sdk::join("another client seems to use the id \"", id_.text(), "\", so this output connects as \"", unique,
+                          "\"; set unique_client_id to true for replicas, or to false if the broker's access rules depend on the id"));
+    return unique;
+}
+
 void publisher::open() {
     broker::reread_secrets(config_);
-    const std::string& id = id_.claim();
+    const std::string id = next_client_id();
     const auto filters = reply_topic_.empty() ? std::vector<std::string>{} : std::vector{reply_topic_};
     failover_.connect(config_.servers(), [&](const broker::url& server) {
         session_.emplace(config_, server, id, filters, left_out_, [this] { return is_stopping(); });
         if (config_.retain != retention::never && !session_->can_retain())
             throw sdk::bad_config("retain: ", server.address(), " does not support retained messages");
     });
+    takeovers_.on_open();
 }
 
 void publisher::close() noexcept {
+    takeovers_.on_close();
     if (session_ && is_stopping()) session_->part(true);
     session_.reset();
     unconfirmed_.clear();

@@ -3,6 +3,7 @@
 
 #include "client_id.hpp"
 #include "session.hpp"
+#include "takeover_watch.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
@@ -34,6 +35,7 @@ private:
     void flush() override;
 
     static broker::window_limits limits_of(const config& options, const sdk::context& creation);
+    std::string next_client_id();
     bool retains(sdk::message_view message) const;
     void isolate_or_refuse(const protocol_error& error);
     void take_all();
@@ -44,6 +46,7 @@ private:
     broker::failover failover_;
     const std::string reply_topic_ = config_.request_reply ? config_.reply_topic.value_or("mqbridge/replies/" + name()) : "";
     client_id id_;
+    takeover_watch takeovers_;
     broker::adaptive_window window_;
     broker::omissions left_out_{host()};
     std::optional<session> session_;

@@ -17,6 +17,7 @@ struct reader_position {
     std::string type;
     position at;
     std::string path;
+    bool has_one_reader = false;  // a cursor or a slot, which cannot divide the messages as a group does
 };
 
 }  // namespace mqb::config

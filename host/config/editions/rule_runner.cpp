@@ -61,6 +61,8 @@ void rule_runner::apply(findings& found, std::vector<reader_position>& positions
             apply_default(rule, found);
         else if (rule.what == rule_action::position)
             add_position(rule, positions);
+        else if (rule.is_about_replicas && context_.only_warns_of_replicas)
+            report(rule, severity::warning, rule.text, found);
         else
             report(rule, rule.what == rule_action::warning ? severity::warning : severity::error, rule.text, found);
     }
@@ -190,7 +192,8 @@ void rule_runner::add_position(const surface_rule& rule, std::vector<reader_posi
                          .edition = component_.edition,
                          .type = component_.type,
                          .at = given ? given->at : component_.at,
-                         .path = component_.path});
+                         .path = component_.path,
+                         .has_one_reader = rule.option.ends_with("cursor_id") || rule.option == "slot_name"});
 }
 
 }  // namespace mqb::config

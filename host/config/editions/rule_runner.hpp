@@ -13,6 +13,7 @@ struct rule_context {
     std::uint32_t side;
     boost::json::object route;
     boost::json::object place;
+    bool only_warns_of_replicas = false;
 };
 
 // The component's names are already translated. Rules run in their order, and each sees the defaults of those before it.

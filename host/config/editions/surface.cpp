@@ -128,6 +128,7 @@ void note_sources(const optional_expression& expression, surface_rule& rule) {
     if (!expression) return;
     for (const std::string& path : expression->payload_paths()) {
         rule.sources.push_back(path.substr(0, path.find_first_of(".[")));
+        rule.is_about_replicas = rule.is_about_replicas || path == "route.replicated";
         for (const std::string_view fact :
              {"route.input", "route.output", "route.steps", "route.reads_source", "route.ordered", "route.repeatable"})
             rule.reads_route = rule.reads_route || path.starts_with(fact);

@@ -39,6 +39,7 @@ struct surface_rule {
     boost::json::value value;        // of a constant default
     optional_expression expression;  // of a computed default or a position
     bool needs_route_name = false;
+    bool is_about_replicas = false;    // it reads route.replicated
     bool reads_route = false;          // needs the facts of the whole route
     std::vector<std::string> sources;  // the top-level names that its expressions read
 };
