@@ -1,6 +1,6 @@
 apiVersion: v2
 name: mqbridge
-description: A message bridge, as a StatefulSet with a state volume for each replica
+description: A message bridge, as a StatefulSet with its state on PostgreSQL or on a volume for each replica
 type: application
 version: 0.3.0
 appVersion: 0.3.0

@@ -5,6 +5,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# Above 1, the chart sets `replicas`. State that the pods cannot share is then an error in edition 2, and a warning in edition 1.
 replicaCount: 1
 
 # The `routes` key of a route file. A change is reloaded without restarting the pods.
@@ -31,6 +32,11 @@ ports: []
 readinessPath: /readyz?strict=true
 
 state:
+  # The name of a Secret whose key `url` is the PostgreSQL URL of a state server. Its deployment name is NAMESPACE.RELEASE, unless
+  # settings.state.deployment gives another.
+  urlSecret: ""
+  # false gives the pods no permanent disk. It needs a state server, and Kubernetes cannot change it in an existing StatefulSet.
+  persistent: true
   size: 5Gi
   storageClassName: ""  # the cluster's default
 

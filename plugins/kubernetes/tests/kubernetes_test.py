@@ -120,6 +120,36 @@ class Kubernetes(failover.Case):
 
 
 class Chart(bridge.Case):
+    def render(self, **values):
+        command = [f"{PROGRAMS}/helm", "template", "test", CHART, "--values", self.write("values.json", json.dumps(values))]
+        return subprocess.run(command, env={"HOME": self.folder}, capture_output=True, text=True, check=False)
+
+    def objects(self, **values):
+        done = self.render(**values)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return {one["kind"]: one for one in yaml.safe_load_all(done.stdout)}
+
+    def test_O01_local_state_of_replicas_is_refused_only_in_edition_2(self):
+        totals = {"aggregate": {"store": "sums", "key": "${payload:k}", "into": "t", "fields": {"n": "count"}}}
+        definitions = {"r": {"input": {"static": "{}"}, "steps": [totals], "output": {"null": {}}}}
+        for edition, code in ((1, 0), (2, 2)):
+            objects = self.objects(routes=definitions, replicaCount=2, settings={"edition": edition})
+            done = self.bridge("check", self.write("routes.yaml", objects["ConfigMap"]["data"]["routes.yaml"]))
+            self.assertEqual(done.returncode, code, done.stderr)
+            self.assertIn("replicas do not share", done.stderr)
+
+    def test_O02_pods_without_volumes_need_a_state_server(self):
+        diskless = {"persistent": False, "urlSecret": "database"}
+        objects = self.objects(routes={"r": IDLE}, state=diskless)
+        written = yaml.safe_load(objects["ConfigMap"]["data"]["routes.yaml"])
+        self.assertEqual(written["state"], {"url": "${STATE_URL}", "deployment": "default.test"})
+        spec = objects["StatefulSet"]["spec"]
+        self.assertNotIn("volumeClaimTemplates", spec)
+        self.assertIn({"name": "state", "emptyDir": {}}, spec["template"]["spec"]["volumes"])
+        self.assertIn("set state.urlSecret", self.render(routes={"r": IDLE}, state={"persistent": False}).stderr)
+        buffered = IDLE | {"output": {"disk_buffer": {"path": "buffer", "to": {"null": {}}}}}
+        self.assertIn("set state.persistent", self.render(routes={"r": buffered}, state=diskless).stderr)
+
     def test_every_form_of_a_group_gets_an_instance_id(self):
         forms = {"default": {}, "named": {"group": "g"}, "none": {"resume": False}, "resumed": {"resume": True}}
         inputs = {name: {"kafka": {"url": "127.0.0.1:9", "topic": "t"} | options} for name, options in forms.items()}

@@ -12,9 +12,14 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ range .Values.routes }}{{ if .exclusive }}yes{{ end }}{{ end }}
 {{- end }}
 
+{{/* Not empty if the pods have no volume. The value is absent after an upgrade with --reuse-values. */}}
+{{- define "mqbridge.isDiskless" -}}
+{{ if eq (toString .Values.state.persistent) "false" }}yes{{ end }}
+{{- end }}
+
 {{/* The settings that a reload cannot change. */}}
 {{- define "mqbridge.fixedSettings" -}}
-{{ pick .Values.settings "admin" "log" "log_level" "logger" "state_dir" | toYaml }}
+{{ pick .Values.settings "admin" "log" "log_level" "logger" "state_dir" "state" | toYaml }}
 {{- end }}
 
 {{- define "mqbridge.routeFile" -}}
@@ -40,6 +45,20 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- if and (include "mqbridge.hasExclusiveRoute" .) (not .Values.settings.coordinator) }}
   {{- $_ := set $file "coordinator" (dict "lease_seconds" .Values.leaseSeconds "kubernetes" (dict "prefix" (printf "%s-" (include "mqbridge.name" .)))) }}
+{{- end }}
+{{- if and (gt (int .Values.replicaCount) 1) (or (not .Values.settings.replicas) (kindIs "map" .Values.settings.replicas)) }}
+  {{- $_ := set $file "replicas" (dict "count" (int .Values.replicaCount) "on_conflict" (ternary "fail" "warn" $isEdition2)) }}
+{{- end }}
+{{- if or .Values.state.urlSecret (dig "state" "url" "" .Values.settings) }}
+  {{- $_ := set $file "state" (dict "url" "${STATE_URL}" "deployment" (printf "%s.%s" .Release.Namespace .Release.Name)) }}
+{{- end }}
+{{- if include "mqbridge.isDiskless" . }}
+  {{- if not $file.state }}
+    {{- fail "with state.persistent: false, dead letters and checkpoints would be lost with their pod; set state.urlSecret" }}
+  {{- end }}
+  {{- if contains "\"disk_buffer\":" (toJson (list (values $routes) .Values.settings.endpoints)) }}
+    {{- fail "the messages in a disk_buffer would be lost with their pod; set state.persistent: true" }}
+  {{- end }}
 {{- end }}
 {{- mergeOverwrite $file (deepCopy .Values.settings) | toYaml }}
 {{- end }}

@@ -45,6 +45,9 @@ spec:
             {{- with .Values.admin.tokenSecret }}
             - {name: ADMIN_TOKEN, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: token}}}
             {{- end }}
+            {{- with .Values.state.urlSecret }}
+            - {name: STATE_URL, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: url}}}
+            {{- end }}
             {{- range .Values.env }}
             - {{ toJson . }}
             {{- end }}
@@ -80,6 +83,9 @@ spec:
         {{- range .Values.volumes }}
         - {{ toJson . }}
         {{- end }}
+  {{- if include "mqbridge.isDiskless" . }}
+        - {name: state, emptyDir: {}}
+  {{- else }}
   volumeClaimTemplates:
     - metadata: {name: state}
       spec:
@@ -89,3 +95,4 @@ spec:
         {{- end }}
         resources:
           requests: {storage: {{ quote .Values.state.size }}}
+  {{- end }}
