@@ -78,6 +78,11 @@ add_library(mqb_host STATIC
     completion/zsh.cpp
     credential_mask.cpp
     env_files.cpp
+    fleet/balancer.cpp
+    fleet/commands.cpp
+    fleet/member.cpp
+    fleet/registry.cpp
+    fleet/shares.cpp
     isolation/child_main.cpp
     isolation/child_process.cpp
     isolation/crash_history.cpp
@@ -209,6 +214,7 @@ endif()
 mqb_add_test(host_copy_test LABEL unit LIBS mqb_host SOURCES commands/copy_progress_test.cpp uri/uri_reader_test.cpp ../config/uri_text_test.cpp)
 mqb_add_test(host_admin_test LABEL unit LIBS mqb_host SOURCES admin/server_test.cpp ../state/state_test.cpp)
 mqb_add_test(host_dlq_test LABEL unit LIBS mqb_host SOURCES commands/dlq_test.cpp ../state/state_test.cpp)
+mqb_add_test(host_fleet_test LABEL unit LIBS mqb_host SOURCES fleet/shares_test.cpp)
 mqb_add_test(host_logs_test LABEL unit LIBS mqb_host SOURCES logs/line_logger_test.cpp ../runtime/scrubber_test.cpp)
 mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES routes/replay_test.cpp routes/report_test.cpp routes/supervisor_test.cpp ../runtime/thread_pool_test.cpp
     ../runtime/process_limits_test.cpp)

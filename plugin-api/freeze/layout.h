@@ -6,6 +6,7 @@
 #include <mqb/independent.h>
 #include <mqb/needs.h>
 #include <mqb/plugin.h>
+#include <mqb/roster.h>
 #include <mqb/route.h>
 #include <mqb/service.h>
 #include <mqb/stamp.h>

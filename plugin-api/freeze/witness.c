@@ -42,6 +42,7 @@ struct mqb_witness {
     const mqb_route_distance *route_distance;
     const mqb_stateless *stateless;
     const mqb_state_server *state_server;
+    const mqb_roster *roster;
 };
 
 MQB_EXPORT const struct mqb_witness *mqb_witness(const struct mqb_witness *seen);

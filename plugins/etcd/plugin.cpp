@@ -5,6 +5,7 @@
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/roster.hpp>
 #include <mqb/sdk/service.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -53,6 +54,7 @@ public:
         std::size_t member = 0;
         std::string token;
     };
+    using membership = lease;
 
     explicit coordinator(config with) : config_(std::move(with)), client_(client_options_of(config_)) {
         std::istringstream list(config_.url);
@@ -71,8 +73,7 @@ public:
     }
 
     std::optional<std::string> hold(const mqb_claim& claim, lease& state) {
-        if (!state.id.empty() && string_at(call(claim, state, "lease/keepalive", {{"ID", state.id}}), "/result/TTL").empty())
-            state.id.clear();
+        keep_alive(claim, state);
         // A keepalive needs no quorum. This read does, so it fails on a leader that has been cut off.
         const std::string key = encoded(sdk::join(config_.prefix, sdk::view(claim.name)));
         const json::value found = call(claim, state, "kv/range", {{"key", key}});
@@ -81,8 +82,7 @@ public:
             state.id.clear();
             return decoded(string_at(found, "/kvs/0/value"));
         }
-        if (state.id.empty()) state.id = string_at(call(claim, state, "lease/grant", {{"TTL", claim.lease_seconds}}), "/ID");
-        if (state.id.empty()) throw sdk::retry_later("etcd has not granted a lease");
+        grant(claim, state);
         const json::object is_absent{{"key", key}, {"target", "CREATE"}, {"result", "EQUAL"}, {"create_revision", "0"}};
         json::object put;
         put["request_put"] = json::object{{"key", key}, {"value", encoded(sdk::view(claim.holder))}, {"lease", state.id}};
@@ -96,7 +96,43 @@ public:
         if (!state.id.empty()) call(claim, state, "kv/lease/revoke", {{"ID", state.id}});
     }
 
+    // A note is written only when it changes, because etcd keeps every revision until it is compacted.
+    std::vector<std::string> exchange(const mqb_claim& claim, lease& state, std::string_view note) {
+        keep_alive(claim, state);
+        const std::string first = config_.prefix + ".hosts/";
+        const std::string end = config_.prefix + ".hosts0";
+        const std::string key = encoded(sdk::join(first, sdk::view(claim.holder)));
+        json::value found = call(claim, state, "kv/range", {{"key", encoded(first)}, {"range_end", encoded(end)}});
+        json::value& entries = found.as_object()["kvs"];
+        if (!entries.is_array()) entries.emplace_array();
+        std::vector<std::string> others;
+        bool is_published = false;
+        for (const json::value& entry : entries.get_array()) {
+            std::string text = decoded(string_at(entry, "/value"));
+            if (string_at(entry, "/key") == key)
+                is_published = text == note && string_at(entry, "/lease") == state.id;
+            else
+                others.push_back(std::move(text));
+        }
+        if (is_published) return others;
+        grant(claim, state);
+        call(claim, state, "kv/put", {{"key", key}, {"value", encoded(note)}, {"lease", state.id}});
+        return others;
+    }
+
+    void leave(const mqb_claim& claim, lease& state) { release(claim, state); }
+
 private:
+    void keep_alive(const mqb_claim& claim, lease& state) {
+        if (!state.id.empty() && string_at(call(claim, state, "lease/keepalive", {{"ID", state.id}}), "/result/TTL").empty())
+            state.id.clear();
+    }
+
+    void grant(const mqb_claim& claim, lease& state) {
+        if (state.id.empty()) state.id = string_at(call(claim, state, "lease/grant", {{"TTL", claim.lease_seconds}}), "/ID");
+        if (state.id.empty()) throw sdk::retry_later("etcd has not granted a lease");
+    }
+
     json::value call(const mqb_claim& claim, lease& state, std::string_view method, const json::object& body) {
         const std::string& member = members_[state.member % members_.size()];
         try {
@@ -160,4 +196,5 @@ private:
 
 }  // namespace mqb::etcd
 
-MQB_PLUGIN("etcd", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_coordinator<mqb::etcd::config, mqb::etcd::coordinator>);
+MQB_PLUGIN("etcd", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_coordinator<mqb::etcd::config, mqb::etcd::coordinator>,
+           mqb::sdk::offer_roster<mqb::etcd::coordinator>);

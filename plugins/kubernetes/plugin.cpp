@@ -4,6 +4,7 @@
 
 #include <mqb/base/time_printer.hpp>
 #include <mqb/sdk/plugin.hpp>
+#include <mqb/sdk/roster.hpp>
 #include <mqb/sdk/service.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -14,6 +15,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <fstream>
+#include <map>
 
 namespace mqb::kubernetes {
 
@@ -23,6 +25,7 @@ namespace json = boost::json;
 using http_client::clock;
 
 constexpr std::string_view service_account = "/var/run/secrets/kubernetes.io/serviceaccount/";
+constexpr std::string_view note_prefix = "hosts.mqbridge/";
 
 std::string string_at(const json::value& in, std::string_view pointer) {
     boost::system::error_code missing;
@@ -77,6 +80,12 @@ public:
         std::string seen_version, seen_holder;
         clock::time_point seen_expiry;
     };
+    struct sighting {
+        std::string text;
+        clock::time_point expiry;
+        bool has_changed = false;  // otherwise a dead host may have left it
+    };
+    using membership = std::map<std::string, sighting>;  // by annotation
 
     explicit coordinator(config with) : config_(std::move(with)), client_(client_options_of(config_)) {
         if (config_.url && !config_.url->starts_with("https://") && !config_.url->starts_with("http://"))
@@ -112,7 +121,54 @@ public:
             update(claim, string_at(*found, "/metadata/resourceVersion"), json::object{{"holderIdentity", nullptr}});
     }
 
+    // The roster is one Lease with an annotation "TIME NOTE" for each host, so it needs no permission to list or delete.
+    std::vector<std::string> exchange(const mqb_claim& claim, membership& seen, std::string_view note) {
+        const std::string own = sdk::join(note_prefix, sdk::view(claim.holder));
+        json::object changes;
+        changes[own] = sdk::join(micro_time_now(), ' ', note);
+        const std::optional<json::value> found = annotate(claim, changes);
+        if (!found) {
+            json::object object{{"apiVersion", "coordination.k8s.io/v1"}, {"kind", "Lease"}};
+            object["metadata"].emplace_object()["name"] = roster_name();
+            call(claim, "POST", "", object, 409);
+            return {};
+        }
+        membership before = std::exchange(seen, membership{});
+        std::vector<std::string> others;
+        json::object expired;
+        for (const auto& annotation : found->at("metadata").at("annotations").as_object()) {
+            const std::string key = annotation.key_c_str();
+            if (key == own || !key.starts_with(note_prefix)) continue;
+            const std::string text(annotation.value().as_string());
+            sighting& last = seen[key];
+            last = before[key];
+            if (text != last.text) last = sighting{text, clock::now() + std::chrono::seconds(claim.lease_seconds), !last.text.empty()};
+            if (clock::now() >= last.expiry)
+                expired[key] = nullptr;
+            else if (last.has_changed)
+                others.push_back(text.substr(text.find(' ') + 1));
+        }
+        if (!expired.empty()) annotate(claim, expired);
+        return others;
+    }
+
+    void leave(const mqb_claim& claim, membership& /*seen*/) {
+        json::object changes;
+        changes[sdk::join(note_prefix, sdk::view(claim.holder))] = nullptr;
+        annotate(claim, changes);
+    }
+
 private:
+    // No route's Lease has a dot in its name.
+    std::string roster_name() const { return object_name(config_.prefix + "hosts") + ".roster"; }
+
+    // Returns the roster, or nothing if it does not exist.
+    std::optional<json::value> annotate(const mqb_claim& claim, const json::object& changes) {
+        json::object patch;
+        patch["metadata"].emplace_object()["annotations"] = changes;
+        return call(claim, "PATCH", '/' + roster_name(), patch, 404);
+    }
+
     std::string name_of(const mqb_claim& claim) const { return object_name(sdk::join(config_.prefix, sdk::view(claim.name))); }
 
     bool update(const mqb_claim& claim, const std::string& version, const json::object& spec) {
@@ -163,4 +219,5 @@ private:
 
 }  // namespace mqb::kubernetes
 
-MQB_PLUGIN("kubernetes", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_coordinator<mqb::kubernetes::config, mqb::kubernetes::coordinator>);
+MQB_PLUGIN("kubernetes", MQB_SDK_VERSION, "Apache-2.0", mqb::sdk::offer_coordinator<mqb::kubernetes::config, mqb::kubernetes::coordinator>,
+           mqb::sdk::offer_roster<mqb::kubernetes::coordinator>);

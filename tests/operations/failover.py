@@ -128,6 +128,22 @@ class Case(operations.Case):
         self.until(lambda: set(self.lines(*outputs)) == set(numbers(sent)))
         print(f"{sent} messages, 0 missing, {len(self.lines(*outputs)) - sent} repeated")
 
+    def assert_balanced_without_a_state_server(self):
+        nats = self.enterContext(servers.Nats())
+        definitions = {name: route(self.prepare(self.name + name, nats)[0], {"null": {}}, exclusive=True) for name in "rs"}
+        coordinator = self.coordinator(self.coordinator_port) | {"lease_seconds": LEASE_SECONDS, "balance": True}
+        ports = []
+
+        def shares():
+            return [sum(one["state"] == "running" for one in operations.routes_at(port).values()) for port in ports]
+
+        for name, expected in (("a", [2]), ("b", [1, 1])):
+            ports.append(servers.free_port())
+            self.settings = {"metrics_addr": f"127.0.0.1:{ports[-1]}", "coordinator": coordinator}
+            self.configure(definitions, f"{name}.json")
+            self.launch(f"{name}.json", "--state-dir", f"{name}.state")
+            self.until(lambda expected=expected: operations.responds(ports[-1], "/healthz") and shares() == expected)
+
     def assert_thawed_holder_reads_nothing(self, **keys):
         """An endless source and batches of one show any read that follows the thaw."""
         hosts = [

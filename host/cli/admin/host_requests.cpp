@@ -266,11 +266,13 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     }
     if (what == "replay" || what == "replay_with") return replay(route, asked, give);
     if (what != "pause" && what != "resume") return refuse("the host does not support the request \"" + what + '"'), nullptr;
-    const auto done = what == "pause" ? all_.pause(route) : all_.resume(route);
-    if (done)
-        give("{}");
+    const auto respond = [this, give](const core::result<void>& done) {
+        give(done ? "{}" : "{\"error\":" + json_string(clean_.clean(done.error().text)) + '}');
+    };
+    if (member_ != nullptr)
+        member_->request_pause(route, what == "pause", respond);
     else
-        refuse(done.error().text);
+        respond(what == "pause" ? all_.pause(route) : all_.resume(route));
     return nullptr;
 }
 

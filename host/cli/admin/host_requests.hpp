@@ -10,6 +10,7 @@
 #include "host/cli/admin/route_history.hpp"
 #include "host/cli/admin/server.hpp"
 #include "host/cli/admin/tap_request.hpp"
+#include "host/cli/fleet/member.hpp"
 #include "host/cli/logs/line_logger.hpp"
 #include "host/cli/routes/letter_retention.hpp"
 #include "host/cli/routes/reloader.hpp"
@@ -28,9 +29,11 @@ public:
     [[nodiscard]] bool finish_io() { return letters_.finish_io() && retention_.finish_io(); }
     // Keeps what only the listener serves: the history and the values of `metric` steps. Call it before the routes start.
     void start_recording();
+    // From then on, pause and resume apply to all hosts.
+    void share_pauses(deployment_member& member) noexcept { member_ = &member; }
+    [[nodiscard]] std::string status() const;
 
 private:
-    [[nodiscard]] std::string status() const;
     void send_details(const answer& give, bool has_step_metrics);
     [[nodiscard]] std::string health() const;
     std::function<void()> replay(const std::string& route, const boost::json::object& request, const answer& give);
@@ -40,6 +43,7 @@ private:
     const scrubber& clean_;
     line_logger& log_;
     const host_facts host_;
+    deployment_member* member_ = nullptr;
     route_history history_{all_};
     letter_queries letters_;
     letter_retention retention_;

@@ -1,6 +1,7 @@
 #include "host/cli/admin/host_requests.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/state_place.hpp"
+#include "host/cli/fleet/commands.hpp"
 
 #include <iostream>
 
@@ -9,10 +10,19 @@ namespace mqb::host {
 namespace {
 
 int ask_for(const pause_options& options, const char* what, const char* done) {
-    std::string answer;
-    const int code = ask_host(options.place, what, admin::route_request(what, options.route), answer);
-    if (code == exit_done) std::cout << options.route << ": " << done << '\n';
-    return std::cout.flush() || code != exit_done ? code : exit_failed;
+    const host_client client{options.place, what};
+    const auto on_host = [&]() -> int {
+        std::string answer;
+        const int code = client.ask(admin::route_request(what, options.route), answer);
+        if (code == exit_done) std::cout << options.route << ": " << done << '\n';
+        return std::cout.flush() || code != exit_done ? code : exit_failed;
+    };
+    return client.dispatch(on_host, [&](state::state_server& server) -> core::result<void> {
+        const auto confirmation = pause_in_deployment(server, options.route, std::string_view{what} == "pause");
+        if (!confirmation) return confirmation.error();
+        std::cout << options.route << ": " << *confirmation << '\n';
+        return {};
+    });
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "host/cli/commands/run_plan.hpp"
 #include "host/cli/commands/state_option.hpp"
 #include "host/cli/env_files.hpp"
+#include "host/cli/fleet/balancer.hpp"
 #include "host/cli/logs/json_stderr.hpp"
 #include "host/cli/routes/position_guard.hpp"
 #include "host/cli/routes/route_recovery.hpp"
@@ -35,7 +36,9 @@ struct operator_interfaces {
                         line_logger& log, failure_action on_failure)
         : systemd(all.control()), reloads(all, std::move(source), std::move(current), clean, log, systemd),
           recovery(all, reloads, on_failure, kept.letters_location(), log),
-          requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}) {
+          requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}),
+          balancer(all, log, [this] { return !membership || membership->reaches_server(); }) {
+        if (kept.server) requests.share_pauses(membership.emplace(all, kept.server, log, [this] { return requests.status(); }));
         all.on_stopping([this] { systemd.stopping(); });
         boost::asio::post(all.control(), [this] { systemd.ready(); });
         systemd.report_status([this, &all] { return service_status_line(all.briefs(), reloads.was_last_applied()); });
@@ -51,6 +54,8 @@ struct operator_interfaces {
     reloader reloads;
     route_recovery recovery;
     admin::host_requests requests;
+    std::optional<deployment_member> membership;
+    route_balancer balancer;
     std::unique_ptr<admin::server> server;
     std::optional<admin_listener> listener;
 };
@@ -59,7 +64,11 @@ struct operator_interfaces {
 void close_interfaces(operator_interfaces* interfaces) {
     interfaces->listener.reset();
     interfaces->server.reset();
-    if (interfaces->reloads.finish_io() && interfaces->recovery.finish_io() && interfaces->requests.finish_io()) delete interfaces;
+    const bool has_left_roster = interfaces->balancer.finish_io();
+    const bool has_left_deployment = !interfaces->membership || interfaces->membership->finish_io();
+    if (interfaces->reloads.finish_io() && interfaces->recovery.finish_io() && interfaces->requests.finish_io() && has_left_roster &&
+        has_left_deployment)
+        delete interfaces;
 }
 
 failure_action failure_action_of(const run_options& options) {

@@ -66,6 +66,17 @@ int ask_host(const place_options& options, const char* command, const std::strin
 host_client::host_client(const place_options& options, const char* command)
     : options_(options), command_(command), is_valid_(read_state_place(options.files, from_)) {}
 
+int host_client::dispatch(const std::function<int()>& on_host,
+                          const std::function<core::result<void>(state::state_server&)>& on_deployment) const {
+    if (!is_valid_ || !options_.state_dir.empty()) return on_host();
+    const auto shared = find_state_server(from_);
+    if (shared && *shared == nullptr) return on_host();
+    const core::result<void> done = shared ? on_deployment(**shared) : core::result<void>{shared.error()};
+    if (done) return std::cout.flush() ? exit_done : exit_failed;
+    std::cerr << "mqbridge " << command_ << ": " << scrubber{from_.secrets}.clean(done.error().text) << '\n';
+    return shared ? exit_failed : exit_bad_input;
+}
+
 int host_client::ask(const std::string& request, std::string& answer, std::optional<std::chrono::milliseconds> patience) const {
     if (!is_valid_) return exit_bad_input;
     const scrubber clean{from_.secrets};

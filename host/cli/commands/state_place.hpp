@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,6 +47,9 @@ public:
     // Returns an exit code, as ask_host does. Without `patience` it waits as long as the host takes.
     [[nodiscard]] int ask(const std::string& request, std::string& answer,
                           std::optional<std::chrono::milliseconds> patience = std::chrono::seconds{10}) const;
+    // Calls `on_host` if the command has --state-dir or knows no state server, and otherwise `on_deployment`. Returns the exit code.
+    [[nodiscard]] int dispatch(const std::function<int()>& on_host,
+                               const std::function<core::result<void>(state::state_server&)>& on_deployment) const;
 
 private:
     const place_options& options_;

@@ -5,6 +5,7 @@
 #include "host/cli/commands/dlq_selection.hpp"
 #include "host/cli/commands/dlq_text.hpp"
 #include "host/cli/commands/state_place.hpp"
+#include "host/cli/fleet/commands.hpp"
 #include "host/cli/routes/table_status.hpp"
 #include "host/config/near_match.hpp"
 
@@ -15,6 +16,7 @@
 
 #include <array>
 #include <iostream>
+#include <set>
 #include <string_view>
 
 namespace mqb::host {
@@ -144,6 +146,41 @@ void print(const json::object& status, bool shows_points) {
     std::cout << aligned(rows, 2) << causes << points;
 }
 
+// A standby is shown only if no host runs the route.
+void print_deployment(const json::object& deployment, bool shows_points) {
+    const json::object& hosts = deployment.at("hosts").as_object();
+    std::cout << fmt::format("deployment \"{}\", running hosts: {}\n", text_at(deployment, "deployment"), hosts.size());
+    for (const json::value& route : deployment.at("paused").as_array()) std::cout << text_of(route) << ": paused until it is resumed\n";
+    const auto is_standby = [](const json::value& route) { return text_at(route.as_object(), "state") == "standby"; };
+    std::set<std::string> held;
+    for (const auto& one : hosts)
+        for (const auto& route : one.value().at("routes").as_object())
+            if (!is_standby(route.value()) && text_at(route.value().as_object(), "state") != "failed") held.emplace(route.key_c_str());
+    for (const auto& one : hosts) {
+        json::object shown = one.value().as_object();
+        for (const auto& route : one.value().at("routes").as_object())
+            if (is_standby(route.value()) && held.contains(route.key_c_str())) shown.at("routes").as_object().erase(route.key());
+        std::cout << fmt::format("\n{}, {} s ago: ", harmless(one.key_c_str()), text_at(shown, "age_seconds"));
+        print(shown, shows_points);
+    }
+}
+
+int status_of_host(const host_client& client, const status_options& options, const std::vector<std::string>& names) {
+    std::string answer;
+    const int code = client.ask(admin::status_request(), answer);
+    if (code != exit_done) return code;
+    json::value all = json::parse(answer);
+    if (json::object* routes = all.get_object()["routes"].if_object(); routes && !names.empty()) {
+        if (!select_routes(*routes, names, "status")) return exit_failed;
+        answer = json::serialize(all);
+    }
+    if (options.json)
+        std::cout << answer << '\n';
+    else
+        print(all.get_object(), options.shows_points);
+    return std::cout.flush() ? exit_done : exit_failed;
+}
+
 }  // namespace
 
 bool select_routes(json::object& routes, const std::vector<std::string>& names, const char* command) {
@@ -166,19 +203,17 @@ bool select_routes(json::object& routes, const std::vector<std::string>& names, 
 int status(const status_options& options) { return status_of_routes(options, {}); }
 
 int status_of_routes(const status_options& options, const std::vector<std::string>& names) {
-    std::string answer;
-    const int code = ask_host(options.place, "status", admin::status_request(), answer);
-    if (code != exit_done) return code;
-    json::value all = json::parse(answer);
-    if (json::object* routes = all.get_object()["routes"].if_object(); routes && !names.empty()) {
-        if (!select_routes(*routes, names, "status")) return exit_failed;
-        answer = json::serialize(all);
-    }
-    if (options.json)
-        std::cout << answer << '\n';
-    else
-        print(all.get_object(), options.shows_points);
-    return std::cout.flush() ? exit_done : exit_failed;
+    const host_client client{options.place, "status"};
+    const auto on_host = [&] { return status_of_host(client, options, names); };
+    return client.dispatch(on_host, [&](state::state_server& server) -> core::result<void> {
+        const auto all = deployment_status(server, names);
+        if (!all) return all.error();
+        if (options.json)
+            std::cout << json::serialize(*all) << '\n';
+        else
+            print_deployment(*all, options.shows_points);
+        return {};
+    });
 }
 
 }  // namespace mqb::host

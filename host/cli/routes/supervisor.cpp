@@ -109,6 +109,7 @@ void supervisor::watch_forwarders() {
 }
 
 void supervisor::start(watched& w) {
+    if (lasting_pauses_.contains(w.name())) w.starts_paused = true;
     w.earlier.since = std::chrono::system_clock::now();
     if (!w.plan.broken.empty()) {
         log_.write(core::log_level::error, w.plan.definition.name, "", "failed: " + w.plan.broken);
@@ -184,6 +185,7 @@ void supervisor::on_ended(watched& w) {
                                std::string{core::to_text(s.state)} + (s.cause.empty() ? "" : ": " + s.cause));
     const bool has_lost_lease = w.claim && s.state != core::route_state::completed && (w.is_yielding || w.monitor->is_fenced());
     if (has_lost_lease && !s.abandoned && !w.is_retired && !is_stopping_) {
+        if (w.steps_down) w.claim->step_down();
         end_run(w);
         w.standby = {};
     } else if (!w.is_retired || s.abandoned) {
@@ -231,7 +233,7 @@ void supervisor::end_run(watched& w) {
     w.overdue_cause.clear();
     w.successor.reset();
     w.limit = clock::time_point::max();
-    w.has_ended = w.is_stopped = w.is_retired = w.is_yielding = false;
+    w.has_ended = w.is_stopped = w.is_retired = w.is_yielding = w.steps_down = false;
 }
 
 void supervisor::restart_after(const std::string& route, std::chrono::milliseconds delay) {
@@ -283,6 +285,11 @@ void supervisor::start_if_leased(watched& w) {
     const watched* const replay = replay_that_runs(w);
     if (now.term && now.term->allows_start()) {
         if (replay && replay->is_alone) return void(w.standby.cause = "waiting for a replay to release the output");
+        if (std::string obstacle = start_gate_ ? start_gate_(w, now.term) : ""; !obstacle.empty()) {
+            w.standby = {};
+            w.standby.cause = std::move(obstacle);
+            return;
+        }
         log_.write_uncollapsed(core::log_level::info, w.name(), "", "acquired the lease");
         return launch(w, w.types->endpoints, std::move(now.term));
     }
@@ -302,6 +309,31 @@ void supervisor::yield_if_unleased(watched& w) {
         look_at_limits();
     }
     w.route->stop();  // wakes a route that waits for a send, so that it notices the fence
+}
+
+std::vector<supervisor::contender> supervisor::contenders() const {
+    std::vector<contender> out;
+    for (const auto& w : routes_) {
+        if (!w->claim || !w->leases || w->leases->roster == nullptr) continue;
+        const lease::status now = w->claim->current();
+        const bool has_lease = now.term && !now.term->is_over();
+        const bool is_paused_here_only = w->starts_paused && !lasting_pauses_.contains(w->name());
+        const bool is_busy = is_stopping_ || is_replacing_ || w->has_ended || w->plan.definition.drain || replay_that_runs(*w) != nullptr;
+        const bool is_working = w->route && (w->steps_down || w->starts_paused || w->route->current_state() == core::route_state::running);
+        const bool is_ready = has_lease ? is_working : !w->route && now.is_usable() && !now.is_error;
+        out.push_back({w.get(), w->claim.get(), has_lease, is_ready && !is_busy && !is_paused_here_only});
+    }
+    return out;
+}
+
+void supervisor::hand_over(const std::string& route) {
+    watched& w = *find(route).value();
+    if (w.is_stopped) return;
+    log_.write_uncollapsed(core::log_level::info, route, "", "handing over to a host with fewer routes");
+    w.is_yielding = w.steps_down = true;
+    ++w.earlier.counts["handovers"];
+    stop(w);
+    look_at_limits();
 }
 
 void supervisor::release_lease(watched& w) {

@@ -96,6 +96,22 @@ public:
     // While this is set, run() does not return merely because all routes have ended.
     void keep_running(bool keeps) noexcept { keeps_running_ = keeps; }
 
+    // For deployments. A contender is an exclusive route under a coordinator that balances; its pointers are valid for this event.
+    struct contender {
+        const deployed_route* route = nullptr;
+        lease* claim = nullptr;
+        bool has_lease = false;
+        bool can_change = false;  // it could be handed over now, or taken over
+    };
+    [[nodiscard]] std::vector<contender> contenders() const;
+    // Stops a contender in order, and then gives up its lease.
+    void hand_over(const std::string& route);
+    // Like pause() or resume(), and also for a route of that name that starts later.
+    [[nodiscard]] core::result<void> set_lasting_pause(const std::string& route, bool is_paused);
+    // Says why a route that has its lease must not start yet. It is asked until it returns an empty string.
+    using start_gate = std::function<std::string(const deployed_route&, const std::shared_ptr<const lease_term>&)>;
+    void set_start_gate(start_gate gate) { start_gate_ = std::move(gate); }
+
 private:
     using clock = std::chrono::steady_clock;
     struct watched : deployed_route {
@@ -120,7 +136,8 @@ private:
         std::uint64_t buffer_budget = 0;              // with which `route` was started
         // Of an exclusive route only:
         std::unique_ptr<lease> claim;
-        bool is_yielding = false;  // it is stopping because its lease is running out
+        bool is_yielding = false;  // it is stopping, and will then stand by
+        bool steps_down = false;   // it yields for a handover, not because its lease is running out
         lease::status standby;     // as last logged
         // Of a replay only:
         watched* replays = nullptr;  // the route that it copies
@@ -187,6 +204,8 @@ private:
     bool keeps_running_ = false;
     bool defers_stop_ = false, has_deferred_stop_ = false;
     std::function<void()> on_stopping_, on_route_failed_;
+    start_gate start_gate_;
+    std::set<std::string> lasting_pauses_;
     std::vector<std::function<void()>> lag_waiters_;
     std::vector<std::unique_ptr<lease>> released_leases_;  // until they have been handed back
     std::optional<clock::time_point> asked_to_stop_;       // by the first SIGTERM or SIGINT

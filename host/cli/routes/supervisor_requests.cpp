@@ -142,6 +142,16 @@ result<void> supervisor::resume(const std::string& route) {
     return {};
 }
 
+result<void> supervisor::set_lasting_pause(const std::string& route, bool is_paused) {
+    if (const auto found = find(route)) (*found)->starts_paused = is_paused;  // also if it has ended
+    if (!is_paused) {
+        lasting_pauses_.erase(route);
+        return resume(route);
+    }
+    lasting_pauses_.insert(route);
+    return pause(route);
+}
+
 result<std::shared_ptr<route_probes>> supervisor::probes_of(const std::string& route) const {
     const auto found = find(route);
     if (!found) return found.error();

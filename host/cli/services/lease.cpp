@@ -11,10 +11,9 @@
 #include <mutex>
 #include <random>
 #include <thread>
+#include <utility>
 
 namespace mqb::host {
-
-namespace {
 
 // The random part keeps two claims apart even in containers with the same host name and process id.
 std::string unique_holder() {
@@ -22,8 +21,6 @@ std::string unique_holder() {
     ::gethostname(host.data(), host.size() - 1);
     return fmt::format("{}_{}_{:08x}", host.data(), ::getpid(), std::random_device{}());
 }
-
-}  // namespace
 
 std::chrono::nanoseconds lease_term::now() noexcept {
     timespec time{};
@@ -36,7 +33,7 @@ struct lease::renewal {
         sigset_t all;
         sigfillset(&all);
         ::pthread_sigmask(SIG_SETMASK, &all, nullptr);
-        const std::string holder = unique_holder();
+        std::string holder = unique_holder();
         const std::chrono::nanoseconds duration = std::chrono::seconds{from->lease_seconds};
         mqb_claim claim{};
         claim.struct_size = sizeof claim;
@@ -47,14 +44,26 @@ struct lease::renewal {
         std::string why;
         std::unique_lock lock{mutex};
         while (!is_releasing) {
+            if (std::exchange(is_stepping_down, false)) {
+                lock.unlock();
+                (void)from->table->release(from->instance, &claim, sink_into(why));
+                holder = unique_holder();  // a release ends a claim
+                claim.holder = borrowed_text(holder);
+                claim.state = nullptr;
+                lock.lock();
+            }
+            if (has_answered && (!term || term->is_over()) && lease_term::now() < abstains_until) {
+                wake.wait_for(lock, std::chrono::milliseconds{100}, [this] { return is_releasing; });
+                continue;
+            }
             lock.unlock();
             const std::chrono::nanoseconds began = lease_term::now();
             const mqb_status result = from->table->hold(from->instance, &claim, sink_into(why));
             lock.lock();
-            if (!is_releasing) record(result, why, began, duration);
+            if (!is_releasing && !is_stepping_down) record(result, why, began, duration);
             const auto interval =
                 result == MQB_OK ? duration / 4 : std::min<std::chrono::nanoseconds>(duration / 10, std::chrono::seconds{1});
-            wake.wait_for(lock, began + interval - lease_term::now(), [this] { return is_releasing; });
+            wake.wait_for(lock, began + interval - lease_term::now(), [this] { return is_releasing || is_stepping_down; });
         }
         lock.unlock();
         if (lets_expire) std::this_thread::sleep_for(duration);
@@ -90,7 +99,8 @@ struct lease::renewal {
     std::shared_ptr<lease_term> term;
     std::string cause = "waiting for the coordinator";
     bool is_error = false, is_held_elsewhere = false, has_answered = false, is_refused = false;
-    bool is_releasing = false;
+    bool is_releasing = false, is_stepping_down = false;
+    std::chrono::nanoseconds abstains_until{0};
 };
 
 lease::lease(std::shared_ptr<const coordinator> from, std::string name) : renewal_(std::make_shared<renewal>()) {
@@ -102,6 +112,20 @@ lease::lease(std::shared_ptr<const coordinator> from, std::string name) : renewa
 lease::status lease::current() const {
     const std::lock_guard lock{renewal_->mutex};
     return {renewal_->term, renewal_->cause, renewal_->is_error, renewal_->is_held_elsewhere, renewal_->has_answered, renewal_->is_refused};
+}
+
+void lease::abstain_for(std::chrono::milliseconds time) {
+    const std::lock_guard lock{renewal_->mutex};
+    renewal_->abstains_until = lease_term::now() + time;
+}
+
+void lease::step_down() {
+    const std::lock_guard lock{renewal_->mutex};
+    if (renewal_->term) renewal_->term->revoke();
+    renewal_->cause = "the lease was handed over";
+    renewal_->is_held_elsewhere = true;
+    renewal_->is_stepping_down = true;
+    renewal_->wake.notify_one();
 }
 
 void lease::release() {

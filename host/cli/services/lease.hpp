@@ -8,6 +8,9 @@
 
 namespace mqb::host {
 
+// HOSTNAME_PID_RANDOM
+[[nodiscard]] std::string unique_holder();
+
 // One uninterrupted period in which this host has the lease. Any thread.
 class lease_term {
 public:
@@ -51,6 +54,11 @@ public:
         [[nodiscard]] bool is_usable() const noexcept { return has_answered && !is_refused; }
     };
     [[nodiscard]] status current() const;
+
+    // Makes no attempt to acquire the lease for that long. Renewals, and requests until the coordinator's first answer, go on.
+    void abstain_for(std::chrono::milliseconds time);
+    // Ends the term and hands the lease back, but remains a standby.
+    void step_down();
 
     // Ends the term at once, and lets the thread hand the lease back.
     void release();

@@ -56,22 +56,27 @@ public:
         return nullptr;
     }
 
-    std::shared_ptr<coordinator> load_coordinator(const service_setting& given) {
+    std::shared_ptr<coordinator> load_coordinator(const service_setting& given, bool has_shared_state) {
+        static const auto flag_schema = config::read_schema(R"({"type":"boolean"})").value();
         static const auto seconds_schema = config::read_schema(R"({"type":"integer","minimum":2,"maximum":3600})").value();
         auto made = std::make_shared<coordinator>();
+        bool balances = has_shared_state;
         std::vector<const config::entry*> types;
         for (const config::entry& one : given.value->entries) {
             if (one.key == "lease_seconds") {
                 const std::string text = checks_.check(*one.value, *seconds_schema, {one.at, config::joined(given.where.path, one.key)});
                 (void)checks_.take_secret_files();
                 std::from_chars(text.data(), text.data() + text.size(), made->lease_seconds);
+            } else if (one.key == "balance" && one.value->what == config::shape::scalar) {
+                balances = checks_.check(*one.value, *flag_schema, {one.at, config::joined(given.where.path, one.key)}) == "true";
+                (void)checks_.take_secret_files();
             } else {
                 types.push_back(&one);
             }
         }
         if (types.size() != 1) {
             found_.error(given.where.at, given.where.path,
-                         "expected the name of one coordinator with its options, and optionally lease_seconds");
+                         "expected the name of one coordinator with its options, and optionally lease_seconds and balance");
             return nullptr;
         }
         const config::entry& type = *types.front();
@@ -80,6 +85,7 @@ public:
             return nullptr;
         made->type = type.key;
         made->settings += std::to_string(made->lease_seconds);
+        if (balances) add_roster(*made, given.where);
         return made;
     }
 
@@ -98,6 +104,17 @@ private:
     struct table_kind {
         std::string_view id, noun;
     };
+
+    void add_roster(coordinator& into, const config::place& where) {
+        const auto* const roster = static_cast<const mqb_roster*>(loading::table_of_open_library(into.type, MQB_ROSTER_ID));
+        if (roster != nullptr && MQB_HAS(mqb_roster, roster, leave) && roster->exchange && roster->leave) {
+            into.roster = roster;
+            into.settings += " balanced";
+        } else {
+            found_.warning(where.at, where.path,
+                           fmt::format("the plugin \"{}\" cannot balance routes; update it, or set balance: false", into.type));
+        }
+    }
 
     template <class Table>
     bool create(service<Table>& into, const std::string& plugin, table_kind kind, const config::node& options, const config::place& where) {
@@ -163,7 +180,7 @@ services load_services(const config::route_set& set, const std::string& metrics_
     service_loader loader{plugins, found, secrets};
     services out;
     out.admin = loader.load_admin(all.admin, metrics_addr.empty() ? all.metrics_addr : address_from_option(metrics_addr, found));
-    if (all.coordinator.value) out.leases = loader.load_coordinator(all.coordinator);
+    if (all.coordinator.value) out.leases = loader.load_coordinator(all.coordinator, all.state.value != nullptr);
     if (all.state.value) loader.load_state(all.state, out);
     bool has_exclusive_route = false;
     for (const config::route_file& file : set.files) {

@@ -3,6 +3,7 @@
 
 #include "host/state/state_server.hpp"
 
+#include <mqb/roster.h>
 #include <mqb/service.h>
 
 #include <memory>
@@ -31,6 +32,7 @@ using admin_service = service<mqb_admin>;
 struct coordinator : service<mqb_coordinator> {
     std::uint32_t lease_seconds = 15;
     std::string type;
+    const mqb_roster* roster = nullptr;  // null: its routes are not balanced
 };
 
 // Each is null unless it is configured.

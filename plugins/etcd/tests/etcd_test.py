@@ -101,6 +101,9 @@ class Etcd(failover.Case):
     def test_failover(self):
         self.assert_failover(10 if LONG else 1)
 
+    def test_O10_routes_are_balanced(self):
+        self.assert_balanced_without_a_state_server()
+
     def test_a_thawed_holder_starts_no_new_read(self):
         self.assert_thawed_holder_reads_nothing()
 
@@ -177,6 +180,7 @@ class Check(operations.Case):
             ({"file": {}}, 'no plugin offers the coordinator "file"'),
             ({"lease_seconds": 5}, "expected the name of one coordinator"),
             (etcd | {"lease_seconds": 1}, "coordinator.lease_seconds: "),
+            (etcd | {"balance": "evenly"}, "coordinator.balance: "),
             ({"etcd": {"url": "etcd:2379"}}, "coordinator.etcd: url: expected URLs such as"),
         ):
             with self.subTest(text):

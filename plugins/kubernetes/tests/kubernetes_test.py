@@ -71,6 +71,9 @@ class Kubernetes(failover.Case):
     def test_failover(self):
         self.assert_failover(10)
 
+    def test_O10_routes_are_balanced(self):
+        self.assert_balanced_without_a_state_server()
+
     def test_a_thawed_holder_starts_no_new_read(self):
         self.assert_thawed_holder_reads_nothing()
 
