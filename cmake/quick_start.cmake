@@ -21,7 +21,7 @@ set_property(TARGET mqb_builtins APPEND PROPERTY SOURCES stateful/attachments.cp
 mqb_omit_sources(mqb_json document path tree)
 mqb_omit_sources(mqb_config json_schema test_schema)
 mqb_omit_sources(mqb_state journal_)
-mqb_omit_sources(mqb_host checkpoints/ peek/ testing/ trace/ try/ verify/ "completion/(bash|fish|man_page|markdown|zsh)" "outline/(drawing|explanation|svg)"
+mqb_omit_sources(mqb_host checkpoints/ peek/ state/ testing/ trace/ try/ verify/ "completion/(bash|fish|man_page|markdown|zsh)" "outline/(drawing|explanation|svg)"
     "commands/(checkpoint|completion|new_route|outline|run_tests|schema|tap|top)\\.")
 foreach(target IN ITEMS mqb_builtins mqb_running mqb_host)
     target_compile_definitions(${target} PRIVATE MQB_QUICK_START)

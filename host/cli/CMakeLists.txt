@@ -124,6 +124,8 @@ add_library(mqb_host STATIC
     routes/route_recovery.cpp
     routes/separate_files.cpp
     routes/shared_files.cpp
+    routes/state_record.cpp
+    routes/state_watch.cpp
     routes/supervisor.cpp
     routes/supervisor_requests.cpp
     routes/table_status.cpp
@@ -135,6 +137,13 @@ add_library(mqb_host STATIC
     services/state_flags.cpp
     services/status_line.cpp
     services/systemd.cpp
+    state/backup.cpp
+    state/backup_file.cpp
+    state/command.cpp
+    state/entry_table.cpp
+    state/list.cpp
+    state/move.cpp
+    state/workspace.cpp
     terminal.cpp
     testing/clock_inputs.cpp
     testing/differences.cpp

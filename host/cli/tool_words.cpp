@@ -1,4 +1,4 @@
-// tool_words: the options of verify, copy, peek, test, try, explain, graph, new route, eval, schema and completion.
+// tool_words: the options of state, verify, copy, peek, test, try, explain, graph, new route, eval, schema and completion.
 #include "host/cli/command_words.hpp"
 #include "host/cli/commands/completion.hpp"
 #include "host/cli/commands/copy.hpp"
@@ -6,6 +6,7 @@
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
 #include "host/cli/peek/command.hpp"
+#include "host/cli/state/command.hpp"
 #include "host/cli/try/command.hpp"
 #include "host/cli/upgrade/words.hpp"
 #include "host/cli/verify/commands.hpp"
@@ -15,6 +16,38 @@
 namespace mqb::host {
 
 namespace {
+
+void add_state_tools(CLI::App& app, command_actions& to) {
+    const auto into = std::make_shared<state_tool_options>();
+    CLI::App& tools = add_command(app, "state", "List, back up, restore or move the state of routes", "mqbridge state list routes.yaml");
+    tools.require_subcommand(1);
+    CLI::App& list = add_command(tools, "list", "Show where the state is, and what has vanished or has no route",
+                                 "mqbridge state list routes.yaml --json");
+    list.add_flag("--json", into->json, "Print JSON");
+    CLI::App& backup = add_command(tools, "backup", "Write the state to one file", "mqbridge state backup routes.yaml --to state.backup");
+    backup.add_option("--to", into->backup, "The backup to create")->required()->type_name("FILE");
+    CLI::App& restore =
+        add_command(tools, "restore", "Restore a backup while no host runs", "mqbridge state restore routes.yaml --from state.backup");
+    restore.add_option("--from", into->backup, "The backup to read")->required()->type_name("FILE");
+    CLI::App& move = add_command(tools, "move", "Move the state to or from the state server, or to a renamed route",
+                                 "mqbridge state move routes.yaml --to server");
+    CLI::Option* place = move.add_option("--to", into->destination, "The destination");
+    place->type_name("PLACE")->check(CLI::IsMember({"server", "directory"}));
+    CLI::Option* old_route = move.add_option("--from-route", into->old_route, "The former name of a renamed route");
+    CLI::Option* new_route = move.add_option("--to-route", into->new_route, "Its name in the route file");
+    old_route->type_name("NAME")->needs(new_route)->excludes(place);
+    new_route->type_name("NAME")->needs(old_route);
+    for (CLI::App* command : {&restore, &move}) command->add_flag("--force", into->force, "Replace the state that the destination has");
+    for (CLI::App* command : {&list, &backup, &restore, &move}) {
+        command->add_option("files", into->files, "Route files, or directories of them")->required()->type_name("FILE");
+        command->add_option("--state-dir", into->state_dir, "State directory of the host")->type_name("DIR");
+        add_plugin_options(*command, into->plugins);
+        to.push_back({command, [into, command] {
+                          into->action = command->get_name();
+                          return run_state_tool(*into);
+                      }});
+    }
+}
 
 void add_verify(CLI::App& app, command_actions& to) {
     const auto into = std::make_shared<verify_options>();
@@ -226,6 +259,7 @@ void add_completion(CLI::App& app, command_actions& to) {
 }  // namespace
 
 void add_tool_commands(CLI::App& app, command_actions& to) {
+    add_state_tools(app, to);
     add_verify(app, to);
     add_copy(app, to);
     add_peek(app, to);

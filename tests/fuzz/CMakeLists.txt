@@ -18,6 +18,7 @@ mqb_add_fuzz(samples LIBS mqb::core RUNS 10000 SOURCES ../../host/cli/try/sample
 mqb_add_fuzz(env_file LIBS mqb_config RUNS 30000)
 mqb_add_fuzz(isolation_wire SOURCES ../../host/cli/isolation/wire.cpp LIBS mqb_config mqb_state Boost::json)
 mqb_add_fuzz(journal_block LIBS mqb::base RUNS 10000 SOURCES ../../host/state/journal_block.cpp)
+mqb_add_fuzz(state_backup LIBS mqb::core RUNS 10000 SOURCES ../../host/cli/state/backup_file.cpp)
 mqb_add_fuzz(stored_letter LIBS mqb_state RUNS 10000)
 mqb_add_fuzz(credential_mask LIBS mqb::base Boost::json
     SOURCES ../../core/masked_metadata.cpp ../../core/metadata_edit.cpp

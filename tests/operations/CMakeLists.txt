@@ -21,3 +21,6 @@ mqb_add_python_test(e2e.shared_letters operations/shared_letters_test.py PLUGINS
 mqb_add_python_test(e2e.replicas operations/replicas_test.py PLUGINS association etcd kafka mqtt nats redis_streams sqlx timer window)
 mqb_add_python_test(chaos.diskless operations/diskless_test.py PLUGINS admin amqp association etcd sqlx window SHARED amqp COST 50)
 mqb_add_python_test(e2e.service operations/service_test.py PLUGINS admin)
+mqb_add_python_test(e2e.state_commands operations/state_commands_test.py Directory PLUGINS admin sqlite window)
+mqb_add_python_test(e2e.state_commands_server operations/state_commands_test.py Server PLUGINS admin sqlite sqlx window)
+mqb_add_python_test(e2e.state_of_releases operations/state_commands_test.py Releases PLUGINS admin sqlite sqlx)

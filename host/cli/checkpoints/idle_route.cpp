@@ -3,6 +3,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 
+#include <algorithm>
 #include <cstdlib>
 #include <iostream>
 
@@ -29,8 +30,8 @@ struct awaited_call : Call {
     bool is_done = false;
 };
 
-struct awaited_entry : awaited_call<core::store_call> {
-    std::optional<std::string> value;
+struct awaited_entries : awaited_call<core::store_call> {
+    std::vector<state::server_entry> values;
 };
 
 // Provides an input with stores that are connected already, since the input's own connect is never called.
@@ -63,7 +64,7 @@ void idle_route::run_until(const bool& is_done) {
     while (!is_done) {
         if (io_.run_one_for(std::chrono::milliseconds{2}) == 0) box_.deliver_all();
         if (std::chrono::steady_clock::now() < deadline) continue;
-        std::cerr << "mqbridge checkpoint: the input or its store did not respond within a minute\n";
+        std::cerr << "mqbridge: the input or its store did not respond within a minute\n";
         std::_Exit(exit_failed);
     }
 }
@@ -132,18 +133,34 @@ std::optional<std::string> idle_route::control(core::endpoint_factory& factory, 
 
 std::optional<std::string> idle_route::apply(const core::nested_definition& store, const core::store_entry& entry) {
     const std::unique_ptr<core::store> instance = connect_store(store);
-    core::outcome outcome;
-    awaited_entry call;
-    call.entries = std::span<const core::store_entry>{&entry, 1};
-    call.outcomes = std::span<core::outcome>{&outcome, 1};
-    call.found = [](core::store_call& self, std::uint32_t, std::string_view, const core::buffer& value, std::uint64_t, std::uint64_t) {
-        static_cast<awaited_entry&>(self).value = value.text();
-    };
-    const core::status result = finish(call, instance->apply(call));
+    std::vector<state::server_entry> found;
+    try {
+        found = apply_all(*instance, store.endpoint.path, std::span<const core::store_entry>{&entry, 1});
+    } catch (const checkpoint_error&) {
+        close(*instance);
+        throw;
+    }
     close(*instance);
-    const bool is_applied = result == core::status::ok && outcome.result != static_cast<std::int32_t>(core::store_result::not_done);
-    if (!is_applied) throw checkpoint_error(store.endpoint.path + ": " + call.reason());
-    return std::move(call.value);
+    if (found.empty()) return std::nullopt;
+    return std::move(found.front().value);
 }
+
+std::vector<state::server_entry> idle_route::apply_all(core::store& store, const std::string& path,
+                                                       std::span<const core::store_entry> entries) {
+    std::vector<core::outcome> outcomes(entries.size());
+    awaited_entries call;
+    call.entries = entries;
+    call.outcomes = std::span<core::outcome>{outcomes};
+    call.found = [](core::store_call& self, std::uint32_t, std::string_view key, const core::buffer& value, std::uint64_t version,
+                    std::uint64_t expires_in_ns) {
+        static_cast<awaited_entries&>(self).values.push_back({std::string{key}, std::string{value.text()}, version, expires_in_ns});
+    };
+    const core::status result = finish(call, store.apply(call));
+    const auto undone = std::ranges::count(outcomes, static_cast<std::int32_t>(core::store_result::not_done), &core::outcome::result);
+    if (result != core::status::ok || undone != 0) throw checkpoint_error(path + ": " + call.reason());
+    return std::move(call.values);
+}
+
+void idle_route::close_store(core::store& store) { close(store); }
 
 }  // namespace mqb::host

@@ -3,6 +3,7 @@
 
 #include "core/route.hpp"
 #include "host/cli/checkpoints/request.hpp"
+#include "host/state/state_server.hpp"
 
 #include <boost/asio/io_context.hpp>
 
@@ -19,12 +20,16 @@ public:
     // Applies one entry to the store, and returns the value that it found.
     std::optional<std::string> apply(const core::nested_definition& store, const core::store_entry& entry);
 
+    std::unique_ptr<core::store> connect_store(const core::nested_definition& definition);
+    // Returns what the entries found. `path` names the store in an error.
+    std::vector<state::server_entry> apply_all(core::store& store, const std::string& path, std::span<const core::store_entry> entries);
+    void close_store(core::store& store);
+
 private:
     [[nodiscard]] core::log_level lowest() const noexcept override { return core::log_level::host_misbehaves; }
     void write(core::log_level, std::string_view, std::string_view, std::string_view) noexcept override {}
 
     core::instance_context context_of(const core::endpoint_definition& endpoint);
-    std::unique_ptr<core::store> connect_store(const core::nested_definition& definition);
     void run_until(const bool& is_done);
     template <class Instance>
     std::unique_ptr<Instance> create(boost::asio::awaitable<core::result<std::unique_ptr<Instance>>> creation);

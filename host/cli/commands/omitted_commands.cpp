@@ -8,6 +8,7 @@
 #include "host/cli/commands/route_tools.hpp"
 #include "host/cli/commands/schema.hpp"
 #include "host/cli/peek/command.hpp"
+#include "host/cli/state/command.hpp"
 #include "host/cli/trace/route_tracing.hpp"
 #include "host/cli/trace/trace_command.hpp"
 #include "host/cli/trace/trace_report.hpp"
@@ -36,6 +37,7 @@ int peek(const peek_options& /*options*/) { return refuse_omitted_command(); }
 int print_completion(const completion_options& /*options*/, const CLI::App& /*app*/) { return refuse_omitted_command(); }
 int print_schema(const schema_options& /*options*/) { return refuse_omitted_command(); }
 int run_checkpoint_command(const checkpoint_options& /*options*/) { return refuse_omitted_command(); }
+int run_state_tool(const state_tool_options& /*options*/) { return refuse_omitted_command(); }
 int run_tests(const test_options& /*options*/) { return refuse_omitted_command(); }
 int tap(const tap_options& /*options*/) { return refuse_omitted_command(); }
 int top(const top_options& /*options*/) { return refuse_omitted_command(); }

@@ -162,6 +162,10 @@ int run(const run_options& options) {
     log.set_scrubber(clean);
     prepare_state_disk(kept->directory.path(), log);
     const auto guard = std::make_shared<position_guard>(kept->directory, log);
+    if (!guard->watch().refusal().empty()) {
+        std::cerr << "mqbridge run: " << clean.clean(guard->watch().refusal()) << '\n';
+        return exit_bad_input;
+    }
     if (source.separate && !refuse_abandoning_files(source, guard, loaded, clean)) return exit_bad_input;
     if (!check_positions(*guard, loaded, clean)) return exit_bad_input;
     guard->commit();

@@ -206,6 +206,7 @@ std::vector<config::finding> position_guard::check(const loaded_routes& loaded) 
             if (old != nullptr) report_abandoned(reader, name, *old, found);
         }
     }
+    watch_.check(loaded, found);
     proposed_ = updated_record(recorded_, current, loaded);
     std::vector<config::finding> result = found.sorted();
     for (config::finding& finding : result) finding.file = file_at(finding.at, loaded.found);
@@ -236,6 +237,7 @@ void position_guard::check_unrecorded(const config::planned_route& route, config
 }
 
 void position_guard::commit() {
+    watch_.commit();
     if (proposed_ == recorded_ && !is_missing_on_server_) return;
     is_missing_on_server_ = false;
     recorded_ = proposed_;

@@ -4,6 +4,7 @@
 #include "core/route.hpp"
 #include "host/cli/commands/loaded_routes.hpp"
 #include "host/cli/routes/position_record.hpp"
+#include "host/cli/routes/state_watch.hpp"
 #include "host/state/state_directory.hpp"
 #include "host/state/state_server.hpp"
 
@@ -18,6 +19,8 @@ public:
     [[nodiscard]] std::vector<config::finding> check(const loaded_routes& loaded);
     // Records the positions of the last check, whose routes now run.
     void commit();
+    // It takes part in each check and commit.
+    [[nodiscard]] const state_watch& watch() const noexcept { return watch_; }
 
 private:
     [[nodiscard]] core::result<position_record> read_record();
@@ -25,6 +28,7 @@ private:
 
     const state::state_directory& directory_;
     core::logger& log_;
+    state_watch watch_{directory_, log_};
     position_record recorded_;
     position_record proposed_;
     bool is_record_lost_ = false;
