@@ -100,6 +100,24 @@ class SeparateFiles(operations.Case):
         self.restart_host()
         self.assert_flows(a="a2", b="b1")
 
+    def test_o13_a_start_keeps_the_version_that_has_an_output(self):
+        self.assertEqual(self.bridge(*ARGUMENTS, "--drain").returncode, 0)
+        self.team("b", {"b": {"input": self.append(["x"], "b")}})
+        done = self.bridge(*ARGUMENTS, "--drain")
+        self.assertEqual((done.returncode, self.lines("b1")), (1, ["x"]))
+        self.assertIn("has no output", done.stderr)
+
+    def test_o13_a_start_keeps_the_version_that_has_a_position(self):
+        definition = {"input": {"file": {"path": "b", "format": "raw", "resume": True}}, "output": copying(target="b1")["output"]}
+        self.team("b", {"b": definition}, edition=2)
+        self.append(["x"], "b")
+        self.assertEqual(self.bridge(*ARGUMENTS, "--drain").returncode, 0)
+        self.team("b", {"renamed": definition}, edition=2)
+        self.append(["y"], "b")
+        done = self.bridge(*ARGUMENTS, "--drain")
+        self.assertEqual((done.returncode, self.lines("b1")), (1, ["x", "y"]))
+        self.assertIn("would abandon", done.stderr)
+
     def test_o13_a_file_without_a_valid_version_runs_until_a_restart(self):
         self.write(".env", "TARGET_OF_B=b1\n")
         self.team("b", {"b": copying("b", "${TARGET_OF_B}")})
@@ -121,7 +139,7 @@ class SeparateFiles(operations.Case):
         self.start_host()
         self.assert_refused_files("c", "d")
         (self.folder / "teams/b.json").unlink()
-        self.assertIn("state_dir: applies to the whole host", self.reload(code=1).stderr)
+        self.assertIn("state_dir: applies to the whole host", self.reload("host.json", "teams", code=1).stderr)
         self.assertEqual(set(operations.routes_at(self.port)), {"a"})
         (self.folder / "teams").rename(self.folder / "unmounted")
         self.reload(code=1)

@@ -63,7 +63,7 @@ core::result<std::uint64_t> list_json(state::letter_archive& in, const state::le
 
 std::optional<dlq_place> find_dlq_place(const place_options& options) {
     state_place found;
-    if (!read_state_place(options.files, found)) return std::nullopt;
+    if (!read_state_place(options.files, options.state_dir, found)) return std::nullopt;
     const auto server = find_state_server(found);
     dlq_place place{options.state_dir, found.from_files, found.secrets};
     if (!server) {

@@ -3,6 +3,7 @@
 #include "host/cli/admin/client.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/state_option.hpp"
+#include "host/cli/routes/separate_files.hpp"
 #include "host/cli/services/load_services.hpp"
 #include "host/cli/services/state_flags.hpp"
 #include "host/config/dotenv.hpp"
@@ -17,12 +18,16 @@
 
 namespace mqb::host {
 
-bool read_state_place(const std::vector<std::string>& files, state_place& into) {
+bool read_state_place(const std::vector<std::string>& files, const std::string& state_option, state_place& into) {
     if (files.empty()) return true;
     config::findings found;
     config::environment variables = config::process_environment();
     config::read_dotenv_file(".env", variables, found);
     const config::route_set set = config::read_route_set(files, variables, found, into.secrets);
+    if (found.has_errors()) {  // a faulty separate file must not keep a command from its host
+        const std::vector<std::string> host_files = separate_files{files, state_option}.host_arguments();
+        if (host_files != files) return read_state_place(host_files, state_option, into);
+    }
     const scrubber clean{into.secrets};
     for (const config::finding& f : found.sorted()) std::cerr << clean.clean(f.line()) << '\n';
     if (found.has_errors()) return false;
@@ -64,7 +69,7 @@ int ask_host(const place_options& options, const char* command, const std::strin
 }
 
 host_client::host_client(const place_options& options, const char* command)
-    : options_(options), command_(command), is_valid_(read_state_place(options.files, from_)) {}
+    : options_(options), command_(command), is_valid_(read_state_place(options.files, options.state_dir, from_)) {}
 
 int host_client::dispatch(const std::function<int()>& on_host,
                           const std::function<core::result<void>(state::state_server&)>& on_deployment) const {

@@ -28,7 +28,7 @@ struct state_place {
 };
 
 // Reads the files, without their plugins. Prints what is wrong with them; false: a file cannot be used.
-[[nodiscard]] bool read_state_place(const std::vector<std::string>& files, state_place& into);
+[[nodiscard]] bool read_state_place(const std::vector<std::string>& files, const std::string& state_option, state_place& into);
 
 // The server that the files, MQB__STATE__URL or --state-url name; null: the state is local. It does not connect.
 [[nodiscard]] core::result<std::shared_ptr<state::state_server>> find_state_server(const state_place& from);

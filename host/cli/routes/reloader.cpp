@@ -309,10 +309,7 @@ void reloader::roll_back_files(attempt& one) {
 }
 
 void reloader::commit(attempt& one) {
-    if (source_.separate) {
-        refused_ = source_.separate->refused();
-        thread_.post([this] { source_.separate->commit(log_); });
-    }
+    if (source_.separate) refused_ = source_.separate->refused();
     for (const refused_file& file : refused_) {
         one.outcome.refused_files.push_back(file.name);
         for (std::string& line : file.lines()) (file.is_requested ? one.outcome.errors : one.outcome.warnings).push_back(std::move(line));
@@ -322,7 +319,12 @@ void reloader::commit(attempt& one) {
     current_.types = one.types;
     env_files::of_process().commit();
     thread_.post(source_.on_applied);
-    finish(reload_result::applied);
+    if (!source_.separate) return finish(reload_result::applied);
+    // The answer waits for the record, because a restart may follow it at once.
+    thread_.post([this] {
+        source_.separate->commit(log_);
+        boost::asio::post(routes_.control(), [this] { finish(reload_result::applied); });
+    });
 }
 
 void reloader::roll_back(attempt& one) {

@@ -102,6 +102,13 @@ separate_files::separate_files(std::vector<std::string> arguments, const std::st
     }
 }
 
+std::vector<std::string> separate_files::host_arguments() const {
+    std::vector<std::string> names = arguments_;
+    if (std::ranges::any_of(candidates_, [](const candidate& file) { return file.previous.has_value(); }))
+        std::erase_if(names, [this](const std::string& name) { return directories_.contains(name); });
+    return names;
+}
+
 // Errors in the host's files and in the state directory are reported later, when the host opens them.
 void separate_files::read_record(const std::string& state_option) {
     std::error_code missing;
@@ -199,7 +206,20 @@ loaded_routes separate_files::load_chosen(const loader& load) const {
         loaded.found.in_file(file);
         loaded.found.error({}, route, "a route with this name is already defined in " + running_files_.at(route));
     }
+    if (running_files_.empty() && !loaded.found.has_errors()) refuse_unusable_routes(loaded);
     return loaded;
+}
+
+// A start accepts such routes, unlike a reload, but they must not replace a valid version.
+void separate_files::refuse_unusable_routes(loaded_routes& loaded) const {
+    for (const config::planned_route& route : loaded.routes) {
+        const std::string& name = route.definition.name;
+        const auto file = std::ranges::find(candidates_, loaded.file_of_route[name], &candidate::name);
+        if (!route.is_enabled || file == candidates_.end() || !file->is_change() || !file->previous) continue;
+        loaded.found.in_file(file->name);
+        if (!route.broken.empty()) loaded.found.error({}, name, "cannot run: " + route.broken);
+        if (route.lacks_output) loaded.found.error({}, name, "has no output; write `output: {null: {}}` to discard its messages");
+    }
 }
 
 // Drops files until the rest is valid, and then takes back those that were not the cause.

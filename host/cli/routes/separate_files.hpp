@@ -36,6 +36,8 @@ public:
     // Reads the record of the previous run, and the files. `state_option` is the value of --state-dir.
     separate_files(std::vector<std::string> arguments, const std::string& state_option);
     [[nodiscard]] bool has_directories() const noexcept { return !directories_.empty(); }
+    // The arguments without the directories, if the last host has applied those separately. Otherwise all.
+    [[nodiscard]] std::vector<std::string> host_arguments() const;
 
     // Takes the `defects` that begin with the name of a separate file. `requested` are the paths that the user has named.
     void read(std::vector<std::string>& defects, const std::vector<std::string>& requested);
@@ -73,6 +75,7 @@ private:
     void read_directory(const std::string& directory);
     void read_newest(candidate& file);
     [[nodiscard]] loaded_routes load_chosen(const loader& load) const;
+    void refuse_unusable_routes(loaded_routes& loaded) const;
     [[nodiscard]] bool drop_faulty_changes(const loaded_routes& invalid);
     [[nodiscard]] bool drop_cause(const loaded_routes& invalid, const loader& load);
     [[nodiscard]] bool readmit(candidate& file, const candidate& initial, const loader& load);

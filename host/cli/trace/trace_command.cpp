@@ -101,7 +101,7 @@ void print_other_routes(const boost::json::value& report) {
 
 int trace_message(const trace_options& options) {
     state_place place;
-    if (!read_state_place(options.place.files, place)) return exit_bad_input;
+    if (!read_state_place(options.place.files, options.place.state_dir, place)) return exit_bad_input;
     const scrubber clean{place.secrets};
     const auto fail = [&](const std::string& text, int code) {
         std::cerr << "mqbridge trace: " << clean.clean(text) << '\n';
