@@ -21,6 +21,16 @@ core::failure lost_lease_failure(const std::string& route) {
     return {core::status::rejected, "this host has lost the lease of the route \"" + route + "\", and cannot write its state"};
 }
 
+core::result<std::uint64_t> epoch_to_check(state_server& server, const fence& held) {
+    if ((held.epoch & fence_ticket_bit) == 0) return held.epoch;
+    const auto latest = server.get(std::string{fence_table}, held.route);
+    if (!latest) return latest.error();
+    const std::optional<server_entry>& entry = *latest;
+    if (entry && entry->value == std::to_string(held.epoch)) return entry->version;
+    return core::failure{core::status::retry,
+                         "this host has not yet taken over the state of the route \"" + held.route + "\", or has lost its lease"};
+}
+
 std::vector<server_operation> sole_operation(server_operation operation) {
     std::vector<server_operation> operations;
     operations.push_back(std::move(operation));
@@ -32,7 +42,9 @@ std::vector<server_operation> sole_operation(server_operation operation) {
 core::result<server_reply> state_server::transact(std::vector<server_operation> operations, const fence& held) {
     if (operations.empty()) return server_reply{true};
     if (held.epoch == 0) return execute(operations);
-    operations.push_back({server_verb::check, std::string{fence_table}, held.route, "", core::store_condition::if_version, held.epoch});
+    const core::result<std::uint64_t> epoch = epoch_to_check(*this, held);
+    if (!epoch) return epoch.error();
+    operations.push_back({server_verb::check, std::string{fence_table}, held.route, "", core::store_condition::if_version, *epoch});
     core::result<server_reply> reply = execute(operations);
     if (!reply) return reply;
     if (reply->outcomes.back().result != core::store_result::ok) return lost_lease_failure(held.route);
@@ -68,12 +80,13 @@ core::result<std::vector<server_entry>> state_server::scan(std::string table, st
     return std::move(reply->outcomes.front().entries);
 }
 
-core::result<fence> state_server::raise_fence(const std::string& route, const std::function<bool()>& has_lease) {
+core::result<fence> state_server::raise_fence(const std::string& route, const std::function<bool()>& has_lease, std::uint64_t ticket) {
     while (true) {
         const auto current = get(std::string{fence_table}, route);
         if (!current) return current.error();
         if (!has_lease()) return lost_lease_failure(route);
-        server_operation replacement{server_verb::put, std::string{fence_table}, route, "", core::store_condition::if_absent};
+        server_operation replacement{server_verb::put, std::string{fence_table}, route, std::to_string(ticket),
+                                     core::store_condition::if_absent};
         if (const std::optional<server_entry>& entry = *current; entry) {
             replacement.condition = core::store_condition::if_version;
             replacement.version = entry->version;

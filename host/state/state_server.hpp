@@ -63,12 +63,17 @@ struct fence {
     std::uint64_t epoch = 0;
 };
 
+// An epoch with this bit is a ticket, with which a route starts while its fence cannot be raised. It allows writes only while the
+// latest fence is one that was raised with it, and costs each of them a read.
+inline constexpr std::uint64_t fence_ticket_bit = std::uint64_t{1} << 63U;
+
 // The epoch of a route is the version of its name in this table. Backups and moves leave it out.
 inline constexpr std::string_view fence_table = "fences";
 
 // Thread-safe. Calls block for a bounded time, connect when they need to, and are not repeated. Their failures are:
 //   disconnected  the server is unavailable; a write may or may not have taken effect
 //   rejected      the fence is outdated; nothing was written
+//   retry         the ticket is not valid yet, or no longer; nothing was written
 class state_server {
 public:
     // Returns false to stop.
@@ -91,7 +96,8 @@ public:
 
     // Outdates the route's earlier fences, and adopts the new one. `has_lease` is asked between reading and replacing the epoch, so a
     // host that was frozen cannot lock out its successor. If it returns false, the failure is `rejected`.
-    [[nodiscard]] core::result<fence> raise_fence(const std::string& route, const std::function<bool()>& has_lease);
+    [[nodiscard]] core::result<fence> raise_fence(const std::string& route, const std::function<bool()>& has_lease,
+                                                  std::uint64_t ticket = 0);
     // These two do not block. A writer asks once, when its route starts. The epoch is 0 unless this process has adopted one.
     [[nodiscard]] fence fence_of(const std::string& route) const;
     void adopt_fence(const fence& held);

@@ -88,6 +88,38 @@ class Fleet(deployment.Case):
         self.assertEqual(self.bridge("resume", "r", "a.json").returncode, 0)
         self.until(lambda: self.lines("a", "b") == numbers(3) * 2)
 
+    def test_O10_a_route_that_starts_in_an_outage_is_fenced(self):
+        self.use_etcd(lease_seconds=60)
+        names = ("r", "isolated")
+        definitions = {name: route(file("in"), file(name, max_message_bytes=5), exclusive=True) for name in names}
+        definitions["isolated"]["isolate"] = True
+        self.append(["a"])
+        with self.postgres.down():
+            host = self.add_host("a", definitions)
+            self.until(lambda: self.lines(*names) == ["a", "a"])
+        self.until(lambda: len(self.stored().get("fences", {})) == 2)
+        self.append(["stored by the holder"])
+        self.until(lambda: all(host.status(name).get("dead_lettered") == 1 for name in names))
+        fences = f"deployment = '{self.deployment}' AND table_name = 'fences'"
+        self.postgres.sql(f"UPDATE mqb_state SET version = 1, entry_value = '0' WHERE {fences}")  # as a successor would
+        self.append(["left to the successor"])
+        for name in names:
+            self.until(lambda name=name: host.status(name).get("state") == "paused")
+        self.assertEqual(len(self.stored()["letters"]), 2)
+        self.assertEqual(self.lines(*names), ["a", "a"])
+
+    def test_O10_a_killed_host_gets_its_share_back(self):
+        self.use_etcd()
+        self.postgres.sql(f"CREATE TABLE {self.name} (id bigint PRIMARY KEY)")
+        sources = {name: self.postgres.table(self.name, cursor_column="id", cursor_id=name) for name in "rs"}
+        definitions = {name: route(source, {"null": {}}, exclusive=True) for name, source in sources.items()}
+        hosts = [self.add_host(name, definitions) for name in "ab"]
+        self.until(lambda: shares(hosts) == [1, 1])
+        self.destroy(hosts[0])
+        self.until(lambda: shares(hosts) == [0, 2])
+        self.restart(hosts[0])
+        self.until(lambda: shares(hosts) == [1, 1])
+
 
 if __name__ == "__main__":
     bridge.main()

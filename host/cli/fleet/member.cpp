@@ -1,6 +1,7 @@
 #include "host/cli/fleet/member.hpp"
 
 #include <algorithm>
+#include <random>
 #include <utility>
 
 namespace mqb::host {
@@ -11,7 +12,7 @@ deployment_member::deployment_member(supervisor& routes, std::shared_ptr<state::
       timer_(routes.control()), calls_(routes.control()) {
     routes_.set_start_gate(
         [this](const deployed_route& route, const std::shared_ptr<const lease_term>& term) { return start_obstacle(route, term); });
-    follow(read_pause_orders(*server_));
+    end_round(visit_server({}, ""));
     schedule(std::chrono::milliseconds::zero());
 }
 
@@ -23,7 +24,8 @@ void deployment_member::request_pause(const std::string& route, bool is_pause, c
     if (const auto known = routes_.probes_of(route); !known) return done(known.error());
     if (is_pause) (void)routes_.pause(route);  // this host need not wait for the server
     const auto on_written = [this, route, is_pause, done](const core::result<pause_order>& order) {
-        const core::result<void> applied = routes_.set_lasting_pause(route, is_pause);
+        // A pause that the other hosts do not know must not count as lasting, or the route could be handed to one of them.
+        const core::result<void> applied = is_pause && !order ? routes_.pause(route) : routes_.set_lasting_pause(route, is_pause);
         if (!order) return done(core::failure{order.error().what, "applied to this host only; try again: " + order.error().text});
         followed_[route] = *order;
         done(is_pause ? core::result<void>{} : applied);  // a route that has ended here may run elsewhere
@@ -34,12 +36,17 @@ void deployment_member::request_pause(const std::string& route, bool is_pause, c
 std::string deployment_member::start_obstacle(const deployed_route& route, const std::shared_ptr<const lease_term>& term) {
     admission& current = admissions_[route.name()];
     if (current.term != term) {
-        current = admission{term, false, false};
-        server_->adopt_fence({route.name(), 0});  // the epoch of an earlier term would lock out a route that starts in an outage
+        std::random_device entropy;
+        std::uniform_int_distribution<std::uint64_t> tickets{state::fence_ticket_bit};
+        current = admission{term, tickets(entropy), false, false};
     }
     const bool needs_state = route.plan.shared_files >= config::file_sharing::required ||
                              std::ranges::count(route.plan.inventory, config::state_kind::store, &config::state_item::kind) != 0;
-    if (current.is_fenced || (current.is_tried && !needs_state)) return {};
+    if (current.is_fenced) return {};
+    if (current.is_tried && !needs_state) {
+        server_->adopt_fence({route.name(), current.ticket});
+        return {};
+    }
     if (!current.is_tried && !is_in_round_) schedule(std::chrono::milliseconds::zero());
     return outage_.empty() ? "taking over its state" : "waiting for the state server: " + outage_;
 }
@@ -60,6 +67,10 @@ void deployment_member::begin_round() {
     if (const auto now = std::chrono::steady_clock::now(); now >= next_report_) {
         report = status_text_();
         next_report_ = now + std::chrono::seconds{2};
+        if (now >= next_lag_question_ && !routes_.is_stopping()) {
+            routes_.ask_lags([] {});  // for the following reports
+            next_lag_question_ = now + std::chrono::seconds{15};
+        }
     }
     calls_.run([this, pending, report] { return visit_server(pending, report); },
                [this](const round_outcome& outcome) { end_round(outcome); });
@@ -67,43 +78,48 @@ void deployment_member::begin_round() {
 
 deployment_member::round_outcome deployment_member::visit_server(admissions pending, const std::string& report) const {
     round_outcome outcome{std::move(pending), read_pause_orders(*server_)};
+    if (!outcome.orders) outcome.outage = outcome.orders.error().text;
     for (auto& one : outcome.tried) {
-        if (!outcome.orders) break;
-        const auto raised = server_->raise_fence(one.first, [&one] { return !one.second.term->is_over(); });
+        if (!outcome.outage.empty()) break;
+        const auto has_lease = [&one] { return !one.second.term->is_over(); };
+        const auto raised = server_->raise_fence(one.first, has_lease, one.second.ticket);
         one.second.is_fenced = raised.has_value();
-        if (!raised && raised.error().what != core::status::rejected) outcome.orders = raised.error();
+        if (!raised && raised.error().what != core::status::rejected) outcome.outage = raised.error().text;
     }
-    if (outcome.orders && !report.empty()) {
+    if (outcome.outage.empty() && !report.empty()) {
         const auto registered = register_host(*server_, name_, report);
-        if (!registered) outcome.orders = registered.error();
+        if (!registered) outcome.outage = registered.error().text;
     }
     return outcome;
 }
 
 void deployment_member::end_round(const round_outcome& outcome) {
     is_in_round_ = false;
-    follow(outcome.orders);
+    outage_ = outcome.outage;
+    if (outcome.orders) follow(*outcome.orders);
+    if (!outage_.empty()) {
+        const char* const effect =
+            outcome.orders ? "this host cannot register or take over routes: " : "this host cannot follow the deployment's pauses: ";
+        log_.write(core::log_level::warning, "", "", effect + outage_);
+    }
     for (const auto& [route, tried] : outcome.tried) {
         admission& current = admissions_.at(route);
         if (current.term != tried.term) continue;
         current.is_tried = true;
-        current.is_fenced = tried.is_fenced && outcome.orders.has_value();
+        current.is_fenced = tried.is_fenced;
     }
     schedule(std::chrono::seconds{1});
 }
 
-void deployment_member::follow(const core::result<pause_orders>& orders) {
-    if (!orders) {
-        outage_ = orders.error().text;
-        log_.write(core::log_level::warning, "", "", "this host cannot follow the deployment's pauses: " + outage_);
-        return;
-    }
-    outage_.clear();
-    pause_orders before = std::exchange(followed_, *orders);
+void deployment_member::follow(const pause_orders& orders) {
+    pause_orders before = std::exchange(followed_, orders);
     for (const auto& [route, order] : before)
         if (order.is_pause() && !followed_.contains(route)) (void)routes_.set_lasting_pause(route, false);
-    for (const auto& [route, order] : followed_)
-        if (order.text != before[route].text) (void)routes_.set_lasting_pause(route, order.is_pause());
+    for (const auto& [route, order] : followed_) {
+        if (order.text == before[route].text) continue;
+        if (order.is_pause()) log_.write_uncollapsed(core::log_level::info, route, "", "is paused on all hosts until `mqbridge resume`");
+        (void)routes_.set_lasting_pause(route, order.is_pause());
+    }
 }
 
 }  // namespace mqb::host

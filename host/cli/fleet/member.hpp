@@ -9,7 +9,7 @@ namespace mqb::host {
 
 // One round runs at a time. An exclusive route starts only after a round that began in its term: that round has locked out the former
 // holder, and has read every pause that was requested before. If the round fails, only a route without state starts.
-// On the supervisor's thread.
+// It gets its term's ticket, so it writes nothing until a later round has raised the fence. On the supervisor's thread.
 class deployment_member {
 public:
     // Before the routes start. It blocks while it reads the pauses.
@@ -25,6 +25,7 @@ public:
 private:
     struct admission {
         std::shared_ptr<const lease_term> term;
+        std::uint64_t ticket = 0;
         bool is_tried = false;
         bool is_fenced = false;
     };
@@ -32,6 +33,7 @@ private:
     struct round_outcome {
         admissions tried;
         core::result<pause_orders> orders;
+        std::string outage = {};
     };
 
     [[nodiscard]] std::string start_obstacle(const deployed_route& route, const std::shared_ptr<const lease_term>& term);
@@ -40,7 +42,7 @@ private:
     // Blocks.
     [[nodiscard]] round_outcome visit_server(admissions pending, const std::string& report) const;
     void end_round(const round_outcome& outcome);
-    void follow(const core::result<pause_orders>& orders);
+    void follow(const pause_orders& orders);
 
     supervisor& routes_;
     const std::shared_ptr<state::state_server> server_;
@@ -51,7 +53,7 @@ private:
     pause_orders followed_;
     std::string outage_;  // why the last round failed
     bool is_in_round_ = false;
-    std::chrono::steady_clock::time_point next_report_;
+    std::chrono::steady_clock::time_point next_report_, next_lag_question_;
     boost::asio::steady_timer timer_;
     background_calls calls_;
 };

@@ -117,7 +117,10 @@ void supervisor::start(watched& w) {
         return release_lease(w);
     }
     tell_guarantee(w);
-    if (!w.leases) return launch(w, w.types->endpoints);
+    if (!w.leases) {
+        if (kept_ && kept_->server) kept_->server->adopt_fence({w.name(), 0});  // it may have been exclusive before a reload
+        return launch(w, w.types->endpoints);
+    }
     if (!w.claim) w.claim = std::make_unique<lease>(w.leases, w.name());
     w.standby = w.claim->current();
 }

@@ -36,8 +36,8 @@ typedef struct mqb_state_operation {
     /* The host zeroes the rest, and the plugin fills it. */
     int32_t result;
     uint32_t reserved;
-    uint64_t version_now;
-    int64_t sum; /* ADD: the value now */
+    uint64_t version_now; /* below 2^63 */
+    int64_t sum;          /* ADD: the value now */
 } mqb_state_operation;
 
 /* Never grows. */
