@@ -25,6 +25,7 @@ python3 bench/lines/bench.py build/bench/bin/mqbridge build/bench/plugins build/
 python3 bench/compressed_lines/bench.py build/bench/bin/mqbridge build/bench/plugins "${1:-1000000}"
 python3 bench/stores/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_store "${1:-1000000}"
 python3 bench/disk_buffer/bench.py build/bench/bin/mqbridge
+/usr/bin/python3 bench/shared_state/bench.py build/bench/bin/mqbridge
 python3 bench/metrics/bench.py build/bench/bin/mqbridge
 python3 bench/isolation/bench.py build/bench/bin/mqbridge
 python3 bench/many_routes/bench.py build/bench/bin

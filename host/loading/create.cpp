@@ -26,6 +26,17 @@ namespace asio = boost::asio;
 
 static_assert(core::gives_stamps == MQB_GIVES_STAMPS && core::commits_stamps == MQB_COMMITS_STAMPS);
 
+namespace {
+
+// Tells an input that each save costs a commit on the state server. The plan stays the same with and without one.
+void mark_shared_checkpoint(std::string& config) {
+    constexpr std::string_view placeholder = R"("checkpoint_store":{})";
+    const std::size_t start = config.find(placeholder);
+    if (start != std::string::npos) config.insert(start + placeholder.size() - 1, R"("on_state_server":true)");
+}
+
+}  // namespace
+
 creation::creation(offered what, std::shared_ptr<plugin_services> services, core::instance_context context, std::string config,
                    std::uint32_t side)
     : what_(std::move(what)), services_(std::move(services)), context_(std::move(context)), config_(std::move(config)), side_(side),
@@ -96,6 +107,7 @@ asio::awaitable<core::result<void>> creation::nest(std::shared_ptr<creation> sel
             auto making = by->make_store(f.path);
             auto made = co_await std::move(making);
             if (!made) co_return made.error();
+            if (f.path == "/checkpoint_store" && by->type(f.path) == "mqb-state") mark_shared_checkpoint(self->config_);
             self->lend<lent_store>(f.path, self->instance_->nested().add(std::move(*made)));
             continue;
         }

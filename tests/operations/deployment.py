@@ -41,7 +41,7 @@ class Case(operations.Case):
 
     def setUp(self):
         super().setUp()
-        self.deployment = f"d{self.port}"
+        self.deployment = self.name
         self.shared = {"state": {"url": self.postgres.url(), "deployment": self.deployment}}
         self.state_options = ("--state-url", self.postgres.url(), "--state-deployment", self.deployment)
         self.settings |= self.shared

@@ -2,11 +2,14 @@
 
 import json
 import secrets
+import threading
+import time
 
 import bridge
 import deployment
 import servers
 from operations import with_middlewares
+from proxy import Proxy
 from routes import file, route
 
 
@@ -49,6 +52,47 @@ class Server(deployment.Case):
             self.until(lambda: "b" in self.lines("plain") and "state server" in json.dumps(host.status()))
             self.assertNotIn("b", self.lines())
         self.until(lambda: "b" in self.lines())
+
+    def test_O02_a_cursor_that_defers_its_saves_still_saves_the_last_row(self):
+        self.postgres.sql(f"CREATE TABLE {self.name} (id int PRIMARY KEY)", f"INSERT INTO {self.name} SELECT generate_series(1, 5000)")
+        source = self.postgres.table(self.name, cursor_column="id", cursor_id="c", checkpoint_store="embedded://cursors")
+        for _ in range(2):
+            self.drain_on_new_disk({"r": route(source, file("out"), batch_size=100)})
+            self.assertEqual(len(self.lines()), 5000)
+
+    def proxy_with(self, rewrite):
+        proxy = self.enterContext(Proxy())
+        proxy.target, proxy.rewrite = self.postgres.port, rewrite
+        return self.postgres.url(port=proxy.port) + "?sslmode=disable"
+
+    def test_O02_a_write_may_upload_for_longer_than_a_transaction_may_idle(self):
+        def delay_claims(piece):
+            if b"leased".hex().encode() in piece:
+                time.sleep(6)
+            return piece
+
+        self.append(["a"])
+        self.drain_on_new_disk({"r": unique()}, "--state-url", self.proxy_with(delay_claims))
+        self.assertEqual(self.lines(), ["a"])
+
+    def test_O02_a_host_that_is_cut_off_within_a_write_loses_its_locks(self):
+        writers, is_cut_off, has_ended = set(), threading.Event(), threading.Event()
+        self.addCleanup(has_ended.set)
+
+        def hold_commits(piece):
+            if threading.current_thread() in writers and b"COMMIT" in piece:
+                is_cut_off.set()
+                has_ended.wait()
+            if b"leased".hex().encode() in piece:
+                writers.add(threading.current_thread())
+            return piece
+
+        self.append(["a"])
+        host = self.add_host("a", {"r": unique()}, state=self.shared["state"] | {"url": self.proxy_with(hold_commits)})
+        self.until(is_cut_off.is_set)
+        self.destroy(host)  # the proxy does not pass this on
+        self.drain_on_new_disk({"r": unique()}, *self.state_options)
+        self.assertEqual(self.lines(), ["a"])
 
     def assert_fenced(self, **options):
         self.use_etcd(lease_seconds=60)

@@ -30,6 +30,8 @@ public:
 
     // Throws if the server has closed this idle connection. Does not wait.
     void require_alive();
+    // Replaces query_timeout_ms.
+    void set_timeout(std::chrono::milliseconds limit) noexcept { timeout_ = limit; }
 
     struct warning {
         std::string sqlstate, text;
@@ -87,7 +89,7 @@ private:
     void abandon_submitted(const sql_error& error);
 
     support::interrupter& cancellation_;
-    const std::chrono::milliseconds timeout_;
+    std::chrono::milliseconds timeout_;
     const server_settings settings_;
     const std::string url_;
     std::string process_id_, connected_at_;  // of the session, or behind a pooler of the transaction; empty for a terminator

@@ -35,6 +35,7 @@ cursor_source::cursor_source(const sdk::context& made, const config& with)
     : host_(made.host()), config_(with), guarantee_(made), context_(made), backlog_(broker::read_ahead_share(made.byte_budget())),
       polls_(with), duplicates_(made), page_(broker::read_ahead_share(made.byte_budget())) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
+    saves_on_state_server_ = with.checkpoint_store && with.checkpoint_store->find("on_state_server") != nullptr;
 }
 
 void cursor_source::open() {
@@ -292,10 +293,11 @@ void cursor_source::give_back(const receipt& of) {
     rewind();
 }
 
-// A save in a distant database costs a round trip, so it can wait for the rows in flight. The last of them always causes one,
+// A save on the state server or far away is slow, so it can wait for the rows in flight. The last of them always causes one,
 // because only a settlement can report a failed save to a route that stops.
 void cursor_source::flush() {
-    const bool can_wait = is_distant_ && unsettled_rows_ != 0 && is_checkpoint_in_source(config_);
+    const bool is_slow = saves_on_state_server_ || (is_distant_ && is_checkpoint_in_source(config_));
+    const bool can_wait = is_slow && unsettled_rows_ != 0;
     if (!can_wait || save_pace_.is_due(std::chrono::seconds(1))) save();
 }
 

@@ -17,7 +17,10 @@ public:
     cursor_source(const sdk::context& made, const config& with);
 
     // Whether take() has rows at hand whose settlement a save could wait for.
-    bool can_defer_save_by_taking() const noexcept { return is_distant_ && backlog_.size() != 0; }
+    bool can_defer_save_by_taking() const noexcept {
+        if (saves_on_state_server_) return backlog_.size() != 0 || horizon_.has_value();
+        return is_distant_ && backlog_.size() != 0;
+    }
 
     void open() override;
     void close() noexcept override;
@@ -75,6 +78,7 @@ private:
     poll_timer polls_;
     const support::duplicate_bound duplicates_;
     bool is_distant_ = false;
+    bool saves_on_state_server_ = false;
     std::size_t unsettled_rows_ = 0;
     std::size_t unsaved_rows_ = 0;  // settled since the last save
     broker::pace save_pace_;

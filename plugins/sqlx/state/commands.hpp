@@ -20,8 +20,10 @@ public:
     // Begins a transaction, and locks each table that it writes. Empty if the operations only read.
     std::string locks(operation_list operations) const;
     std::string reads(operation_list operations) const;
+    // Must follow the reads in their message.
+    std::string puts(operation_list operations, std::uint64_t new_version) const;
     // Ends with the commit.
-    std::string writes(operation_list operations, const row_changes& changed) const;
+    std::string other_writes(operation_list operations, const row_changes& changed, std::uint64_t new_version) const;
     // Returns one row for each expired entry that it removes.
     std::string sweep() const;
     // Selects the name, the entries and the bytes.
@@ -29,6 +31,8 @@ public:
     std::string snapshot(std::string_view prefix) const;
 
 private:
+    std::string cells_of(std::string_view table, std::string_view key, std::string_view content, std::uint64_t version,
+                         std::uint64_t expiry_ns) const;
     std::string rows_of(std::string_view table) const;
     std::string live_rows_of_tables(std::string_view prefix) const;
     std::string lookup(const std::string& wanted, std::string_view locking) const;

@@ -42,6 +42,7 @@ void add_change(mqb_state_operation& operation, const stored_row& before, std::u
     } else if (operation.verb == MQB_DELETE) {
         row = {};
     }
+    row.verb = operation.verb;
     row.expiry_ns = operation.expiry_ns;
     operation.version_now = row.version;
 }

@@ -44,12 +44,12 @@ TEST_CASE("an absent key fails a state transaction only if a condition needs it"
     CHECK_FALSE(commits(MQB_STATE_CHECK, MQB_ALWAYS));
 }
 
-TEST_CASE("additions to a state counter accumulate, and a renewal keeps the value and the version") {
+TEST_CASE("additions to a state counter accumulate, and a renewal keeps the version") {
     std::vector operations{operation_on("a", MQB_STATE_ADD), operation_on("a", MQB_STATE_ADD), operation_on("b", MQB_RENEW)};
     std::vector<stored_row> rows(3, stored_row{5, "-1"});
     const row_changes changed = decide(operations, rows, 9).value();
     CHECK(changed.begin()->second.content == "3");
-    CHECK(changed.rbegin()->second.content == "-1");
+    CHECK(changed.rbegin()->second.verb == std::int32_t{MQB_RENEW});
     CHECK(changed.rbegin()->second.version == 5);
     rows[0].content = "x";
     CHECK_THROWS(decide(operations, rows, 9));

@@ -21,18 +21,21 @@ mqb_state_entry entry_in(mqb_text table, values row) {
 
 // Positive as a bigint. Unlike a sequence, it does not repeat after the database has been restored.
 std::uint64_t random_version() {
-    std::random_device source;
+    thread_local std::random_device source;  // costly to construct
     return std::uniform_int_distribution<std::uint64_t>(1, INT64_MAX)(source);
 }
 
-// A transaction locks and reads in one round trip, and writes and commits in a second. Threads: any.
+// A transaction locks, reads and puts in one message, and does the rest in a second. The server starts a message only when it has all
+// of it, so a slow upload of values holds no lock and is not idle time. The separate commit keeps an abandoned write from taking
+// effect later. Threads: any.
 class table_server {
 public:
     explicit table_server(const server_config& with) : sessions_(with), commands_(with.deployment) {}
 
     bool transact(std::span<mqb_state_operation> operations, mqb_state_entry_sink found) {
         const std::string locks = commands_.locks(operations);
-        const std::string reads = locks + commands_.reads(operations);
+        const std::uint64_t new_version = random_version();
+        const std::string opening = locks + commands_.reads(operations) + commands_.puts(operations, new_version);
         std::vector<stored_row> rows(operations.size());
         const auto take_row = [&](columns, values row) {
             if (row.size() == 1) return;  // of a lock
@@ -52,9 +55,9 @@ public:
         bool is_committed = false;
         sessions_.use([&](postgres& database) {
             if (!locks.empty()) sweep_if_due(database);
-            database.simple_query(reads, take_row);
-            const std::optional<row_changes> changed = decide(operations, rows, random_version());
-            if (!locks.empty()) database.execute(changed ? commands_.writes(operations, *changed) : "ROLLBACK");
+            upload(database, opening, take_row);
+            const std::optional<row_changes> changed = decide(operations, rows, new_version);
+            if (!locks.empty()) upload(database, changed ? commands_.other_writes(operations, *changed, new_version) : "ROLLBACK", {});
             is_committed = changed.has_value();
         });
         return is_committed;
@@ -78,6 +81,24 @@ public:
     }
 
 private:
+    // The server is silent while the network's buffers drain. A large message gets time for that, and twice as much after a timeout.
+    void upload(postgres& database, const std::string& text, const row_visitor& each) {
+        constexpr std::size_t block_bytes = std::size_t{64} << 10U;
+        constexpr std::size_t max_buffered_blocks = 128;
+        constexpr std::int64_t max_block_ms = 16'000;
+        const auto blocks = static_cast<std::int64_t>(std::min(text.size() / block_bytes, max_buffered_blocks));
+        const std::int64_t block_ms = block_ms_.load();
+        const std::int64_t usual_ms = sessions_.settings().query_timeout_ms;
+        database.set_timeout(std::chrono::milliseconds(std::min<std::int64_t>(usual_ms + blocks * block_ms, INT32_MAX)));
+        try {
+            database.simple_query(text, each);
+        } catch (const sql_error& error) {
+            if (error.is_excessive && blocks != 0) block_ms_ = std::min(2 * block_ms, max_block_ms);
+            throw;
+        }
+        database.set_timeout(std::chrono::milliseconds(usual_ms));
+    }
+
     // Once a second, and before every write while there is a backlog.
     void sweep_if_due(postgres& database) {
         const auto now = std::chrono::steady_clock::now();
@@ -91,6 +112,7 @@ private:
     sessions sessions_;
     const commands commands_;
     std::atomic<std::chrono::steady_clock::time_point> next_sweep_;
+    std::atomic<std::int64_t> block_ms_{250};
 };
 
 using server_edge = sdk::detail::service_edge<server_config, table_server>;
