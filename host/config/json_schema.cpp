@@ -365,7 +365,7 @@ json::object setting_keys() {
     out["memory_limit"] = json::object{{"type", json::array{"string", "integer"}},
                                        {"description", "The target for the host's resident memory: a size, `auto` or `none`."}};
     out["replicas"] = json::object{{"type", json::array{"integer", "string", "object"}},
-                                   {"description", "The number of hosts that run these routes, or a map with `count` and `on_conflict`."}};
+                                   {"description", "The number of hosts that run these routes, or a map with `count` and its options."}};
     out["state"] = json::object{{"type", "object"}, {"description", "The server that keeps the state: its `url`, and a `deployment`."}};
     out["journal"] = writer{3}.write(journal_schema());
     out["otel"] = json::object{{"type", "object"}, {"description", "Traces all routes. It takes the options of the step `otel`."}};

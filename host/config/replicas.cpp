@@ -5,6 +5,7 @@
 #include <mqb/base/text.hpp>
 
 #include <algorithm>
+#include <filesystem>
 
 namespace mqb::config {
 
@@ -14,6 +15,32 @@ std::uint32_t read_replica_count(const node& value, position at, const std::stri
     const std::uint32_t count = base::parse_integer<std::uint32_t>(value.text).value_or(0);
     if (count == 0) found.error(at, path, "must be the number of hosts, at least 1");
     return count;
+}
+
+std::string as_directory_prefix(const std::string& path) { return std::filesystem::path{path + '/'}.lexically_normal().string(); }
+
+std::vector<std::string> read_permanent_paths(const entry& option, const std::string& path, findings& found) {
+    const auto is_absolute = [](const node_ptr& item) { return item->text.starts_with('/'); };
+    if (option.value->what != shape::list || !std::ranges::all_of(option.value->items, is_absolute))
+        found.error(option.at, path, "must be a list of absolute paths");
+    std::vector<std::string> prefixes;
+    prefixes.reserve(option.value->items.size());
+    for (const node_ptr& item : option.value->items) prefixes.push_back(as_directory_prefix(item->text));
+    return prefixes;
+}
+
+// A position that no option locates is beside its source.
+std::string file_of_state_item(const state_item& item, const planned_route& route) {
+    if (!item.local_path.empty()) return item.local_path;
+    for (const reader_position& reader : route.positions)
+        if (item.path.starts_with(reader.path + '.')) return reader.source;
+    return {};
+}
+
+bool is_lost_with_host(const state_item& item, const planned_route& route, const replica_setting& replicas) {
+    if (!item.is_local || !replicas.permanent_paths) return false;
+    const std::string file = as_directory_prefix(file_of_state_item(item, route));
+    return std::ranges::none_of(*replicas.permanent_paths, [&](const std::string& prefix) { return file.starts_with(prefix); });
 }
 
 replica_setting read_replica_setting(const service_setting& given, findings& found) {
@@ -26,8 +53,10 @@ replica_setting read_replica_setting(const service_setting& given, findings& fou
         const std::string path = joined(given.where.path, option.key);
         if (option.key == "count")
             replicas.count = read_replica_count(*option.value, option.at, path, found);
+        else if (option.key == "permanent_paths")
+            replicas.permanent_paths = read_permanent_paths(option, path, found);
         else if (option.key != "on_conflict")
-            found.error(option.at, path, "unknown key; expected count or on_conflict");
+            found.error(option.at, path, "unknown key; expected count, on_conflict or permanent_paths");
         else if (option.value->text == "warn")
             replicas.only_warns = true;
         else if (option.value->text != "fail")
@@ -48,8 +77,14 @@ public:
 
     void check_item(const state_item& item) {
         const auto contains_item = [&](const std::string& reader) { return (item.path + '.').starts_with(reader); };
-        if (!item.is_local || std::ranges::any_of(reported_readers_, contains_item)) return;
+        if (route_.replicas.count < 2 || !item.is_local || std::ranges::any_of(reported_readers_, contains_item)) return;
         report(item.at, item.path, item.text + ", which replicas do not share; " + remedy(item.kind));
+    }
+
+    void refuse_lost_item(const state_item& item) {
+        std::string fix = R"(keep it on a server, or give an absolute path on a volume in "replicas.permanent_paths")";
+        if (item.kind != state_kind::file) fix = remedy(item.kind);
+        found_.error(item.at, item.path, item.text + ", which is lost with its host; " + fix);
     }
 
     void check_steps(const core::endpoint_definition& endpoint) {
@@ -106,14 +141,17 @@ void declare_replicas(route_set& set, findings& found) {
 
 void check_replicas(const planned_route& route, const route_shape& written, const std::vector<route_shape>& forwarders,
                     const known_types& types, findings& found) {
-    if (written.replicas.count < 2 || !route.is_enabled) return;
+    if (written.replicas.count == 0 || !route.is_enabled) return;
     replica_checker checker{written, types, found};
     for (const reader_position& reader : route.positions) checker.check_reader(reader);
     for (const state_item& item : route.inventory) {
         // Each host empties its own buffer.
         const auto reads_item = [&](const route_shape& forwarder) { return item.path.starts_with(forwarder.input.what.path + '.'); };
         const bool may_lack_forwarder = item.kind == state_kind::file && !route.has;
-        if (!may_lack_forwarder && std::ranges::none_of(forwarders, reads_item)) checker.check_item(item);
+        if (is_lost_with_host(item, route, written.replicas))
+            checker.refuse_lost_item(item);
+        else if (!may_lack_forwarder && std::ranges::none_of(forwarders, reads_item))
+            checker.check_item(item);
     }
     if (!written.is_replicated()) return;
     checker.check_steps(route.definition.input);
@@ -123,7 +161,8 @@ void check_replicas(const planned_route& route, const route_shape& written, cons
 void warn_of_local_dead_letters(const route_set& set, findings& found) {
     const settings given = set.all_settings();
     const auto stores_letters = [](const route_shape& route) {
-        const bool is_checked = route.replicas.count > 1 && !route.replicas.only_warns && route.options.enabled;
+        const bool may_lose_disk = route.replicas.permanent_paths.has_value() || (route.replicas.count > 1 && !route.replicas.only_warns);
+        const bool is_checked = may_lose_disk && route.options.enabled;
         return is_checked && !route.dead_letters && route.definition.on_error == core::error_policy::dead_letter;
     };
     const auto has_such_route = [&](const route_file& file) { return std::ranges::any_of(file.routes, stores_letters); };

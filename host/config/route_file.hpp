@@ -18,6 +18,7 @@ namespace mqb::config {
 struct replica_setting {
     std::uint32_t count = 0;  // 0: not declared
     bool only_warns = false;
+    std::optional<std::vector<std::string>> permanent_paths = {};  // each ends with a slash; unset: every path is permanent
 };
 
 struct route_shape {

@@ -56,7 +56,7 @@ struct config : broker::settings, broker::header_settings {
                    option("unique_client_id", &config::unique_client_id)
                        .publisher_only()
                        .doc("Appends a random part to the client id, so that replicas do not disconnect each other. If unset, a default "
-                            "id gets one when another client seems to use it."),
+                            "id gets one when another client seems to use it, provided that the broker would report a refusal."),
                    option("qos", &config::qos)
                        .by_default(1)
                        .warns(

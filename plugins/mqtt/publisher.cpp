@@ -17,15 +17,21 @@ broker::window_limits publisher::limits_of(const config& options, const sdk::con
     return {.initial = min_default_window, .max_messages = options.window(), .max_bytes = creation.byte_budget() / 2};
 }
 
-// The access rules of a broker can depend on the default id, so it stays until it is contested.
+// The access rules of a broker can depend on the default id. A flapping link looks like a contest, so the id changes by itself only
+// if the broker would report a refusal: it drops forbidden messages silently with MQTT 3.1.1 or QoS 0, and forbidden replies always.
 std::string publisher::next_client_id() {
     constexpr std::size_t random_digits = 12;
     std::string unique = sdk::join(id_.text(), '-', name().substr(name().size() - random_digits));
     if (config_.unique_client_id.value_or(false)) return unique;
-    if (config_.unique_client_id.has_value() || config_.client_id || !takeovers_.is_contested()) return id_.claim();
-    host().warn(sdk::join("another client seems to use the id \"", id_.text(), "\", so this output connects as \"", unique,
-                          "\"; set unique_client_id to true for replicas, or to false if the broker's access rules depend on the id"));
-    return unique;
+    const bool is_contested = !config_.unique_client_id.has_value() && !config_.client_id && takeovers_.is_contested();
+    has_changed_id_ = is_contested && config_.is_v5() && config_.qos != 0 && !config_.request_reply;
+    if (is_contested && !std::exchange(has_warned_of_contest_, true)) {
+        const std::string change = has_changed_id_ ? sdk::join(", so this output connects as \"", unique, '"') : std::string{};
+        host().warn(sdk::join("another client may be using the id \"", id_.text(), '"', change,
+                              "; set unique_client_id to true for replicas, or to false if the broker's access rules depend on the id"));
+    }
+    if (has_changed_id_) return unique;
+    return id_.claim();
 }
 
 void publisher::open() {
@@ -133,6 +139,10 @@ void publisher::take_confirmation(broker::ticket number, int reason) {
             return confirmed(number);
         case MQTT_RC_QUOTA_EXCEEDED: return back_off(number, why);
         case MQTT_RC_NOT_AUTHORIZED:
+            if (has_changed_id_) {
+                config_.unique_client_id = false;
+                throw sdk::disconnected(why, "; this output returns to the id \"", id_.text(), '"');
+            }
             if (!topics_.is_templated() && config_.retain != retention::as_received) throw sdk::bad_config(why);
             return refused(number, why);
         case MQTT_RC_TOPIC_NAME_INVALID:

@@ -53,6 +53,8 @@ private:
     std::map<int, unconfirmed> unconfirmed_;  // by packet
     std::size_t to_send_alone_ = 0;           // messages, after a protocol error that one of them may have caused
     bool is_alone_ = false;
+    bool has_changed_id_ = false;  // because of a contest
+    bool has_warned_of_contest_ = false;
     bool has_told_of_nobody_ = false, has_warned_of_tombstones_ = false;
 };
 

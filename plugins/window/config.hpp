@@ -9,7 +9,7 @@
 namespace mqb::windowing {
 
 enum class policy { fail, drop };
-enum class id_basis : std::uint8_t { ids, payloads };
+enum class id_basis : std::uint8_t { ids, payloads, result };
 enum class drain_policy { close, keep };
 
 struct config {
@@ -31,7 +31,7 @@ struct config {
     policy on_late = policy::fail;
     policy on_error = policy::fail;
     policy on_rejected = policy::fail;
-    id_basis result_id = id_basis::ids;
+    std::optional<id_basis> result_id;
     drain_policy on_drain = drain_policy::close;
     std::uint64_t max_bytes = 0;
     sdk::name_field id;
@@ -117,11 +117,11 @@ struct config {
                 .doc("A template that identifies an event, such as `${payload:event_id}`, for a source without stable ids. The default is "
                      "the message id."),
             option("result_id", &config::result_id)
-                .by_default("ids")
                 .value("ids", id_basis::ids)
                 .value("payloads", id_basis::payloads)
-                .doc("Whether the id of a result depends on the ids or on the payloads of its events. A route that reads files with "
-                     "`in_memory` and `time` sets `payloads`."),
+                .value("result", id_basis::result)
+                .doc("Whether the id of a result depends on the ids of its events, on their payloads, or only on the result. The default "
+                     "depends on the input."),
             option("max_ids", &config::max_ids)
                 .by_default(100'000)
                 .at_least(1)

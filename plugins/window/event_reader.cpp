@@ -142,11 +142,14 @@ std::uint64_t event_reader::fingerprint(const mqb_message& message) {
 }
 
 std::uint64_t event_reader::identity(const mqb_message& message) {
+    if (config_.result_id == id_basis::result) return 0;
     event_hash hash;
-    if (config_.result_id == id_basis::payloads)
+    if (config_.result_id == id_basis::payloads) {
         hash.mix_text(sdk::view(message.payload));
-    else
+        if (config_.time) hash.mix(static_cast<std::uint64_t>(event_.time.ms));
+    } else {
         hash.mix(event_.fingerprint != 0 ? event_.fingerprint : random_());
+    }
     hash.mix(0);  // identities are added up, so similar events must not give similar ones
     return hash.value;
 }

@@ -18,7 +18,8 @@ mqb_add_python_test(e2e.separate_files operations/separate_files_test.py PLUGINS
 mqb_add_python_test(e2e.full_disk operations/full_disk_test.py PLUGINS admin)
 mqb_add_python_test(e2e.state_server operations/state_server_test.py PLUGINS admin etcd sqlx)
 mqb_add_python_test(e2e.shared_letters operations/shared_letters_test.py PLUGINS admin sqlx COST 30)
-mqb_add_python_test(e2e.replicas operations/replicas_test.py PLUGINS association etcd kafka mqtt nats redis_streams sqlx timer window)
+mqb_add_python_test(e2e.replicas operations/replicas_test.py PLUGINS association dir_spool etcd kafka mqtt nats redis_streams sqlite sqlx
+                    timer window COST 30)
 mqb_add_python_test(chaos.diskless operations/diskless_test.py PLUGINS admin amqp association etcd sqlx window SHARED amqp COST 50)
 mqb_add_python_test(e2e.service operations/service_test.py PLUGINS admin)
 mqb_add_python_test(e2e.state_commands operations/state_commands_test.py Directory PLUGINS admin sqlite window)

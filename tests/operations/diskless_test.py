@@ -14,12 +14,13 @@ import servers
 from routes import LONG, file, route
 
 SEED = int(os.environ.get("MQB_SEED", random.randrange(1 << 32)))
-GROUPS = range(6 if LONG else 2)  # of five routes each
+GROUPS = range(5 if LONG else 2)  # of six routes each
 KILLS = 20 if LONG else 3
 BURST = 105 if LONG else 25  # messages for each route; it ends inside a window
 WINDOW_SECONDS = 10  # with one event for each
+LATENESS = 3000  # covers all events, because the broker redelivers those of a frozen host behind newer ones
 EPOCH = 1_700_000_040
-RESULTS = ("windows", "rows", "accepted", "answers")
+RESULTS = ("windows", "queue_windows", "rows", "accepted", "answers")
 
 
 class Diskless(deployment.Case):
@@ -37,7 +38,7 @@ class Diskless(deployment.Case):
         self.append([], "events")
         self.definitions = {}
         for group in GROUPS:
-            for kind in (*RESULTS, "mixed", "requests", "service", "replies"):
+            for kind in (*RESULTS, "events", "mixed", "requests", "service", "replies"):
                 self.channel.queue_declare(self.queue(kind, group), durable=True)
             for kind in RESULTS:
                 self.channel.basic_consume(self.queue(kind, group), self.on_result, auto_ack=True)
@@ -62,6 +63,7 @@ class Diskless(deployment.Case):
         events = file("events", mode="group_subscribe", group_id=f"g{group}", position_in_state_dir=True)
         window = {"size": f"{WINDOW_SECONDS}s", "time": "at", "id": "${payload:n}", "partitions": 1, "idle_timeout": "0s"}
         window |= {"fields": {"n": "min(n)", "count": "count"}, "store": "windows"}
+        queue_window = window | {"allowed_lateness": f"{LATENESS}s"}
         rows = {"url": self.postgres.url(), "table": "source_rows", "cursor_column": "n", "single_writer": True}
         rows |= {"cursor_id": f"c{group}", "checkpoint_store": "embedded://cursors"}
         index = {"store": f"sqlite://index.db?table=index{group}"}
@@ -70,6 +72,7 @@ class Diskless(deployment.Case):
         placement = {"exclusive": True} if group % 2 else {}
         definitions = {
             "window": route(events, amqp("windows"), steps=[{"window": window}], exclusive=True),
+            "queue_window": route(amqp("events"), amqp("queue_windows"), steps=[{"window": queue_window}], exclusive=True),
             "cursor": route({"sqlx": rows}, amqp("rows"), exclusive=True),
             "mixed": route(amqp("mixed"), amqp("accepted"), steps=[{"transform": "{n: n}"}], **placement),
             "requests": route(amqp("requests"), service, **placement),
@@ -78,7 +81,19 @@ class Diskless(deployment.Case):
         return {f"{name}{group}": definition | {"batch_size": 5} for name, definition in definitions.items()}
 
     def add_events(self, numbers):
-        self.append([json.dumps({"n": n, "at": EPOCH + n}) for n in numbers], "events")
+        events = [json.dumps({"n": n, "at": EPOCH + n}) for n in numbers]
+        self.append(events, "events")
+        for event in events:
+            for group in GROUPS:
+                self.channel.basic_publish("", self.queue("events", group), event)
+
+    def are_events_acknowledged(self):
+        queues = [self.queue("events", group) for group in GROUPS]
+        self.link.sleep(0.2)
+        if any(self.channel.queue_declare(queue, passive=True).method.message_count for queue in queues):
+            return False
+        rows = self.rabbit.control("list_queues", "name", "messages").splitlines()  # includes the unacknowledged ones
+        return all(f"{queue}\t0" in rows for queue in queues)
 
     def feed(self, with_rows=True):
         """Returns while the hosts are probably still at work. Rows that are left out follow with the next burst."""
@@ -116,7 +131,8 @@ class Diskless(deployment.Case):
         letters = {(letter["route"], letter["size"]) for letter in json.loads(listed.stdout)}
         everything = set(range(self.sent))
         rejected = set(range(0, self.sent, 5))
-        expected = (set(range(0, self.sent, WINDOW_SECONDS)), everything, everything - rejected, everything)
+        starts = set(range(0, self.sent, WINDOW_SECONDS))
+        expected = (starts, starts, everything, everything - rejected, everything)
         gaps = {}
         for group in GROUPS:
             gaps["letters", group] = {n for n in rejected if (f"mixed{group}", n + 1) not in letters}
@@ -129,7 +145,7 @@ class Diskless(deployment.Case):
         while gaps := self.missing():
             self.assertLess(time.monotonic(), deadline, "\n".join([f"missing: {gaps}", *self.lines("host.log")[-60:]]))
         for group in GROUPS:
-            for body, _ in self.arrived[self.queue("windows", group)]:
+            for body, _ in self.arrived[self.queue("windows", group)] + self.arrived[self.queue("queue_windows", group)]:
                 self.assertEqual((body["n"] % WINDOW_SECONDS, body["count"]), (0, min(WINDOW_SECONDS, self.sent - body["n"])), body)
             for body, properties in self.arrived[self.queue("answers", group)]:
                 self.assertEqual(properties.correlation_id, str(body["n"]))
@@ -148,7 +164,9 @@ class Diskless(deployment.Case):
             victim = hosts[kill % len(hosts)]
             self.destroy(victim)
             self.restart(victim)
-        self.add_events([self.sent + WINDOW_SECONDS])  # closes the last window
+        self.wait_for_takeover(hosts)
+        self.until(self.are_events_acknowledged)
+        self.add_events([self.sent + WINDOW_SECONDS + LATENESS])  # closes the other windows
         self.assert_complete()
 
 

@@ -4,9 +4,10 @@ import json
 import re
 
 import bridge
+import proxy
 import routes
 import servers
-from routes import file
+from routes import file, route
 
 QUEUE = {"nats": {"url": "nats://127.0.0.1:9", "stream": "s", "subject": "s.all"}}
 STATE = {"url": "postgres://mqb@127.0.0.1:9/state"}
@@ -82,7 +83,27 @@ class Declared(bridge.Case):
         self.assert_check(reading(output={"disk_buffer": {"path": "buffer", "to": file("out")}}), 0, "")
         self.assert_check(reading(file("in", mode="group_subscribe", group_id="g")), 2, "on_conflict: warn")
 
+    def test_O02_files_need_a_permanent_disk(self):
+        replicas = {"count": 1, "on_conflict": "warn", "permanent_paths": [f"{self.folder}/data"]}
+        lost = (2, "is lost with its host")
+        for name, (code, text) in {"data/q": (0, ""), "data2/q": lost, "data/../q": lost}.items():
+            path = f"{self.folder}/{name}"
+            for definition in (
+                reading(output={"disk_buffer": {"path": path, "to": file("out")}}),
+                reading(output={"sled": {"path": path}}),
+                reading(output={"dir_spool": {"path": path}}),
+                reading(file(path, mode="group_subscribe", group_id="g")),
+                reading({"timer": {"interval": "1s", "cursor_id": "c", "checkpoint_store": f"file://{path}"}}),
+            ):
+                with self.subTest(definition):
+                    self.write("routes.json", json.dumps({"replicas": replicas, "state": STATE, "routes": {"r": definition}}))
+                    done = self.bridge("check", "routes.json")
+                    self.assertEqual(done.returncode, code, done.stderr)
+                    self.assertIn(text, done.stderr)
+        self.assert_check(reading(QUEUE, STORED_WINDOW), 0, "", replicas=replicas)
+
     def test_invalid_settings(self):
+        self.assert_check(reading(), 2, "absolute paths", replicas={"count": 1, "permanent_paths": ["data"]})
         for value in (0, -1, "many", [3], {}):
             self.assert_check(reading(), 2, "the number of hosts", replicas=value)
         self.assert_check(reading(), 2, "expected fail or warn", replicas={"count": 2, "on_conflict": "no"})
@@ -94,18 +115,25 @@ class Declared(bridge.Case):
 
 
 class Undeclared(routes.Case):
-    def result_ids(self, values, **options):
+    def result_ids(self, values, is_queued=False, **options):
         self.write("in", "".join(json.dumps({"at": 1_700_000_040, "v": value}) + "\n" for value in values))
         self.write("out", "")
-        self.drain(file("in"), file("out", format="json"), steps=[{"window": WINDOW | options}])
+        source = {"dir_spool": {"path": "spool"}} if is_queued else file("in")
+        if is_queued:
+            self.drain(file("in"), source)
+        self.drain(source, file("out", format="json"), steps=[{"window": WINDOW | options}])
         return [json.loads(line)["message_id"] for line in self.lines()]
 
     def test_O01_equal_results_of_different_events_have_different_ids(self):
-        self.assertNotEqual(self.result_ids([1, 1], store="a"), self.result_ids([1, 1], store="b"))
-        self.assertNotEqual(self.result_ids([1, 4], in_memory=True), self.result_ids([2, 3], in_memory=True))
+        self.assertNotEqual(self.result_ids([1, 1], is_queued=True, store="a"), self.result_ids([1, 1], is_queued=True, store="b"))
+        self.assertNotEqual(self.result_ids([1, 4], store="c"), self.result_ids([2, 3], store="d"))
+
+    def test_a_route_that_repeats_its_results_at_each_start_keeps_the_released_ids(self):
+        [released] = self.result_ids([3, 4], store="a", result_id="result")
+        self.assertEqual(self.result_ids([1, 2], in_memory=True), [released])
 
     def test_the_same_events_give_the_same_id(self):
-        self.assertEqual(self.result_ids([1, 2], in_memory=True), self.result_ids([1, 2], in_memory=True))
+        self.assertEqual(self.result_ids([1, 2], store="c"), self.result_ids([1, 2], store="d"))
         [uninterrupted] = self.result_ids([1, 2], store="a", id="${payload:v}")
         self.assertEqual(self.result_ids([2], store="b", id="${payload:v}", on_drain="keep"), [])
         self.assertEqual(self.result_ids([1], store="b", id="${payload:v}"), [uninterrupted])
@@ -115,7 +143,7 @@ class Undeclared(routes.Case):
         broker = self.enterContext(servers.Mosquitto("log_dest stderr"))  # unbuffered
         for name in "ab":
             source = {"timer": {"interval": "50ms"}}
-            document = settings | {"routes": {"r": {"input": source, "output": broker.output(self.name)}}}
+            document = settings | {"routes": {"r": {"input": source, "output": broker.output(self.name), "reconnect_interval": "1s"}}}
             self.start("run", self.write(f"{name}.json", json.dumps(document)), "--state-dir", name)
 
         def client_ids():
@@ -130,6 +158,34 @@ class Undeclared(routes.Case):
 
     def test_O01_an_mqtt_output_of_edition_1_gives_up_a_contested_id(self):
         self.assertEqual(self.connections_of_two_outputs()[0], "mq-bridge-r-out")
+
+    def test_a_flapping_link_loses_nothing_if_access_depends_on_the_id(self):
+        rules = self.write("acl", "topic read #\npattern write %c/#\n")
+        broker = self.enterContext(servers.Mosquitto(f"acl_file {rules}"))
+        for name, options in {"v5": {}, "v3": {"protocol": "v3", "envelope": False}, "qos0": {"qos": 0}}.items():
+            with self.subTest(name):
+                self.assert_delivery_after_cuts(broker, name, options)
+
+    def assert_delivery_after_cuts(self, broker, name, options):
+        link = self.enterContext(proxy.Proxy())
+        link.target = broker.port
+        topic = f"mq-bridge-{name}-out/t"
+        target = broker.output(topic, url=broker.url(port=link.port), **options)
+        definitions = {name: route(self.append([], name), target), "reader": route(broker.input(topic, client_id=name), file("out"))}
+        document = {"replicas": {"count": 2, "on_conflict": "warn"}, "routes": definitions}  # as the chart declares them
+        running = self.start("run", self.write(f"{name}.json", json.dumps(document)), "--state-dir", f"{name}.state")
+
+        def arrives(text):
+            self.append([text], name)
+            return running.wait_a_moment() and text in self.lines()
+
+        for cut in range(3):
+            self.until(lambda cut=cut: arrives(f"{name}-{cut}"))
+            link.cut()
+        self.until(lambda: arrives(f"{name}-last"))
+        self.stop(running)
+        self.assertIn("another client may be using the id", running.text)
+        self.assertEqual("so this output connects as" in running.text, name == "v5", running.text)
 
 
 if __name__ == "__main__":

@@ -241,6 +241,8 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.route["copy"] = route.is_copy;
     context.route["exclusive"] = route.options.exclusive.has_value();
     context.route["replicated"] = route.is_replicated();
+    const auto& permanent_paths = route.replicas.permanent_paths;
+    if (permanent_paths && route.options.enabled) context.route["permanent_paths"] = json_list(*permanent_paths);
     context.route["at_least_once"] = route.definition.requires_at_least_once;
     context.route["exactly_once"] = route.definition.requires_exactly_once;
     context.route["max_deliveries"] = route.definition.max_deliveries;

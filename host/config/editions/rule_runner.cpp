@@ -110,6 +110,7 @@ node_ptr rule_runner::options() const {
 }
 
 bool rule_runner::is_in_scope(const surface_rule& rule, int edition) const {
+    if (rule.is_about_replicas && context_.only_warns_of_replicas && rule.what == rule_action::set_default) return false;
     return (rule.edition == 0 || rule.edition == edition) && (rule.sides & context_.side) != 0;
 }
 

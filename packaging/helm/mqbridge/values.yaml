@@ -36,6 +36,7 @@ state:
   # settings.state.deployment gives another.
   urlSecret: ""
   # false gives the pods no permanent disk. It needs a state server, and Kubernetes cannot change it in an existing StatefulSet.
+  # A pod then refuses queues, buffers and checkpoints in files, unless they are on a permanent volume in `volumeMounts`.
   persistent: true
   size: 5Gi
   storageClassName: ""  # the cluster's default

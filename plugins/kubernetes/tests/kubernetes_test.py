@@ -102,13 +102,13 @@ class Kubernetes(failover.Case):
         definitions = {
             "a b": reading({}),
             "pairs": reading({"consumer_options": [["client.rack", "r"]]}),
-            "own": reading({"consumer_options": {"group.instance.id": "x"}}),
+            "own": reading({"consumer_options": {"group.instance.id": "x${POD_NAME}"}}),
         }
         values = {"routes": definitions, "replicaCount": 3, "admin": {"tokenSecret": "s"}, "ports": [{"name": "hooks", "port": 8080}]}
         written = yaml.safe_load(self.helm("upgrade", values).read_text())["routes"]
         self.assertEqual(
             {name: dict(one["input"]["kafka"]["consumer_options"])["group.instance.id"] for name, one in written.items()},
-            {"a b": "${POD_NAME}.a_b", "pairs": "${POD_NAME}.pairs", "own": "x"},
+            {"a b": "${POD_NAME}.a_b", "pairs": "${POD_NAME}.pairs", "own": "x${POD_NAME}"},
         )
         with mock.patch.dict(os.environ, POD_NAME="test-mqbridge-0", ADMIN_TOKEN=operations.TOKEN):
             done = self.bridge("check", "routes.yaml")
@@ -146,12 +146,17 @@ class Chart(bridge.Case):
         objects = self.objects(routes={"r": IDLE}, state=diskless)
         written = yaml.safe_load(objects["ConfigMap"]["data"]["routes.yaml"])
         self.assertEqual(written["state"], {"url": "${STATE_URL}", "deployment": "default.test"})
+        self.assertEqual(written["replicas"], {"count": 1, "permanent_paths": []})
         spec = objects["StatefulSet"]["spec"]
         self.assertNotIn("volumeClaimTemplates", spec)
         self.assertIn({"name": "state", "emptyDir": {}}, spec["template"]["spec"]["volumes"])
         self.assertIn("set state.urlSecret", self.render(routes={"r": IDLE}, state={"persistent": False}).stderr)
         buffered = IDLE | {"output": {"disk_buffer": {"path": "buffer", "to": {"null": {}}}}}
         self.assertIn("set state.persistent", self.render(routes={"r": buffered}, state=diskless).stderr)
+        volumes = [{"name": "a", "emptyDir": {}}, {"name": "b", "persistentVolumeClaim": {"claimName": "b"}}]
+        mounts = [{"name": name, "mountPath": f"/{name}"} for name in "ab"]
+        objects = self.objects(routes={"r": IDLE}, state=diskless, volumes=volumes, volumeMounts=mounts, settings={"replicas": 2})
+        self.assertEqual(yaml.safe_load(objects["ConfigMap"]["data"]["routes.yaml"])["replicas"], {"count": 2, "permanent_paths": ["/b"]})
 
     def test_every_form_of_a_group_gets_an_instance_id(self):
         forms = {"default": {}, "named": {"group": "g"}, "none": {"resume": False}, "resumed": {"resume": True}}

@@ -45,20 +45,37 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- if and (include "mqbridge.hasExclusiveRoute" .) (not .Values.settings.coordinator) }}
   {{- $_ := set $file "coordinator" (dict "lease_seconds" .Values.leaseSeconds "kubernetes" (dict "prefix" (printf "%s-" (include "mqbridge.name" .)))) }}
+  {{- if $isEdition2 }}
+    {{- $_ := set $file.coordinator "balance" true }}
+  {{- end }}
 {{- end }}
-{{- if and (gt (int .Values.replicaCount) 1) (or (not .Values.settings.replicas) (kindIs "map" .Values.settings.replicas)) }}
-  {{- $_ := set $file "replicas" (dict "count" (int .Values.replicaCount) "on_conflict" (ternary "fail" "warn" $isEdition2)) }}
+{{- if or (kindIs "map" .Values.settings.replicas) (and (gt (int .Values.replicaCount) 1) (not .Values.settings.replicas)) }}
+  {{- $_ := set $file "replicas" (dict "count" (max 1 .Values.replicaCount) "on_conflict" (ternary "fail" "warn" $isEdition2)) }}
 {{- end }}
 {{- if or .Values.state.urlSecret (dig "state" "url" "" .Values.settings) }}
   {{- $_ := set $file "state" (dict "url" "${STATE_URL}" "deployment" (printf "%s.%s" .Release.Namespace .Release.Name)) }}
 {{- end }}
+{{- $file = mergeOverwrite $file (deepCopy .Values.settings) }}
 {{- if include "mqbridge.isDiskless" . }}
-  {{- if not $file.state }}
+  {{- if not (dig "state" "url" "" $file) }}
     {{- fail "with state.persistent: false, dead letters and checkpoints would be lost with their pod; set state.urlSecret" }}
   {{- end }}
-  {{- if contains "\"disk_buffer\":" (toJson (list (values $routes) .Values.settings.endpoints)) }}
+  {{- $paths := list }}
+  {{- range $volume := .Values.volumes }}
+    {{- range $mount := $.Values.volumeMounts }}
+      {{- if and (eq $mount.name $volume.name) (not (pick $volume "emptyDir" "ephemeral" "hostPath")) (omit $volume "name") }}
+        {{- $paths = append $paths $mount.mountPath }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- if not (kindIs "map" $file.replicas) }}
+    {{- $_ := set $file "replicas" (dict "count" ($file.replicas | default 1)) }}
+  {{- end }}
+  {{- $_ := set $file.replicas "permanent_paths" ($file.replicas.permanent_paths | default $paths) }}
+  {{- $hasBuffer := contains "\"disk_buffer\":" (toJson (list (values $routes) .Values.settings.endpoints)) }}
+  {{- if and $hasBuffer (not $file.replicas.permanent_paths) }}
     {{- fail "the messages in a disk_buffer would be lost with their pod; set state.persistent: true" }}
   {{- end }}
 {{- end }}
-{{- mergeOverwrite $file (deepCopy .Values.settings) | toYaml }}
+{{- $file | toYaml }}
 {{- end }}
