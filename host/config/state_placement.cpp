@@ -22,7 +22,9 @@ void add_local_position(const reader_position& reader, std::vector<state_item>& 
 }
 
 file_sharing file_sharing_of(const planned_route& route) {
-    if (std::ranges::count(route.inventory, state_kind::position, &state_item::kind) != 0) return file_sharing::required;
+    const bool has_position = std::ranges::count(route.inventory, state_kind::position, &state_item::kind) != 0;
+    if (route.definition.requires_exactly_once && (has_position || route.has_verifiable_input)) return file_sharing::write_ahead;
+    if (has_position) return file_sharing::required;
     if (route.has_verifiable_input) return file_sharing::synchronous;
     return route.definition.requires_exactly_once ? file_sharing::required : file_sharing::optional;
 }

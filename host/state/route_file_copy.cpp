@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <set>
 #include <utility>
 
 namespace mqb::state {
@@ -45,7 +46,7 @@ bool stays_in_directory(const std::filesystem::path& path) {
 }
 
 // A plugin may remove files meanwhile. Depth 0 holds the instance directories.
-void list_shared_files(const std::filesystem::path& folder, int depth, std::vector<std::filesystem::path>& paths) {
+void list_shared_files(const std::filesystem::path& folder, int depth, std::set<std::filesystem::path>& paths) {
     std::error_code error;
     const std::filesystem::directory_iterator entries{folder, error};
     if (error && error != std::errc::no_such_file_or_directory) throw_file_error(folder, error.value());
@@ -54,7 +55,7 @@ void list_shared_files(const std::filesystem::path& folder, int depth, std::vect
         const bool is_folder = type == std::filesystem::file_type::directory;
         if (depth <= 1 && belongs_to_one_host(one.path().filename().native(), is_folder)) continue;
         if (is_folder) list_shared_files(one.path(), depth + 1, paths);
-        if (type == std::filesystem::file_type::regular) paths.push_back(one.path());
+        if (type == std::filesystem::file_type::regular) paths.insert(one.path());
     }
 }
 
@@ -102,7 +103,7 @@ core::result<bool> route_file_copy::download() try {
         return core::failure{core::status::bad_config, "the table " + table_ + " of the state server is damaged; restore a backup"};
     if (!version) return false;
 
-    std::vector<std::filesystem::path> present;
+    std::set<std::filesystem::path> present;
     list_shared_files(directory_, 0, present);
     for (const std::filesystem::path& path : present)
         if (!files.contains(path.lexically_relative(directory_).string())) std::filesystem::remove(path);
@@ -120,8 +121,10 @@ core::result<bool> route_file_copy::download() try {
 
 route_file_copy::file_map route_file_copy::read_directory() const {
     const auto settled_before = std::chrono::system_clock::now().time_since_epoch() - std::chrono::seconds{2};
-    std::vector<std::filesystem::path> paths;
+    std::set<std::filesystem::path> paths;
     list_shared_files(directory_, 0, paths);
+    // A listing can miss a file that is being replaced, which must not remove a checkpoint from the server.
+    for (const auto& earlier : saved_) paths.insert(directory_ / earlier.first);
     file_map files;
     std::size_t total = 0;
     for (const std::filesystem::path& path : paths) {

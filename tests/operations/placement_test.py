@@ -81,6 +81,33 @@ class Placement(deployment.Case):
         self.wait_until_saved()
         self.until(lambda: host.status().get("state") == "running")
 
+    def test_o02_a_stamped_batch_waits_until_its_incarnation_is_saved(self) -> None:
+        target = {"sqlx": {"url": "sqlite://out.db?mode=rwc", "table": "t", "auto_create_table": True}}
+        host = self.add_host("a", {"r": route(SOURCE, target, require=["exactly_once"])})
+        self.until(lambda: host.status().get("state") == "running")
+        self.wait_until_saved()
+        with self.postgres.down():
+            self.append(["1"])
+            self.until(lambda: "cannot save the route's state" in (host.status().get("cause") or ""))
+            self.assertEqual(host.status()["received"], 0)
+        self.wait_until_saved()
+        self.assertEqual(host.status()["received"], 1)
+
+    def test_o02_files_of_any_size_are_copied_except_local_ones(self) -> None:
+        self.configure({"r": COPY})
+        host = self.add_host("a", {"r": COPY})
+        self.wait_until_saved()
+        contents = {"empty": b"", "blocks": bytes(range(256)) * 128, "longer": bytes(range(251)) * 200}
+        for name, content in (contents | {"cache.db": b"x"}).items():
+            (self.folder / "a.state/instances/r/input" / name).write_bytes(content)
+        assert host.process
+        host.process.terminate()
+        host.process.wait(bridge.PATIENCE)
+        self.drain_on("second")
+        copied = self.folder / "second/instances/r/input"
+        self.assertEqual({name: (copied / name).read_bytes() for name in contents}, contents)
+        self.assertFalse((copied / "cache.db").exists())
+
     def test_o02_another_host_continues_an_open_window(self) -> None:
         def events(*times: str) -> None:
             self.append(json.dumps({"at": f"2020-03-01T10:{time}Z"}) for time in times)

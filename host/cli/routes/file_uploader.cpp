@@ -1,5 +1,6 @@
 #include "host/cli/routes/file_uploader.hpp"
 
+#include "core/event_relay.hpp"
 #include "host/loading/disposable_thread.hpp"
 
 #include <algorithm>
@@ -89,15 +90,23 @@ private:
     bool is_posted_ = false;
 };
 
-// Settlements reach the input in their order. Unless the files are optional, one waits for an upload if it is the first of a
-// connection, which may have chosen where to start, or if the last upload has failed.
-class uploading_consumer final : public core::consumer, private core::mail {
+// Unless the files are optional:
+// - The first batch of a connection waits for an upload, because the input may have chosen where to start.
+// - Settlements reach the input in their order. While uploads fail they are answered with `retry`, since a stop does not cancel them.
+// A held batch cannot be given back, so it goes on unsaved if its lane ends, or if it is cancelled while uploads fail.
+class uploading_consumer final : public core::consumer, private core::event_relay, private core::mail {
 public:
     uploading_consumer(std::unique_ptr<core::consumer> input, core::mailbox& box, std::shared_ptr<state::route_file_copy> copy,
                        config::file_sharing sharing)
         : input_(std::move(input)), sharing_(sharing),
           uploads_(std::make_shared<upload_loop>(std::move(copy), box, static_cast<core::mail&>(*this))) {
         deliver = [](core::mail& notice) noexcept { static_cast<uploading_consumer&>(notice).on_notice(); };
+        receiving_.owner = this;
+        receiving_.done = [](core::call& ended, core::status answer) noexcept {
+            uploading_consumer& owner = *static_cast<input_receive&>(ended).owner;
+            core::receive_call& upper = *owner.receiving_.upper;
+            if (owner.on_received(answer) != core::status::pending) upper.done(upper, answer);
+        };
         closing_.owner = this;
         closing_.done = [](core::call& ended, core::status answer) noexcept { static_cast<input_close&>(ended).owner->on_closed(answer); };
     }
@@ -111,22 +120,39 @@ public:
             request.texts.set(core::whole_call, "cannot start a thread");
             return core::status::disconnected;
         }
-        is_first_settlement_ = true;
+        is_first_batch_ = sharing_ != config::file_sharing::optional;
         return input_->connect(request);
+    }
+
+    core::status receive(core::receive_call& request) override {
+        if (!is_first_batch_ && sharing_ != config::file_sharing::write_ahead) return input_->receive(request);
+        receiving_.upper = &request;
+        receiving_.is_cancelled = false;
+        receiving_.max_messages = request.max_messages;
+        receiving_.max_bytes = request.max_bytes;
+        receiving_.drain = request.drain;
+        receiving_.messages = {};
+        receiving_.batch = nullptr;
+        receiving_.texts.clear();
+        const core::status answer = input_->receive(receiving_);
+        return answer == core::status::pending ? answer : on_received(answer);
     }
 
     core::status settle(core::settle_call& request) override {
         if (sharing_ == config::file_sharing::optional) return input_->settle(request);
-        if (is_refused()) return core::status::cancelled;
-        const bool is_first = std::exchange(is_first_settlement_, false);
-        if (is_first || has_failed() || sharing_ == config::file_sharing::synchronous) awaited_ = uploads_->request();
-        if (held_.empty() && awaited_ <= progress_.saved) return input_->settle(request);
-        held_.push_back({&request, awaited_});
+        if (has_failed()) return postpone(request);
+        if (sharing_ == config::file_sharing::required) return input_->settle(request);
+        held_.push_back({&request, uploads_->request()});
         return core::status::pending;
     }
 
     void cancel(core::call& request) override {
         if (&request == closing_.upper) return input_->cancel(closing_);
+        if (&request == receiving_.upper) {
+            receiving_.is_cancelled = true;
+            if (receiving_.upload == 0) return input_->cancel(receiving_);
+            return uploads_->notify();
+        }
         const auto found = std::ranges::find_if(held_, [&](const held_settlement& one) { return one.request == &request; });
         if (found == held_.end()) return input_->cancel(request);
         held_.erase(found);
@@ -143,11 +169,10 @@ public:
     }
 
     void listen(core::event_sink* sink) override {
-        sink_ = sink;
-        input_->listen(sink);
+        above_ = sink;
+        input_->listen(sink == nullptr ? nullptr : static_cast<core::event_sink*>(this));
     }
 
-    core::status receive(core::receive_call& request) override { return input_->receive(request); }
     core::status control(core::control_call& request) override { return input_->control(request); }
     void free_batch(void* batch) override { input_->free_batch(batch); }
     void lanes_done(std::uint64_t token) override { input_->lanes_done(token); }
@@ -160,6 +185,12 @@ private:
         core::settle_call* request;
         std::uint64_t upload;
     };
+    struct input_receive : core::receive_call {
+        uploading_consumer* owner = nullptr;
+        core::receive_call* upper = nullptr;
+        std::uint64_t upload = 0;  // 0 unless a batch is held
+        bool is_cancelled = false;
+    };
     struct input_close : core::call {
         uploading_consumer* owner = nullptr;
         core::call* upper = nullptr;
@@ -169,6 +200,43 @@ private:
     [[nodiscard]] bool has_failed() const { return progress_.error.what != core::status::ok; }
     [[nodiscard]] bool is_refused() const { return progress_.error.what == core::status::rejected; }
 
+    [[nodiscard]] std::string failure_text() const { return "cannot save the route's state: " + progress_.error.text; }
+
+    core::status postpone(core::settle_call& request) const {
+        request.texts.set(core::whole_call, failure_text());
+        return core::status::retry;
+    }
+
+    core::status on_received(core::status answer) {
+        receiving_.upper->messages = receiving_.messages;
+        receiving_.upper->batch = receiving_.batch;
+        receiving_.upper->texts = receiving_.texts;
+        if (answer != core::status::ok || receiving_.messages.empty()) {
+            receiving_.upper = nullptr;
+            return answer;
+        }
+        is_first_batch_ = false;
+        receiving_.upload = uploads_->request();
+        if (receiving_.is_cancelled) uploads_->notify();
+        return core::status::pending;
+    }
+
+    void release_batch() {
+        if (std::exchange(receiving_.upload, 0U) == 0) return;
+        core::receive_call& upper = *std::exchange(receiving_.upper, nullptr);
+        upper.done(upper, core::status::ok);
+    }
+
+    void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t token) override {
+        release_batch();
+        core::event_relay::on_lanes_ending(lanes, deadline_ns, token);
+    }
+
+    void on_lanes_ended(std::uint64_t token) override {
+        release_batch();
+        core::event_relay::on_lanes_ended(token);
+    }
+
     void on_closed(core::status answer) {
         closing_.answer = answer;
         uploads_->finish();
@@ -177,14 +245,15 @@ private:
     void on_notice() {
         const core::status before = progress_.error.what;
         progress_ = uploads_->take_progress();
-        if (sink_ != nullptr && (progress_.error.what != before || progress_.has_ended)) report_progress();
+        if (above_ != nullptr && (progress_.error.what != before || progress_.has_ended)) report_progress();
         for (core::call* const request : std::exchange(cancelled_, {})) request->done(*request, core::status::cancelled);
-        while (!held_.empty() && (is_refused() || held_.front().upload <= progress_.saved)) {
+        while (!held_.empty() && (has_failed() || held_.front().upload <= progress_.saved)) {
             core::settle_call& request = *held_.front().request;
             held_.pop_front();
-            const core::status answer = is_refused() ? core::status::cancelled : input_->settle(request);
+            const core::status answer = has_failed() ? postpone(request) : input_->settle(request);
             if (answer != core::status::pending) request.done(request, answer);
         }
+        if (receiving_.upload <= progress_.saved || (receiving_.is_cancelled && has_failed())) release_batch();
         if (!progress_.has_ended) return;
         core::call& upper = *std::exchange(closing_.upper, nullptr);
         upper.texts = closing_.texts;
@@ -192,27 +261,26 @@ private:
     }
 
     void report_progress() {
-        const std::string cause = has_failed() ? "cannot save the route's state: " + progress_.error.text : std::string{};
+        const std::string cause = has_failed() ? failure_text() : std::string{};
         if (sharing_ == config::file_sharing::optional || closing_.upper != nullptr) {
-            if (has_failed()) sink_->on_warning(cause);
+            if (has_failed()) above_->on_warning(cause);
         } else if (is_refused()) {
-            sink_->on_bad_config(cause);
+            above_->on_bad_config(cause);
         } else {
-            sink_->on_state(!has_failed(), cause);
+            above_->on_state(!has_failed(), cause);
         }
     }
 
     const std::unique_ptr<core::consumer> input_;
     const config::file_sharing sharing_;
     const std::shared_ptr<upload_loop> uploads_;
-    core::event_sink* sink_ = nullptr;
     upload_progress progress_;
-    std::uint64_t awaited_ = 0;
     std::deque<held_settlement> held_;
     std::vector<core::call*> cancelled_;
+    input_receive receiving_;
     input_close closing_;
     bool has_thread_ = false;
-    bool is_first_settlement_ = true;
+    bool is_first_batch_ = false;
 };
 
 }  // namespace

@@ -7,7 +7,7 @@
 
 namespace mqb::host {
 
-// Wraps the route's input, whose settlements then wait for uploads as `sharing` demands. `copy` is used on a thread of its own from
+// Wraps the route's input, whose calls then wait for uploads as `sharing` demands. `copy` is used on a thread of its own from
 // the first connect to the end of the close.
 [[nodiscard]] std::unique_ptr<core::consumer> with_file_uploads(std::unique_ptr<core::consumer> input, core::mailbox& box,
                                                                 std::shared_ptr<state::route_file_copy> copy, config::file_sharing sharing);
