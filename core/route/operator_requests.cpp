@@ -36,6 +36,15 @@ void operator_requests::open_for_lag() {
     is_open_for_lag_ = true;
 }
 
+void operator_requests::close_for_lag() {
+    {
+        const std::lock_guard lock{mutex_};
+        if (!std::exchange(is_open_for_lag_, false)) return;
+    }
+    is_lag_due_ = false;
+    complete_lag(std::nullopt);
+}
+
 void operator_requests::close() {
     complete_lag(std::nullopt);
     complete_control({});

@@ -11,7 +11,6 @@
 #include <mutex>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace mqb::core {
@@ -43,9 +42,9 @@ public:
     [[nodiscard]] bool note_own_pause() noexcept { return wants_pause_.exchange(true); }
     void open();
     void open_for_lag();
-    // True once, when the first lag request is due. The caller then connects the input ahead of the output.
-    [[nodiscard]] bool claim_early_input() noexcept { return is_lag_due_ && !std::exchange(has_early_input_, true); }
-    [[nodiscard]] bool has_early_input() const noexcept { return has_early_input_; }
+    // Undoes that, and answers all who wait.
+    void close_for_lag();
+    [[nodiscard]] bool is_lag_due() const noexcept { return is_lag_due_; }
     // Starts the calls that are due.
     void serve(consumer& input) {
         if (is_lag_due_.exchange(false)) start_lag(input);
@@ -79,7 +78,6 @@ private:
     std::atomic<bool> is_control_due_{false};
     input_call lag_call_;
     bool is_lag_pending_ = false;
-    bool has_early_input_ = false;
     input_call control_call_;
 
     mutable std::mutex mutex_;  // guards what follows

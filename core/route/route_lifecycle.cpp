@@ -7,16 +7,15 @@
 #include "core/middlewares/config_fields.hpp"
 #include "core/passing.hpp"
 #include "core/points/route_points.hpp"
+#include "core/route/lag_probe.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/operator_requests.hpp"
 #include "core/route/output_distance.hpp"
-#include "core/route/parsed_schema.hpp"
 #include "core/route/position_exchange.hpp"
 #include "core/route/route_shutdown.hpp"
 #include "core/route/route_status.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/route/table_exchange.hpp"
-#include "core/route/table_report.hpp"
 
 #include <mqb/base/growing_window.hpp>
 
@@ -50,16 +49,6 @@ route_definition with_order_warning(route_definition definition, logger& log) {
     if (auto* key = definition.order_by.target<fallible_order_key>())
         key->warn = [&log, route = definition.name](const std::string& text) { log.write(log_level::warning, route, "order_by", text); };
     return definition;
-}
-
-// Whether the input may connect ahead of the output to report its lag. Such an input takes no message before the first receive.
-bool reports_lag_early(const route_definition& route, promises of_input, const route_environment& in) {
-    if (route.drain || route.connect_only || route.requires_exactly_once || !of_input.has(promises::keeps_position)) return false;
-    const auto factory = in.endpoints.find(route.input.type);
-    if (!factory) return false;
-    const boost::json::value& surface = table_report::member(parsed_schema(factory->schema()), "x-mqb-surface");
-    const bool* const flag = table_report::member(surface, "early_lag").if_bool();
-    return flag != nullptr && *flag;
 }
 
 std::unique_ptr<limit_meter> limit_meter_for(const route_definition& route) {
@@ -140,6 +129,7 @@ boost::asio::awaitable<void> running_route::run(std::shared_ptr<running_route> s
             if (connected && self->in_.unconnected_routes) co_await self->wait_for_other_routes();
             if (connected && !self->definition_.connect_only) co_await self->move_messages();
             clean = co_await self->come_to_rest();
+            clean = clean && self->stuck_.empty();
         } else {
             if (self->in_.unconnected_routes) --*self->in_.unconnected_routes;
             self->stop_links();
@@ -179,7 +169,7 @@ boost::asio::awaitable<bool> running_route::connect_all() {
     for (auto& slot : slots_)
         if (connected && slot.worker) connected = co_await connect_one(nullptr, slot.top, definition_.output.path);
     if (connected && dead_target_) connected = co_await connect_one(nullptr, dead_target_.get(), dead_letters_path);
-    if (connected && !requests_->has_early_input()) connected = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
+    if (connected) connected = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
     for (auto& m : input_->middlewares)
         if (connected) connected = co_await connect_one(m.get(), nullptr, definition_.input.path);
     if (connected && definition_.connect_only) connected = co_await ask_permissions(publisher_side);
@@ -232,19 +222,16 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
     connecting->ends_with(c ? c->connect(*connecting) : p->connect(*connecting));
     shutdown_->note_awaited(path + ": connect");
     bool has_cancelled = false;
-    bool is_input_usable = true;
     while (!connecting->ended && !shutdown_->is_too_late()) {
-        const bool is_waiting = !lost_cause_.empty() && !requests_->wants_stop() && !shutdown_->has_failed() && !shutdown_->is_stopping();
-        if (is_waiting && p && input_ && reports_lag_early(definition_, input_->leaf, in_)) {
+        if (p && input_ && awaits_output(*connecting) && lag_probe_of(definition_, input_->leaf, in_.endpoints)) {
             requests_->open_for_lag();
-            if (requests_->claim_early_input()) {
-                is_input_usable = co_await connect_one(input_->book.get(), nullptr, definition_.input.path);
-                shutdown_->note_awaited(path + ": connect");
+            if (requests_->is_lag_due()) {
+                co_await probe_lag(*connecting);
+                requests_->close_for_lag();
                 continue;
             }
-            if (requests_->has_early_input()) requests_->serve(*input_->book);
         }
-        const bool gives_up = (shutdown_->has_failed() || !is_input_usable) && !has_cancelled;
+        const bool gives_up = shutdown_->has_failed() && !has_cancelled;
         if ((requests_->wants_stop() && !shutdown_->is_stopping()) || gives_up) {
             begin_stopping();
             has_cancelled = true;
@@ -252,6 +239,7 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
         }
         if (!connecting->ended) co_await until_mail();
     }
+    requests_->close_for_lag();
     if (!connecting->ended) {
         fail(shutdown_->timeout_cause());
         (void)connecting.release();  // the plugin may still complete it
@@ -265,6 +253,47 @@ boost::asio::awaitable<bool> running_route::connect_one(consumer* c, publisher* 
         fail(path + ": " + (text.empty() ? "cannot connect: " + std::string{to_text(connecting->answer)} : std::string{text}));
     }
     co_return false;
+}
+
+bool running_route::awaits_output(const awaited& output) const {
+    return !output.ended && !lost_cause_.empty() && !requests_->wants_stop() && !shutdown_->has_failed() && !shutdown_->is_stopping();
+}
+
+struct running_route::lag_probe {
+    explicit lag_probe(event_sink& target) : events(target) {}
+
+    lag_probe_events events;
+    endpoint_definition input;
+    awaited connecting;
+    awaited closing;
+    std::unique_ptr<reconnecting_consumer> link;
+};
+
+// Serves lag requests until the route stops waiting for `output`, or the probe fails for good.
+boost::asio::awaitable<void> running_route::probe_lag(const awaited& output) {
+    const auto held = std::make_shared<lag_probe>(static_cast<event_sink&>(*this));
+    held->input = lag_probe_of(definition_, input_->leaf, in_.endpoints).value();
+    auto making = make_input_link(parts(definition_), held->input);
+    auto instance = co_await std::move(making);
+    if (!instance) co_return;
+    held->link = std::move(*instance);
+    reconnecting_consumer& link = *held->link;
+    link.listen(&held->events);
+    held->connecting.ends_with(link.connect(held->connecting));
+    while (awaits_output(output) && !link.has_given_up()) {
+        if (held->connecting.ended || link.next_try_ns() != 0) requests_->serve(link);
+        co_await until_mail();
+    }
+    link.stop();
+    bool is_closing = false;
+    while (!held->closing.ended && !shutdown_->is_too_late()) {
+        if (link.is_at_rest() && !std::exchange(is_closing, true)) held->closing.ends_with(link.close(held->closing));
+        if (requests_->wants_stop() || shutdown_->has_failed()) shutdown_->start_timer();
+        if (!held->closing.ended) co_await until_mail();
+    }
+    if (held->closing.ended) co_return;
+    fail(shutdown_->timeout_cause());
+    stuck_.push_back(held);
 }
 
 bool running_route::is_over() const noexcept {

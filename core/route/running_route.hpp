@@ -139,6 +139,9 @@ private:
     void check_tables_at_end();
     boost::asio::awaitable<void> wait_for_other_routes();
     boost::asio::awaitable<bool> connect_one(consumer* c, publisher* p, const std::string& path);
+    struct lag_probe;
+    [[nodiscard]] bool awaits_output(const awaited& output) const;
+    boost::asio::awaitable<void> probe_lag(const awaited& output);
     boost::asio::awaitable<void> move_messages();
     boost::asio::awaitable<bool> come_to_rest();
     boost::asio::awaitable<void> tell_of_end();

@@ -11,6 +11,22 @@ std::uint64_t stored_size(sdk::message_view message) {
     return message.payload().size() + message.metadata().raw().size + row_overhead;
 }
 
+void report_drops(sdk::host_ref host, const connection& file, drop_cause cause, std::int64_t count) {
+    if (count == 0) return;
+    const bool is_full = cause == drop_cause::size;
+    host.count(is_full ? "buffer_dropped" : "buffer_expired", count);
+    const std::string_view text = is_full ? " is full and drops messages" : " drops messages that have reached its maximum age";
+    host.warning("the buffer ", file.name(), text);
+}
+
+// Called now and then, so that a reader that keeps up does not remove the mark after each batch.
+void unmark_if_empty(const connection& file, const buffer_config& settings) {
+    const buffer_rows rows(file);
+    if (!has_backlog_mark(settings) || was_replaced(file) || rows.first() != 0) return;
+    const buffer_transaction transaction(file, settings);
+    if (rows.first() == 0) mark_backlog(settings, false);
+}
+
 // Small transactions keep the write-ahead log small.
 void drop_expired(const connection& file, const buffer_config& settings, sdk::host_ref host) {
     constexpr std::uint64_t max_rows = 10'000;
@@ -20,11 +36,9 @@ void drop_expired(const connection& file, const buffer_config& settings, sdk::ho
     const std::uint64_t last = rows.last_before(now - std::min(now, *settings.max_age_ms));
     for (std::uint64_t first = rows.first(); first != 0 && first <= last; first = rows.first()) {
         const buffer_transaction transaction(file, settings);
-        const std::int64_t removed = rows.remove_through(std::min(last, first + max_rows));
+        const std::int64_t lost = rows.drop_through(std::min(last, first + max_rows), drop_cause::age);
         transaction.commit();
-        if (removed == 0) continue;
-        host.count("buffer_expired", removed);
-        host.warning("the buffer ", file.name(), " drops messages that have reached its maximum age");
+        report_drops(host, file, drop_cause::age, lost);
     }
 }
 
@@ -43,7 +57,7 @@ public:
     // Returns the number of dropped messages.
     std::int64_t reserve_by_dropping(std::uint64_t size) {
         std::int64_t dropped = 0;
-        while (!reserve(size) && rows_.first() != 0) dropped += rows_.remove_through(rows_.first());
+        while (!reserve(size) && rows_.first() != 0) dropped += rows_.drop_through(rows_.first(), drop_cause::size);
         return dropped;
     }
 
@@ -75,7 +89,9 @@ void buffer_publisher::connect() {
 
 void buffer_publisher::idle() {
     try {
-        if (file_) drop_expired(*file_, settings_, host());
+        if (!file_) return;
+        drop_expired(*file_, settings_, host());
+        unmark_if_empty(*file_, settings_);
     } catch (const sdk::failure& why) { host().debug(why.what()); }  // the next send reports it
 }
 
@@ -121,11 +137,9 @@ std::uint32_t buffer_publisher::write(const sdk::send_call& call) {
         insert(tree, sdk::view(message.id()), sdk::view(message.metadata().raw()), std::uint64_t{message.is_null()}, message.text());
     }
     rows.note_write(buffer_time_ms(host()));
+    mark_backlog(settings_, true);
     transaction.commit();
-    if (dropped != 0) {
-        host().count("buffer_dropped", dropped);
-        host().warning("the buffer ", file_->name(), " is full and drops messages");
-    }
+    report_drops(host(), *file_, drop_cause::size, dropped);
     return handled;
 }
 
@@ -144,17 +158,53 @@ sdk::status buffer_consumer::control(sdk::control_call& call) {
 std::unique_ptr<connection> buffer_consumer::open_file() {
     std::unique_ptr<connection> file = open_buffer(settings_);
     file->run("PRAGMA synchronous = NORMAL");
+    if (settings_.delete_after_read) taken_ = UINT64_MAX;
     return file;
 }
 
 void buffer_consumer::remove_through(std::uint64_t number) {
     const buffer_transaction transaction(open_connection(), settings_);
-    (void)buffer_rows(open_connection()).remove_through(number);
+    buffer_rows(open_connection()).settle_through(number);
     transaction.commit();
 }
 
 void buffer_consumer::serve() {
-    if (is_asked() && settings_.delete_after_read) drop_expired(open_connection(), settings_, host());
+    if (!settings_.delete_after_read) return;
+    if (is_asked() && taken_ > last_read()) give_up_taken();
+    if (is_asked()) drop_expired(open_connection(), settings_, host());
+    if (backlog_checked_.is_due(std::chrono::seconds(1))) unmark_if_empty(open_connection(), settings_);
+}
+
+void buffer_consumer::take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) {
+    if (!settings_.delete_after_read || was_replaced(open_connection())) return queue_consumer::take(to, receipts, call);
+    const buffer_rows rows(open_connection());
+    if (rows.count_after(last_read()) == 0) return hurry(queue_poll_interval);
+    const buffer_transaction transaction(open_connection(), settings_);
+    queue_consumer::take(to, receipts, call);
+    taken_ = last_read();
+    rows.note_taken(taken_);
+    transaction.commit();
+}
+
+// After an open or a rewind, the route no longer holds what was taken. A stop leaves this to the next run, which can report it.
+void buffer_consumer::give_up_taken() {
+    const connection& file = open_connection();
+    const buffer_rows rows(file);
+    const buffer_transaction transaction(file, settings_);
+    const std::int64_t dropped = rows.give_up_doubtful(drop_cause::size);
+    const std::int64_t expired = rows.give_up_doubtful(drop_cause::age);
+    taken_ = last_read();
+    rows.note_taken(taken_);
+    transaction.commit();
+    report_drops(host(), file, drop_cause::size, dropped);
+    report_drops(host(), file, drop_cause::age, expired);
+}
+
+void buffer_consumer::close() noexcept {
+    try {
+        if (is_stopping() && why_closed() == nullptr && settings_.delete_after_read) unmark_if_empty(open_connection(), settings_);
+    } catch (const std::exception&) {}  // the next reader does it
+    queue_consumer::close();
 }
 
 }  // namespace mqb::sqlite

@@ -36,11 +36,16 @@ private:
     std::unique_ptr<connection> open_file() override;
     void remove_through(std::uint64_t number) override;
     void serve() override;
+    void take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) override;
+    void give_up_taken();
+    void close() noexcept override;
     bool is_drained() override { return !awaits_writer_; }
     std::optional<std::uint64_t> lag() override { return buffer_rows(open_connection()).count_after(last_read()); }
 
     const buffer_config settings_;
     bool awaits_writer_;
+    std::uint64_t taken_ = 0;  // as in the file; the largest number if that is unknown
+    sdk::broker::pace backlog_checked_;
 };
 
 }  // namespace mqb::sqlite

@@ -27,6 +27,8 @@ private:
     sdk::unique_fd directory_;
 };
 
+std::string backlog_mark_of(const buffer_config& settings) { return settings.path + "/backlog"; }
+
 }  // namespace
 
 queue_config queue_of_buffer(const buffer_config& settings) {
@@ -46,6 +48,8 @@ std::unique_ptr<connection> open_buffer(const buffer_config& settings) {
     std::unique_ptr<connection> file = open_queues(queue_of_buffer(settings));
     sqlite3_busy_timeout(file->get(), buffer_lock_timeout_ms);
     file->run("PRAGMA secure_delete = FAST; CREATE TABLE IF NOT EXISTS mqb_writes(number INTEGER PRIMARY KEY, time_ms INTEGER)");
+    file->run("CREATE TABLE IF NOT EXISTS mqb_reader(id INTEGER PRIMARY KEY, taken INTEGER)");
+    file->run("CREATE TABLE IF NOT EXISTS mqb_doubtful(number INTEGER PRIMARY KEY, cause INTEGER)");
     return file;
 }
 
@@ -57,6 +61,16 @@ buffer_transaction::buffer_transaction(const connection& file, const buffer_conf
 buffer_transaction::~buffer_transaction() {
     if (sqlite3_get_autocommit(file_.get()) == 0) sqlite3_exec(file_.get(), "ROLLBACK", nullptr, nullptr, nullptr);
 }
+
+void mark_backlog(const buffer_config& settings, bool has_messages) {
+    const std::string mark = backlog_mark_of(settings);
+    if (has_messages)
+        sdk::unique_fd(::open(mark.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)).close();
+    else
+        ::unlink(mark.c_str());
+}
+
+bool has_backlog_mark(const buffer_config& settings) { return ::access(backlog_mark_of(settings).c_str(), F_OK) == 0; }
 
 std::uint64_t buffer_rows::used_bytes() const {
     const std::uint64_t pages = statement(file_, "PRAGMA page_count")().number(0);
@@ -85,10 +99,30 @@ void buffer_rows::note_write(std::uint64_t time_ms) const {
     insert(time_ms);
 }
 
-std::int64_t buffer_rows::remove_through(std::uint64_t number) const {
+void buffer_rows::note_taken(std::uint64_t number) const { statement(file_, "REPLACE INTO mqb_reader VALUES (1, ?)")(number); }
+
+void buffer_rows::settle_through(std::uint64_t number) const {
+    statement(file_, "DELETE FROM mqb_doubtful WHERE number <= ?")(number);
+    remove_through(number);
+}
+
+std::int64_t buffer_rows::drop_through(std::uint64_t number, drop_cause cause) const {
+    const statement list_taken(
+        file_, "INSERT INTO mqb_doubtful SELECT number, ? FROM mqb_messages WHERE number <= min(?, (SELECT taken FROM mqb_reader))");
+    list_taken(static_cast<std::uint64_t>(cause), number);
+    const std::int64_t doubtful = sqlite3_changes(file_.get());
+    remove_through(number);
+    return sqlite3_changes(file_.get()) - doubtful;
+}
+
+std::int64_t buffer_rows::give_up_doubtful(drop_cause cause) const {
+    statement(file_, "DELETE FROM mqb_doubtful WHERE cause = ?")(static_cast<std::uint64_t>(cause));
+    return sqlite3_changes(file_.get());
+}
+
+void buffer_rows::remove_through(std::uint64_t number) const {
     statement(file_, "DELETE FROM mqb_writes WHERE number <= ?")(number);
     statement(file_, "DELETE FROM mqb_messages WHERE number <= ?")(number);
-    return sqlite3_changes(file_.get());
 }
 
 }  // namespace mqb::sqlite

@@ -109,7 +109,6 @@ void queue_consumer::leave_replaced_file() {
 }
 
 void queue_consumer::take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) {
-    constexpr std::chrono::milliseconds poll_interval{20};
     if (was_replaced(*file_)) leave_replaced_file();
     const statement select(*file_,
                            "SELECT number, id, metadata, is_null, payload FROM mqb_messages WHERE tree = ? AND number > ? ORDER BY number");
@@ -123,7 +122,7 @@ void queue_consumer::take(sdk::batch& to, std::vector<queue_receipt>& receipts, 
         read_ = rows.number(0);
         receipts.push_back({read_, rewinds_});
     }
-    hurry(poll_interval);
+    hurry(queue_poll_interval);
 }
 
 bool queue_consumer::record(const queue_receipt& of, const sdk::settle_entry& /*entry*/) {

@@ -11,6 +11,7 @@
 
 namespace mqb::sqlite {
 
+inline constexpr std::chrono::milliseconds queue_poll_interval{20};
 inline constexpr const char* insert_into_queue = "INSERT INTO mqb_messages(tree, id, metadata, is_null, payload) VALUES (?, ?, ?, ?, ?)";
 
 std::unique_ptr<connection> open_queues(const queue_config& with);
@@ -45,15 +46,15 @@ public:
 protected:
     [[nodiscard]] const connection& open_connection() const noexcept { return *file_; }
     [[nodiscard]] std::uint64_t last_read() const noexcept { return read_; }
+    void close() noexcept override { file_.reset(); }
+    void take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) override;
 
 private:
     virtual std::unique_ptr<connection> open_file();
     virtual void remove_through(std::uint64_t number);
     void open() override;
-    void close() noexcept override { file_.reset(); }
     void serve() override {}
     pollfd watched() override { return {-1, 0, 0}; }
-    void take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override { return true; }
     bool record(const queue_receipt& of, const sdk::settle_entry& entry) override;
     void reply(const queue_receipt& /*of*/, sdk::message_view /*question*/, sdk::message_view /*answer*/) override {}

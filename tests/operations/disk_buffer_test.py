@@ -80,6 +80,32 @@ class Buffer(Case):
                 self.assertLessEqual(self.size(), SMALL + (16 << 10))
                 self.assertEqual(self.rest(), readings(3000)[dropped:] if policy == "drop_oldest" else readings(3000)[:-dropped])
 
+    def test_a_dropped_message_that_is_still_delivered_is_not_counted(self):
+        slow = file("out") | {"steps": [{"limiter": {"messages_per_second": 1000}}]}
+        running = self.send(readings(5000), buffered(slow, max_bytes=SMALL, when_full="drop_oldest"), batch_size=50)
+        dropped = sum(ledger.get("counts", {}).get("buffer_dropped", 0) for ledger in running.ledgers().values())
+        self.assertEqual(dropped + len(self.lines()), 5000)
+
+    def test_a_removed_buffer_is_reported_until_it_is_empty(self):
+        running = self.fill(5)
+        self.wait_for_status(running, delivered=5)
+        self.stop(running)
+        without_buffer = self.write("routes.json", json.dumps({"r": route(self.append([]), file("out"))}))
+
+        def log():
+            done = self.bridge("run", without_buffer, "--drain", "--state-dir", running.state)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return done.stderr
+
+        for _ in range(2):
+            self.assertIn("has unsent messages and no route", log())
+        self.assertEqual(self.rest(), readings(5))
+        self.assertNotIn("unsent messages", log())
+
+    def test_a_failed_forwarder_ends_a_drain_at_a_full_buffer(self):
+        (self.folder / "out").mkdir()
+        self.send(readings(3000), buffered(file("out"), max_bytes=SMALL), code=1)
+
     def test_O09_old_messages_expire_during_an_outage(self):
         running = self.fill(10, max_age="1ms")
         self.until(lambda: self.status(running).get("counts", {}).get("buffer_expired") == 10)
@@ -121,7 +147,9 @@ class Buffer(Case):
         with nats.down():
             running = self.host(r=route(spool, nats.output(self.name)))
             self.wait_for_status(running, state="reconnecting", received=0, lag={"messages": 5})
-        self.wait_for_status(running, state="running", delivered=5)
+            self.assertEqual(self.received(spool), readings(5))  # the question has not claimed the spool
+            self.send(readings(3), spool)
+        self.wait_for_status(running, state="running", delivered=3)
 
 
 class Brokers(Case):

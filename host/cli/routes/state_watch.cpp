@@ -1,5 +1,6 @@
 #include "host/cli/routes/state_watch.hpp"
 
+#include "host/cli/routes/buffer_watch.hpp"
 #include "host/state/letter_archive.hpp"
 
 #include <fmt/format.h>
@@ -78,6 +79,7 @@ void state_watch::refuse_unfinished(const state_notes& notes) {
 }
 
 void state_watch::check(const loaded_routes& loaded, config::findings& found) {
+    buffers_ = buffer_paths_of(loaded.routes);
     proposed_ = {current_.local, current_.shared, {}, {}};
     if (is_server_read_) proposed_.local.deployment = shared_.server->deployment();
     if (!shared_.server) proposed_.local.deployment.clear();
@@ -129,6 +131,7 @@ void state_watch::check_rename(const std::string& route, const config::state_ite
 }
 
 void state_watch::commit() {
+    for (const std::string& text : record_buffers(local_, buffers_)) warn(text);
     const records before = std::exchange(current_, proposed_);
     try {
         if (is_server_read_ && (is_server_new_ || current_.shared != before.shared)) shared_.write_record(current_.shared);

@@ -44,6 +44,7 @@ private:
     const state_notes shared_;
     records current_;
     records proposed_;
+    std::set<std::string> buffers_;  // of the last check
     std::string refusal_;
     bool is_server_read_ = false;
     bool is_server_new_ = false;

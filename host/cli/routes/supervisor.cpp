@@ -93,6 +93,12 @@ void supervisor::watch_forwarders() {
         const auto found = find(forwarder->plan.feeder);
         if (!found) continue;
         watched& feeder = **found;
+        const bool is_needed_again = !feeder.has_ended && forwarder->has_ended && !forwarder->is_retired && !is_stopping_;
+        if (is_needed_again && report_of(*forwarder).snapshot.state == core::route_state::completed && !replay_that_runs(*forwarder)) {
+            end_run(*forwarder);  // the feeder was restarted or reloaded
+            forwarder->has_completed = false;
+            start(*forwarder);
+        }
         is_waiting = is_waiting || !is_over(feeder) || !is_over(*forwarder);
         if (is_over(feeder) && forwarder->route && !forwarder->has_ended)
             forwarder->route->control_input("writer.ended", "{}", [](const core::control_outcome&) {});
