@@ -86,7 +86,8 @@ core::promises dead_letter_source::promised() noexcept {
 
 void dead_letter_source::follow(replay_rules rules, std::shared_ptr<core::branch_receipts> receipts) {
     rules_ = std::move(rules);
-    receipts_ = std::move(receipts);
+    // Receipts are neither used nor stored across routes, because a destination can default to the name of its route.
+    if (!rules_.is_redirected) receipts_ = std::move(receipts);
     if (receipts_) receipts_->skips_branches = rules_.skips_delivered_branches;
 }
 
@@ -95,7 +96,7 @@ void dead_letter_source::prepare(const letter& head, letter_content& content) co
     const core::buffer metadata{reinterpret_cast<const std::uint8_t*>(content.metadata.data()), content.metadata.size(), nullptr};
     const core::counted_block recorded = core::with_expiry_recorded(metadata, rules_.expiry_keys, core::marked_headers::kept);
     if (!recorded.get().is_null()) content.metadata = recorded.get().text();
-    if (gives_stamps_) stamp_for_replay(head, content, !admits_, now_ns());
+    if (gives_stamps_) stamp_for_replay(head, content, !admits_, rules_.is_redirected, now_ns());
 }
 
 letter_archive::attempt dead_letter_source::attempt_of(const batch& from, std::size_t index, std::string error) const {

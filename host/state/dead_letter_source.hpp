@@ -30,6 +30,7 @@ struct replay_rules {
     bool skips_delivered_branches = false;
     std::uint32_t rate = 0;                     // messages per second; 0: no limit
     std::shared_ptr<state_server> server = {};  // replaces the file
+    bool is_redirected = false;                 // the dead letters are those of another route
 };
 
 // Gives each letter that the filter names once, in the order of their ids, and ends; letters that are stored meanwhile wait for the

@@ -84,14 +84,17 @@ std::string stamp_identity(std::string_view metadata) {
     return identity_text(position_prefix, stable_fields);
 }
 
+bool has_any_stamp(const letter& record) { return record.source.find('"' + std::string{stamp_key} + "\":") != std::string::npos; }
+
 bool has_position_stamp(const letter& record) {
     const std::string member = '"' + std::string{stamp_key} + "\":\"" + std::string{position_prefix};
     return record.source.find(member) != std::string::npos;
 }
 
-void stamp_for_replay(const letter& record, letter_content& content, bool is_forced, std::uint64_t now_ns) {
+void stamp_for_replay(const letter& record, letter_content& content, bool is_forced, bool is_redirected, std::uint64_t now_ns) {
     std::string& metadata = content.metadata;
-    std::string stamp = stamp_identity(metadata).empty() ? id_stamp_of(record, content) : std::string{last_stamp(metadata)};
+    const bool needs_id = is_redirected || stamp_identity(metadata).empty();
+    std::string stamp = needs_id ? id_stamp_of(record, content) : std::string{last_stamp(metadata)};
     const bool is_edited = record.source.find(R"("edited_at":)") != std::string::npos;
     stamp[flags_offset] = static_cast<char>(replay_flag + (is_edited ? edited_flag : 0) + (is_forced ? forced_flag : 0));
     std::string age_ms;

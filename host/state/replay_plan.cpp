@@ -40,7 +40,8 @@ bool is_old_file_error(std::string_view error) { return error.starts_with("file 
 }  // namespace
 
 replay_screen::replay_screen(const core::route_definition& route, const core::CustomMiddlewareFactory& middlewares, bool is_route_running)
-    : has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })) {
+    : route_(route.name), is_exactly_once_(route.requires_exactly_once),
+      has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })) {
     for (const core::middleware_definition& middleware : route.input.middlewares) {
         const core::component_traits traits = core::step_traits(middleware, middlewares);
         stages_.push_back({middleware.type + ": ", traits.counts, traits.splits});
@@ -90,6 +91,9 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
             return "it was stored by an earlier version and may be a record that the input could not parse (inspect it with `mqbridge "
                    "dlq show`, then use --force or --unchanged)";
     }
+    if (is_exactly_once_ && record.route != route_ && has_any_stamp(record))
+        return "only its own route can tell whether it was already written (use --force to write it as a new message, or `mqbridge "
+               "state move` if the route was renamed)";
     const auto passed = names_stage ? std::next(failed) : stages_.begin();
     if (has_position_stamp(record)) {
         if (record.error.starts_with("one of the ") || std::any_of(passed, stages_.end(), [](const stage& s) { return s.splits; }))
@@ -115,11 +119,12 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
                                  std::shared_ptr<dead_letter_source_factory> source, const core::CustomMiddlewareFactory& middlewares,
                                  core::CustomEndpointFactory& endpoints, replay_rules rules) {
     const std::string type = "dead letters of " + route.name;  // cannot collide with a plugin's names, which have no spaces
+    if (which.route.empty()) which.route = route.name;
+    rules.is_redirected = which.route != route.name;
     rules.expiry_keys = core::expiry_keys_within(route.output, endpoints, core::letter_path::replay);
     rules.skips_delivered_branches = route.dead_letters.replays_to_failed_branches.value_or(false);
     source->follow(std::move(rules));
     endpoints.add(type, std::move(source));
-    if (which.route.empty()) which.route = route.name;
     core::route_definition replay = route;
     replay.name = replay_name(route.name);
     replay.replayed_route = route.name;

@@ -42,6 +42,8 @@ private:
     bool has_other_writer_ = false;
     bool has_running_windows_ = false;
     bool has_unstored_windows_ = false;
+    const std::string route_;
+    const bool is_exactly_once_;
     const bool has_handler_;
     mutable std::mutex mutex_;
     std::map<std::string_view, tally> skipped_;  // by reason

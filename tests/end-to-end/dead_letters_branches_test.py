@@ -30,8 +30,8 @@ class Branches(Letters):
     edition = 2
     source = {"file": {"path": "in", "format": "raw"}}
 
-    def configure(self, output, **options):
-        routes = {"orders": {"input": self.source, "output": output} | options}
+    def configure(self, output, name="orders", **options):
+        routes = {name: {"input": self.source, "output": output} | options}
         document = {"edition": 2, "routes": routes} if self.edition == 2 else {"routes": routes}
         text = json.dumps(document)
         self.write("routes.yaml", text.replace('"raw"', '"lines"') if self.edition == 2 else text)
@@ -58,6 +58,13 @@ class Branches(Letters):
         self.replay(fanout(branch("a"), fanout(branch("b"), branch("c")), broken("d")), left=2)
         self.replay(fanout(branch("a"), fanout(branch("b"), branch("c")), branch("d")))
         self.assert_files(a=ORDERS, b=ORDERS, c=ORDERS, d=ORDERS)
+
+    def test_O08_a_target_route_neither_uses_nor_leaves_receipts(self):
+        self.fail_all(fanout(branch("a"), broken("b")))
+        self.configure(fanout(branch("a"), branch("b"), broken("c")), "other")
+        self.dlq("replay", "routes.yaml", "--to-route", "other", code=1)
+        self.replay(fanout(branch("a"), branch("b")))
+        self.assert_files(a=sorted(ORDERS * 2), b=sorted(ORDERS * 2))
 
     def test_a_moved_branch_is_skipped_and_a_new_one_in_its_place_is_not(self):
         options = {"concurrency": 2, "steps": [requiring("n"), {"retry": {}}]}

@@ -137,6 +137,15 @@ class Host(routes.Case):
         self.replay()
         self.assertEqual(self.rows(), [-1, -1])
 
+    def test_O08_a_target_route_does_not_drop_a_letter_whose_position_it_knows(self):
+        self.define(source(), table(), {"n": -1})
+        self.load()
+        self.write("r.json", json.dumps({"other": route(source(), table("others"), require=["exactly_once"])}))
+        self.load("elsewhere")
+        self.assertIn("only its own route can tell", self.replay("--to-route", "other", code=1))
+        self.replay("--to-route", "other", "--force")
+        self.assertEqual((self.rows("others"), self.letters()), ([-1, -1], []))
+
     def test_a_reused_id_is_written_only_by_an_unchanged_replay(self):
         self.define(source(BY_ID), table(), {"id": "a", "n": 1}, {"id": "a", "n": 2})
         self.load()

@@ -8,7 +8,8 @@ import subprocess
 import bridge
 import deployment
 import operations
-from operations import AUTHORIZED, copying
+from operations import AUTHORIZED, copying, with_middlewares
+from routes import file, route
 
 
 def long_lines(count):
@@ -104,13 +105,48 @@ class Shared(LifeCycle, deployment.Case):
 
     def test_O02_an_outage_pauses_the_route_until_it_is_over(self):
         self.serve({"r": copying(max_message_bytes=5)})
-        self.wait_for_route(state="running")
+        self.append(["ok"])  # the first batch would wait for the server
+        self.wait_for_route(delivered=1)
         with self.postgres.down():
             self.append(long_lines(1))
             self.wait_for_route(state="paused", dead_lettered=0)
             self.assertEqual(self.get("/metrics").status, 200)
         self.wait_for_route(dead_lettered=1)
         self.assertEqual([self.payload(number) for number in self.listed()], [b"message 0"])
+
+    def test_O02_max_bytes_pauses_the_route_until_a_purge(self):
+        self.refuse(["x" * 90_000])
+        self.append(["y" * 90_000], "r")
+        self.serve({"r": copying("r", max_message_bytes=5) | {"dead_letters": {"max_bytes": 100_000}}})
+        self.wait_for_route(state="paused", dead_lettered=0)
+        self.dlq("purge", 1)
+        self.wait_for_route(dead_lettered=1)
+        self.assertEqual([self.payload(number) for number in self.listed()], [b"y" * 90_000])
+
+    def test_O02_an_outdated_fence_stops_new_letters_but_any_host_replays(self):
+        def exclusive(target):
+            step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl_seconds": 600}}
+            return route(with_middlewares(file("in"), step), file(target), exclusive=True)
+
+        self.refuse(long_lines(3), input=file("r"))
+        self.use_etcd(lease_seconds=60)
+        self.shared["coordinator"]["balance"] = False
+        self.append([], "late")
+        late = route(file("late"), file("none", max_message_bytes=5), exclusive=True)
+        holder = self.add_host("a", {"r": exclusive("a"), "late": late})
+        self.until(lambda: holder.status().get("state") == holder.status("late").get("state") == "running")
+        standby = self.add_host("b", {"r": exclusive("b")})
+        self.until(lambda: standby.status().get("state") == "standby")
+        self.configure({"r": exclusive("c")})
+        self.postgres.sql(
+            f"UPDATE mqb_state SET version = 1, entry_value = '0' WHERE deployment = '{self.deployment}' AND table_name = 'fences'"
+        )
+        for number, name in enumerate("abc", 1):  # no host has c.state
+            self.dlq("replay", number, "routes.json", "--state-dir", f"{name}.state")
+            self.assertEqual(self.lines(name), [f"message {number - 1}"])
+        self.append(long_lines(1), "late")
+        self.until(lambda: holder.status("late").get("state") == "paused")
+        self.assertEqual(self.listed(), [])
 
     def test_O02_two_processes_do_not_replay_the_same_letters(self):
         self.refuse(long_lines(300))
