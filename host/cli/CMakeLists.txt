@@ -143,6 +143,8 @@ add_library(mqb_host STATIC
     state/entry_table.cpp
     state/list.cpp
     state/move.cpp
+    state/parked_files.cpp
+    state/rename_check.cpp
     state/workspace.cpp
     terminal.cpp
     testing/clock_inputs.cpp

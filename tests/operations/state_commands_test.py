@@ -37,9 +37,12 @@ class Case(operations.Case):
     def run_once(self, *options: str, code: int = 0) -> str:
         return self.call("run", "routes.json", "--drain", *options, code=code).stderr
 
-    def lose(self, *folders: str) -> None:
-        for folder in folders:
-            shutil.rmtree(self.folder / folder)
+    def lose(self, *names: str) -> None:
+        for name in names:
+            if (self.folder / name).is_dir():
+                shutil.rmtree(self.folder / name)
+            else:
+                (self.folder / name).unlink()
 
     def open_window(self) -> None:
         self.configure({"r": COUNTING})
@@ -121,6 +124,21 @@ class Directory(Case):
         self.state(*RENAME, "--force")
         self.assert_whole("renamed")
 
+    def test_o11_a_rename_that_abandons_a_position_is_refused_or_reported(self) -> None:
+        self.settings = {"edition": 2}
+        source = {"path": "in", "format": "lines", "resume": True}
+        self.append(["1"])
+        self.configure({"r": {"input": {"file": source}, "output": file("out")}})
+        self.run_once()
+        self.configure({"renamed": {"input": {"file": source}, "output": file("out")}})
+        self.assertIn('"group: r"', self.state(*RENAME, code=2).stderr)
+        record = (self.folder / "state/readers.json").read_text()
+        self.lose("state/readers.json")
+        self.assertIn("not recorded", self.state(*RENAME, code=2).stderr)
+        self.write("state/readers.json", record)
+        self.configure({"renamed": {"input": {"file": source | {"group": "other"}}, "output": file("out")}})
+        self.assertIn('abandons the position "r"', self.state(*RENAME).stderr)
+
 
 class Server(Case, deployment.Case):
     def run_once(self, *options: str, code: int = 0) -> str:
@@ -174,10 +192,35 @@ class Server(Case, deployment.Case):
     def test_o11_state_follows_a_renamed_route(self) -> None:
         self.follow_rename()
 
+    def test_o11_a_rename_keeps_the_scope_of_exactly_once(self) -> None:
+        table = {"sqlx": {"url": "sqlite://data.db", "table": "t"}}
+        self.configure({"renamed": route(self.append([]), table, require=["exactly_once"])})
+        self.assertIn('"exactly_once_scope: r"', self.state(*RENAME, code=2).stderr)
+
+    def test_o11_a_parked_queue_neither_replaces_a_newer_one_nor_is_lost(self) -> None:
+        reader = {"sled": {"path": "queues", "read_from_start": True}}
+        lines = ["1" * 100_000, "2"]
+        self.configure({"r": route(self.append(lines[:1]), {"sled": {"path": "queues"}})})
+        self.run_once()
+        self.state("move", "--to", "server")
+        self.append(lines[1:])
+        self.run_once()
+        self.state("move", "--to", "directory")
+        self.assertNotIn("parked/path/queues", self.stored())
+
+        self.state("move", "--to", "server")
+        self.lose("state", "queues")
+        self.append(["3"])
+        self.run_once()
+        self.assertIn("parked/path/queues stays", self.state("move", "--to", "directory").stderr)
+        self.assertIn((None, "file", "parked"), self.listed())
+        self.lose("queues")
+        self.state("move", "--to", "directory")
+        self.assertEqual(self.received(reader), lines)
+
 
 def content_of(directory: pathlib.Path) -> dict:
-    """Without locks, and without the SQLite caches that belong to one host."""
-    paths = [path for path in directory.glob("instances/**/*") if path.is_file() and path.suffix not in (".lock", ".sqlite")]
+    paths = [path for path in directory.glob("instances/**/*") if path.is_file() and path.suffix != ".lock"]
     content: dict = {str(path.relative_to(directory)): path.read_bytes() for path in paths}
     with contextlib.closing(sqlite3.connect(directory / "letters.db")) as database:
         tables = database.execute("SELECT name FROM sqlite_schema WHERE name IN ('letters', 'originals', 'totals')").fetchall()
@@ -200,7 +243,7 @@ class Releases(Case, deployment.Case):
         self.lose(directory, *stores)
         self.call(*move, "directory")
         self.assertEqual(content_of(self.folder / directory), before)
-        self.assertEqual([table for table in self.stored() if table == "letters" or table.startswith(("files/", "store/"))], [])
+        self.assertEqual([table for table in self.stored() if table == "letters" or table.startswith(("files/", "store/", "parked/"))], [])
 
     def output_of(self, routes: str) -> list[dict]:
         self.write("out", "")
@@ -230,6 +273,24 @@ class Releases(Case, deployment.Case):
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_text(text)
         self.round_trip("routes.json")
+
+    def test_o11_ee04f1f_checkpoint_file(self) -> None:
+        fixture = json.loads((OLD_DATA / "checkpoints-ee04f1f.json").read_text())["sqlx"]
+        self.write("saved.json", fixture["files"]["saved.json"])
+        with contextlib.closing(sqlite3.connect(self.folder / "data.db")) as database:
+            database.executescript("CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (1), (2), (3)")
+        cursor = {"url": "sqlite://data.db", "table": "t", "cursor_column": "id", "cursor_id": "c", "checkpoint_store": "saved.json"}
+        self.write("routes.json", json.dumps({"routes": {"path": route({"sqlx": cursor}, file("out"))}}))
+        (self.folder / "state").mkdir(mode=0o700)
+        self.round_trip("routes.json", "saved.json")
+        self.assertEqual(self.output_of("routes.json"), [{"id": 3}])
+
+    def test_o11_02685801_queue(self) -> None:
+        self.extract("02685801", "--strip-components=1", "Sqlite.sled_queue")
+        queue = {"sled": {"path": "queues", "tree": "é", "delete_after_read": True}}
+        self.write("routes.json", json.dumps({"orders": route(queue, file("out", format="normal"))}))
+        self.round_trip("routes.json", "queues")
+        self.assertEqual([line["payload_base64"] for line in self.output_of("routes.json")], ["AP/+gA=="])
 
     def test_o11_02685801(self) -> None:
         self.configure({"orders": route(file("in"), file("out"))})

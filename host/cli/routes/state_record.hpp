@@ -16,9 +16,9 @@ inline constexpr const char* unfinished_note = "unfinished";
 struct state_record {
     std::map<std::string, std::set<std::string>> paths;  // of stores and files, as written, by route
     // Only a directory has these.
-    std::string deployment;  // whose working copy it is
-    bool is_moved = false;   // by `state move`
-    std::set<std::string> moved_paths;
+    std::string deployment;             // whose working copy it is
+    bool is_moved = false;              // by `state move`
+    std::set<std::string> moved_paths;  // of stores, and the tables in which it has parked files
 
     [[nodiscard]] bool has(const std::string& route, const std::string& path) const;
     // Whether the store is on this disk, and the route's table in it has not been moved to the server.

@@ -103,6 +103,10 @@ void state_watch::check_item(const config::planned_route& route, const config::s
         if (current_.local.is_unmoved(name, path))
             found.error(item.at, item.path,
                         fmt::format(R"(would abandon the local store "{}"; run `mqbridge state move --to server`, or delete it)", path));
+        else if (is_server_read_ && !current_.shared.has(name, path) && path_has_state(path))
+            found.warning(
+                item.at, item.path,
+                fmt::format(R"("{}" was moved without this route; if it has a table there, run `mqbridge state move --to server`)", path));
         return;
     }
     const bool is_present = path_has_state(path);
@@ -134,16 +138,26 @@ void state_watch::commit() {
     for (const std::string& text : record_buffers(local_, buffers_)) warn(text);
     const records before = std::exchange(current_, proposed_);
     try {
-        if (is_server_read_ && (is_server_new_ || current_.shared != before.shared)) shared_.write_record(current_.shared);
+        if (is_server_read_ && (is_server_new_ || current_.shared != before.shared)) write_shared_record();
         is_server_new_ = false;
         if (current_.local != before.local) local_.write_record(current_.local);
     } catch (const std::runtime_error& error) { warn(fmt::format("{}; state that vanishes is not noticed", error.what())); }
     if (current_.routes != before.routes) report_orphans();
+    has_committed_ = true;
+}
+
+// A reload commits on the control thread. If its write fails, the next start repeats it.
+void state_watch::write_shared_record() {
+    if (!has_committed_) return shared_.write_record(current_.shared);
+    upload_ = std::async(std::launch::async, [earlier = std::move(upload_), notes = shared_, record = current_.shared]() mutable {
+        if (earlier.valid()) std::exchange(earlier, {}).wait();
+        notes.write_record(record);
+    });
 }
 
 // This is no warning, because several route files may take turns with one state directory.
 void state_watch::report_orphans() const {
-    if (shared_.server && !is_server_read_) return;
+    if (shared_.server && (!is_server_read_ || has_committed_)) return;
     if (log_.lowest() > core::log_level::info) return;
     for (const std::string& route : routes_with_letters({letters_file_, shared_.server}))
         if (!current_.routes.contains(route))

@@ -5,10 +5,13 @@
 #include "host/cli/routes/state_record.hpp"
 #include "host/state/state_directory.hpp"
 
+#include <future>
+
 namespace mqb::host {
 
 // A store is recorded before its route creates it, because the host may be killed at any time. The destructor corrects that.
-// Used by one thread at a time. All functions may block. A record that cannot be read or written stops no route.
+// Used by one thread at a time. Only the constructor, the first commit and the destructor wait for the server.
+// A record that cannot be read or written stops no route.
 class state_watch {
 public:
     state_watch(const state::state_directory& directory, core::logger& log);
@@ -35,6 +38,7 @@ private:
     void refuse_unfinished(const state_notes& notes);
     void check_item(const config::planned_route& route, const config::state_item& item, config::findings& found);
     void check_rename(const std::string& route, const config::state_item& item, config::findings& found) const;
+    void write_shared_record();
     void report_orphans() const;
     void warn(const std::string& text) const;
 
@@ -48,6 +52,8 @@ private:
     std::string refusal_;
     bool is_server_read_ = false;
     bool is_server_new_ = false;
+    bool has_committed_ = false;
+    std::future<void> upload_;
 };
 
 }  // namespace mqb::host

@@ -3,9 +3,8 @@
 #include "host/cli/state/actions.hpp"
 #include "host/cli/state/backup_file.hpp"
 #include "host/cli/state/entry_table.hpp"
+#include "host/cli/state/file_blocks.hpp"
 #include "host/state/letter_transaction.hpp"
-
-#include <mqb/base/files.hpp>
 
 #include <fmt/format.h>
 
@@ -72,33 +71,24 @@ void back_up_server(backup_writer& backup, state::state_server& server) {
         throw checkpoint_error(fmt::format(R"(the deployment "{}" has no state on {})", server.deployment(), server.address()));
 }
 
-void back_up_file(backup_writer& backup, const std::string& root, const std::string& file) {
-    std::string suffix = file.substr(root.size());
-    if (!suffix.empty() && suffix.front() != '/') suffix.insert(suffix.begin(), '/');
-    std::ifstream stream{file, std::ios::binary};
-    std::string block(std::size_t{1} << 16U, '\0');
-    while (stream) {
-        stream.read(block.data(), static_cast<std::streamsize>(block.size()));
-        backup.add(record_kind::block, suffix, std::string_view{block.data(), static_cast<std::size_t>(stream.gcount())});
-    }
-    if (stream.bad() || !stream.eof()) throw checkpoint_error(file + " cannot be read");
-}
-
 // With a server, what is missing here may be on another host's disk, so it gets no section that a restore would empty.
 void back_up_disk(backup_writer& backup, workspace& site) {
+    const auto add_block = [&](const std::string& suffix, std::string_view block) { backup.add(record_kind::block, suffix, block); };
     for (const std::string& path : section_paths(site)) {
         const std::vector<std::filesystem::path> files = section_files(site, path);
         if (site.server && files.empty()) continue;
         backup.add(record_kind::path, path);
-        for (const std::filesystem::path& file : files) back_up_file(backup, section_root(site, path), file.string());
+        for (const std::filesystem::path& file : files) read_blocks(section_root(site, path), file.string(), add_block);
     }
     for (const auto& [name, item] : site.stores()) {
         entry_table table{site.store_host, *item};
         entry_page page = table.read();
         if (site.server && page.empty()) continue;
         backup.add(record_kind::store, name, {}, path_has_state(item->local_path) ? 1U : 0U);
-        for (; !page.empty(); page = table.read(page.back().key))
+        for (; !page.empty(); page = table.read(page.back().key)) {
             for (const state::server_entry& entry : page) back_up_entry(backup, entry);
+            if (page.back().key.empty()) break;  // it is the only key, and a scan after it would start again
+        }
     }
 }
 
@@ -174,13 +164,7 @@ std::optional<backup_record> restore_entries(backup_reader& backup, entry_table&
 
 std::optional<backup_record> restore_blocks(backup_reader& backup, const std::string& root) {
     std::optional<backup_record> record = backup.next();
-    for (; record && record->kind == record_kind::block; record = backup.next()) {
-        const std::filesystem::path path = std::filesystem::absolute(root + record->key);
-        std::filesystem::create_directories(path.parent_path());
-        const unique_fd file{::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600)};
-        const int error = file.get() < 0 ? errno : base::write_all(file.get(), record->value);
-        if (error != 0) throw std::system_error(error, std::generic_category(), path.string() + " cannot be written");
-    }
+    for (; record && record->kind == record_kind::block; record = backup.next()) append_block(root + record->key, record->value);
     sync_file_system(root);
     return record;
 }

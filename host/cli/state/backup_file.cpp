@@ -1,5 +1,7 @@
 #include "host/cli/state/backup_file.hpp"
 
+#include "host/cli/state/file_blocks.hpp"
+
 #include <mqb/base/files.hpp>
 
 #include <algorithm>
@@ -21,11 +23,6 @@ void require_intact(bool is_intact) {
 
 void append_backup_number(std::string& bytes, std::uint64_t number) {
     for (unsigned shift = 0; shift < 64; shift += 8) bytes += static_cast<char>(number >> shift);
-}
-
-bool stays_in_path(const std::string& suffix) {
-    const std::string closed = suffix + '/';
-    return closed.front() == '/' && closed.find("/../") == std::string::npos && closed.find('\0') == std::string::npos;
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // `state list`. It opens no store, so it works beside a running host.
 #include "host/cli/fleet/registry.hpp"
 #include "host/cli/state/actions.hpp"
+#include "host/cli/state/parked_files.hpp"
 #include "host/state/letter_archive.hpp"
 #include "host/state/route_file_copy.hpp"
 
@@ -65,6 +66,8 @@ private:
             tables_[table.name] = table;
             if (table.name.starts_with("store/") && !stores.contains(table.name))
                 rows_.push_back({"", "store", "no_route", "state:" + table.name, table.bytes, table.entries});
+            if (table.name.starts_with(parked_route_prefix) || table.name.starts_with(parked_path_prefix))
+                rows_.push_back({"", "file", "parked", "state:" + table.name, table.bytes});
             if (!table.name.starts_with(files)) continue;
             const std::string route = table.name.substr(files.size());
             rows_.push_back({route, "checkpoints", condition_of(route), "state:" + table.name, table.bytes});

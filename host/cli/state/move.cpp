@@ -4,6 +4,8 @@
 #include "host/cli/routes/position_record.hpp"
 #include "host/cli/state/actions.hpp"
 #include "host/cli/state/entry_table.hpp"
+#include "host/cli/state/parked_files.hpp"
+#include "host/cli/state/rename_check.hpp"
 #include "host/state/letter_transfer.hpp"
 #include "host/state/route_file_copy.hpp"
 
@@ -85,6 +87,13 @@ public:
         for (const auto& [route, folder] : folders) {
             state::route_file_copy(server, folder, route).upload().value();
             report("the files of " + route);
+            park(parked_route_prefix + route, folder.string(), unshared_files(route, folder));
+        }
+        for (const auto& [name, path] : local_paths()) {
+            std::vector<std::filesystem::path> files = files_of_option(path);
+            // A store can share the directory of a queue, and has moved as tables.
+            std::erase_if(files, [](const std::filesystem::path& file) { return file.filename().string().starts_with("store.sqlite"); });
+            park(name, path, files);
         }
         const std::uint64_t letters = state::copy_letters_to_server(site_.letters_file(), server).value();
         purge_letters({site_.letters_file()}, letters);
@@ -112,6 +121,7 @@ public:
             on_server(table.name)->clear();
             report("the files of " + route);
         }
+        unpark_all();
         const std::uint64_t letters = state::copy_letters_from_server(server, site_.letters_file()).value();
         purge_letters({site_.letters_file(), site_.server}, letters);
         site_.local.write(readers_note, position_record_text(readers));
@@ -124,12 +134,13 @@ public:
         const state_tool_options& options = site_.options;
         std::map<std::string, std::string> new_names;
         position_record readers = readers_in(site_.active);
+        if (readers.empty()) readers = readers_in(site_.local);
         for (const config::planned_route& route : site_.loaded.routes) {
             const std::string& name = route.definition.name;
             // The route that reads a disk buffer is named after the one that fills it.
             if (name != options.new_route && route.feeder != options.new_route) continue;
             const std::string old_name = options.old_route + name.substr(options.new_route.size());
-            if (readers.contains(old_name)) require_same_positions(route, readers.at(old_name));
+            if (!is_resumed_) check_renamed_positions(site_, route, old_name, readers);
             plan_rename(route, old_name);
             new_names[old_name] = name;
         }
@@ -142,6 +153,7 @@ public:
             rename_key(readers, old_name, new_name);
             rename_key(record_.paths, old_name, new_name);
             rename_key(active.paths, old_name, new_name);
+            if (record_.moved_paths.erase(parked_route_prefix + old_name) != 0) record_.moved_paths.insert(parked_route_prefix + new_name);
         }
         if (is_known) site_.active.write(readers_note, position_record_text(readers));
         site_.local.write_record(record_);
@@ -176,15 +188,59 @@ private:
         tables_.push_back({name, std::move(source), std::move(target)});
     }
 
-    static void require_same_positions(const config::planned_route& route, const std::vector<recorded_position>& recorded) {
-        for (const config::reader_position& reader : route.positions) {
-            if (!reader.is_default || reader.name.empty()) continue;
-            if (std::ranges::count(recorded, reader.name, &recorded_position::name) != 0) continue;
-            for (const recorded_position& old : recorded)
-                if (std::ranges::count(route.positions, old.name, &config::reader_position::name) == 0)
-                    throw checkpoint_error(fmt::format(R"({}: the position is named after the route; set "{}: {}" to keep it)", reader.path,
-                                                       reader.option, old.name),
-                                           exit_bad_input);
+    // Queues, buffers and checkpoint files, by their table on the server.
+    [[nodiscard]] std::map<std::string, std::string> local_paths() const {
+        std::map<std::string, std::string> paths;
+        for (const config::planned_route& route : site_.loaded.routes)
+            for (const config::state_item& item : route.inventory)
+                if (item.kind == config::state_kind::file && !item.local_path.empty())
+                    paths[parked_path_prefix + item.local_path] = item.local_path;
+        return paths;
+    }
+
+    // The files of a route that its upload has left out, without those that only a running process needs.
+    [[nodiscard]] std::vector<std::filesystem::path> unshared_files(const std::string& route, const std::filesystem::path& folder) const {
+        const table_pointer shared = on_server(state::route_files_table(route));
+        std::vector<std::filesystem::path> files = files_below(folder);
+        std::erase_if(files, [&](const std::filesystem::path& file) {
+            const std::string name = file.lexically_relative(folder).string();
+            return name.ends_with(".lock") || name.ends_with(".new") || name.ends_with("-shm") || !shared->read({}, name + '\0').empty();
+        });
+        return files;
+    }
+
+    // The host goes on using the originals. Only the directory that has made a copy replaces or discards it.
+    void park(const std::string& name, const std::string& root, const std::vector<std::filesystem::path>& files) {
+        if (files.empty()) return;
+        const table_pointer table = on_server(name);
+        if (!record_.moved_paths.contains(name) && !table->read().empty())
+            return site_.warn(fmt::format("{} is not copied, because the server has {} of another host", root, name));
+        record_.moved_paths.insert(name);
+        site_.local.write_record(record_);
+        park_files(*table, root, files);
+        report(fmt::format("a copy of {} (files: {})", root, files.size()));
+    }
+
+    void unpark(const std::string& name, const std::string& root) {
+        const table_pointer table = on_server(name);
+        if (unpark_files(*table, root))
+            report(root + ", as it was at the move to the server");
+        else if (!record_.moved_paths.contains(name))
+            return site_.warn(fmt::format("{} stays on the server, because {} has such files; move them away and repeat this", name, root));
+        table->clear();
+    }
+
+    void unpark_all() {
+        const std::string_view prefix = parked_route_prefix;
+        const std::map<std::string, std::string> paths = local_paths();
+        const std::vector<state::server_table> tables = site_.server->tables("parked/").value();
+        for (const state::server_table& table : tables) {
+            if (table.name.starts_with(prefix))
+                unpark(table.name, site_.folder_of(table.name.substr(prefix.size())).string());
+            else if (paths.contains(table.name))
+                unpark(table.name, paths.at(table.name));
+            else
+                site_.warn(table.name + " stays on the server, because none of these routes uses it");
         }
     }
 
@@ -201,6 +257,7 @@ private:
         }
         const std::string files = "the files of " + old_name;
         if (site_.server) plan_table(files, on_server(state::route_files_table(old_name)), on_server(state::route_files_table(name)));
+        if (site_.server) plan_table(files, on_server(parked_route_prefix + old_name), on_server(parked_route_prefix + name));
         const bool has_files = !files_below(site_.folder_of(old_name)).empty();
         if (has_files && !files_below(site_.folder_of(name)).empty()) conflict(files);
     }
@@ -252,7 +309,7 @@ private:
         state_record shared = site_.active.read_record().value_or(state_record{});
         for (const config::planned_route& route : site_.loaded.routes)
             for (const config::state_item& item : route.inventory) {
-                if (item.is_local) site_.warn(fmt::format("{} stays on this host: {}", item.path, item.text));
+                if (item.is_local) site_.warn(fmt::format("{} still needs this disk: {}", item.path, item.text));
                 if (item.kind != config::state_kind::store) continue;
                 shared.paths[route.definition.name].insert(item.local_path);
                 if (!path_has_state(item.local_path)) {
