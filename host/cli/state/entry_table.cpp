@@ -46,6 +46,12 @@ entry_page entry_table::read(const std::string& after, const std::string& prefix
     scan.limit = page_entries;
     page = store_host_->apply_all(*store_, item_.path, std::span<const core::store_entry>{&scan, 1});
     std::ranges::sort(page, {}, &state::server_entry::key);
+    // A scan of an embedded store begins after the empty key.
+    const bool has_empty_key = !page.empty() && page.front().key.empty();
+    if (has_empty_key || item_.local_path.empty() || !after.empty() || !prefix.empty()) return page;
+    const core::store_entry lookup = borrowed_entry(core::store_verb::get, prefix, after);
+    const entry_page found = store_host_->apply_all(*store_, item_.path, std::span<const core::store_entry>{&lookup, 1});
+    page.insert(page.begin(), found.begin(), found.end());
     return page;
 }
 
