@@ -310,9 +310,9 @@ void client::recovered() {
     if (std::exchange(is_in_trouble_, false) && !is_muted_) host_.connected();
 }
 
-// librdkafka has no call for this, and no lock. In the audited version, rd_kafka_conf_set stores one aligned int, and a "modified" bit
-// that is set already. Only rd_kafka_broker_fetch_toppars reads that int after the start: for the request, for its timeout, and to
-// compare it with 1,000. Any mix of old and new values below 1,000 is valid there. Check this again before admitting another version.
+// librdkafka has no call for this; 6-live-fetch-wait.patch makes the value atomic. In the audited version, only
+// rd_kafka_broker_fetch_toppars reads it after the start: for the request, for its timeout, and to compare it with 1,000.
+// Any mix of old and new values below 1,000 is valid there. Check this again before admitting another version.
 void client::set_fetch_wait(int milliseconds) {
     for (const char* name : {"fetch.wait.max.ms", "fetch.min.bytes", "socket.timeout.ms", "plugin.library.paths"})
         if (value_of(config_.consumer_options, name)) return;
