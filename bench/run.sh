@@ -27,6 +27,7 @@ python3 bench/stores/bench.py build/bench/bin/mqbridge build/bench/plugins build
 python3 bench/metrics/bench.py build/bench/bin/mqbridge
 python3 bench/isolation/bench.py build/bench/bin/mqbridge
 python3 bench/many_routes/bench.py build/bench/bin
+python3 bench/parallel_steps/bench.py build/bench/bin/mqbridge
 python3 bench/brokers/bench.py build/bench/bin
 /usr/bin/python3 bench/amqp1/bench.py build/bench/bin/mqbridge # Debian's Python has Qpid Proton
 python3 bench/ordered/bench.py build/bench/bin/mqbridge
