@@ -17,6 +17,7 @@ public:
     consumer(const sdk::context& made, const config& with);
 
 private:
+    void begin_part() override { schemas_.begin_batch(); }
     std::optional<payload::byte_block> rewrite(const mqb_message& of, std::string& why) override;
     [[nodiscard]] std::string_view rewritten_metadata() const override { return sdk::view(metadata_.buffer()); }
     [[nodiscard]] bool takes_null() const override { return parts_ != record_parts::value; }
@@ -37,6 +38,9 @@ public:
     static void promise(const config&, sdk::promises& inner) noexcept { inner.clear(MQB_TRANSACTIONAL); }
 
 private:
+    void announce_message(const mqb_list&, std::uint32_t index) override {
+        if (index == 0) schemas_.begin_batch();
+    }
     std::optional<std::string> examine(mqb_message& message, std::vector<payload::byte_block>& made) override;
     [[nodiscard]] bool takes_null() const override { return config_.parts != record_parts::value; }
     void select_topic(const mqb_message& message);

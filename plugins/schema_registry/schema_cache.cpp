@@ -34,15 +34,21 @@ schema_cache::~schema_cache() {
     if (thread_.joinable()) thread_.join();
 }
 
+void schema_cache::begin_batch() {
+    waited_ = {};
+    is_resumed_ = std::exchange(has_timed_out_, false);
+    evict();
+}
+
 const registered_schema& schema_cache::get(const key& wanted) {
     if (fetch_.valid() && is_fetched(0s) && index_.contains(fetching_)) finish_fetch();
     auto found = index_.find(wanted);
     const bool is_stale =
         found != index_.end() && found->second->expires != clock::time_point::max() && found->second->expires < clock::now();
-    if (found == index_.end() || (is_stale && !found->second->schema.converter)) {
+    if (found == index_.end() || (is_stale && !found->second->schema.converter && !is_resumed_)) {
         fetch_now(wanted);
         found = index_.find(wanted);
-    } else if (is_stale && (!fetch_.valid() || is_fetched(0s))) {
+    } else if (is_stale && found->second->schema.converter && (!fetch_.valid() || is_fetched(0s))) {
         // The known version stays in use meanwhile, and also if the registry is down.
         found->second->expires = clock::now() + std::min<clock::duration>(refresh_.value_or(10s), 10s);
         start_fetch(wanted);
@@ -69,12 +75,21 @@ bool schema_cache::recheck(const key& subject, std::string_view reason) {
     return true;
 }
 
-// A registry that is slow but works is waited for, so that a batch with more schemas than the cache holds still makes progress.
-void schema_cache::fetch_now(const key& wanted) {
+// A registry that is slow but works is waited for.
+void schema_cache::wait_for_fetch() {
     const clock::duration patience = std::clamp<clock::duration>(2 * last_duration_, 500ms, 4s);
+    const auto began = clock::now();
+    const bool is_answered = is_fetched(std::min<clock::duration>(patience, 5s - waited_));
+    waited_ += clock::now() - began;
+    if (is_answered) return;
+    has_timed_out_ = true;
+    throw sdk::retry_later("schema_registry: ", text_of(fetching_), ": the registry has not answered yet");
+}
+
+void schema_cache::fetch_now(const key& wanted) {
     for (bool is_wanted = false; !is_wanted;) {
         if (!fetch_.valid()) start_fetch(wanted);
-        if (!is_fetched(patience)) throw sdk::retry_later("schema_registry: ", text_of(fetching_), ": the registry has not answered yet");
+        wait_for_fetch();
         is_wanted = fetching_ == wanted;
         if (const std::string problem = finish_fetch(); is_wanted && !problem.empty())
             throw sdk::retry_later("schema_registry: ", text_of(wanted), ": ", problem);
@@ -120,11 +135,15 @@ std::string schema_cache::finish_fetch() {
     if (const auto old = index_.find(fetching_); old != index_.end()) entries_.erase(old->second);
     entries_.push_front(std::move(made));
     index_[fetching_] = entries_.begin();
-    if (entries_.size() > capacity_) {
+    evict();
+    return {};
+}
+
+void schema_cache::evict() {
+    while (!is_resumed_ && entries_.size() > capacity_) {
         index_.erase(entries_.back().name);
         entries_.pop_back();
     }
-    return {};
 }
 
 }  // namespace mqb::schema_registry

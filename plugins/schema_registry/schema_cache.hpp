@@ -11,6 +11,9 @@
 
 namespace mqb::schema_registry {
 
+// Invariants:
+// - One attempt at a batch waits at most five seconds in total, because the host abandons a call that blocks for ten.
+// - After an attempt has run out of time, the next one evicts nothing and repeats no failed lookup, so the batch makes progress.
 // Threads: one at a time.
 class schema_cache {
 public:
@@ -21,6 +24,7 @@ public:
     schema_cache(const schema_cache&) = delete;
     schema_cache& operator=(const schema_cache&) = delete;
 
+    void begin_batch();
     // Valid until the next call. Throws as registry_client does, also if the answer takes long; the fetch then continues.
     const registered_schema& get(const key& wanted);
     // Looks up the latest version of a subject that has just refused a message. False: the refusal stands without a lookup, because the
@@ -42,6 +46,8 @@ private:
     std::string finish_fetch();
     [[nodiscard]] bool is_fetched(clock::duration patience) const { return fetch_.wait_for(patience) == std::future_status::ready; }
     void fetch_now(const key& wanted);
+    void wait_for_fetch();
+    void evict();
 
     const sdk::host_ref host_;
     std::string last_problem_;
@@ -54,6 +60,9 @@ private:
     std::future<std::pair<registered_schema, clock::duration>> fetch_;
     std::thread thread_;
     clock::duration last_duration_{};
+    clock::duration waited_{};  // in this attempt
+    bool has_timed_out_ = false;
+    bool is_resumed_ = false;
     // A refusal is a subject with a reason. It counts as rechecked when its fetch succeeds, which may be in a retry of the send.
     std::string refusal_of_fetch_;
     std::set<std::string> rechecked_;

@@ -11,6 +11,7 @@ import struct
 import subprocess
 import sys
 import threading
+import time
 import urllib.request
 import uuid
 
@@ -130,7 +131,9 @@ class Registry(servers.Server):
 
 
 class Gateway(http.server.ThreadingHTTPServer):
-    """Stands in front of the registry, checks credentials, counts requests and can be down."""
+    """Stands in front of the registry, checks credentials, counts requests and can be slow or down."""
+
+    delay = 0
 
     def __init__(self, registry, authorization=None):
         self.paths, self.is_down, self.authorization = [], False, authorization
@@ -139,6 +142,7 @@ class Gateway(http.server.ThreadingHTTPServer):
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 gateway.paths.append(self.path)
+                time.sleep(gateway.delay)
                 if gateway.is_down or self.headers["authorization"] != gateway.authorization:
                     return self.send_error(503 if gateway.is_down else 401)
                 with DIRECT.open(registry.url() + self.path) as response:
@@ -462,6 +466,12 @@ class SchemaRegistry(RegistryCase):
             gateway = self.gateway(authorization)
             self.assertEqual(self.decode([a, a, b, b, a], url=gateway.url, **options), ['{"n":1}'] * 5)
             self.assertEqual(len(gateway.paths), requests)
+
+    def test_a_batch_with_many_schemas_passes_a_slow_registry(self):
+        records = [framed(self.server.register(f"{self.name}{n}", record(f"Slow{n}", n="int")), b"\2") for n in range(40)]
+        gateway = self.gateway()
+        gateway.delay = 0.3
+        self.assertEqual(self.decode(records, url=gateway.url, cache_size=2), ['{"n":1}'] * 40)
 
     def derived(self, source):
         """For each record that the output derives a schema for: the id, the types without null, and the value."""

@@ -10,6 +10,7 @@ consumer::consumer(const sdk::context& made, const setting& with)
     : part_consumer(made, with.name, with.policy), most_bytes_(with.most_bytes), passes_all_(with.passes_all) {}
 
 void consumer::fill(const sdk::receive_call& call, source_batch& from, part& to, std::vector<left_out>& out) {
+    begin_part();
     std::uint64_t made = 0;
     for (; from.next < from.messages.count && to.messages.size() < call.max_messages(); ++from.next) {
         mqb_message m;

@@ -21,6 +21,8 @@ public:
     sdk::status settle(sdk::settle_call& call);
 
 private:
+    // Called before the messages of each part are rewritten.
+    virtual void begin_part() {}
     // None: `why` says what is wrong, without a secret. May throw std::bad_alloc.
     [[nodiscard]] virtual std::optional<byte_block> rewrite(const mqb_message& of, std::string& why) = 0;
     // The new metadata of the message that `rewrite` has just changed. Empty: it keeps its own.
