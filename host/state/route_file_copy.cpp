@@ -169,12 +169,35 @@ std::vector<server_operation> route_file_copy::changes(const file_map& before, c
     return operations;
 }
 
+void route_file_copy::start_without_download() {
+    try {
+        may_have_unread_table_ = read_directory().empty();
+    } catch (const std::system_error&) { may_have_unread_table_ = true; }
+}
+
+core::result<void> route_file_copy::require_no_unread_table() {
+    if (may_have_unread_table_) {
+        const auto listed = server_.snapshot(table_, [this](std::string_view table, const server_entry& block) {
+            if (table != table_) return false;
+            if (block.key != files_version_key) has_unread_table_ = true;
+            return !has_unread_table_;
+        });
+        if (!listed) return listed.error();
+        may_have_unread_table_ = false;
+    }
+    if (!has_unread_table_) return {};
+    return core::failure{core::status::bad_config,
+                         "the route started without its files on the state server, so they stay unchanged; restart it to resume from them"};
+}
+
 core::result<void> route_file_copy::upload() try {
     file_map files = read_directory();
     if (!is_in_doubt_ && changes(saved_, files).empty()) {
         saved_ = std::move(files);
         return {};
     }
+    const core::result<void> permission = require_no_unread_table();
+    if (!permission) return permission.error();
     // Plugins write meanwhile. Two equal readings show the directory at one instant.
     constexpr int max_readings = 5;
     for (int reading = 1; reading < max_readings; ++reading) {

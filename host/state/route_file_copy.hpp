@@ -21,6 +21,11 @@ public:
     [[nodiscard]] core::result<bool> download();
     // Makes the table equal to the directory, in one transaction. It needs the server only if a file has changed since the last call.
     [[nodiscard]] core::result<void> upload();
+    // For a route that starts although download() has failed. If the directory is empty, the input may skip past a position that the
+    // table holds. upload() then refuses to replace an existing table, with `bad_config`.
+    void start_without_download();
+
+    [[nodiscard]] const std::filesystem::path& directory() const noexcept { return directory_; }
 
 private:
     struct file_content {
@@ -29,6 +34,7 @@ private:
     };
     using file_map = std::map<std::string, std::shared_ptr<const file_content>>;
 
+    [[nodiscard]] core::result<void> require_no_unread_table();
     [[nodiscard]] file_map read_directory() const;
     [[nodiscard]] std::vector<server_operation> changes(const file_map& before, const file_map& after) const;
 
@@ -39,6 +45,8 @@ private:
     file_map saved_;                        // what the table holds at `version_`
     std::optional<std::uint64_t> version_;  // of the entry "\0"; unset: the next upload replaces the whole table
     bool is_in_doubt_ = false;              // an upload has failed, and may have taken effect
+    bool may_have_unread_table_ = false;
+    bool has_unread_table_ = false;
 };
 
 }  // namespace mqb::state

@@ -89,6 +89,8 @@ struct config : broker::settings, broker::header_settings {
                        .doc("The arguments with which the queue is declared, such as `x-dead-letter-exchange`."),
                    option("start", &config::start)
                        .consumer_only()
+                       .warns(R"([{"without":["queue_type"],"with":{"no_declare_queue":"true"},"local_state":true,)"
+                              R"("text":"the position in the stream is saved in the state directory"}])")
                        .doc("Where the input starts in a stream when it has no stored position: `earliest` (the default), `latest`, an "
                             "offset or an RFC 3339 time."),
                    option("subscribe_mode", &config::subscribe_mode)

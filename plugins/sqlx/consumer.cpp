@@ -6,6 +6,7 @@
 #include "input/queue_source.hpp"
 #include "mysql/capture_source.hpp"
 #include "snapshot/engine.hpp"
+#include "support/state_upload.hpp"
 
 namespace mqb::sqlx {
 
@@ -29,7 +30,8 @@ std::unique_ptr<carried_marks> marks_of(const sdk::context& context, const mysql
 
 }  // namespace
 
-consumer::consumer(const sdk::context& made, const endpoint_config& with) : broker::consumer<receipt>(made) {
+consumer::consumer(const sdk::context& made, const endpoint_config& with)
+    : broker::consumer<receipt>(made), instance_directory_(made.directory()) {
     with.warn_of_server_risks(host());
     if (with.publication)
         source_ = std::make_unique<change_source>(made, with.as_capture());
@@ -41,7 +43,7 @@ consumer::consumer(const sdk::context& made, const endpoint_config& with) : brok
 }
 
 consumer::consumer(const sdk::context& made, const capture_config& with)
-    : broker::consumer<receipt>(made), is_comparison_(with.comparison.has_value()) {
+    : broker::consumer<receipt>(made), instance_directory_(made.directory()), is_comparison_(with.comparison.has_value()) {
     if (is_comparison_) {
         source_ = comparing::make_source(made, with);
         return;
@@ -52,7 +54,7 @@ consumer::consumer(const sdk::context& made, const capture_config& with)
 }
 
 consumer::consumer(const sdk::context& context, const mysql::capture_settings& settings)
-    : broker::consumer<receipt>(context), is_comparison_(settings.comparison.has_value()) {
+    : broker::consumer<receipt>(context), instance_directory_(context.directory()), is_comparison_(settings.comparison.has_value()) {
     if (is_comparison_) {
         source_ = comparing::make_source(context, settings);
         return;
@@ -146,6 +148,11 @@ void consumer::request_snapshot(sdk::operation<sdk::control_call>& call) {
     });
     if (why_closed() != nullptr) return call.complete(*why_closed());
     if (refusal) return call.complete(*refusal);
+    try {
+        support::await_state_upload(instance_directory_);
+    } catch (const sdk::failure& error) {
+        return call.complete(sdk::rejected(error.what(), "; the snapshot is scheduled, but request it again if the route restarts"));
+    }
     call->answer(sdk::join("{\"tables\":[", scheduled, "]}"));
     call.complete(sdk::status::done);
 }

@@ -46,6 +46,7 @@ private:
     void give_back(const receipt& of) override { source_->give_back(of); }
     void flush() override { source_->flush(); }
 
+    std::string instance_directory_;
     std::unique_ptr<source> source_;
     std::unique_ptr<carried_marks> marks_;  // only of a capture
     bool is_comparison_ = false;

@@ -9,7 +9,7 @@ import subprocess
 import bridge
 import operations
 from operations import copying, with_middlewares
-from routes import route
+from routes import file, route
 
 CLONE_NEWNS = 0x20000
 
@@ -55,6 +55,14 @@ class FullDisk(operations.Case):
         self.append(["not JSON either"], "bad")
         self.assert_only_one_route_waits()
         self.assertEqual(len(self.dlq("list")), 2)
+
+    def test_o02_dead_letters_on_a_tmpfs_warn_only_if_delivery_is_required(self):
+        self.append(["x"])
+        source = file("in", mode="group_subscribe", group_id="g")
+        for options in ({}, {"require": ["at_least_once"]}):
+            self.configure({"r": route(source, file("out"), **options)})
+            done = self.bridge("run", "routes.json", "--drain", "--state-dir", "state")
+            self.assertEqual((done.returncode, "is on a tmpfs" in done.stderr), (0, bool(options)), done.stderr)
 
     def test_o11_a_first_start_creates_the_store_later(self):
         self.assert_only_one_route_waits()

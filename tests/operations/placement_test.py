@@ -1,8 +1,10 @@
 """With `state`, checkpoints and stores are on a real PostgreSQL, and survive the loss of a host's disk."""
 
 import json
+import signal
 
 import bridge
+import databases
 import deployment
 import operations
 from routes import file, route
@@ -92,6 +94,33 @@ class Placement(deployment.Case):
             self.assertEqual(host.status()["received"], 0)
         self.wait_until_saved()
         self.assertEqual(host.status()["received"], 1)
+
+    def test_o02_a_lost_slot_is_replaced_only_after_the_old_progress_has_left_the_server(self) -> None:
+        source = self.enterContext(databases.Postgres())
+        source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "CREATE PUBLICATION p FOR TABLE t", "INSERT INTO t VALUES (1)")
+        capture = {"url": source.url(), "publication": "p", "slot_name": "s", "consume": "capture_all", "on_slot_lost": "recreate"}
+        host = self.add_host("a", {"r": route({"postgres_cdc": capture}, file("out"))})
+        slots = "SELECT slot_name, active_pid IS NOT NULL FROM pg_replication_slots"
+        self.until(lambda: source.sql(slots) == [("s", True)])
+        self.until(lambda: any(b"postgres_cdc_snapshot:" in block for block in self.stored().get("files/r", {}).values()))
+        requests = set()
+
+        def has_asked_twice() -> bool:
+            requests.update((self.folder / "a.state/instances/r").glob("upload-*.lock"))
+            return len(requests) > 1
+
+        assert host.process
+        with self.postgres.down():
+            host.process.send_signal(signal.SIGSTOP)
+            source.sql("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots")
+            self.until(lambda: source.sql(slots) == [("s", False)])
+            source.sql("SELECT pg_drop_replication_slot('s')", "INSERT INTO t VALUES (2)")
+            host.process.send_signal(signal.SIGCONT)
+            self.until(lambda: has_asked_twice() or source.sql(slots))
+            self.assertEqual(source.sql(slots), [])
+            self.destroy(host)
+        self.restart(host)
+        self.until(lambda: '{"id":2}' in self.lines())
 
     def test_o02_files_of_any_size_are_copied_except_local_ones(self) -> None:
         self.configure({"r": COPY})

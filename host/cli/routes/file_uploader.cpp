@@ -2,7 +2,10 @@
 
 #include "core/event_relay.hpp"
 #include "host/loading/disposable_thread.hpp"
+#include "host/unique_fd.hpp"
 
+#include <fcntl.h>
+#include <sys/file.h>
 #include <algorithm>
 #include <condition_variable>
 #include <deque>
@@ -16,6 +19,21 @@ struct upload_progress {
     core::failure error{core::status::ok, {}};
     bool has_ended = false;
 };
+
+// Uploads, and then removes the request files that existed before, for which support::await_state_upload waits.
+core::result<void> upload_and_confirm(state::route_file_copy& files) {
+    std::vector<std::filesystem::path> requests;
+    std::error_code error;
+    const std::filesystem::directory_iterator last;
+    for (std::filesystem::directory_iterator next{files.directory(), error}; !error && next != last; next.increment(error)) {
+        const std::string name = next->path().filename().string();
+        if (name.starts_with("upload-") && name.ends_with(".lock")) requests.push_back(next->path());
+    }
+    const core::result<void> uploaded = files.upload();
+    if (!uploaded) return uploaded.error();
+    for (const std::filesystem::path& request : requests) std::filesystem::remove(request, error);
+    return {};
+}
 
 // Uploads at each request and at an interval, and puts `notice` into the route's mailbox when its progress changes. Thread-safe.
 class upload_loop {
@@ -34,7 +52,7 @@ public:
             const std::uint64_t covered = requested_;
             const bool is_last = is_finishing_;
             lock.unlock();
-            const core::result<void> uploaded = copy_->upload();
+            const core::result<void> uploaded = upload_and_confirm(*copy_);
             lock.lock();
             progress_.error = uploaded ? core::failure{core::status::ok, {}} : uploaded.error();
             progress_.has_ended = is_last;
@@ -93,12 +111,13 @@ private:
 // Unless the files are optional:
 // - The first batch of a connection waits for an upload, because the input may have chosen where to start.
 // - Settlements reach the input in their order. While uploads fail they are answered with `retry`, since a stop does not cancel them.
-// A held batch cannot be given back, so it goes on unsaved if its lane ends, or if it is cancelled while uploads fail.
+// A batch cannot be held once its lane ends, or if it is cancelled while uploads fail. With `write_ahead` it is then given back, since its
+// stamps are unsaved. Any other goes on, because its input may be unable to repeat it.
 class uploading_consumer final : public core::consumer, private core::event_relay, private core::mail {
 public:
     uploading_consumer(std::unique_ptr<core::consumer> input, core::mailbox& box, std::shared_ptr<state::route_file_copy> copy,
                        config::file_sharing sharing)
-        : input_(std::move(input)), sharing_(sharing),
+        : input_(std::move(input)), sharing_(sharing), folder_(copy->directory()),
           uploads_(std::make_shared<upload_loop>(std::move(copy), box, static_cast<core::mail&>(*this))) {
         deliver = [](core::mail& notice) noexcept { static_cast<uploading_consumer&>(notice).on_notice(); };
         receiving_.owner = this;
@@ -115,6 +134,10 @@ public:
     ~uploading_consumer() override { uploads_->detach(); }
 
     core::status connect(core::call& request) override {
+        if (!announce_uploads()) {
+            request.texts.set(core::whole_call, "cannot lock " + folder_.string());
+            return core::status::disconnected;
+        }
         if (!has_thread_) has_thread_ = loading::run_detached([uploads = uploads_] { uploads->run(); });
         if (!has_thread_) {
             request.texts.set(core::whole_call, "cannot start a thread");
@@ -202,6 +225,16 @@ private:
 
     [[nodiscard]] std::string failure_text() const { return "cannot save the route's state: " + progress_.error.text; }
 
+    // The lock tells plugins that their requests are answered. Unlike a file, it does not outlive the host.
+    bool announce_uploads() {
+        if (folder_lock_) return true;
+        const int descriptor = ::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (descriptor < 0) return errno == ENOENT;  // then no endpoint has a directory
+        folder_lock_ = std::make_unique<unique_fd>(descriptor);
+        if (::flock(descriptor, LOCK_SH | LOCK_NB) != 0) folder_lock_.reset();
+        return folder_lock_ != nullptr;
+    }
+
     core::status postpone(core::settle_call& request) const {
         request.texts.set(core::whole_call, failure_text());
         return core::status::retry;
@@ -222,9 +255,13 @@ private:
     }
 
     void release_batch() {
-        if (std::exchange(receiving_.upload, 0U) == 0) return;
+        const std::uint64_t awaited = std::exchange(receiving_.upload, 0U);
+        if (awaited == 0) return;
         core::receive_call& upper = *std::exchange(receiving_.upper, nullptr);
-        upper.done(upper, core::status::ok);
+        if (awaited <= progress_.saved || sharing_ != config::file_sharing::write_ahead) return upper.done(upper, core::status::ok);
+        upper.messages = {};
+        input_->free_batch(std::exchange(upper.batch, nullptr));
+        upper.done(upper, core::status::cancelled);
     }
 
     void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t token) override {
@@ -273,6 +310,8 @@ private:
 
     const std::unique_ptr<core::consumer> input_;
     const config::file_sharing sharing_;
+    const std::filesystem::path folder_;
+    std::unique_ptr<unique_fd> folder_lock_;
     const std::shared_ptr<upload_loop> uploads_;
     upload_progress progress_;
     std::deque<held_settlement> held_;

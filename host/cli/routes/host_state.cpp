@@ -2,6 +2,8 @@
 
 #include "host/cli/routes/letter_hint.hpp"
 
+#include <linux/magic.h>
+#include <sys/vfs.h>
 #include <utility>
 
 namespace mqb::host {
@@ -30,6 +32,16 @@ core::result<host_state> open_host_state(const std::filesystem::path& path, cons
 
 core::result<host_state> join_host_state(const std::filesystem::path& path, const scrubber& clean) {
     return state_in(state::state_directory::visit(path), clean);
+}
+
+void host_state::warn_of_volatile_letters(const core::route_definition& route, core::logger& log) const {
+    const bool has_local_letters = !server && !route.dead_letters.endpoint && route.on_error == core::error_policy::dead_letter;
+    if (!route.requires_at_least_once || !has_local_letters || route.connect_only) return;
+    struct statfs about {};
+    if (::statfs(directory.path().c_str(), &about) != 0 || about.f_type != TMPFS_MAGIC) return;
+    log.write(core::log_level::warning, route.name, "",
+              "the state directory is on a tmpfs, so dead letters are lost with the machine or container; "
+              "put --state-dir on a permanent disk, or set \"state\"");
 }
 
 core::instance_directories host_state::instance_directories(core::logger& log) const {

@@ -25,6 +25,8 @@ struct host_state {
     [[nodiscard]] core::dead_letter_stores* letters_for(const core::route_definition& route) const noexcept {
         return route.requires_exactly_once ? letters->without_repeats() : letters.get();
     }
+    // Warns if the route requires at_least_once, and its dead letters would be on a file system in memory.
+    void warn_of_volatile_letters(const core::route_definition& route, core::logger& log) const;
     // Of each endpoint; what cannot be made is told to the log, and the endpoint goes without.
     [[nodiscard]] core::instance_directories instance_directories(core::logger& log) const;
 };

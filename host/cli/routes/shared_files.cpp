@@ -35,6 +35,7 @@ boost::asio::awaitable<core::result<void>> download_files(std::shared_ptr<files_
         error.what = files->downloaded.error().what;
         error.text += files->downloaded.error().text;
         if (files->sharing != config::file_sharing::optional) co_return error;
+        files->copy.start_without_download();
         log->write(core::log_level::warning, route, "", error.text + "; it starts anyway, and may not notice a gap since its last run");
     }
     files->is_ready = true;

@@ -140,6 +140,7 @@ void supervisor::launch(watched& w, const core::CustomEndpointFactory& endpoints
     w.buffer_budget = in_flight_limit(w.plan.definition);
     if (auto points = w.monitor->points()->summaries(); !are_same_points(points, w.earlier.points)) w.earlier.points = std::move(points);
     if (kept_) {
+        kept_->warn_of_volatile_letters(w.plan.definition, log_);
         in.dead_letters = kept_->letters_for(w.plan.definition);
         in.directory_of = kept_->instance_directories(log_);
     }

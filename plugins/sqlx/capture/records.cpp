@@ -55,7 +55,7 @@ void capture_record::save(const std::string& text) {
 }
 
 capture_records::capture_records(const support::checkpoint_context& context, const capture_config& settings)
-    : slot(context, settings, "postgres_cdc:", validate_slot_record),
+    : directory(context.directory), slot(context, settings, "postgres_cdc:", validate_slot_record),
       transaction(context, settings, "postgres_cdc_transaction:", validate_transaction_record),
       stop(context, settings, "postgres_cdc_stop:", validate_stop_record),
       tables(context, settings, "postgres_cdc_tables:", validate_tables_record),

@@ -28,6 +28,7 @@ struct capture_records {
     // Serves `mqbridge checkpoint`.
     sdk::checkpoint_reports handle(const sdk::checkpoint_request& request) const;
 
+    std::string directory;       // of the input; empty if there is none
     capture_record slot;         // SYSTEM/DATABASE/SLOT, where the route last used a slot
     capture_record transaction;  // a line of context, then the numbers of a partial_transaction
     capture_record stop;         // the LSN at which the route left the slot; none while it reads, or after a crash

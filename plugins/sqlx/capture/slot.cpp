@@ -2,6 +2,7 @@
 
 #include "omissions.hpp"
 #include "snapshot/progress.hpp"
+#include "support/state_upload.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 
@@ -129,6 +130,7 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     }
     if (is_invalidated) {
         records_.slot.save(place);  // so that the loss is still known if creating the new slot fails
+        support::await_state_upload(records_.directory);
         drop_slot(database, finished ? config_.slot_name : pending_name());
     }
     if (found && !found->is_invalidated) {
@@ -145,6 +147,7 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     }
     if (!loss.empty()) broker::report_gap(host_, loss);
     records_.slot.save(place);
+    if (!out.is_resumed) support::await_state_upload(records_.directory);
     return out;
 }
 
@@ -159,6 +162,8 @@ void replication_slot::create(postgres& replication, state& to) {
         record->load();
         record->save({});
     }
+    // With the progress of the former slot, another host would skip the snapshot of this one.
+    if (!config_.temporary_slot) support::await_state_upload(records_.directory);
     std::string options = to.needs_snapshot ? "EXPORT_SNAPSHOT" : "NOEXPORT_SNAPSHOT";
     if (has_failover_) options = sdk::join("(FAILOVER, SNAPSHOT '", to.needs_snapshot ? "export" : "nothing", "')");
     try {

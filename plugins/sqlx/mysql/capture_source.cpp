@@ -6,6 +6,7 @@
 #include "change_stream.hpp"
 #include "snapshot/progress.hpp"
 #include "sql/source_lineage.hpp"
+#include "support/state_upload.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
@@ -242,6 +243,7 @@ private:
         announcement_ = session_->announce(position_.context->id, announcement_cancellation_);
         if (is_fresh_) saved_progress_.save(skips_existing_rows() ? snapshots::progress_text({}) : "");
         if (is_fresh_ || is_receiving_) save(position_);
+        if (is_fresh_ || !was_open_) support::await_state_upload(context_.directory);
         if (is_fresh_ || !was_open_) log_start();
         using enum snapshots::history;
         const snapshots::history past = std::exchange(is_fresh_, false) ? fresh : unfinished;
