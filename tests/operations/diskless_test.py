@@ -166,8 +166,13 @@ class Diskless(deployment.Case):
             self.restart(victim)
         self.wait_for_takeover(hosts)
         self.until(self.are_events_acknowledged)
-        self.add_events([self.sent + WINDOW_SECONDS + LATENESS])  # closes the other windows
+        closing_time = self.sent + WINDOW_SECONDS + LATENESS
+        self.add_events([closing_time, closing_time + 1])  # one event alone does not make event time leap
         self.assert_complete()
+        results = [(queue, body["n"]) for queue, messages in self.arrived.items() for body, _ in messages]
+        distinct = len(set(results))
+        print(f"{len(self.definitions)} routes, {KILLS} kills, {self.sent} messages for each route")
+        print(f"{distinct} distinct results, {len(results) - distinct} duplicates")
 
 
 if __name__ == "__main__":

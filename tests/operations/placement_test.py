@@ -23,7 +23,7 @@ class Placement(deployment.Case):
     def wait_until_saved(self) -> None:
         end = str((self.folder / "in").stat().st_size)
         self.until(lambda: "files/r" in self.stored())
-        self.until(lambda: [one["position"] for one in self.checkpoint("show", "a.json")] == [end])
+        self.until(lambda: [one["position"] for one in self.checkpoint("show", "a.json") if one["route"] == "r"] == [end])
 
     def drain_on(self, disk: str) -> str:
         done = self.bridge("run", "routes.json", "--drain", "--state-dir", disk)

@@ -76,6 +76,13 @@ class Declared(bridge.Case):
                 with self.subTest(definition):
                     self.assert_check(definition, code, text)
 
+    def test_O01_replicas_of_a_queue_keep_no_order(self):
+        kafka = {"kafka": {"url": "127.0.0.1:9", "topic": "t", "group_id": "g"}}
+        for order in ({"require": ["ordered"]}, {"order_by": "${payload:k}"}):
+            self.assert_check(reading(**order), 0, "no order between replicas")
+            self.assert_check(reading(exclusive=True, **order), 0, "")
+            self.assert_check(reading(kafka, **order), 0, "")
+
     def test_O02_local_dead_letters_are_a_warning(self):
         self.assert_check(reading(), 0, "lost with its disk", state=None)
 
@@ -152,9 +159,11 @@ class Undeclared(routes.Case):
         self.until(lambda: len(set(client_ids())) > 1)
         return client_ids()
 
-    def test_O01_mqtt_outputs_have_their_own_ids(self):
-        for settings in ({"edition": 2}, {"replicas": 2}):
-            self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(**settings))
+    def test_O01_mqtt_outputs_have_their_own_ids_in_edition_2(self):
+        self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(edition=2))
+
+    def test_O01_mqtt_outputs_of_declared_replicas_have_their_own_ids(self):
+        self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(replicas=2))
 
     def test_O01_an_mqtt_output_of_edition_1_gives_up_a_contested_id(self):
         self.assertEqual(self.connections_of_two_outputs()[0], "mq-bridge-r-out")

@@ -59,16 +59,16 @@ class LifeCycle:
 
     def test_O08_a_replay_takes_a_target_route(self):
         self.refuse(long_lines(4), "old")
-        self.refuse(long_lines(1), "new")
-        self.configure({"new": copying("new")})
-        self.assertIn("select one with --route", self.dlq("replay", "--to-route", "new", "routes.json", code=2))
+        self.refuse(long_lines(1), "renamed")
+        self.configure({"renamed": copying("renamed")})
+        self.assertIn("select one with --route", self.dlq("replay", "--to-route", "renamed", "routes.json", code=2))
         self.assertIn("--rate", self.dlq("replay", "--rate", 0, code=2))
-        self.dlq("replay", 1, "--to-route", "new", "routes.json")
-        self.serve({"new": copying("new")})
-        self.wait_for_route("new", state="running")
+        self.dlq("replay", 1, "--to-route", "renamed", "routes.json")
+        self.serve({"renamed": copying("renamed")})
+        self.wait_for_route("renamed", state="running")
         self.until(lambda: self.metrics().get('mqbridge_orphaned_dead_letters{route="old"}') == 3)
-        self.assertEqual(self.dlq("replay", "--route", "old", "--to-route", "new", "--rate", 10), "old: 3 of 3 replayed\n")
-        self.assertEqual((self.lines(), self.listed(key="route")), (long_lines(4), ["new"]))
+        self.assertEqual(self.dlq("replay", "--route", "old", "--to-route", "renamed", "--rate", 10), "old: 3 of 3 replayed\n")
+        self.assertEqual((self.lines(), self.listed(key="route")), (long_lines(4), ["renamed"]))
 
     def test_O08_retention_counts_what_it_deletes(self):
         limits = {"kept": {}, "young": {"max_age": "30d"}, "r": {"max_age": "1s"}}

@@ -51,7 +51,7 @@ class Case(operations.Case):
 
     def assert_whole(self, name: str = "r") -> None:
         """Nothing is read again, the window has all its events, and the dead letter is there."""
-        self.append(['{"at": "2020-03-01T10:05:00Z"}'])
+        self.append(['{"at": "2020-03-01T10:05:00Z"}'] * 2)  # after a start, one event alone does not advance event time
         self.assertNotRegex(self.run_once("--summary", "counts.json"), "vanished|abandon|no route")
         self.assertEqual(json.loads((self.folder / "counts.json").read_text())["routes"][name]["dead_lettered"], 0)
         self.assertEqual([json.loads(line)["n"] for line in self.lines()], [100])
@@ -164,6 +164,20 @@ class Server(Case, deployment.Case):
         self.assertIn("--to directory", self.call("run", "local.json", "--drain", code=2).stderr)
         self.lose("state", "windows")
         self.assert_whole()
+
+    def test_o11_a_move_from_the_wrong_deployment_is_refused(self) -> None:
+        self.open_local_window()
+        self.state("move", "--to", "server")
+        self.assertIn("(deployment typo)", self.state("move", "--to", "directory", "--state-deployment", "typo", code=1).stderr)
+        self.assertIn("only the local directory", self.call("dlq", "list", "--state-dir", "state").stderr)
+        self.assert_whole()
+
+    def test_o11_a_running_host_reports_vanished_state(self) -> None:
+        self.append([])
+        self.add_host("a", {"r": COUNTING})
+        self.until(lambda: "hosts" in self.stored())  # a host reads the record before it registers
+        self.postgres.sql(f"DELETE FROM mqb_state WHERE deployment = '{self.deployment}' AND table_name = 'host'")
+        self.until(lambda: any("has vanished from" in line for line in self.lines("host.log")))
 
     def test_o11_an_interrupted_move_keeps_hosts_out_and_can_be_repeated(self) -> None:
         self.open_local_window()
