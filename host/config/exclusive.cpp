@@ -28,7 +28,8 @@ std::optional<identity> identity_of(const exclusive_use& use) {
     std::error_code failed;
     const fs::path file{path};
     const fs::path whole = fs::weakly_canonical(fs::absolute(file, failed), failed);
-    const std::string name = (failed ? file : whole).lexically_normal().string();
+    std::string name = (failed ? file : whole).lexically_normal().string();
+    if (name.size() > 1 && name.ends_with('/')) name.pop_back();  // of a directory that does not exist yet
     return identity{is_there ? std::to_string(about.st_dev) + ':' + std::to_string(about.st_ino) : name, name};
 }
 

@@ -67,6 +67,21 @@ void weaken_by_overlap(const planned_ends& ends, const core::route_definition& r
     has.disorder = ends.output_chain.front().name + " keeps only the order of each key, unless the route has require: [ordered]";
 }
 
+// An input that keeps order on request is a queue. It gives each message to any reader, whatever its key.
+void warn_of_divided_order(const route_shape& route, const core::endpoint_definition& input, const known_types& types, findings& to) {
+    const auto factory = types.endpoints.find(input.type);
+    if (!route.is_replicated() || !factory || !input.nested.empty()) return;
+    const auto declared = factory->promise(input.config, core::consumer_side);
+    if (!declared || !declared->has(core::promises::orders_on_request)) return;
+    const std::string text =
+        "there is no order between replicas that divide the messages of input." + input.type + "; set exclusive: true on the route";
+    const auto required = std::ranges::find(route.options.require, "ordered", &requirement::what);
+    if (required != route.options.require.end())
+        to.warning(required->at, required->path, text);
+    else if (route.options.order_by)
+        to.warning(route.options.order_by->at, route.options.order_by->path, text);
+}
+
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints, types.middlewares);
@@ -110,6 +125,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     weaken_by_pipes(ends, *route.has);
     weaken_by_overlap(ends, effective, *route.has);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
+    warn_of_divided_order(from, route.definition.input, types, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
     if ((input.dispositions & core::bit(core::disposition::reject)) == 0)

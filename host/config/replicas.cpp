@@ -98,8 +98,9 @@ public:
 private:
     [[nodiscard]] std::string remedy(state_kind kind) const {
         if (kind == state_kind::file) return R"(keep it on a server, or set "on_conflict: warn" in "replicas" if the disks allow for that)";
-        const bool needs_lease = kind == state_kind::position && route_.is_replicated();
-        return std::string{needs_lease ? "set exclusive: true on the route, and " : ""} + R"(name a server with "state: {url: …}")";
+        if (kind == state_kind::position && route_.is_replicated())
+            return R"(set exclusive: true on the route, and name a server with "state: {url: …}" if there is none)";
+        return R"(name a server with "state: {url: …}")";
     }
 
     void check_step(const core::middleware_definition& step) {

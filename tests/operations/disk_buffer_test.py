@@ -46,6 +46,7 @@ class Buffer(Case):
             running = self.host(r=route(self.append(readings(2000)), buffered(target)))
             self.wait_for_status(running, delivered=2000)
             self.wait_for_status(running, "r_buffer", lag={"messages": 2000})
+            self.until(lambda: "r_buffer: lag in messages: 2000\n" in self.bridge("status", "--state-dir", running.state).stdout)
             running.process.kill()
             running.end()
         self.drain(self.append([], "empty"), buffered(target))
@@ -130,6 +131,7 @@ class Buffer(Case):
         for target, more, text in (
             ({"fanout": [first, buffered(file("b"), path="other")]}, {}, 'set another "name"'),
             ({"fanout": [first, buffered(file("b"), name="other")]}, {}, "is written by"),
+            ({"fanout": [first, buffered(file("b"), name="other", path="./buffer/")]}, {}, "is written by"),
             (buffered(first, path="other"), {}, "behind another buffer"),
             (buffered(None), {}, "would be discarded"),
             (buffered(file("a", pth=1)), {}, "unknown key"),

@@ -68,6 +68,15 @@ class SeparateFiles(operations.Case):
         self.assert_flows(b="b2")
         self.assert_refused_files()
 
+    def test_o13_a_copied_file_does_not_take_a_listener_at_a_start(self):
+        listening = route({"http": {"url": f"127.0.0.1:{servers.free_port()}"}}, {"null": {}})
+        self.team("original", {"original": listening})
+        self.start_host()
+        self.team("copy", {"copy": listening})
+        self.restart_host()
+        self.assert_refused_files("copy")
+        self.wait_for_route("original", state="running")
+
     def test_o13_a_failing_route_rolls_back_only_its_file(self):
         self.start_host()
         once = route({"static": {"body": "x", "count": 1}}, copying(target="once")["output"])

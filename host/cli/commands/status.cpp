@@ -90,6 +90,16 @@ std::string limit_line(const std::string& name, const json::object& route) {
     return line + '\n';
 }
 
+// The backlog of a running route is left to `top`, because it changes all the time.
+std::string backlog_line(const std::string& name, const json::object& route) {
+    const json::value* const lag = route.if_contains("lag");
+    if (text_at(route, "state") != "reconnecting" || lag == nullptr || !lag->is_object()) return {};
+    const char* const unit = lag->get_object().contains("messages") ? "messages" : "bytes";
+    const std::string amount = text_at(lag->get_object(), unit);
+    if (amount == "0" || amount == "-") return {};
+    return fmt::format("{}: lag in {}: {}\n", name, unit, amount);
+}
+
 std::string points_table(const std::string& name, const json::object& route) {
     const std::string heading = '\n' + name + ": " + text_at(route, "guarantee") + '\n';
     const json::value* const points = route.if_contains("points");
@@ -135,6 +145,7 @@ void print(const json::object& status, bool shows_points) {
         for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
         if (shows_points) points += points_table(name, of);
+        causes += backlog_line(name, of);
         causes += limit_line(name, of);
         causes += table_lines(name, r.value());
         causes += warning_lines(name, of);

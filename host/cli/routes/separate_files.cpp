@@ -63,6 +63,13 @@ bool is_file_or_its_directory(const std::string& path, const std::filesystem::pa
     return std::filesystem::equivalent(path, file, ignored) || std::filesystem::equivalent(path, file.parent_path(), ignored);
 }
 
+// Inputs that differ may share a port, which only their plugin can decide.
+bool has_same_listener(const config::planned_route& route, const config::planned_route& other) {
+    const auto listener = route.listeners.find("input");
+    if (!other.is_enabled || listener == route.listeners.end() || listener->second.ends_with(":0")) return false;
+    return route.definition.input.type == other.definition.input.type && route.definition.input.config == other.definition.input.config;
+}
+
 }  // namespace
 
 std::vector<std::string> refused_file::lines() const {
@@ -210,13 +217,22 @@ loaded_routes separate_files::load_chosen(const loader& load) const {
     return loaded;
 }
 
-// A start accepts such routes, unlike a reload, but they must not replace a valid version.
+// A start accepts such routes, unlike a reload, but they must not replace a valid version or take the requests of another file.
 void separate_files::refuse_unusable_routes(loaded_routes& loaded) const {
     for (const config::planned_route& route : loaded.routes) {
         const std::string& name = route.definition.name;
         const auto file = std::ranges::find(candidates_, loaded.file_of_route[name], &candidate::name);
-        if (!route.is_enabled || file == candidates_.end() || !file->is_change() || !file->previous) continue;
+        if (!route.is_enabled || file == candidates_.end() || !file->is_change()) continue;
         loaded.found.in_file(file->name);
+        for (const config::planned_route& other : loaded.routes) {
+            if (!has_same_listener(route, other)) continue;
+            const auto owner = std::ranges::find(candidates_, loaded.file_of_route[other.definition.name], &candidate::name);
+            if (owner == candidates_.end() || owner->is_change()) continue;
+            loaded.found.error({}, name,
+                               fmt::format(R"(the route "{}" of {} already listens on {}; use another address)", other.definition.name,
+                                           owner->name, route.listeners.at("input")));
+        }
+        if (!file->previous) continue;
         if (!route.broken.empty()) loaded.found.error({}, name, "cannot run: " + route.broken);
         if (route.lacks_output) loaded.found.error({}, name, "has no output; write `output: {null: {}}` to discard its messages");
     }
