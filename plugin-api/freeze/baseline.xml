@@ -3,7 +3,7 @@
     <elf-symbol name='mqb_plugin_v1' type='func-type' binding='global-binding' visibility='default-visibility' is-defined='yes'/>
     <elf-symbol name='mqb_witness' type='func-type' binding='global-binding' visibility='default-visibility' is-defined='yes'/>
   </elf-function-symbols>
-  <abi-instr address-size='64' path='witness.c' language='LANG_C99'>
+  <abi-instr address-size='64' path='../../plugin-api/freeze/witness.c' language='LANG_C99'>
     <type-decl name='char' size-in-bits='8' id='a84c031d'/>
     <type-decl name='int' size-in-bits='32' id='95e97e5e'/>
     <type-decl name='long int' size-in-bits='64' id='95e97e5f'/>
@@ -719,6 +719,20 @@
         <var-decl name='batch' type-id='eaa32e2f' visibility='default'/>
       </data-member>
     </class-decl>
+    <class-decl name='mqb_roster' size-in-bits='192' is-struct='yes' visibility='default' id='0901c47f'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='exchange' type-id='fc285b90' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='leave' type-id='187426d8' visibility='default'/>
+      </data-member>
+    </class-decl>
     <class-decl name='mqb_route_distance' size-in-bits='128' is-struct='yes' visibility='default' id='6518aa29'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
@@ -767,6 +781,109 @@
       </data-member>
       <data-member access='public' layout-offset-in-bits='448'>
         <var-decl name='outcomes' type-id='b372b3f5' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_state_entry' size-in-bits='512' is-struct='yes' visibility='default' id='fd1f24fa'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='table' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='128'>
+        <var-decl name='key' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='256'>
+        <var-decl name='value' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='384'>
+        <var-decl name='version' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='448'>
+        <var-decl name='expires_in_ns' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_state_entry_sink' size-in-bits='128' is-struct='yes' visibility='default' id='fe0c5f50'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='self' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='put' type-id='9cf3b93f' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_state_operation' size-in-bits='896' is-struct='yes' visibility='default' id='8c2eb817'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='verb' type-id='3ff5601b' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='condition' type-id='3ff5601b' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='table' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='key' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='value' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='448'>
+        <var-decl name='version' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='512'>
+        <var-decl name='expiry_ns' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='576'>
+        <var-decl name='amount' type-id='9da381c4' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='640'>
+        <var-decl name='limit' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='672'>
+        <var-decl name='flags' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='704'>
+        <var-decl name='result' type-id='3ff5601b' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='736'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='768'>
+        <var-decl name='version_now' type-id='9c313c2d' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='832'>
+        <var-decl name='sum' type-id='9da381c4' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_state_server' size-in-bits='512' is-struct='yes' visibility='default' id='a54de4e5'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='struct_size' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='32'>
+        <var-decl name='reserved' type-id='8f92235e' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='schema' type-id='3ce0de8a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='192'>
+        <var-decl name='create' type-id='c9f0bc41' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='256'>
+        <var-decl name='free' type-id='b7f9d8e6' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='320'>
+        <var-decl name='transact' type-id='f984d1db' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='384'>
+        <var-decl name='tables' type-id='6f9d2e2c' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='448'>
+        <var-decl name='snapshot' type-id='e0fcafb4' visibility='default'/>
+      </data-member>
+    </class-decl>
+    <class-decl name='mqb_state_table_sink' size-in-bits='128' is-struct='yes' visibility='default' id='ee9285f4'>
+      <data-member access='public' layout-offset-in-bits='0'>
+        <var-decl name='self' type-id='eaa32e2f' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='64'>
+        <var-decl name='put' type-id='8b912544' visibility='default'/>
       </data-member>
     </class-decl>
     <class-decl name='mqb_stateless' size-in-bits='192' is-struct='yes' visibility='default' id='8420180c'>
@@ -864,7 +981,7 @@
         <var-decl name='put' type-id='a334534c' visibility='default'/>
       </data-member>
     </class-decl>
-    <class-decl name='mqb_witness' size-in-bits='2432' is-struct='yes' visibility='default' id='b7af1ec7'>
+    <class-decl name='mqb_witness' size-in-bits='2560' is-struct='yes' visibility='default' id='b7af1ec7'>
       <data-member access='public' layout-offset-in-bits='0'>
         <var-decl name='plugin' type-id='5265064c' visibility='default'/>
       </data-member>
@@ -979,6 +1096,12 @@
       <data-member access='public' layout-offset-in-bits='2368'>
         <var-decl name='stateless' type-id='244f9a2b' visibility='default'/>
       </data-member>
+      <data-member access='public' layout-offset-in-bits='2432'>
+        <var-decl name='state_server' type-id='6d03673a' visibility='default'/>
+      </data-member>
+      <data-member access='public' layout-offset-in-bits='2496'>
+        <var-decl name='roster' type-id='8044c31c' visibility='default'/>
+      </data-member>
     </class-decl>
     <typedef-decl name='__int32_t' type-id='95e97e5e' id='33f57a65'/>
     <typedef-decl name='__int64_t' type-id='95e97e5f' id='0c9942d2'/>
@@ -1023,10 +1146,16 @@
     <typedef-decl name='mqb_publisher' type-id='f248b07c' id='6d9071e3'/>
     <typedef-decl name='mqb_publisher_table' type-id='731e7413' id='a2b33688'/>
     <typedef-decl name='mqb_receive' type-id='7692de59' id='d89cfd2e'/>
+    <typedef-decl name='mqb_roster' type-id='0901c47f' id='c94ac84e'/>
     <typedef-decl name='mqb_route_distance' type-id='6518aa29' id='87d6abf8'/>
     <typedef-decl name='mqb_route_settings' type-id='fa704267' id='5ba0c592'/>
     <typedef-decl name='mqb_send' type-id='fdd6081a' id='4a090c2b'/>
     <typedef-decl name='mqb_settle' type-id='e68b0d6b' id='77bdde46'/>
+    <typedef-decl name='mqb_state_entry' type-id='fd1f24fa' id='17cd9a99'/>
+    <typedef-decl name='mqb_state_entry_sink' type-id='fe0c5f50' id='a75179d1'/>
+    <typedef-decl name='mqb_state_operation' type-id='8c2eb817' id='939fd50c'/>
+    <typedef-decl name='mqb_state_server' type-id='a54de4e5' id='6200be64'/>
+    <typedef-decl name='mqb_state_table_sink' type-id='ee9285f4' id='291b8589'/>
     <typedef-decl name='mqb_stateless' type-id='8420180c' id='e7431693'/>
     <typedef-decl name='mqb_status' type-id='3ff5601b' id='dbb5060b'/>
     <typedef-decl name='mqb_store' type-id='51e04e55' id='1d4f7422'/>
@@ -1127,6 +1256,8 @@
     <pointer-type-def type-id='21bcdd79' size-in-bits='64' id='6e506817'/>
     <qualified-type-def type-id='d89cfd2e' const='yes' id='baca175e'/>
     <pointer-type-def type-id='baca175e' size-in-bits='64' id='8022eb9c'/>
+    <qualified-type-def type-id='c94ac84e' const='yes' id='9e8591de'/>
+    <pointer-type-def type-id='9e8591de' size-in-bits='64' id='8044c31c'/>
     <qualified-type-def type-id='87d6abf8' const='yes' id='d03f5b88'/>
     <pointer-type-def type-id='d03f5b88' size-in-bits='64' id='75bd4006'/>
     <qualified-type-def type-id='5ba0c592' const='yes' id='8dbdaf62'/>
@@ -1135,6 +1266,10 @@
     <pointer-type-def type-id='4b64329b' size-in-bits='64' id='5fbbcca3'/>
     <qualified-type-def type-id='77bdde46' const='yes' id='c5af8436'/>
     <pointer-type-def type-id='c5af8436' size-in-bits='64' id='4f4cf814'/>
+    <qualified-type-def type-id='17cd9a99' const='yes' id='642c86a9'/>
+    <pointer-type-def type-id='642c86a9' size-in-bits='64' id='3517c039'/>
+    <qualified-type-def type-id='6200be64' const='yes' id='d1d2e834'/>
+    <pointer-type-def type-id='d1d2e834' size-in-bits='64' id='6d03673a'/>
     <qualified-type-def type-id='e7431693' const='yes' id='fa59c423'/>
     <pointer-type-def type-id='fa59c423' size-in-bits='64' id='244f9a2b'/>
     <qualified-type-def type-id='1d4f7422' const='yes' id='6a946172'/>
@@ -1170,9 +1305,11 @@
     <pointer-type-def type-id='d89cfd2e' size-in-bits='64' id='d8fa0cc1'/>
     <pointer-type-def type-id='4a090c2b' size-in-bits='64' id='08328f78'/>
     <pointer-type-def type-id='77bdde46' size-in-bits='64' id='cf31dadb'/>
+    <pointer-type-def type-id='939fd50c' size-in-bits='64' id='14eab35f'/>
     <pointer-type-def type-id='1d4f7422' size-in-bits='64' id='cd535185'/>
     <pointer-type-def type-id='b59d7dce' size-in-bits='64' id='78c01427'/>
     <pointer-type-def type-id='b6707a38' size-in-bits='64' id='82821772'/>
+    <pointer-type-def type-id='5a6d01c3' size-in-bits='64' id='9cf3b93f'/>
     <pointer-type-def type-id='df727dd6' size-in-bits='64' id='9a057490'/>
     <pointer-type-def type-id='85de528f' size-in-bits='64' id='cdc415f3'/>
     <pointer-type-def type-id='d3c59292' size-in-bits='64' id='62c3f4ac'/>
@@ -1195,8 +1332,12 @@
     <pointer-type-def type-id='e453a929' size-in-bits='64' id='ed803575'/>
     <pointer-type-def type-id='36b53dd3' size-in-bits='64' id='ea00c347'/>
     <pointer-type-def type-id='8c630f16' size-in-bits='64' id='3f00ce08'/>
+    <pointer-type-def type-id='eddcbc0e' size-in-bits='64' id='fc285b90'/>
     <pointer-type-def type-id='d284498e' size-in-bits='64' id='187426d8'/>
+    <pointer-type-def type-id='792ed5ff' size-in-bits='64' id='f984d1db'/>
     <pointer-type-def type-id='791bfa23' size-in-bits='64' id='71c14457'/>
+    <pointer-type-def type-id='5508d5fa' size-in-bits='64' id='e0fcafb4'/>
+    <pointer-type-def type-id='6f7e3222' size-in-bits='64' id='6f9d2e2c'/>
     <pointer-type-def type-id='20643270' size-in-bits='64' id='1512aa4a'/>
     <pointer-type-def type-id='87ec8133' size-in-bits='64' id='eb901647'/>
     <pointer-type-def type-id='09de2cb6' size-in-bits='64' id='76ec1228'/>
@@ -1228,6 +1369,7 @@
     <pointer-type-def type-id='6c2bfcbb' size-in-bits='64' id='b74b853f'/>
     <pointer-type-def type-id='7e4a96aa' size-in-bits='64' id='a334534c'/>
     <pointer-type-def type-id='befe87cc' size-in-bits='64' id='cbcaf17e'/>
+    <pointer-type-def type-id='512f95b2' size-in-bits='64' id='8b912544'/>
     <pointer-type-def type-id='e09cdd5a' size-in-bits='64' id='71cd299c'/>
     <pointer-type-def type-id='48b5725f' size-in-bits='64' id='eaa32e2f'/>
     <pointer-type-def type-id='071a2411' size-in-bits='64' id='67edade5'/>
@@ -1339,6 +1481,20 @@
       <parameter type-id='3ce0de8a'/>
       <return type-id='dbb5060b'/>
     </function-type>
+    <function-type size-in-bits='64' id='5508d5fa'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a75179d1'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='6f7e3222'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='291b8589'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
     <function-type size-in-bits='64' id='20643270'>
       <parameter type-id='eaa32e2f'/>
       <parameter type-id='3ce0de8a'/>
@@ -1410,11 +1566,34 @@
       <parameter type-id='ca7947c0'/>
       <return type-id='dbb5060b'/>
     </function-type>
+    <function-type size-in-bits='64' id='eddcbc0e'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='66d238be'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='a5adcc00'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
     <function-type size-in-bits='64' id='d284498e'>
       <parameter type-id='eaa32e2f'/>
       <parameter type-id='66d238be'/>
       <parameter type-id='a5adcc00'/>
       <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='792ed5ff'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='14eab35f'/>
+      <parameter type-id='b59d7dce'/>
+      <parameter type-id='a75179d1'/>
+      <parameter type-id='4aafb922'/>
+      <parameter type-id='a5adcc00'/>
+      <return type-id='dbb5060b'/>
+    </function-type>
+    <function-type size-in-bits='64' id='5a6d01c3'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='b59d7dce'/>
+      <parameter type-id='3517c039'/>
+      <return type-id='3ff5601b'/>
     </function-type>
     <function-type size-in-bits='64' id='9750b835'>
       <parameter type-id='eaa32e2f'/>
@@ -1545,6 +1724,13 @@
       <parameter type-id='eaa32e2f'/>
       <parameter type-id='3ce0de8a'/>
       <parameter type-id='a5adcc00'/>
+      <return type-id='48b5725f'/>
+    </function-type>
+    <function-type size-in-bits='64' id='512f95b2'>
+      <parameter type-id='eaa32e2f'/>
+      <parameter type-id='3ce0de8a'/>
+      <parameter type-id='9c313c2d'/>
+      <parameter type-id='9c313c2d'/>
       <return type-id='48b5725f'/>
     </function-type>
     <function-type size-in-bits='64' id='6c2bfcbb'>

@@ -473,6 +473,55 @@ MQB_FIELD(mqb_stateless, reserved, 4, 4);
 MQB_FIELD(mqb_stateless, max_workers, 8, 8);
 MQB_FIELD(mqb_stateless, run, 16, 8);
 
+/* ---- state_server.h ---- */
+MQB_VALUE(MQB_STATE_ADD, 5);
+MQB_VALUE(MQB_STATE_CHECK, 6);
+MQB_VALUE(MQB_STATE_CLEAR, 7);
+MQB_VALUE(MQB_STATE_OPTIONAL, 1);
+MQB_TYPE(mqb_state_operation, 112);
+MQB_FIELD(mqb_state_operation, verb, 0, 4);
+MQB_FIELD(mqb_state_operation, condition, 4, 4);
+MQB_FIELD(mqb_state_operation, table, 8, 16);
+MQB_FIELD(mqb_state_operation, key, 24, 16);
+MQB_FIELD(mqb_state_operation, value, 40, 16);
+MQB_FIELD(mqb_state_operation, version, 56, 8);
+MQB_FIELD(mqb_state_operation, expiry_ns, 64, 8);
+MQB_FIELD(mqb_state_operation, amount, 72, 8);
+MQB_FIELD(mqb_state_operation, limit, 80, 4);
+MQB_FIELD(mqb_state_operation, flags, 84, 4);
+MQB_FIELD(mqb_state_operation, result, 88, 4);
+MQB_FIELD(mqb_state_operation, reserved, 92, 4);
+MQB_FIELD(mqb_state_operation, version_now, 96, 8);
+MQB_FIELD(mqb_state_operation, sum, 104, 8);
+MQB_TYPE(mqb_state_entry, 64);
+MQB_FIELD(mqb_state_entry, table, 0, 16);
+MQB_FIELD(mqb_state_entry, key, 16, 16);
+MQB_FIELD(mqb_state_entry, value, 32, 16);
+MQB_FIELD(mqb_state_entry, version, 48, 8);
+MQB_FIELD(mqb_state_entry, expires_in_ns, 56, 8);
+MQB_TYPE(mqb_state_entry_sink, 16);
+MQB_FIELD(mqb_state_entry_sink, self, 0, 8);
+MQB_FIELD(mqb_state_entry_sink, put, 8, 8);
+MQB_TYPE(mqb_state_table_sink, 16);
+MQB_FIELD(mqb_state_table_sink, self, 0, 8);
+MQB_FIELD(mqb_state_table_sink, put, 8, 8);
+MQB_TYPE(mqb_state_server, 64);
+MQB_FIELD(mqb_state_server, struct_size, 0, 4);
+MQB_FIELD(mqb_state_server, reserved, 4, 4);
+MQB_FIELD(mqb_state_server, schema, 8, 16);
+MQB_FIELD(mqb_state_server, create, 24, 8);
+MQB_FIELD(mqb_state_server, free, 32, 8);
+MQB_FIELD(mqb_state_server, transact, 40, 8);
+MQB_FIELD(mqb_state_server, tables, 48, 8);
+MQB_FIELD(mqb_state_server, snapshot, 56, 8);
+
+/* ---- roster.h ---- */
+MQB_TYPE(mqb_roster, 24);
+MQB_FIELD(mqb_roster, struct_size, 0, 4);
+MQB_FIELD(mqb_roster, reserved, 4, 4);
+MQB_FIELD(mqb_roster, exchange, 8, 8);
+MQB_FIELD(mqb_roster, leave, 16, 8);
+
 #undef MQB_HOLDS
 #undef MQB_TYPE
 #undef MQB_FIELD

@@ -13,8 +13,10 @@ export interface _RouteConfigIsolation {
 export interface _RouteConfigDeadLetters {
   "endpoint"?: null | "null" | OutputConfig;
   "max_bytes"?: number | bigint | string | Variable;
+  "max_age_ms"?: number | bigint | Variable;
   "replay_to"?: "all_branches" | "failed_branches" | Variable;
   "stop_after"?: number | bigint | Variable;
+  "max_age"?: string | 0 | Variable;
 }
 
 export interface _RouteConfigHandler {
@@ -316,6 +318,14 @@ export interface _InputDirSpool {
   "source_metadata"?: boolean | Variable | null;
   "poll_interval"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+}
+
+export interface _InputDiskBuffer {
+  "path": string;
+  "max_age_ms"?: number | bigint | Variable;
+  "delete_after_read"?: boolean | Variable;
+  "follows_writer"?: boolean | Variable;
+  "max_age"?: string | 0 | Variable;
 }
 
 export interface _InputFile {
@@ -1284,6 +1294,7 @@ export interface InputConfig {
   "clickhouses"?: _InputClickHouse;
   "dir_spool"?: _InputDirSpool;
   "dirspool"?: _InputDirSpool;
+  "disk_buffer"?: _InputDiskBuffer;
   "file"?: _InputFile;
   "gcs"?: _InputAbfs;
   "grpc"?: _InputGrpc;
@@ -1581,6 +1592,16 @@ export interface _OutputDirSpool {
   "producer_file"?: string;
   "consumer_file"?: string;
   "claim"?: "exclusive" | "warn" | "off" | Variable;
+}
+
+export interface _OutputDiskBuffer {
+  "path": string;
+  "to"?: null | "null" | OutputConfig;
+  "name"?: string;
+  "max_bytes"?: number | bigint | string | Variable;
+  "when_full"?: "block" | "drop_oldest" | "drop_newest" | Variable;
+  "max_age_ms"?: number | bigint | Variable;
+  "max_age"?: string | 0 | Variable;
 }
 
 export interface _OutputElasticsearch {
@@ -2205,6 +2226,7 @@ export interface _OutputMqtt {
   "url": string | ReadonlyArray<string>;
   "topic"?: string | ReadonlyArray<string> | null;
   "client_id"?: string;
+  "unique_client_id"?: boolean | Variable | null;
   "qos"?: number | bigint | Variable;
   "protocol"?: "v5" | "v3" | Variable;
   "envelope"?: boolean | Variable | null;
@@ -2474,6 +2496,7 @@ export interface OutputConfig {
   "clickhouses"?: _OutputClickHouse;
   "dir_spool"?: _OutputDirSpool;
   "dirspool"?: _OutputDirSpool;
+  "disk_buffer"?: _OutputDiskBuffer;
   "elasticsearch"?: _OutputElasticsearch;
   "fanout"?: ReadonlyArray<null | "null" | OutputConfig>;
   "file"?: _OutputFile;
@@ -2930,6 +2953,7 @@ export interface _InputMiddlewareWindow {
   "on_drain"?: "close" | "keep" | Variable;
   "max_bytes"?: number | bigint | string | Variable;
   "id"?: string;
+  "result_id"?: "ids" | "payloads" | "result" | Variable | null;
   "max_ids"?: number | bigint | Variable;
 }
 

@@ -18,8 +18,10 @@ _RouteConfigIsolation = TypedDict("_RouteConfigIsolation", {
 _RouteConfigDeadLetters = TypedDict("_RouteConfigDeadLetters", {
     "endpoint": "None | Literal['null'] | OutputConfig",
     "max_bytes": "int | _String",
+    "max_age_ms": "int",
     "replay_to": "Literal['all_branches'] | Literal['failed_branches']",
     "stop_after": "int",
+    "max_age": "_String | Literal[0]",
 }, total=False)
 
 _RouteConfigHandler = TypedDict("_RouteConfigHandler", {
@@ -321,6 +323,14 @@ _InputDirSpool = TypedDict("_InputDirSpool", {
     "source_metadata": "bool | None",
     "poll_interval": "_String | Literal[0]",
     "max_message_bytes": "int | _String",
+}, total=False)
+
+_InputDiskBuffer = TypedDict("_InputDiskBuffer", {
+    "path": Required["_String"],
+    "max_age_ms": "int",
+    "delete_after_read": "bool",
+    "follows_writer": "bool",
+    "max_age": "_String | Literal[0]",
 }, total=False)
 
 _InputFile = TypedDict("_InputFile", {
@@ -1289,6 +1299,7 @@ InputConfig = TypedDict("InputConfig", {
     "clickhouses": "_InputClickHouse",
     "dir_spool": "_InputDirSpool",
     "dirspool": "_InputDirSpool",
+    "disk_buffer": "_InputDiskBuffer",
     "file": "_InputFile",
     "gcs": "_InputAbfs",
     "grpc": "_InputGrpc",
@@ -1586,6 +1597,16 @@ _OutputDirSpool = TypedDict("_OutputDirSpool", {
     "producer_file": "_String",
     "consumer_file": "_String",
     "claim": "Literal['exclusive'] | Literal['warn'] | Literal['off']",
+}, total=False)
+
+_OutputDiskBuffer = TypedDict("_OutputDiskBuffer", {
+    "path": Required["_String"],
+    "to": "None | Literal['null'] | OutputConfig",
+    "name": "_String",
+    "max_bytes": "int | _String",
+    "when_full": "Literal['block'] | Literal['drop_oldest'] | Literal['drop_newest']",
+    "max_age_ms": "int",
+    "max_age": "_String | Literal[0]",
 }, total=False)
 
 _OutputElasticsearch = TypedDict("_OutputElasticsearch", {
@@ -2210,6 +2231,7 @@ _OutputMqtt = TypedDict("_OutputMqtt", {
     "url": Required["_String | Sequence[_String]"],
     "topic": "_String | Sequence[_String] | None",
     "client_id": "_String",
+    "unique_client_id": "bool | None",
     "qos": "int",
     "protocol": "Literal['v5'] | Literal['v3']",
     "envelope": "bool | None",
@@ -2479,6 +2501,7 @@ OutputConfig = TypedDict("OutputConfig", {
     "clickhouses": "_OutputClickHouse",
     "dir_spool": "_OutputDirSpool",
     "dirspool": "_OutputDirSpool",
+    "disk_buffer": "_OutputDiskBuffer",
     "elasticsearch": "_OutputElasticsearch",
     "fanout": "Sequence[None | Literal['null'] | OutputConfig]",
     "file": "_OutputFile",
@@ -2935,6 +2958,7 @@ _InputMiddlewareWindow = TypedDict("_InputMiddlewareWindow", {
     "on_drain": "Literal['close'] | Literal['keep']",
     "max_bytes": "int | _String",
     "id": "_String",
+    "result_id": "Literal['ids'] | Literal['payloads'] | Literal['result'] | None",
     "max_ids": "int",
 }, total=False)
 
