@@ -6,3 +6,4 @@ mqb_add_python_test(e2e.connect_editions connect_editions_test.py
     PLUGINS connect avro http_bulk ibmmq kafka mongodb object_store schema_registry sqlx)
 mqb_add_python_test(e2e.connect_import_run connect_import_run_test.py Routes PLUGINS connect kafka ibmmq schema_registry SHARED kafka)
 mqb_add_python_test(e2e.connect_import_peers connect_import_run_test.py Peers PLUGINS connect kafka SHARED kafka CONFIGURATIONS long)
+mqb_add_python_test(e2e.connect_config_defs config_defs_test.py PLUGINS connect kafka CONFIGURATIONS long)

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "classes/defined.hpp"
 #include "edition.hpp"
 #include "kafka/endpoints.hpp"
 #include "providers.hpp"
@@ -22,6 +23,7 @@ bool has_class(const definition& entry, const std::string& alias) {
 bool is_mirror_companion(const definition& entry) { return has_class(entry, "MirrorCheckpoint") || has_class(entry, "MirrorHeartbeat"); }
 
 std::pair<std::string, std::string> cluster_aliases(const definition& entry) {
+    if (entry.is_dedicated) return entry.clusters;
     return {entry.value("source.cluster.alias", "source"), entry.value("target.cluster.alias", "target")};
 }
 
@@ -49,11 +51,19 @@ void fold_mirror_connectors(definitions& inputs) {
     std::erase_if(inputs, is_mirror_companion);
 }
 
-std::set<std::string> mirrored_clusters(const definitions& inputs) {
-    std::set<std::string> aliases;
+std::multiset<std::string> mirrored_clusters(const definitions& inputs) {
+    std::multiset<std::string> aliases;
     for (const auto& entry : inputs)
         if (has_class(entry, "MirrorSource")) aliases.insert(cluster_aliases(entry).first);
     return aliases;
+}
+
+// An empty alias can stand for any cluster.
+bool is_target_mirrored(const definition& flow, const std::multiset<std::string>& sources) {
+    const auto [source, target] = cluster_aliases(flow);
+    if (target.empty()) return sources.size() > 1;
+    const std::size_t own_count = source.empty() ? 1 : 0;
+    return sources.contains(target) || sources.count("") > own_count;
 }
 
 std::optional<definition> extract_worker(definitions& inputs) {
@@ -111,7 +121,8 @@ void run_translators(connector& subject) {
     }
     add_error_policy(subject);
     take_framework_properties(subject);
-    subject.config.refuse_unread();
+    const auto classes = classes_named(subject.class_name);
+    for (const auto& key : subject.config.unread()) settle_property(subject.config, key, classes);
 }
 
 void add_wrapped_comment(node& target, const std::string& sentence) {
@@ -147,24 +158,26 @@ public:
         if (worker_) report("worker", worker_->notes, ignored_worker_keys(*worker_));
     }
 
-    void add(definition input, const std::set<std::string>& mirror_sources) {
+    void add(definition input, const std::multiset<std::string>& mirror_sources) {
         const auto* fallback = has_class(input, "MirrorSource") ? byte_array_converter : json_converter;
         if (!input.is_dedicated) inherit_worker(worker_ ? &*worker_ : nullptr, fallback, input);
         for (auto& [key, entry] : input.entries) entry.value = providers_.replace(entry.value);
         connector subject;
-        subject.has_onward_mirror = mirror_sources.contains(cluster_aliases(input).second);
+        subject.has_onward_mirror = is_target_mirrored(input, mirror_sources);
         subject.config = properties(input.file, std::move(input.entries));
         subject.notes = input.notes;
         run_translators(subject);
         if (input.is_paused) subject.note("The connector is paused or stopped; remove `enabled: false` to run its route.");
         add_routes(subject, input.is_paused);
+        mark_gaps(subject);
         variables_.merge(subject.variables);
-        report(subject.name, subject.notes, subject.config.ignored());
+        report(subject.name, subject.notes, subject.config.spellings(property::use::ignored));
+        if (const auto undefined = subject.config.spellings(property::use::undefined); !undefined.empty())
+            result_.notices.push_back(subject.name + ": ignored, because their class does not define them: " + join(undefined, ", "));
         for (const auto& refusal : subject.config.refusals()) result_.refusals.push_back(refusal + " (connector " + subject.name + ")");
     }
 
     import_result finish() {
-        if (!result_.refusals.empty()) return result_;
         const std::string edition_line = edition_ == 2 ? "edition: 2\n" : "";
         const auto body = edition_line + node::map({{"routes", routes_}}).yaml();
         variables_.insert(providers_.variables().begin(), providers_.variables().end());
@@ -188,6 +201,17 @@ private:
         }
         if (!is_unique)
             subject.config.refuse("name", "gives the same route or variable names as another connector; import them separately");
+    }
+
+    void mark_gaps(const connector& subject) {
+        const auto refusals = subject.config.refusals();
+        if (refusals.empty()) return;
+        const std::string& first = subject.routes.empty() ? subject.name : subject.routes.front().name;
+        node& gaps = routes_[first]["TODO"];
+        gaps.comment("The route lacks these parts. Add them, then remove this key.");
+        for (const auto& refusal : refusals) gaps.append(literal(refusal));
+        for (const auto& source : subject.routes)
+            if (source.name != first) routes_[source.name]["TODO"].append(literal("see the route " + first));
     }
 
     void report(const std::string& name, const std::vector<std::string>& notes, const std::vector<std::string>& ignored) {

@@ -10,16 +10,17 @@
 namespace mqb::connect_import {
 namespace {
 
-constexpr const char* usage = R"(usage: mqbridge-connect-import FILE... [--worker FILE] [--edition 1|2] > routes.yaml
+constexpr const char* usage = R"(usage: mqbridge-connect-import FILE... [--worker FILE] [--edition 1|2] [--partial] > routes.yaml
 
 Prints the routes that replace Kafka Connect connectors or MirrorMaker 2. It connects to nothing.
 
   FILE           connector JSON, a properties file, or Strimzi resources; - is standard input
   --worker FILE  the worker's properties or KafkaConnect resource, for its converters, servers and login
   --edition 1|2  the edition of the route file; the default is 2
+  --partial      print the routes despite errors; they fail `mqbridge check` until you resolve each TODO
 
 Assumptions and ignored properties are listed on standard error. If a property that changes the data
-cannot be honoured, it is named, no route is printed, and the exit code is 2.
+cannot be honoured, it is named, the exit code is 2, and only --partial prints routes.
 )";
 
 definitions read_file(const std::string& path) {
@@ -49,6 +50,7 @@ int edition_of(std::string_view text) {
 struct import_request {
     definitions inputs;
     int edition = 2;
+    bool is_partial = false;
 };
 
 import_request read_arguments(const std::vector<std::string>& arguments) {
@@ -60,6 +62,8 @@ import_request read_arguments(const std::vector<std::string>& arguments) {
             found = read_worker(*argument);
         } else if (argument->starts_with("--worker=")) {
             found = read_worker(argument->substr(argument->find('=') + 1));
+        } else if (*argument == "--partial") {
+            request.is_partial = true;
         } else if (*argument == "--edition") {
             if (++argument == arguments.end()) throw std::runtime_error("--edition must be 1 or 2");
             request.edition = edition_of(*argument);
@@ -91,8 +95,12 @@ int run(const std::vector<std::string>& arguments) {
     const auto result = import_connectors(std::move(request.inputs), request.edition);
     for (const auto& notice : result.notices) print_diagnostic("note", notice);
     for (const auto& refusal : result.refusals) print_diagnostic("error", refusal);
-    if (!result.refusals.empty()) return 2;
-    if (std::fputs(result.route_file.c_str(), stdout) >= 0 && std::fflush(stdout) == 0) return 0;
+    const bool is_complete = result.refusals.empty();
+    if (!is_complete && !request.is_partial) {
+        print_diagnostic("note", "--partial prints the routes without these parts, for you to complete");
+        return 2;
+    }
+    if (std::fputs(result.route_file.c_str(), stdout) >= 0 && std::fflush(stdout) == 0) return is_complete ? 0 : 2;
     std::perror("error: cannot write the routes");
     return 1;
 }

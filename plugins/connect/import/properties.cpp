@@ -92,15 +92,16 @@ void properties::refuse(std::string_view key, std::string_view reason) {
     refusals_.emplace(key, place + ": " + name + ": " + std::string(reason));
 }
 
-void properties::refuse_unread() {
-    for (const auto& [key, entry] : entries_)
-        if (entry.state == property::use::unread) refuse(key, "is not supported and may change the data; remove it if it does not");
+std::vector<std::string> properties::unread(std::string_view prefix) const {
+    auto result = keys(prefix);
+    std::erase_if(result, [this](const std::string& key) { return entries_.at(key).state != property::use::unread; });
+    return result;
 }
 
-std::vector<std::string> properties::ignored() const {
+std::vector<std::string> properties::spellings(property::use state) const {
     std::vector<std::string> result;
     for (const auto& [key, entry] : entries_)
-        if (entry.state == property::use::ignored) result.push_back(entry.spelling.empty() ? key : entry.spelling);
+        if (entry.state == state) result.push_back(entry.spelling.empty() ? key : entry.spelling);
     return result;
 }
 

@@ -13,7 +13,7 @@
 namespace mqb::connect_import {
 
 struct property {
-    enum class use { unread, taken, ignored, refused };
+    enum class use { unread, taken, ignored, undefined, refused };
 
     std::string value;
     /// `FILE` or `FILE:LINE`.
@@ -23,7 +23,7 @@ struct property {
     std::string spelling = {};
 };
 
-/// Each property must be taken, ignored as tuning, or refused; one that is left unread is refused at the end.
+/// Each property must be taken, ignored as tuning, or refused; one that is left unread goes to `settle_property`.
 /// Nothing throws: after a refusal, a translator continues with the fallback, so that all refusals are printed together.
 /// Values are trimmed, as Connect trims them.
 class properties {
@@ -57,11 +57,12 @@ public:
     void accept(names patterns);
     /// The key need not be set. The reason must not quote a value that can hold a secret. Only a key's first refusal is kept.
     void refuse(std::string_view key, std::string_view reason);
-    void refuse_unread();
 
     [[nodiscard]] const std::string& place() const { return place_; }
     table& entries() { return entries_; }
-    [[nodiscard]] std::vector<std::string> ignored() const;
+    [[nodiscard]] std::vector<std::string> unread(std::string_view prefix = {}) const;
+    /// The properties in this state, as the file spells them.
+    [[nodiscard]] std::vector<std::string> spellings(property::use state) const;
     [[nodiscard]] std::vector<std::string> refusals() const;
 
 private:

@@ -28,14 +28,24 @@ constexpr translator translators[] = {
     {"org.apache.kafka.connect.file.FileStreamSinkConnector", sink_class, translate_file_sink},
 };
 
+bool has_name(const translator& entry, std::string_view class_name) {
+    const auto alias = simple_name(entry.class_name);
+    return class_name == entry.class_name || class_name == alias || std::string(class_name) + "Connector" == alias;
+}
+
 }  // namespace
 
 const translator* find_translator(std::string_view class_name) {
-    for (const auto& entry : translators) {
-        const auto alias = simple_name(entry.class_name);
-        if (class_name == entry.class_name || class_name == alias || std::string(class_name) + "Connector" == alias) return &entry;
-    }
+    for (const auto& entry : translators)
+        if (has_name(entry, class_name)) return &entry;
     return nullptr;
+}
+
+std::vector<std::string> classes_named(std::string_view class_name) {
+    std::vector<std::string> classes;
+    for (const auto& entry : translators)
+        if (has_name(entry, class_name)) classes.emplace_back(entry.class_name);
+    return classes;
 }
 
 std::vector<std::string> supported_classes() {

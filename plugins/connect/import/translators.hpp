@@ -22,6 +22,9 @@ void translate_debezium_mongodb(connector& source);
 void translate_file_source(connector& source);
 void translate_file_sink(connector& sink);
 
+/// Accounts for the tuning, heartbeats and signals that all of Debezium's sources share.
+void take_capture_tuning(connector& source);
+
 /// Runs after the connector's translator, and adds the converters, transforms and predicates to its routes.
 void translate_records(connector& subject);
 /// Whether a source's converters or transforms need its records as `json_with_schema`.
@@ -37,6 +40,8 @@ struct translator {
 
 /// Accepts Connect's aliases: the class without its package, and that without `Connector`. Returns null for an unknown class.
 const translator* find_translator(std::string_view class_name);
+/// Every class that the name can mean. Several vendors' classes have the same alias.
+std::vector<std::string> classes_named(std::string_view class_name);
 std::vector<std::string> supported_classes();
 
 }  // namespace mqb::connect_import

@@ -14,6 +14,8 @@ WORKER = {"bootstrap.servers": "PLAINTEXT://k1:9092, k2:9092"} | STRINGS
 FLOW = {"clusters": "a, b", "a.bootstrap.servers": "a:9092", "b.bootstrap.servers": "b:9092", "a->b.enabled": "true"}
 UNCOMMITTED = {"consumer_options": {"isolation.level": "read_uncommitted"}}
 MIRROR = "org.apache.kafka.connect.mirror."
+CAPTURE = {"connector.class": "MySqlConnector", "database.hostname": "127.0.0.1", "topic.prefix": "p"}
+JDBC_SINK = {"connector.class": "io.confluent.connect.jdbc.JdbcSinkConnector", "connection.url": "jdbc:sqlite:d", "topics": "a.b"}
 
 
 def resource(kind, name="out", **spec):
@@ -82,8 +84,10 @@ class Files(Case):
 
 class Refusals(Case):
     def test_all_are_named_and_no_route_is_printed(self):
-        errors = self.refused([SOURCE, SINK | {"odd": "sesame", "errors.tolerance": "some"}, {"name": "x", "connector.class": "a.B"}])
-        self.assertRegex(errors, r"errors.tolerance: 'some'.*\n.*odd: .*\(connector out\)\n.*a.B is not supported")
+        errors = self.refused(
+            [SOURCE, SINK | {"consumer.override.odd": "sesame", "errors.tolerance": "some"}, {"name": "x", "connector.class": "a.B"}]
+        )
+        self.assertRegex(errors, r"odd: .*\n.*errors.tolerance: 'some'.*\(connector out\)\n.*a.B is not supported")
         self.assertNotIn("sesame", errors)
 
     def test_a_workers_property_is_named_with_its_line(self):
@@ -111,6 +115,59 @@ class Refusals(Case):
         self.imported(SINK | {"tasks.max": 4}, WORKER | {"plugin.path": "/x", "consumer.max.poll.records": 5})
         notes = ["note: worker: ignored: plugin.path", "note: out: ignored: tasks.max, consumer.max.poll.records"]
         self.assertEqual(self.result.stderr.splitlines(), notes)
+
+
+class Definitions(Case):
+    def test_p05_undefined_properties_and_defaults_change_nothing(self):
+        unwrap = {"transforms": "u", "transforms.u.type": "io.debezium.transforms.ExtractNewRecordState"}
+        for config, key, value, label in (
+            (SINK, "topic.creation.default.partitions", "3", "define them"),
+            (SINK, "value.converter.decimal.format", "NUMERIC", "define them"),
+            (JDBC_SINK, "primary.key.mode", "record_key", "define them"),
+            (JDBC_SINK, "table.name.normalize", "true", "define them"),
+            (CAPTURE, "database.includes.list", "a", "define them"),
+            (CAPTURE | unwrap, "transforms.u.operation.header", "true", "define them"),
+            (CAPTURE | unwrap, "transforms.u.drop.fields.from.key", "false", "ignored"),
+            (CAPTURE, "skip.messages.without.change", "false", "ignored"),
+        ):
+            with self.subTest(key):
+                done = self.attempt(config | {key: value})
+                self.assertEqual((done.returncode, done.stdout), (0, self.attempt(config).stdout))
+                self.assertIn(f"{label}: {key}\n", done.stderr)
+        self.assertIn("NO MORE RECORDS", self.attempt(CAPTURE | {"include.schema.changes": "true"}).stdout)
+
+    def test_p05_what_a_class_reads_is_refused(self):
+        for config, key in (
+            (CAPTURE, "skip.messages.without.change"),
+            (CAPTURE, "message.key.columns"),
+            (CAPTURE, "database.tinyInt1isBit"),
+            (JDBC_SINK, "connection.ssl"),
+            (JDBC_SINK | {"connector.class": "JdbcSinkConnector"}, "primary.key.mode"),
+        ):
+            self.assertIn(f"{key}: ", self.refused(config | {key: "true"}))
+
+    def test_p05_a_partial_route_fails_check_until_it_is_completed(self):
+        own = {"transforms": "t", "transforms.t.type": "my.Filter", "transforms.t.key": "sesame"}
+        done = self.run_import("-", "--partial", stdin=json.dumps(SINK | own | {"consumer.override.bootstrap.servers": "127.0.0.1:9"}))
+        self.assertEqual(done.returncode, 2)
+        self.assertNotIn("sesame", done.stdout)
+        self.assertIn("routes.out.TODO", self.bridge("check", self.write("routes.yaml", done.stdout)).stderr)
+        text, _, gaps = done.stdout.partition("    TODO:")
+        self.assertIn("transforms.t.type", gaps)
+        self.assertIn("transforms[0]: type names my.Filter", self.bridge("check", self.write("routes.yaml", text)).stderr)
+        self.assertEqual(self.bridge("check", self.write("routes.yaml", text.replace("my.Filter", "Filter"))).returncode, 0)
+
+    def test_p05_a_partial_route_has_no_refused_secret(self):
+        url = "http://ada:sesame,x@127.0.0.1:9"
+        for config in (
+            {"connector.class": "a.B", "url": url},
+            {"connector.class": "ElasticsearchSink", "connection.url": url},
+            {"consumer.override.bootstrap.servers": url},
+            {"value.converter": "AvroConverter", "value.converter.schema.registry.url": url},
+        ):
+            done = self.run_import("-", "--partial", stdin=json.dumps(SINK | config))
+            self.assertIn("TODO", yaml.safe_load(done.stdout)["routes"]["out"])
+            self.assertNotIn("sesame", done.stdout + done.stderr)
 
 
 class Worker(Case):
@@ -238,6 +295,15 @@ class MirrorMaker(Case):
         mirrors = [route["output"]["kafka"]["mirror"] for route in self.imported(properties(settings)).values()]
         self.assertEqual(mirrors, [{"replication_factor": 2}] * 2)
         self.assertIn("mqbridge.origin", self.result.stderr)
+
+    def test_p05_an_empty_alias_and_separator_keep_the_names_of_topics(self):
+        empty = {"source.cluster.alias": "", "replication.policy.separator": ""}
+        servers = {"source.bootstrap.servers": "a:9092", "b.bootstrap.servers": "b:9092"}
+        route = self.imported(properties({"clusters": "source, b", "source->b.enabled": "true"} | servers | empty))["source-to-b"]
+        self.assertEqual(route["input"]["kafka"]["mirror"], {"mirrormaker_alias": "", "mirrormaker_topic": "mm2-offsets.source.internal"})
+        self.assertEqual(route["output"]["kafka"]["mirror"], {"origin_header": False, "replication_factor": 2})
+        routes = self.imported(properties(FLOW | {"b->a.enabled": "true"} | empty))
+        self.assertEqual([flow["output"]["kafka"]["mirror"] for flow in routes.values()], [{"replication_factor": 2}] * 2)
 
     def test_a_flow_to_an_unlisted_cluster_is_refused(self):
         self.assertIn("connector:5: a->c.enabled: ", self.refused(properties(FLOW | {"a->c.enabled": "true"})))

@@ -26,7 +26,6 @@ struct settings {
         return sdk::options(
             option("exclude", &settings::exclude).doc("Input: regular expressions for the whole names of topics that are not mirrored."),
             option("mirrormaker_alias", &settings::mirrormaker_alias)
-                .not_empty()
                 .doc("Input: MirrorMaker 2's alias of the source cluster. A partition without a committed offset starts where MirrorMaker "
                      "stopped."),
             option("mirrormaker_topic", &settings::mirrormaker_topic)

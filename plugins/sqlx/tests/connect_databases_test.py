@@ -368,7 +368,6 @@ class Imported(ImportCase):
             (sink, "connection.url", "jdbc:mysql://ada:hunter2@localhost/a"),
             (sink, "connection.url", "jdbc:mysql://localhost/a?password=x&hunter2"),
             (mysql, "column.exclude.list", "mqb.a.card"),
-            (mysql, "include.schema.changes", "true"),
             (mysql, "table.include.list", "(?!a).*"),
         ]
         for config, key, value in cases:

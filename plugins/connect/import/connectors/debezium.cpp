@@ -72,7 +72,8 @@ std::string take_database_address(properties& config, std::string_view default_p
 
 bool takes_snapshot(properties& config) {
     const auto mode =
-        config.take_choice("snapshot.mode", "initial", {"initial", "when_needed", "exported", "no_data", "never", "schema_only"});
+        config.take_choice("snapshot.mode", "initial",
+                           {"initial", "when_needed", "exported", "no_data", "never", "schema_only", "recovery", "schema_only_recovery"});
     return is_any(mode, {"initial", "when_needed", "exported"});
 }
 
@@ -85,18 +86,11 @@ std::string take_topic_prefix(connector& source) {
     return source.config.require("database.server.name");
 }
 
-void take_capture_tuning(connector& source) {
-    properties& config = source.config;
-    config.ignore({"max.batch.size", "max.queue.size*", "poll.interval.ms", "snapshot.fetch.size", "snapshot.max.threads",
-                   "snapshot.delay.ms", "snapshot.lock*", "snapshot.isolation.mode", "streaming.delay.ms", "incremental.snapshot.*",
-                   "query.fetch.size", "retriable.restart.connector.wait.ms", "custom.metric.tags", "topic.cache.size",
-                   "heartbeat.topics.prefix", "topic.heartbeat.prefix", "database.history*", "schema.history.internal*"});
-    if (config.take_int("heartbeat.interval.ms", 0) > 0)
-        source.note("The heartbeat topic gets no more records. The route advances its position without heartbeats.");
-    config.take_only("heartbeat.action.query", "", "the route runs no such query, and advances its position without one; remove it");
-    if (!config.keys("signal.").empty()) source.note("The route reads no signals. Request a snapshot with `mqbridge snapshot`.");
-    config.ignore({"signal.*"});
-    config.ignore({"schemas.enable"});  // only a converter reads it, under its own prefix
+// Debezium passes database.NAME and driver.NAME to the JDBC driver.
+void ignore_driver_tuning(properties& config) {
+    for (const std::string_view prefix : {"database.", "driver."})
+        for (const auto& key : config.unread(prefix))
+            if (is_driver_tuning(base::lower_case(key.substr(prefix.size())))) config.ignore({key});
 }
 
 void take_event_format(connector& source, route& capture, node& endpoint) {
@@ -124,6 +118,7 @@ void take_event_format(connector& source, route& capture, node& endpoint) {
                           "the route would publish these columns in full; hide them with ExtractNewRecordState and ReplaceField or "
                           "MaskField, or in PostgreSQL's publication");
     take_capture_tuning(source);
+    ignore_driver_tuning(config);
 }
 
 std::string take_postgres_url(properties& config) {
@@ -211,6 +206,23 @@ void take_mysql_tables(properties& config, route& capture, node& endpoint) {
 
 }  // namespace
 
+void take_capture_tuning(connector& source) {
+    properties& config = source.config;
+    config.ignore({"max.batch.size", "max.queue.size*", "poll.interval.ms", "snapshot.fetch.size", "snapshot.max.threads",
+                   "snapshot.delay.ms", "snapshot.lock*", "snapshot.isolation.mode", "streaming.delay.ms", "incremental.snapshot.*",
+                   "query.fetch.size", "retriable.restart.connector.wait.ms", "custom.metric.tags", "topic.cache.size",
+                   "heartbeat.topics.prefix", "topic.heartbeat.prefix", "database.history*", "schema.history.internal*"});
+    config.ignore({"errors.max.retries", "*.timeout.ms", "poll.dispatch.interval.ms", "snapshot.max.threads.multiplier",
+                   "*legacy.snapshot.max.threads", "snapshot.tables.order.by.row.count", "guardrail.*", "memory.management.*",
+                   "statistics.*", "openlineage.*", "custom.sanitize.pattern", "topic.heartbeat.name", "topic.transaction", "read.only"});
+    if (config.take_int("heartbeat.interval.ms", 0) > 0)
+        source.note("The heartbeat topic gets no more records. The route advances its position without heartbeats.");
+    config.take_only("heartbeat.action.query", "", "the route runs no such query, and advances its position without one; remove it");
+    if (!config.keys("signal.").empty()) source.note("The route reads no signals. Request a snapshot with `mqbridge snapshot`.");
+    config.ignore({"signal.*"});
+    config.ignore({"schemas.enable"});  // only a converter reads it, under its own prefix
+}
+
 void translate_debezium_postgres(connector& source) {
     properties& config = source.config;
     route& capture = source.add_route();
@@ -231,9 +243,9 @@ void translate_debezium_postgres(connector& source) {
     config.take_only("hstore.handling.mode", "json");
     config.take_only("include.unknown.datatypes", "false");
     // The PostgreSQL connector does not read the last four.
-    config.ignore({"slot.max.retries", "slot.retry.delay.ms", "slot.failover", "status.update.interval.ms", "database.tcpKeepAlive",
-                   "schema.refresh.mode", "offset.mismatch.strategy", "include.schema.changes", "database.server.id",
-                   "database.include.list", "database.whitelist"});
+    config.ignore({"xmin.fetch.interval.ms", "lsn.flush.timeout.action", "slot.max.retries", "slot.retry.delay.ms", "slot.failover",
+                   "status.update.interval.ms", "database.tcpKeepAlive", "schema.refresh.mode", "offset.mismatch.strategy",
+                   "include.schema.changes", "database.server.id", "database.include.list", "database.whitelist"});
 }
 
 void translate_debezium_mysql(connector& source) {
@@ -254,16 +266,15 @@ void translate_debezium_mysql(connector& source) {
     source.note("The server needs GTIDs and binlog_row_metadata = FULL before the connector stops. For a new capture, remove start_gtids.");
     take_event_format(source, capture, endpoint);
     copy_mode(config, "bigint.unsigned.handling.mode", endpoint, "bigint_unsigned_handling", {"long", "precise"});
-    if (!config.has("include.schema.changes"))
+    if (config.take_bool("include.schema.changes", true))
         source.note("WARNING: the schema change topic " + endpoint["topic_prefix"].text() +
                     " gets NO MORE RECORDS, although include.schema.changes is on by default. Do not switch if anything reads it.");
-    config.take_only("include.schema.changes", "false",
-                     "the route writes no topic of schema changes; set it to false if nothing reads that topic");
     config.take_only("include.query", "false");
     // These name the zone in which the driver reads a TIMESTAMP. The events have UTC in any case.
     config.ignore({"database.connectionTimeZone", "database.serverTimezone"});
     config.ignore({"database.server.id*", "database.allowPublicKeyRetrieval", "database.dbname", "connect.timeout.ms",
-                   "connect.keep.alive*", "binlog.buffer.size", "min.row.count.to.stream.results"});
+                   "connect.keep.alive*", "binlog.buffer.size", "binlog.net.*", "use.nongraceful.disconnect",
+                   "min.row.count.to.stream.results"});
 }
 
 }  // namespace mqb::connect_import

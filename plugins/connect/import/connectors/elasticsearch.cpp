@@ -32,7 +32,8 @@ void add_search_connection(connector& sink, node& output) {
     // A comma in a password would split its URL, and expose the first part.
     if (urls.size() > 1 && sink.config.peek("connection.url").find('@') != std::string::npos)
         sink.config.refuse("connection.url", "has both a comma and a login; use connection.username and connection.password");
-    if (!urls.empty()) output["url"] = sink.url_without_secrets("connection.url", urls.front());
+    else if (!urls.empty())
+        output["url"] = sink.url_without_secrets("connection.url", urls.front());
     if (urls.size() > 1) sink.note("The route uses only the first address of connection.url. For failover, use a load balancer.");
     const auto user = sink.config.take("connection.username", "");
     const auto password = sink.secret("connection.password");

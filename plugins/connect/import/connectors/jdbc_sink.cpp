@@ -131,14 +131,16 @@ node& add_jdbc_sink(connector& sink, const jdbc_sink_rules& rules) {
 void translate_jdbc_sink(connector& sink) {
     properties& config = sink.config;
     jdbc_sink_rules rules{"pk.mode", "pk.fields", "fields.whitelist", "table.name.format", ""};
-    if (config.take_bool("table.name.normalize", false)) rules.replaced_in_topic = ".-";
-    const bool always_quotes = config.take_choice("quote.sql.identifiers", "always", {"always", "never"}) == "always";
-    rules.quotes_names = config.take_bool("sql.quote.identifiers", always_quotes);
+    const bool is_confluent = sink.class_name.starts_with("io.confluent.");
+    const bool is_aiven = sink.class_name.starts_with("io.aiven.");
+    if (!is_confluent && config.take_bool("table.name.normalize", false)) rules.replaced_in_topic = ".-";
+    if (!is_aiven) rules.quotes_names = config.take_choice("quote.sql.identifiers", "always", {"always", "never"}) == "always";
+    if (!is_confluent) rules.quotes_names = config.take_bool("sql.quote.identifiers", rules.quotes_names);
     rules.adds_columns = config.take_bool("auto.evolve", false);
     rules.creates_tables = config.take_bool("auto.create", false);
     add_jdbc_sink(sink, rules);
     take_utc_zone(config, "db.timezone");
-    config.ignore({"table.types", "trim.sensitive.log"});
+    config.ignore({"table.types", "trim.sensitive.log", "mssql.use.merge.holdlock"});
 }
 
 void translate_debezium_jdbc_sink(connector& sink) {
@@ -153,7 +155,8 @@ void translate_debezium_jdbc_sink(connector& sink) {
     endpoint["on_truncate"] = config.take_bool("truncate.enabled", false) ? "delete" : "ignore";
     take_utc_zone(config, "use.time.zone");
     take_utc_zone(config, "database.time_zone");
-    config.ignore({"flush.max.retries", "flush.retry.delay.ms", "use.reduction.buffer", "hibernate.dialect"});
+    config.ignore({"flush.max.retries", "flush.retry.delay.ms", "use.reduction.buffer", "hibernate.dialect", "hibernate.show_sql",
+                   "dialect.sqlserver.*"});
 }
 
 }  // namespace mqb::connect_import

@@ -124,13 +124,29 @@ void ignore_mirror_tuning(properties& config) {
     for (const std::string prefix : {"", "source.cluster.", "target.cluster."})
         for (const auto* pattern :
              {"*.replication.factor", "*.storage.topic", "*.storage.partitions", "*.interval.seconds", "*.ms", "admin.*", "group.id",
-              "listeners", "rest.*", "plugin.*", "metric*", "dedicated.mode.*", "config.providers*"})
+              "listeners", "rest.*", "plugin.*", "metric*", "dedicated.mode.*", "tasks.max", "config.providers*"})
             config.ignore({prefix + pattern});
-    config.ignore({"source.admin.*", "target.admin.*", "source.producer.*", "target.consumer.*", "source.cluster.producer.*",
-                   "target.cluster.consumer.*", "consumer.override.*", "source.cluster.exactly.once.source.support", "emit.*", "refresh.*",
-                   "offset-syncs.*", "offset.lag.max", "heartbeats.*", "checkpoints.*", "use.incremental.alter.configs",
-                   "add.source.alias.to.metrics", "replication.policy.internal.topic.separator.enabled", "sync.topic.acls.enabled",
-                   "topic.creation.default.partitions"});
+    config.ignore({"source.admin.*",
+                   "target.admin.*",
+                   "source.producer.*",
+                   "target.consumer.*",
+                   "source.cluster.producer.*",
+                   "target.cluster.consumer.*",
+                   "consumer.override.*",
+                   "source.cluster.exactly.once.source.support",
+                   "emit.*",
+                   "refresh.*",
+                   "offset-syncs.*",
+                   "offset.lag.max",
+                   "heartbeats.*",
+                   "checkpoints.*",
+                   "use.incremental.alter.configs",
+                   "add.source.alias.to.metrics",
+                   "replication.policy.internal.topic.separator.enabled",
+                   "sync.topic.acls.enabled",
+                   "topic.creation.default.partitions",
+                   "transforms.*",
+                   "predicates.*"});
 }
 
 }  // namespace

@@ -67,6 +67,7 @@ void add_event_format(properties& config, node& input) {
     if (formatter != "DefaultJson") input["event_json"] = formatter == "ExtendedJson" ? "canonical" : "simplified";
     config.take_only("output.format.key", "json");
     config.take_only("output.format.value", "json");
+    config.ignore({"output.schema.*"});  // only the format `schema` reads them
     config.take_only("change.stream.document.key.as.key", "true");
 }
 
@@ -122,7 +123,8 @@ node debezium_mongo_input(connector& source) {
     if (!config.take_bool("tombstones.on.delete", true)) input["deletes"] = "event";
     config.take_only("capture.mode", "change_streams_update_full");
     config.take_only("mongodb.authsource", "admin", "put authSource in the connection string instead");
-    config.ignore({"max.batch.size", "max.queue.size*", "poll.interval.ms", "snapshot.fetch.size", "snapshot.max.threads", "mongodb.*.ms"});
+    config.ignore({"mongodb.*.ms", "cursor.max.await.time.ms"});
+    take_capture_tuning(source);
     return input;
 }
 

@@ -181,9 +181,11 @@ void take_bucket_options(properties& config) {
     config.ignore({"flush.size", "s3.part.*", "s3.retry.backoff.ms", "retry.backoff.ms", "s3.compression.level", "s3.wan.mode",
                    "s3.elastic.buffer.*", "s3.http.send.expect.continue", "s3.path.style.access.enabled", "schema.generator.class",
                    "schemas.cache.config", "schema.cache.size", "shutdown.timeout.ms", "locale"});
+    config.ignore({"file.delim", "filename.offset.zero.pad.width"});  // objects get other names
     // These have no effect with the chosen partitioner and format.
     config.ignore({"timezone", "path.format", "partition.duration.ms", "partition.field.name", "timestamp.extractor", "timestamp.field",
-                   "keys.format.class", "headers.format.class"});
+                   "keys.format.class", "headers.format.class", "avro.codec", "parquet.codec", "connect.meta.data",
+                   "enhanced.avro.schema.support"});
 }
 
 }  // namespace

@@ -12,29 +12,6 @@ constexpr std::string_view jdbc_url_key = "connection.url";
 
 bool is_utc(std::string_view zone) { return is_any(base::lower_case(zone), {"utc", "etc/utc", "gmt", "z", "+00:00"}); }
 
-bool is_driver_tuning(std::string_view name) {
-    return is_any(name, {"applicationname",
-                         "connecttimeout",
-                         "sockettimeout",
-                         "logintimeout",
-                         "tcpkeepalive",
-                         "preparethreshold",
-                         "defaultrowfetchsize",
-                         "rewritebatchedinserts",
-                         "stringtype",
-                         "loggerlevel",
-                         "autoreconnect",
-                         "allowpublickeyretrieval",
-                         "rewritebatchedstatements",
-                         "usecursorfetch",
-                         "defaultfetchsize",
-                         "useserverprepstmts",
-                         "cacheprepstmts",
-                         "useunicode",
-                         "nullcatalogmeanscurrent",
-                         "allowmultiqueries"});
-}
-
 /// By lower-case name.
 using url_parameters = std::map<std::string, std::string>;
 
@@ -104,6 +81,29 @@ node server_connection(connector& subject, const std::string& address, std::stri
 
 }  // namespace
 
+bool is_driver_tuning(std::string_view name) {
+    return is_any(name, {"applicationname",
+                         "connecttimeout",
+                         "sockettimeout",
+                         "logintimeout",
+                         "tcpkeepalive",
+                         "preparethreshold",
+                         "defaultrowfetchsize",
+                         "rewritebatchedinserts",
+                         "stringtype",
+                         "loggerlevel",
+                         "autoreconnect",
+                         "allowpublickeyretrieval",
+                         "rewritebatchedstatements",
+                         "usecursorfetch",
+                         "defaultfetchsize",
+                         "useserverprepstmts",
+                         "cacheprepstmts",
+                         "useunicode",
+                         "nullcatalogmeanscurrent",
+                         "allowmultiqueries"});
+}
+
 std::string url_part(std::string_view text) {
     if (text.find("${") != std::string_view::npos) return literal(text);
     std::string encoded;
@@ -129,6 +129,8 @@ node take_jdbc_connection(connector& subject) {
     properties& config = subject.config;
     config.ignore(
         {"connection.attempts", "connection.backoff.ms", "connection.pool.*", "connection.restart.on.errors", "hibernate.c3p0.*"});
+    for (const auto& key : config.unread("connection."))
+        if (is_driver_tuning(base::lower_case(simple_name(key)))) config.ignore({key});
     config.take_choice("dialect.name", "", {"", "PostgreSqlDatabaseDialect", "MySqlDatabaseDialect", "SqliteDatabaseDialect"});
     const auto url = config.require(jdbc_url_key);
     const auto query_start = url.find('?');

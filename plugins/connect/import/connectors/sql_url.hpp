@@ -15,5 +15,7 @@ void take_sql_login(connector& subject, node& endpoint, std::string_view user_ke
 node take_jdbc_connection(connector& subject);
 /// Refuses a time zone other than UTC.
 void take_utc_zone(properties& config, std::string_view key);
+/// Whether a JDBC driver's property, named in lower case, leaves the data unchanged.
+bool is_driver_tuning(std::string_view name);
 
 }  // namespace mqb::connect_import

@@ -46,7 +46,10 @@ std::string client_properties::take_choice(std::string_view name, std::string_vi
 std::string client_properties::servers() {
     auto addresses = split(take("bootstrap.servers"));
     for (auto& address : addresses) {
-        if (address.find('@') != std::string::npos) refuse("bootstrap.servers", "must not contain credentials");
+        if (address.find('@') != std::string::npos) {
+            refuse("bootstrap.servers", "must not contain credentials");
+            return "TODO";
+        }
         address = std::string(base::split_url(address).after_scheme);
     }
     return literal(join(addresses, ","));

@@ -79,8 +79,9 @@ void translate_oauth(client_properties& client, jaas_options& jaas, node& endpoi
     constexpr std::string_view url_key = "sasl.oauthbearer.token.endpoint.url";
     const auto url = client.take(url_key);
     if (url.empty()) client.refuse(url_key, "is required for OAUTHBEARER");
-    if (url.find('@') != std::string::npos) client.refuse(url_key, "must not contain credentials");
-    if (url.starts_with("file:")) {
+    if (url.find('@') != std::string::npos) {
+        client.refuse(url_key, "must not contain credentials");
+    } else if (url.starts_with("file:")) {
         endpoint["token_file"] = literal(url.substr(url.starts_with("file://") ? 7 : 5));
     } else {
         node& oauth = endpoint["oauth2"];

@@ -28,6 +28,8 @@ struct definition {
     bool is_paused = false;
     /// A flow of a dedicated MirrorMaker, to which no Connect worker applies.
     bool is_dedicated = false;
+    /// The source and the target of a dedicated flow. Its properties can give them other aliases.
+    std::pair<std::string, std::string> clusters;
 
     explicit definition(std::string path) : file(std::move(path)) {}
     [[nodiscard]] std::string value(std::string_view key, std::string_view fallback = {}) const;

@@ -14,12 +14,15 @@ bool is_client_key(std::string_view key) {
     return key == "bootstrap.servers" || key.starts_with("security.") || key.starts_with("sasl.") || key.starts_with("ssl.");
 }
 
+// These override a flow's aliases, also where a cluster is named `source` or `target`.
+bool is_alias_key(std::string_view key) { return is_any(key, {"source.cluster.alias", "target.cluster.alias"}); }
+
 void copy_shared_keys(const definition& settings, const std::vector<std::string>& clusters, definition& flow) {
     for (const auto& entry : settings.entries) {
         const std::string& key = entry.first;
         const bool is_of_cluster = std::ranges::any_of(clusters, [&](const std::string& alias) { return key.starts_with(alias + "."); });
-        if (is_of_cluster || key.find("->") != std::string::npos) continue;
-        if (is_any(key, {"clusters", "name", "source.cluster.alias", "target.cluster.alias"})) continue;
+        if ((is_of_cluster && !is_alias_key(key)) || key.find("->") != std::string::npos) continue;
+        if (is_any(key, {"clusters", "name"})) continue;
         if (is_client_key(key)) {
             flow.set_from("source.cluster." + key, entry);
             flow.set_from("target.cluster." + key, entry);
@@ -31,7 +34,7 @@ void copy_shared_keys(const definition& settings, const std::vector<std::string>
 
 void copy_prefixed_keys(const definition& settings, const std::string& from, const std::string& to, definition& flow) {
     for (const auto& entry : settings.entries)
-        if (entry.first.starts_with(from)) flow.set_from(to + entry.first.substr(from.size()), entry);
+        if (entry.first.starts_with(from) && !is_alias_key(entry.first)) flow.set_from(to + entry.first.substr(from.size()), entry);
 }
 
 void check_enabled_flows(const definition& settings, const std::vector<std::string>& clusters) {
@@ -53,6 +56,7 @@ std::string flow_prefix(const std::string& source, const std::string& target) { 
 definition mirror_flow(const std::string& file, const std::string& source, const std::string& target) {
     definition flow(file);
     flow.is_dedicated = true;
+    flow.clusters = {source, target};
     flow.set("name", source + "-to-" + target);
     flow.set("connector.class", mirror_source_class);
     flow.set("source.cluster.alias", source);

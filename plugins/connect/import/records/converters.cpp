@@ -1,5 +1,7 @@
 #include "converters.hpp"
 
+#include "../classes/defined.hpp"
+
 #include <mqb/base/text.hpp>
 
 namespace mqb::connect_import {
@@ -55,9 +57,10 @@ void take_registry(connector& subject, converter& result) {
     const auto url_key = result.property(".schema.registry.url");
     const auto url_list = config.require(url_key);
     const auto urls = split(url_list);
-    if (url_list.find('@') != std::string::npos) config.refuse(url_key, "has a login; move it to basic.auth.user.info, with USER_INFO");
+    const bool has_login = url_list.find('@') != std::string::npos;
+    if (has_login) config.refuse(url_key, "has a login; move it to basic.auth.user.info, with USER_INFO");
     if (urls.size() > 1) subject.note("Only the first URL of " + url_key + " is used.");
-    if (!urls.empty()) result.registry["url"] = subject.url_without_secrets(url_key, urls.front());
+    if (!urls.empty()) result.registry["url"] = has_login ? std::string("TODO") : subject.url_without_secrets(url_key, urls.front());
     take_registry_login(subject, result);
     config.take_only(result.property(".connect.meta.data"), "true");
     if (result.kind == converter_kind::avro) result.registry["connect_schema"] = true;
@@ -68,6 +71,17 @@ void take_registry(connector& subject, converter& result) {
     config.ignore({result.property(".auto.register.schemas"), result.property(".*.subject.name.strategy")});
     if (result.kind == converter_kind::protobuf)
         subject.note("The Protobuf " + result.part + " becomes its standard JSON, in which 64-bit integers and timestamps are strings.");
+}
+
+// Confluent's converters share one list of properties.
+void settle_converter(properties& config, const converter& used) {
+    std::string owner = "RegistryConverter";
+    if (used.kind == converter_kind::bytes) owner = "ByteArrayConverter";
+    if (used.kind == converter_kind::string) owner = "StringConverter";
+    if (used.kind == converter_kind::json) owner = "JsonConverter";
+    const auto prefix = used.property(".");
+    config.ignore({prefix + "plugin.version", prefix + "converter.type"});
+    for (const auto& key : config.unread(prefix)) settle_property(config, key, {owner}, prefix);
 }
 
 }  // namespace
@@ -111,6 +125,7 @@ converter take_converter(connector& subject, std::string_view part, bool is_used
     // Connect ignores the settings of another converter, and the common misspelling schema.enable.
     config.ignore({result.property(".schemas.enable*"), result.property(".schema.enable"), result.property(".schemas.cache.*")});
     if (result.registry.empty()) config.ignore({result.property(".schema.registry.*"), result.property(".basic.auth.*")});
+    settle_converter(config, result);
     return result;
 }
 

@@ -2,12 +2,22 @@
 
 #include <algorithm>
 
+#include "../classes/defined.hpp"
 #include "converters.hpp"
 
 namespace mqb::connect_import {
 namespace {
 
 namespace access = connect::access;
+
+// EventRouter defines table.field.event.type and never reads it.
+void settle_setting(properties& config, const std::string& prefix, const std::string& name) {
+    const auto type = simple_name(config.peek(prefix + "type"));
+    if (name == "table.field.event.type" || name.ends_with(".cache.size"))
+        config.entries().at(prefix + name).state = property::use::ignored;
+    else
+        settle_property(config, prefix + name, {type.substr(0, type.find('$'))}, prefix);
+}
 
 imported_transform take_step(properties& config, const std::string& prefix) {
     imported_transform result;
@@ -22,9 +32,15 @@ imported_transform take_step(properties& config, const std::string& prefix) {
     connect::settings settings(std::move(values));
     try {
         result.step = prefix.starts_with("predicates.") ? connect::make_predicate(settings) : connect::make_transform(settings);
-        for (const auto& name : settings.unread())
-            config.refuse(prefix + name, "is not a supported property of " + result.entry["type"].text());
-    } catch (const connect::setting_error& error) { config.refuse(prefix + error.key, error.what()); }
+        for (const auto& name : settings.unread()) {
+            settle_setting(config, prefix, name);
+            result.entry.erase(name);
+        }
+    } catch (const connect::setting_error& error) {
+        config.refuse(prefix + error.key, error.what());
+        // The properties of an unknown class can hold secrets.
+        if (error.key == "type") result.entry = node::map({{"type", literal(config.peek(prefix + "type"))}});
+    }
     return result;
 }
 
@@ -82,11 +98,13 @@ std::vector<imported_transform> take_transforms(connector& subject) {
         auto transform = take_step(config, prefix);
         const auto type = transform.entry["type"].text();
         const bool has_variable = config.peek(prefix + "regex").find("${") != std::string::npos;
-        transform.is_plain_router = type == "RegexRouter" && !has_variable;
+        transform.is_plain_router = type == "RegexRouter" && !has_variable && transform.step.apply;
         if (type == "ExtractNewRecordState") note_delete_handling(subject, prefix);
         check_inputs(subject, prefix, transform.step.uses);
         take_predicate(config, prefix, transform);
-        if (transform.step.apply) transforms.push_back(std::move(transform));
+        // A refused transform keeps its place in a partial route, where `check` reports it.
+        if (!transform.step.apply) transform.step.uses |= access::value;
+        transforms.push_back(std::move(transform));
     }
     // Connect does not run what the lists omit.
     config.ignore({"transforms.*", "predicates", "predicates.*"});
