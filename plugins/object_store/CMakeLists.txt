@@ -11,7 +11,7 @@ mqb_add_plugin(object_store SURFACE surface.json LIBS mqb::formats mqb::aws ZLIB
     azure/account.cpp azure/container.cpp azure/service.cpp azure/token_client.cpp key_pattern.cpp location.cpp selection.cpp
     bucket.cpp config.cpp consumer.cpp local_bucket.cpp object_feed.cpp object_writer.cpp plugin.cpp progress.cpp
     publisher.cpp s3_bucket.cpp saved_position.cpp written_ranges.cpp
-    digested_source.cpp object_marks.cpp object_reader.cpp
+    digested_source.cpp object_marks.cpp object_properties.cpp object_reader.cpp
     date_partition.cpp hive.cpp late_uploads.cpp position_index.cpp position_set.cpp saved_schema.cpp uploader.cpp)
 
 if(COMMAND mqb_add_test)

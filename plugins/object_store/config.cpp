@@ -3,6 +3,7 @@
 #include "azure/account.hpp"
 #include "bucket.hpp"
 #include "formats/naming/rolling_period.hpp"
+#include "formats/whole_format.hpp"
 #include "key_pattern.hpp"
 
 #include <mqb/sdk/broker/url.hpp>
@@ -63,15 +64,57 @@ void check_output(const config& with) {
     if (!with.key_prefix.empty() && !is_key_prefix(with.key_prefix)) throw sdk::bad_config("key_prefix: ", key_prefix_rule);
 }
 
+void check_move(const location& source, const location& archive) {
+    if (archive.bucket != source.bucket || archive.is_azure != source.is_azure || archive.account_host != source.account_host)
+        throw sdk::bad_config("move_to: must be in the same bucket or container as url");
+    const std::size_t wildcard = key_pattern::first_wildcard(source.path);
+    const std::string directory = source.path.substr(0, source.path.rfind('/', wildcard) + 1);
+    const bool spans_directories = source.path.find("**") != std::string::npos || source.path.find('/', wildcard) != std::string::npos;
+    const std::string& tree = spans_directories ? directory : source.prefix;
+    if (archive.prefix == directory || archive.prefix.starts_with(tree) || tree.starts_with(archive.prefix))
+        throw sdk::bad_config("move_to: overlaps url, so the input could read the moved objects again; use a separate prefix");
+}
+
+void check_whole_objects(const config& settings, std::uint32_t side) {
+    const location address("url", settings.url);
+    if (address.bucket.empty()) throw sdk::bad_config("url: is a local directory; use the endpoint `file` with `format: whole`");
+    formats::check_whole_format(settings);
+    if (side == MQB_SIDE_PUBLISHER) {
+        if (!settings.object_name.is_set())
+            throw sdk::bad_config("format: whole needs `object_name`, a template such as ${metadata:filename} or ${message:id}");
+        formats::refuse_with_whole(settings.rolling.has_value(), "rolling");
+        formats::refuse_with_whole(settings.extension.has_value(), "extension");
+        formats::refuse_with_whole(settings.name_by != "auto" || settings.names_by_position(), "name_by");
+        if (!settings.date_partition_time && (settings.date_partition_style != "nested" || settings.date_partition_unit != "day"))
+            throw sdk::bad_config("format: whole has date directories only with date_partition_time; set it");
+        if (!settings.object_name.empty() && !is_key_prefix(settings.object_name)) throw sdk::bad_config("object_name: ", key_prefix_rule);
+        return;
+    }
+    formats::refuse_with_whole(settings.partition_columns.value_or(false), "partition_columns");
+    formats::refuse_with_whole(settings.on_change == change_policy::continue_reading, "on_change");
+    if (settings.remove && settings.move_to) throw sdk::bad_config("move_to: cannot be combined with `delete`; remove one of them");
+    if (settings.removes_objects() && settings.cursor_id)
+        throw sdk::bad_config(settings.remove ? "delete" : "move_to",
+                              ": reads every object that is left, so it needs no position; remove `resume`, `group` and `checkpoint_store`");
+    if (settings.move_to) check_move(address, location("move_to", *settings.move_to));
+}
+
 }  // namespace
 
 void config::check(std::uint32_t side) const {
     check_provider(*this, side);
     check_service();
+    if (side == MQB_SIDE_PUBLISHER) check_properties(location("url", url));
     if (location("url", url).bucket.empty() && (region || endpoint_url || access_key || profile || tls.is_on()))
         throw sdk::bad_config("url: is a local directory, to which region, endpoint_url, credentials and tls do not apply");
     side == MQB_SIDE_CONSUMER ? check_checkpoint(*this) : check_output(*this);
     check_format(side);
+    if (format.is_whole())
+        check_whole_objects(*this, side);
+    else if (removes_objects())
+        throw sdk::bad_config(remove ? "delete" : "move_to", ": needs `format: whole`");
+    else if (object_name.is_set())
+        throw sdk::bad_config("object_name: needs `format: whole`");
 }
 
 // Routes that could be written before the index existed get no new objects in their buckets unless they ask for it.

@@ -4,6 +4,7 @@
 #include "aws/settings.hpp"
 #include "azure/settings.hpp"
 #include "formats/format_options.hpp"
+#include "object_properties.hpp"
 #include "support/checkpoint.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -43,13 +44,13 @@ struct rolling_config {
     }
 };
 
-struct config : aws::settings, formats::format_options {
+struct config : aws::settings, object_properties, formats::format_options {
     std::string url, name_by, date_partition_style, date_partition_unit, on_decode_error, fsync;
-    sdk::name_field key_prefix;
+    sdk::name_field key_prefix, object_name;
     sdk::template_field date_partition_time;
     std::uint32_t max_concurrent_uploads;
     std::optional<rolling_config> rolling;
-    std::optional<std::string> extension, cursor_id;
+    std::optional<std::string> extension, cursor_id, move_to;
     support::checkpoint_option checkpoint_store;
     std::optional<azure::settings> azure_login;
     std::optional<bool> skip_hidden, prefix_only, must_exist, partition_columns, escape_partitions;
@@ -59,6 +60,7 @@ struct config : aws::settings, formats::format_options {
     int polling_interval_ms, rescan_interval_ms;
     change_policy on_change;
     bool date_partition, warn_of_dropped_keys;
+    bool remove = false;
 
     static constexpr auto record_options() {
         using sdk::option;
@@ -106,6 +108,14 @@ struct config : aws::settings, formats::format_options {
                 .doc("Where the position is saved: `file:///PATH`, a store, or an `s3://` or `az://` prefix outside `url`. The default is "
                      "the "
                      "state directory."),
+            option("delete", &config::remove)
+                .by_default(false)
+                .consumer_only()
+                .doc("With `format: whole`, deletes an object when its message is acknowledged."),
+            option("move_to", &config::move_to)
+                .not_empty()
+                .consumer_only()
+                .doc("With `format: whole`, the URL of a prefix in the same bucket to which an acknowledged object is moved."),
             option("skip_hidden", &config::skip_hidden)
                 .consumer_only()
                 .doc("Skips objects and directories whose names begin with `_` or `.`, such as `_SUCCESS`. By default, a pattern skips "
@@ -171,6 +181,11 @@ struct config : aws::settings, formats::format_options {
                 .destination("/")
                 .publisher_only()
                 .doc("A further directory below `url`, which may be a template."),
+            option("object_name", &config::object_name)
+                .not_empty()
+                .destination("/")
+                .publisher_only()
+                .doc("With `format: whole`, the name of each message's object: a template such as `${metadata:filename}`."),
             option("escape_partitions", &config::escape_partitions)
                 .publisher_only()
                 .doc("Percent-encodes the value in each directory `NAME=VALUE` of a templated `key_prefix`, as readers of Hive partitions "
@@ -255,7 +270,7 @@ struct config : aws::settings, formats::format_options {
                             sdk::option("azure", &config::azure_login)
                                 .doc("The account and the credential for Azure Blob Storage. The defaults are the `AZURE_…` environment "
                                      "variables.")) +
-               record_options() + input_options() + output_options() + service_options() + source_options() +
+               record_options() + input_options() + output_options() + property_options() + service_options() + source_options() +
                framing_options([](std::string_view name, auto member, bool is_for_reading) {
                    const auto declared = sdk::option(name, member);
                    return is_for_reading ? declared.consumer_only() : declared;
@@ -266,6 +281,7 @@ struct config : aws::settings, formats::format_options {
     void check(std::uint32_t side) const;
 
     bool is_partitioned() const { return key_prefix.has_tokens() || date_partition_time; }
+    bool removes_objects() const noexcept { return remove || move_to; }
     bool has_position_index() const;
     bool names_by_position() const { return name_by == "source_position" || idempotency.value_or(false); }
 };

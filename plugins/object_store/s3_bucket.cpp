@@ -29,7 +29,7 @@ class s3_bucket final : public bucket {
 public:
     s3_bucket(sdk::host_ref host, const config& with, const location& where, const std::string& endpoint, std::string bucket_path,
               std::string region, aws::endpoint_state& state)
-        : where_(where), bucket_path_(std::move(bucket_path)), part_bytes_(with.part_bytes),
+        : where_(where), bucket_path_(std::move(bucket_path)), part_bytes_(with.part_bytes), properties_(with),
           s3_(host, with, "s3", endpoint, std::move(region), state) {}
 
     listing list(const std::string& prefix, const std::string& after, const std::string& continuation) override {
@@ -112,6 +112,15 @@ public:
         return true;
     }
 
+    void remove(const object_info& object, const std::optional<location>& archive) override {
+        try {
+            if (archive) copy_object(object, *archive);
+            delete_object(object);
+        } catch (const aws::service_error& error) {
+            if (error.code != "NoSuchKey" && error.http_status != 412) throw;
+        }
+    }
+
     void check_reachable() override {
         try {
             perform({"GET", bucket_path_ + '/', {{"list-type", "2"}, {"max-keys", "1"}, {"prefix", where_.prefix}}}, "");
@@ -150,8 +159,32 @@ private:
     aws::request put_request(const std::string& key, aws::parameters query, const std::shared_ptr<const std::string>& content,
                              std::size_t offset) const {
         aws::request request{"PUT", path_of(key), std::move(query), binary_content(), content, offset, part_bytes_};
+        if (!request.query.contains("partNumber")) request.headers = properties_.s3_headers(key);
         if (sends_md5_) request.headers["content-md5"] = md5_of(std::string_view(*content).substr(offset, part_bytes_));
         return request;
+    }
+
+    void copy_object(const object_info& object, const location& archive) {
+        aws::request request{"PUT", sdk::join(bucket_path_, '/', archive.prefix, object.key), {}, binary_content()};
+        request.body = std::make_shared<const std::string>();
+        request.headers["x-amz-copy-source"] = base::percent_encoded(sdk::join('/', where_.bucket, '/', where_.prefix, object.key), "/");
+        request.headers["x-amz-copy-source-if-match"] = object.version;
+        const pugi::xml_document result = aws::parse_xml(perform(std::move(request), object.key));
+        if (result.child("CopyObjectResult").empty())  // an error can come with status 200
+            throw sdk::disconnected("cannot move ", url_of(object.key), ": ", result.document_element().child_value("Code"));
+    }
+
+    // Some compatible services ignore or refuse the condition of a DELETE, so a HEAD tests it first.
+    void delete_object(const object_info& object) {
+        const aws::parameters condition{{"if-match", object.version}};
+        try {
+            perform({"HEAD", path_of(object.key), {}, condition}, object.key);
+            perform({"DELETE", path_of(object.key), {}, condition}, object.key);
+        } catch (const aws::service_error& error) {
+            if (error.http_status == 404) return;
+            if (error.http_status != 501) throw;
+            perform({"DELETE", path_of(object.key)}, object.key);
+        }
     }
 
     void upload_object(const std::string& key, const std::shared_ptr<const std::string>& content) {
@@ -172,7 +205,7 @@ private:
     }
 
     std::string begin_upload(const std::string& key) {
-        return aws::parse_xml(perform({"POST", path_of(key), {{"uploads", ""}}, binary_content()}, key))
+        return aws::parse_xml(perform({"POST", path_of(key), {{"uploads", ""}}, properties_.s3_headers(key)}, key))
             .document_element()
             .child_value("UploadId");
     }
@@ -205,6 +238,7 @@ private:
     const location where_;
     const std::string bucket_path_;  // empty if the bucket is in the host name
     const std::size_t part_bytes_;
+    const object_properties& properties_;
     bool sends_md5_ = false;
     aws::service s3_;
 };

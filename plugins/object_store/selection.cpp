@@ -6,17 +6,6 @@
 
 namespace mqb::object_store {
 
-namespace {
-
-// An output keeps its own records there.
-bool is_bookkeeping(std::string_view key) {
-    static const key_pattern pages("**/_mqbridge/positions/part-*");
-    static const key_pattern schemas("**/_mqbridge/*-schema*");
-    return key.find("_mqbridge/") != std::string_view::npos && (pages.matches(key) || schemas.matches(key));
-}
-
-}  // namespace
-
 selection::selection(sdk::host_ref host, const config& settings, aws::endpoint_state& state)
     : host_(host), config_(settings), state_(state), url_("url", settings.url), parent_location_(url_),
       prefix_(open_bucket(host, settings, url_, state)) {
@@ -82,8 +71,9 @@ listing selection::list_candidates(const std::string& after, const std::string& 
 bool selection::selects(const object_info& object) {
     static const key_pattern everything("**");
     if (uses_pattern_ && object.key == name_) has_empty_object_ = object.size == 0;
-    if (uses_pattern_ && !has_wildcards())
-        return object.key == name_ && object.size > 0;  // some tools mark a directory with an empty object
+    // Some tools mark a directory with an empty object.
+    const bool may_be_empty = config_.format.is_whole() && name_.find('.') != std::string::npos;
+    if (uses_pattern_ && !has_wildcards()) return object.key == name_ && (object.size > 0 || may_be_empty);
     if (is_bookkeeping(object.key)) return false;
     const key_pattern& pattern = uses_pattern_ ? pattern_ : everything;
     if (pattern.matches(object.key, hidden_names::need_literal_start)) return true;

@@ -8,6 +8,7 @@
 #include <mqb/sdk/uuid.hpp>
 
 #include <deque>
+#include <thread>
 
 namespace mqb::object_store {
 
@@ -37,7 +38,7 @@ std::string new_block_id() {
 class azure_container final : public bucket {
 public:
     azure_container(azure::account account, const config& settings, const location& where, aws::endpoint_state& state)
-        : where_(where), block_bytes_(settings.part_bytes), service_(std::move(account), settings, state) {}
+        : where_(where), block_bytes_(settings.part_bytes), properties_(settings), service_(std::move(account), settings, state) {}
 
     listing list(const std::string& prefix, const std::string& after, const std::string& continuation) override {
         const pugi::xml_document document = aws::parse_xml(fetch_page(prefix, after, continuation));
@@ -100,6 +101,17 @@ public:
         return true;
     }
 
+    void remove(const object_info& object, const std::optional<location>& archive) override {
+        try {
+            if (archive) copy_blob(object, *archive);
+            aws::request request{"DELETE", path_of(object.key)};
+            request.headers["if-match"] = object.version;
+            perform(std::move(request), object.key);
+        } catch (const aws::service_error& error) {
+            if (error.http_status != 404 && !error.code.ends_with("ConditionNotMet")) throw;
+        }
+    }
+
     void check_reachable() override {
         aws::request request = list_request("");
         request.query["maxresults"] = "1";
@@ -120,6 +132,23 @@ private:
 
     http_client::response perform(aws::request request, std::string_view key) {
         return service_.finish(service_.start(std::move(request), url_of(key)));
+    }
+
+    // The service may finish a copy after its response.
+    void copy_blob(const object_info& object, const location& archive) {
+        constexpr int max_polls = 600;
+        const std::string path = sdk::join('/', where_.bucket, '/', archive.prefix, object.key);
+        aws::request request = put_request(object.key, {}, std::make_shared<const std::string>());
+        request.path = path;
+        request.headers["x-ms-copy-source"] = service_.signed_url(path_of(object.key));
+        request.headers["x-ms-source-if-match"] = object.version;
+        http_client::response response = perform(std::move(request), object.key);
+        for (int polls = 0; polls < max_polls && aws::header_of(response, "x-ms-copy-status") == "pending"; ++polls) {
+            std::this_thread::sleep_for(std::chrono::milliseconds(100));
+            response = perform({"HEAD", path}, object.key);
+        }
+        const std::string_view outcome = aws::header_of(response, "x-ms-copy-status");
+        if (outcome != "success") throw sdk::disconnected("cannot move ", url_of(object.key), ": the status of its copy is ", outcome);
     }
 
     aws::request list_request(const std::string& prefix) const {
@@ -188,7 +217,9 @@ private:
     }
 
     aws::request put_request(const std::string& key, aws::parameters query, std::shared_ptr<const std::string> body) const {
-        return {"PUT", path_of(key), std::move(query), {{"content-type", "application/octet-stream"}}, std::move(body)};
+        aws::parameters headers = query.contains("blockid") ? aws::parameters() : properties_.azure_headers(key);
+        headers["content-type"] = "application/octet-stream";
+        return {"PUT", path_of(key), std::move(query), std::move(headers), std::move(body)};
     }
 
     // Returns the body of the request that commits them. `Latest` also finds committed blocks, so that request can be repeated.
@@ -214,6 +245,7 @@ private:
 
     const location where_;
     const std::size_t block_bytes_;
+    const object_properties& properties_;
     bool has_start_from_ = true;
     azure::service service_;
 };
