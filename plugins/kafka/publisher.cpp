@@ -540,7 +540,12 @@ std::string publisher::why(const rd_kafka_topic_t* of, rd_kafka_resp_err_t error
     if (error != RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) return text;
     if (mirror_) return sdk::join(text, ": ", size, " bytes without key and headers; raise the topic's max.message.bytes");
     const int limit = std::min(size_limit_, std::stoi(producer_->property("message.max.bytes")));
-    return sdk::join(text, ": ", size, " bytes without key and headers; the limit is ", limit, " or less");
+    // librdkafka's text blames the broker, also when the client refuses the record.
+    const std::string reason = sdk::join("topic \"", rd_kafka_topic_name(of), "\": Message size too large: ", size,
+                                         " bytes without key and headers; the limit is ", limit, " or less");
+    if (transaction_ || stamps_) return reason + " before compression; raise the topic's max.message.bytes";
+    return reason +
+           ". The record must fit message.max.bytes in producer_options before compression, and the topic's max.message.bytes after it";
 }
 
 }  // namespace mqb::kafka

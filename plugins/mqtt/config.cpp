@@ -43,6 +43,7 @@ void config::check(std::uint32_t side) const {
     if (reply_topic && (!is_topic(*reply_topic) || *reply_topic == topic))
         throw sdk::bad_config("reply_topic: must differ from topic and have no wildcards");
     if (client_id && !is_text(*client_id)) throw sdk::bad_config("client_id: has control characters");
+    if (live_only && ignore_stored) throw sdk::bad_config("ignore_stored: has no effect with live_only; remove it");
     if (!is_v5() && (request_reply || ignore_stored)) throw sdk::bad_config("request_reply and ignore_stored need protocol: v5");
     if (psk.has_value() != psk_identity.has_value()) throw sdk::bad_config("psk and psk_identity must be set together");
 }

@@ -26,7 +26,7 @@ struct config : broker::settings, broker::header_settings {
     std::optional<std::uint32_t> session_expiry_interval;
     std::uint32_t max_message_bytes;
     int qos;
-    bool clean_session, ignore_stored, envelope, overlap_requests;
+    bool clean_session, ignore_stored, live_only, envelope, overlap_requests;
     version protocol;
     retention retain;
     std::uint16_t default_window = min_default_window;  // set by in_route()
@@ -108,6 +108,11 @@ struct config : broker::settings, broker::header_settings {
                        .by_default(false)
                        .consumer_only()
                        .doc("Receives retained messages only in a new session, not at every connect. Needs MQTT 5."),
+                   option("live_only", &config::live_only)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("Never delivers the retained messages that a broker sends for a subscription. Messages that are published "
+                            "during the session arrive, with or without the retain flag."),
                    option("retain", &config::retain)
                        .by_default("never")
                        .value("never", retention::never)

@@ -123,7 +123,9 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     receipts.resize(to.size());
     unsettled_ += to.size();
     unacknowledged_ += to.size();
-    if (to.size() != 0) quiet_.restart(), has_asked_for_end_ = false;
+    const std::uint32_t skipped = std::exchange(session_->skipped_retained, 0U);
+    if (skipped != 0) host().count("retained_skipped", skipped);
+    if (to.size() != 0 || skipped != 0) quiet_.restart(), has_asked_for_end_ = false;
 }
 
 // A broker does not tell how much it has: it is quiet, and answers something else.

@@ -27,6 +27,11 @@ sdk::failure refusal(const std::string& address, int code) {
                       code == MQTT_RC_UNSUPPORTED_PROTOCOL_VERSION ? "; set protocol: v3" : "")};
 }
 
+int retain_handling(const config& options) {
+    if (options.live_only) return MQTT_SUB_OPT_SEND_RETAIN_NEVER;
+    return options.ignore_stored ? MQTT_SUB_OPT_SEND_RETAIN_NEW : MQTT_SUB_OPT_SEND_RETAIN_ALWAYS;
+}
+
 // Many small packets as few segments, for as long as it lives.
 class cork {
 public:
@@ -66,8 +71,7 @@ session::session(const config& with, const broker::url& server, const std::strin
     wait_until([&] { return is_connected_; }, is_stopping);
     if (filters.empty()) return;
     // Of QoS 2 the library gives a message only when the broker has forgotten it.
-    const int how =
-        MQTT_SUB_OPT_RETAIN_AS_PUBLISHED | (with.ignore_stored ? MQTT_SUB_OPT_SEND_RETAIN_NEW : MQTT_SUB_OPT_SEND_RETAIN_ALWAYS);
+    const int how = MQTT_SUB_OPT_RETAIN_AS_PUBLISHED | retain_handling(with);
     std::vector<char*> names;
     for (std::string& filter : filters) names.push_back(filter.data());
     require(mosquitto_subscribe_multiple(get(), nullptr, static_cast<int>(names.size()), names.data(), std::min(with.qos, 1),
@@ -187,6 +191,11 @@ void session::require(int error) {
 }
 
 void session::take_message(const mosquitto_message& message, const mosquitto_property* properties) {
+    // In 3.1.1 only a stored message has the flag. An MQTT 5 broker was asked to send none.
+    if (config_.live_only && !is_v5_ && message.retain) {
+        ++skipped_retained;
+        return;
+    }
     incoming& one = messages.emplace_back();
     if (message.payload) one.payload.assign(static_cast<const char*>(message.payload), static_cast<std::size_t>(message.payloadlen));
     config_.is_v5() ? read_properties(properties, wall_time(), one.head, left_out_) : open_envelope(one, left_out_);

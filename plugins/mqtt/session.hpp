@@ -61,6 +61,7 @@ public:
     // What read() and write() have brought; the caller takes them out.
     std::deque<incoming> messages;
     std::vector<confirmation> confirmations;
+    std::uint32_t skipped_retained = 0;
 
 private:
     mosquitto* get() const noexcept { return handle_.get(); }

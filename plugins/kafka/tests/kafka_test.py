@@ -146,6 +146,14 @@ class Kafka(contract.Contract, routes.Case):
                 self.assertRegex(letter["error"], "3000 bytes.*the limit is 2000")
                 self.assertLessEqual(letter["attempts"], 3)
 
+    def test_H10_the_error_names_the_option_that_lets_a_compressible_record_pass(self):
+        topic, line = self.topic(max_message_bytes="2000"), "x" * 6000
+        (letter,) = self.dead_letters(self.send([line], self.server.output(topic)))
+        self.assertIn("message.max.bytes in producer_options", letter["error"])
+        self.assertNotIn("Broker:", letter["error"])
+        self.send([line], self.server.output(topic, producer_options=[["message.max.bytes", "100000"]]))
+        self.assertEqual([one[1].decode() for one in self.records(topic)], [line])
+
     def test_C012_a_topic_that_is_deleted_is_named_and_used_again(self):
         options = [] if LONG else [["topic.metadata.refresh.interval.ms", "500"], ["topic.metadata.propagation.max.ms", "500"]]
         running = self.host(r=route(self.server.input(self.topic(), consumer_options=options), file("out")),

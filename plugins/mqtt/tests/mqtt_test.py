@@ -100,6 +100,22 @@ class Mqtt(contract.Contract, routes.Case):
         self.assertIn("No matching subscribers", self.send(["x"], server.output(self.name)).text)
         self.assertNotIn("No matching subscribers", self.send(["x"], server.output(self.name, retain="always")).text)
 
+    def test_H10_live_only_delivers_no_stored_value(self):
+        server = self.enterContext(servers.Mosquitto())
+        client = self.client(server=server)
+        for number in range(30):  # more than the broker sends without an acknowledgement
+            client.publish(f"sensors/{number}", "stored", 1, retain=True).wait_for_publish()
+        for protocol in ("v3", "v5"):
+            with self.subTest(protocol):
+                source = server.input("sensors/+", client_id=protocol, protocol=protocol, live_only=True)
+                self.assertEqual(self.received(source), [])
+                client.publish("sensors/0", "queued", 1, retain=True).wait_for_publish()
+                running = self.until_state(self.host(r=route(source, file(protocol))))
+                client.publish("sensors/0", "live", 1, retain=True).wait_for_publish()
+                self.until(lambda name=protocol: "live" in self.lines(name))
+                self.stop(running)
+                self.assertEqual(self.lines(protocol), ["queued", "live"])
+
     def test_C040_what_is_retained_says_so_and_its_deletion_goes_on(self):
         second, client = self.enterContext(servers.Mosquitto()), self.client()
         client.publish(self.name, "v1", 1, retain=True).wait_for_publish()
