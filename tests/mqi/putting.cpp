@@ -20,6 +20,20 @@ void check_descriptor(const MQMD& of) {
     demand(!text_in(of.ReplyToQ).empty() || (of.MsgType != MQMT_REQUEST && !(of.Report & any_report)), MQRC_MISSING_REPLY_TO_Q);
 }
 
+// An MQXQH has the destination and version 1 of the descriptor.
+message with_transmission_header(message original, const object& target) {
+    constexpr std::size_t name_size = 48;
+    MQMD inner = original.descriptor;
+    inner.Version = 1;
+    std::string header = "XQH ";
+    header += text_at(&inner.Version, sizeof inner.Version);
+    for (const std::string& name : {target.remote_queue, target.queue}) header.append(name).append(name_size - name.size(), ' ');
+    header += text_at(&inner, static_cast<MQLONG>(size_of(inner)));
+    original.data = header + original.data;
+    fill(original.descriptor.Format, "MQXMIT");
+    return original;
+}
+
 // Both end with a slash.
 bool matches(std::string_view filter, std::string_view topic) {
     const auto rest = [](std::string_view levels) { return levels.substr(levels.find('/') + 1); };
@@ -129,7 +143,9 @@ MQLONG session::put(const object& to, MQMD& given, MQPMO& options, std::string_v
     if (sql_("SELECT forces_rfh2 FROM queues WHERE name = ?", to.queue).number() == 0) take_rfh2(one);
     if (options.Version == 3 && options.OriginalMsgHandle != MQHM_NONE)
         one.folders += folders_of(properties(options.OriginalMsgHandle).all);
-    if (to.topic.empty()) {
+    if (!to.remote_queue.empty()) {
+        store(to.queue, with_transmission_header(one, to), how & MQPMO_SYNCPOINT);
+    } else if (to.topic.empty()) {
         store(to.queue, one, how & MQPMO_SYNCPOINT);
         report(its, MQRO_COA, MQFB_COA, how & MQPMO_SYNCPOINT);
     } else {

@@ -3,6 +3,7 @@ PRAGMA journal_mode = WAL;
 
 CREATE TABLE manager (
   name DEFAULT 'QM1',
+  ccsid DEFAULT 819,                    -- for MQINQ; a client's MQCCSI_Q_MGR is its locale's, always 819
   state DEFAULT 0,                      -- or the reason of every call; 2161 only of those that fail if it is quiescing
   address DEFAULT '127.0.0.1(1414)',
   channel DEFAULT 'APP.SVRCONN',
@@ -19,6 +20,7 @@ CREATE TABLE queues (
   name TEXT PRIMARY KEY,
   base,                                 -- it is an alias of this one
   is_model DEFAULT 0,
+  is_transmission DEFAULT 0,            -- USAGE(XMITQ): takes the messages for the queue manager of its name
   owner DEFAULT 0,                      -- the connection with which a temporary one ends
   max_depth DEFAULT 0,                  -- 0: any
   max_length DEFAULT 4194304,

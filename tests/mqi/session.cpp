@@ -197,8 +197,17 @@ object session::resolve(MQOD& what, MQLONG options, bool is_for_one_put) {
         demand((options & uses) == MQOO_OUTPUT, MQRC_OPTION_NOT_VALID_FOR_TYPE);
         return {{}, std::string(text_of(what.ObjectString)), options};
     }
+    if (what.ObjectType == MQOT_Q_MGR) {
+        demand(text_in(what.ObjectName).empty() || text_in(what.ObjectName) == manager_, MQRC_UNKNOWN_OBJECT_NAME);
+        demand((options & uses) == MQOO_INQUIRE, MQRC_OPTION_NOT_VALID_FOR_TYPE);
+        return {.queue = {}, .topic = {}, .options = options, .is_manager = true};
+    }
     demand(what.ObjectType == MQOT_Q, MQRC_OBJECT_TYPE_ERROR);
-    demand(text_in(what.ObjectQMgrName).empty() || text_in(what.ObjectQMgrName) == manager_, MQRC_UNKNOWN_REMOTE_Q_MGR);
+    if (const std::string target(text_in(what.ObjectQMgrName)); !target.empty() && target != manager_) {
+        demand(sql_("SELECT is_transmission FROM queues WHERE name = ?", target).number() != 0, MQRC_UNKNOWN_REMOTE_Q_MGR);
+        demand((options & uses) == MQOO_OUTPUT, MQRC_OPTION_NOT_VALID_FOR_TYPE);
+        return {.queue = target, .topic = {}, .options = options, .remote_queue = std::string(text_in(what.ObjectName))};
+    }
     const rows queue =
         sql_("SELECT coalesce(base, name), base NOTNULL, is_model, denied FROM queues WHERE name = ?", text_in(what.ObjectName));
     demand(static_cast<bool>(queue), MQRC_UNKNOWN_OBJECT_NAME);
@@ -244,6 +253,12 @@ object session::subscribe(const MQSD& what) {
 
 MQLONG session::inquire(const object& of, std::span<const MQLONG> selectors, std::span<MQLONG> numbers, std::span<char> texts) {
     demand(of.options & MQOO_INQUIRE, MQRC_NOT_OPEN_FOR_INQUIRE);
+    if (of.is_manager) {
+        demand(selectors.size() == 1 && selectors[0] == MQIA_CODED_CHAR_SET_ID, MQRC_SELECTOR_ERROR);
+        if (numbers.empty()) return MQRC_INT_ATTR_COUNT_TOO_SMALL;
+        numbers[0] = sql_("SELECT ccsid FROM manager").number();
+        return 0;
+    }
     if (of.is_alias) return MQRC_SELECTOR_NOT_FOR_TYPE;
     const rows queue = sql_("SELECT backout_threshold, printf('%-48s', backout_queue) FROM queues WHERE name = ?", of.queue);
     for (const MQLONG selector : selectors) {

@@ -51,6 +51,8 @@ struct object {
     std::optional<MQMD> unfinished = {};        // the last part of a group that is read in logical order
     std::set<std::int64_t> marked = {};         // ids of browsed messages
     std::string selector = {};
+    std::string remote_queue = {};  // `queue` is then the transmission queue
+    bool is_manager = false;
 };
 
 // Functions answer a warning or 0, and throw a refusal.

@@ -17,6 +17,8 @@ void config::check(std::uint32_t side) const {
     if (xml_root && payload != payload_kind::xml) throw sdk::bad_config("xml_root: needs payload: xml");
     if (xml_root && !is_xml_name(*xml_root)) throw sdk::bad_config("xml_root: ", broker::quoted(*xml_root), " is not an XML name");
     if (ccsid && payload == payload_kind::bytes) throw sdk::bad_config("ccsid: needs payload: text or xml");
+    if (queue_manager_ccsid && payload == payload_kind::bytes) throw sdk::bad_config("queue_manager_ccsid: needs payload: text or xml");
+    if (queue_manager_ccsid && ccsid) throw sdk::bad_config("queue_manager_ccsid: cannot be combined with ccsid; remove one of them");
     if ((newline || byte_order_mark) && payload == payload_kind::bytes)
         throw sdk::bad_config("ebcdic_newline and byte_order_mark: need payload: text or xml");
     if (byte_order_mark == mark_handling::keep && counts_bytes())

@@ -38,7 +38,7 @@ struct config : ibmmq::config {
     std::vector<std::string> reply_queues;
     std::optional<std::uint32_t> max_waiting;
     std::uint32_t call_timeout_ms, max_wait_ms, conversation_timeout_ms, max_conversations, max_connections;
-    bool replies_on_connection;
+    bool replies_on_connection, queue_manager_ccsid;
 
     static constexpr auto options() {
         using sdk::option;
@@ -69,7 +69,10 @@ struct config : ibmmq::config {
                        .doc("The root element of an `xml` payload that is sent. The default is `message`."),
                    option("ccsid", &config::ccsid)
                        .at_least(1)
-                       .doc("The code page of a text or XML payload that is sent. The default is UTF-8."),
+                       .doc("The code page of a text or XML payload that is sent. The default is UTF-8, or follows `queue_manager_ccsid`."),
+                   option("queue_manager_ccsid", &config::queue_manager_ccsid)
+                       .by_default(false)
+                       .doc("Takes `ccsid` from the queue manager when the route connects."),
                    option("persistent", &config::persistent).by_default(true).doc("The persistence of sent messages."),
                    option("max_message_size", &config::max_message_size)
                        .by_default(4 << 20)

@@ -16,6 +16,12 @@ std::string new_conversation_id() {
 
 }  // namespace
 
+void server::open() {
+    session probe(host(), config_, exits_);
+    probe.connect();
+    if (config_.queue_manager_ccsid) config_.ccsid = probe.inquire_ccsid();
+}
+
 sdk::status server::send(sdk::send_call& call) {
     if (call.flushes()) return sdk::status::done;
     return hand_over(

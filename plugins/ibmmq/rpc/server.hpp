@@ -52,7 +52,7 @@ private:
         answer why;
     };
 
-    void open() override { session(host(), config_, exits_).connect(); }
+    void open() override;
     void close() noexcept override;
     void serve() override;
     void turn() override { serve(); }
@@ -78,7 +78,7 @@ private:
     void respond(const job& done, const answer& result);
     void end_conversation(std::string id, answer why);
 
-    const config config_;
+    config config_;  // open() can set its ccsid, while there are no workers
     const user_exit exits_;
     const bool needs_reply_to_;  // a broker drops the response to a message without a reply address
     std::uint64_t next_number_ = 0;

@@ -100,6 +100,17 @@ void session::connect() {
     open(config_.input_queue, MQOO_INPUT_SHARED | MQOO_NO_READ_AHEAD, input_);
 }
 
+int session::inquire_ccsid() {
+    MQOD manager = queue_named("");
+    manager.ObjectType = MQOT_Q_MGR;
+    MQHOBJ handle = MQHO_NONE;
+    const completion opened = connection_->open(manager, MQOO_INQUIRE, handle);
+    require(opened, "MQOPEN of the queue manager to read its code page (set ccsid to avoid this)");
+    const int ccsid = connection_->number_of(handle, MQIA_CODED_CHAR_SET_ID).value_or(0);
+    if (!is_known_ccsid(ccsid)) throw sdk::bad_config("this system does not know the queue manager's code page ", ccsid, "; set ccsid");
+    return ccsid;
+}
+
 answer session::execute(const request& call, const std::atomic<bool>& is_cancelled) {
     if (!call.conversation.empty() && !connection_) return {errors::conversation_ended, "the conversation was backed out after a failure"};
     // An idle connection may have broken unnoticed. Before a commit nothing has taken effect, so one more attempt is safe.

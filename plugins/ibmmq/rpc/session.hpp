@@ -14,6 +14,8 @@ public:
 
     // Throws as failure_of.
     void connect();
+    // The queue manager's code page. Needs connect(), and throws as it does.
+    int inquire_ccsid();
     // Blocks. A wait for a message ends soon after `is_cancelled` is set.
     answer execute(const request& call, const std::atomic<bool>& is_cancelled);
     // False once the unit of work is lost. A conversation cannot continue then.

@@ -8,6 +8,7 @@ import json
 import bridge
 import ibm_oracle
 import ibmmq_rpc_test
+import mqi
 
 UUID = "123e4567-e89b-12d3-a456-426614174000"
 FOREVER_MS = 3_600_000
@@ -130,6 +131,51 @@ class Records(Case):
         self.assertEqual(self.received_parameters("<a>ü!</a>".encode("cp500"), ccsid=500), "ü!")
         self.program.put("IN", b'<?xml version="1.0" encoding="other"?><a>\xfc</a>', ccsid=819)
         self.assert_error(self.rpc("receive"), 502, "unreadable_message", '"other", which is not known')
+
+
+class ManagerCodePage(Case):
+    def test_text_and_records_are_sent_in_it(self):
+        self.sql("UPDATE manager SET ccsid = 500")
+        record = {"fields": [{"name": "a", "length": 5}], "length_unit": "bytes"}
+        for options, parameters, foreign in (({}, "Grüße", "語"), (record, {"a": "Grüße"}, {"a": "語"})):
+            self.serve(queue_manager_ccsid=True, **options)
+            self.assertIn(self.rpc("send", parameters=foreign)["http"], (400, 422))
+            self.ok("send", parameters=parameters)
+            message = self.program.get("OUT")
+            self.assertEqual((message["data"], message["ccsid"]), ("Grüße".encode("cp500"), 500))
+            self.stop(self.running)
+
+    def test_an_unknown_one_fails_the_route(self):
+        self.sql("UPDATE manager SET ccsid = 9")
+        done = self.check({"static": "x"}, self.endpoint(queue_manager_ccsid=True), "--connect")
+        self.assertIn("code page 9; set ccsid", done.stdout + done.stderr)
+
+
+class RemoteRequester(Case):
+    """It waits on OUT at QM2, and QM1 has a queue of the same name."""
+
+    def setUp(self):
+        super().setUp()
+        self.sql("INSERT INTO queues (name, is_transmission) VALUES ('QM2', 1)")
+        self.program.put("IN", b"text", type=MQMT_REQUEST, id=b"its id", reply_to=b"OUT", reply_manager=b"QM2", format=b"MQSTR")
+
+    def assert_transmitted(self):
+        data = self.program.get("QM2")["data"]
+        self.assertEqual((data[:4], data[8:104].split(), data[428:]), (b"XQH ", [b"OUT", b"QM2"], b"text"))
+        reply = mqi.fields_of(data[104:428].ljust(364))
+        self.assertEqual((reply["type"], reply["correlation"], self.visible("OUT")), (MQMT_REPLY, b"its id", []))
+
+    def test_a_route_replies(self):
+        self.drain(self.server.input("IN"), {"response": {}})
+        self.assert_transmitted()
+
+    def test_a_caller_replies(self):
+        self.serve(reply_queues=["OUT"])
+        address = self.ok("receive")["reply_address"]
+        unknown = address | {"queue_manager": "QM3"}
+        self.assert_error(self.rpc("reply", parameters="text", reply_address=unknown), 422, "rejected", "2087")
+        self.ok("reply", parameters="text", reply_address=address)
+        self.assert_transmitted()
 
 
 class Replies(Case):

@@ -68,6 +68,7 @@
 
 #define MQHO_NONE 0
 
+#define MQIA_CODED_CHAR_SET_ID 2
 #define MQIA_CURRENT_Q_DEPTH 3
 #define MQIA_BACKOUT_THRESHOLD 22
 
@@ -107,6 +108,7 @@
 #define MQOO_NO_READ_AHEAD 0x80000
 
 #define MQOT_Q 1
+#define MQOT_Q_MGR 5
 #define MQOT_TOPIC 8
 
 #define MQPER_NOT_PERSISTENT 0
