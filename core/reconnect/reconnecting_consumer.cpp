@@ -53,7 +53,9 @@ void reconnecting_consumer::measure_lag() {
 
 void reconnecting_consumer::measured(status answer) {
     lag_.in_flight = false;
-    activity_.on_lag(answer == status::ok ? lag_of(lag_.answer) : std::nullopt);
+    const auto response = config_fields::read(lag_.answer);
+    const bool is_complete = answer == status::ok && response && !response->truth("partial", false);
+    activity_.on_lag(is_complete ? lag_of(lag_.answer) : std::nullopt);
     control_call* const joined = std::exchange(lag_.joined, nullptr);
     if (!joined) return;
     joined->answer = lag_.answer;

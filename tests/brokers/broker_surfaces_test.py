@@ -106,6 +106,10 @@ class Surfaces(bridge.Case):
             server | {"output_queue": "Q"},
             ("output", {"fields": [{"name": "a", "length": 4}]}, {"length_unit": "bytes"}),
             ("output", {"request_timeout": "2s"}, {"length_unit": None, "call_timeout_ms": 2000}),
+            ("output", {}, {"queue_manager_ccsid": True}),
+            ("output", {"ccsid": 1208}, {"queue_manager_ccsid": False}),
+            ("output", {"payload": "xml"}, {"queue_manager_ccsid": False}),
+            ("output", {"ccsid": 500, "queue_manager_ccsid": True}, "remove one of them"),
         )
 
     def test_messageq(self):
@@ -113,9 +117,10 @@ class Surfaces(bridge.Case):
 
     def test_memory(self):
         self.assert_rows("memory", {"topic": "t"}, ("output", {}, {"ack": True}), ("output", {"request_reply": True}, {"ack": False}))
+        self.assert_rows("memory", {"topic": "t"}, ("input", {"enable_nack": False}, "has no effect"))
         loop = {"input": {"memory": {"topic": "t"}}, "output": {"memory": {"topic": "t"}}}
         (self.folder / "loop.json").write_text(json.dumps({"edition": 2, "routes": {"loop": loop}}))
-        self.assertIn("each route would wait for the next; set \"ack: false\"", self.bridge("check", "loop.json").stderr)
+        self.assertIn('each route would wait for the next; set "ack: false"', self.bridge("check", "loop.json").stderr)
 
 
 if __name__ == "__main__":

@@ -50,8 +50,12 @@ void ipc_source::settle(sdk::settle_call& call) {
     if (!alarm_.start(host(), host().now() + longest_wait_ns, rang, this)) has_alarm_ = false, confirm();
 }
 
-// How much waits with the publishers nobody knows: there is no lag.
 sdk::status ipc_source::control(sdk::control_call& call) {
+    if (call.name() == "lag" && listener_) {
+        // More can wait in the sockets and with the publishers.
+        call.answer(sdk::join(R"({"partial":true,"messages":)", from()->messages(), '}'));
+        return sdk::status::done;
+    }
     if (call.name() != "input.stopping" || !listener_) return sdk::status::unsupported;
     first_sender_ns = 0;
     listener_->shut();

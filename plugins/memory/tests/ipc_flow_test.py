@@ -185,6 +185,20 @@ class Subscribers(ipc.Case):
         self.assertEqual(sorted(one["state"] for one in running.ledgers().values()), ["failed", "stopped"])
 
 
+class Pending(ipc.Case):
+    def test_the_status_counts_what_the_route_has_not_taken(self):
+        reader = self.reader(more="  batch_size: 10\n  send_window: 1\n  shutdown_timeout_ms: 300\n")
+        self.run_routes("r.yaml", reader.replace("format: raw}", "format: raw}, middlewares: [{delay: {delay_ms: 600000}}]"), "state")
+        self.until_listening()
+        self.connect().sendall(frame(*[message(UUID, b"x")] * 1000))
+
+        def accounts_for_all():
+            done = self.bridge("status", "--json", "--state-dir", "state")
+            status = json.loads(done.stdout)["routes"].get("reader", {}) if done.returncode == 0 else {}
+            return status.get("lag") and 0 < status["lag"]["messages"] == 1000 - status["received"]
+        self.until(accounts_for_all)
+
+
 class Page(bridge.Case):
     def test_the_table_of_options_says_what_the_plugin_says(self):
         done = self.bridge("describe", "memory", "--json")
