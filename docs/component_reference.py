@@ -83,7 +83,7 @@ def guide(root: Path, component: Component) -> str:
             return f"{page}#{component.name}"
     if not component.plugin:
         return "docs/routes.md"
-    for readme in (root / "plugins" / component.plugin).rglob("README.md"):
+    for readme in (root / "plugins" / component.plugin).rglob("*.md"):
         if f"<!-- options: {component.name} -->" in readme.read_text():
             return str(readme.relative_to(root))
     return f"plugins/{component.plugin}/README.md"

@@ -1,6 +1,7 @@
 """Messages per CPU second, wall rate and peak memory of the database endpoints, beside psql, mq-bridge and Bento in the same run.
 
-usage: bench.py MQBRIDGE [WORK...]   with the works pg-out, pg-in, cdc, redis-out, redis-in, s3-out and s3-in; the default is all
+usage: bench.py MQBRIDGE [WORK...]   with the works pg-out, pg-in, cdc, redis-out, redis-in, redis-list-out,
+redis-list-in, s3-out and s3-in; the default is all
 MQB_BENCH_PEERS names a directory with the programs mq-bridge-app and bento. MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size.
 Only the CPU time of the bridge counts, not that of the server. Every result is verified.
 """
@@ -38,6 +39,7 @@ class Work:
     reset: Callable[[], object] = lambda: None
     stored: Callable[[], int] | None = None  # counts what an output has written
     baseline: list[str] | None = None
+    in_mq_bridge: bool = True
 
 
 @dataclasses.dataclass
@@ -109,6 +111,8 @@ def redis_works(port: int, mqbridge: str) -> dict[str, Work]:
         return output_of("redis-cli", "-p", str(port), *words)
 
     output_of(mqbridge, "copy", SOURCE, f"{url}?stream=source", "--drain")
+    lists = f"redis-list://127.0.0.1:{port}?list="
+    output_of(mqbridge, "copy", SOURCE, lists + "elements", "--drain")
     bento: Config = {"url": url, "body_key": "payload"}
     reader = {"streams": ["source"], "consumer_group": "g", "client_id": "c", "limit": 1024, "start_from_oldest": True}
     return {
@@ -124,6 +128,21 @@ def redis_works(port: int, mqbridge: str) -> dict[str, Work]:
             TARGET,
             {"redis_streams": bento | reader},
             lambda: redis("XGROUP", "DESTROY", "source", "g"),
+        ),
+        "redis-list-out": Work(
+            SOURCE,
+            lists + "target",
+            {"redis_list": {"url": url, "key": "target", "batching": {"count": 1024, "period": "20ms"}}},
+            lambda: redis("DEL", "target"),
+            lambda: int(redis("LLEN", "target")),
+            in_mq_bridge=False,
+        ),
+        "redis-list-in": Work(
+            lists + "jobs",
+            TARGET,
+            {"redis_list": {"url": url, "key": "jobs"}},
+            lambda: (redis("DEL", "mqb_readers:jobs"), redis("COPY", "elements", "jobs", "REPLACE")),
+            in_mq_bridge=False,
         ),
     }
 
@@ -169,7 +188,7 @@ def commands_for(work: Work, mqbridge: str) -> dict[str, list[str]]:
     """mqbridge and mq-bridge get the same URIs."""
     copy, peers = ["copy", work.source, work.target, "--drain"], os.environ.get("MQB_BENCH_PEERS")
     commands = {"mqbridge": [mqbridge, *copy]} | ({"psql": work.baseline} if work.baseline else {})
-    if peers:
+    if peers and work.in_mq_bridge:
         commands["mq-bridge"] = [f"{peers}/mq-bridge-app", *copy]
     if peers and work.bento:
         reads = {"input": work.bento, "output": {"file": {"path": "out", "codec": "lines"}}}

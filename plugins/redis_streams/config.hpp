@@ -12,8 +12,8 @@ namespace mqb::redis_streams {
 
 namespace broker = sdk::broker;
 
-// The fields of an entry that are not metadata.
-inline constexpr std::string_view payload_field = "payload", id_field = "mqb_message_id";
+// Like the payload's field, it is not metadata.
+inline constexpr std::string_view id_field = "mqb_message_id";
 inline constexpr broker::dialect redis_dialect{"redis.", {}};
 
 struct server : broker::url {
@@ -39,8 +39,14 @@ struct server_settings : broker::settings {
     void warn_of_server_risks(sdk::host_ref host) const;
 };
 
+enum class structure : std::uint8_t { stream, list, channel };
+enum class list_end : std::uint8_t { right, left };
+
 struct config : server_settings, broker::header_settings {
     sdk::name_field stream;
+    structure form = structure::stream;
+    list_end push = list_end::right;
+    std::string payload_field;
     std::optional<std::string> group, consumer_name, start;
     bool pending_first, subscriber_mode, read_from_start, approx_trim;
     int block_ms;
@@ -48,22 +54,30 @@ struct config : server_settings, broker::header_settings {
     std::uint32_t max_destinations;
     std::optional<std::int64_t> maxlen, internal_buffer_size, reader_connections;
 
+    static constexpr auto url_option() {
+        return sdk::option("url", &config::url)
+            .required()
+            .not_empty()
+            .uri_driver()
+            .address("server")
+            .doc(
+                "`redis://HOST[:PORT][/DB]`, `rediss://…` for TLS, or `redis+unix:///PATH`. Of a comma-separated list, the "
+                "primary is used.");
+    }
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view only_for_groups = R"([{"with":{"subscriber_mode":"true"},"text":"has no effect with subscriber_mode"}])";
         return sdk::options(
-                   option("url", &config::url)
-                       .required()
-                       .not_empty()
-                       .uri_driver()
-                       .address("server")
-                       .doc("`redis://HOST[:PORT][/DB]`, `rediss://…` for TLS, or `redis+unix:///PATH`. Of a comma-separated list, the "
-                            "primary is used."),
+                   url_option(),
                    option("stream", &config::stream)
                        .not_empty()
                        .destination()
                        .address("name")
                        .doc("The key of the stream; the default is the route's name. An output takes a template."),
+                   option("payload_field", &config::payload_field)
+                       .by_default("payload")
+                       .not_empty()
+                       .doc("The field of an entry that holds the payload."),
                    option("group", &config::group)
                        .not_empty()
                        .consumer_only()
@@ -122,12 +136,20 @@ struct config : server_settings, broker::header_settings {
                server_options() + source_options() + header_options();
     }
 
+    // The option that sets `stream`.
+    std::string_view name_option() const noexcept {
+        if (form == structure::stream) return "stream";
+        return form == structure::list ? "list" : "channel";
+    }
     // These throw bad_config.
     void check(std::uint32_t side) const;
     config in_route(const sdk::context& made) const;
     // The id after which reading begins; "$" for the end of the stream.
     std::string start_id() const;
 };
+
+// The same after a restart, so that the consumer finds its pending entries without waiting for the timeout.
+std::string default_consumer_name(const sdk::context& made);
 
 struct entry_id {
     std::uint64_t milliseconds = 0, sequence = 0;

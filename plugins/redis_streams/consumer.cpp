@@ -4,8 +4,6 @@
 
 #include <mqb/sdk/broker/secrets.hpp>
 
-#include <climits>
-
 namespace mqb::redis_streams {
 
 namespace {
@@ -14,16 +12,6 @@ using std::chrono::milliseconds;
 
 // A returned entry gets this idle time, so that any member of the group reclaims it at once.
 constexpr std::string_view idle_when_returned = "1000000000000";
-
-// The same after a restart, so that the consumer finds its pending entries without waiting for the timeout.
-std::string default_consumer_name(const sdk::context& made) {
-    if (made.directory().empty()) return "mqbridge-" + broker::unique_name();
-    char machine[HOST_NAME_MAX + 1] = {};
-    ::gethostname(machine, sizeof machine - 1);
-    const std::string identity =
-        sdk::join(static_cast<const char*>(machine), '\n', made.directory(), '\n', made.route(), '\n', made.path());
-    return "mqbridge-" + broker::hex_of(sdk::id_from_text(identity).data());
-}
 
 // For entries that other programs wrote without a payload field.
 std::string fields_as_json(reply_view fields) {
@@ -264,7 +252,7 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
         return;
     }
     if (stamper_ && !backlog_.empty() && !held_.empty()) stamper_->begin_batch(*commands_, *held_.begin());
-    for (; !backlog_.empty() && to.takes(call, backlog_.front().fields.find(payload_field).text().size()); backlog_.pop()) {
+    for (; !backlog_.empty() && to.takes(call, backlog_.front().fields.find(config_.payload_field).text().size()); backlog_.pop()) {
         const sdk::added_message message = add_message(backlog_.front().id, backlog_.front().fields, to);
         if (stamper_) stamper_->stamp(backlog_.front(), message);
         receipts.push_back(backlog_.front().id);
@@ -454,7 +442,7 @@ sdk::added_message consumer::add_message(entry_id id, reply_view fields, sdk::ba
     std::optional<std::string_view> payload;
     for (std::size_t i = 0; i + 1 < fields.size(); i += 2) {
         const std::string_view name = fields[i].text(), value = fields[i + 1].text();
-        if (name == payload_field && !payload)
+        if (name == config_.payload_field && !payload)
             payload = value;
         else if (name == id_field && !value.empty())
             head_.id = sdk::id_from_text(value);

@@ -8,7 +8,8 @@ void publisher::open() {
     constexpr std::size_t default_limit = 512 << 20;
     broker::reread_secrets(config_);
     server_ = connection::to_primary(config_, cancellation_);
-    if (const std::string problem = durability_problem(*server_); !problem.empty()) guarantee_.weakened(problem);
+    const std::string problem = config_.form == structure::channel ? "" : durability_problem(*server_);
+    if (!problem.empty()) guarantee_.weakened(problem);
     // The server closes the connection for a larger value. Hosted servers often refuse CONFIG.
     max_value_bytes_ = default_limit;
     for (const std::string_view name : {"proto-max-bulk-len", "client-query-buffer-limit"}) {
@@ -68,10 +69,29 @@ void publisher::close() noexcept {
     unconfirmed_.clear();
 }
 
+std::string_view publisher::plain_command() const noexcept {
+    if (config_.form == structure::channel) return "PUBLISH";
+    return config_.push == list_end::right ? "RPUSH" : "LPUSH";
+}
+
+// The server checks the permissions when it queues a command.
+void publisher::try_plain_command() {
+    if (config_.form == structure::list) {
+        server_->queue({"LLEN", config_.stream});
+        const reply length = server_->await_reply();
+        if (const std::string_view text = reply_view(length.get()).text(); text.starts_with("WRONGTYPE")) throw failure_of(text);
+    }
+    server_->queue({"MULTI"});
+    if (server_->await_reply()->type == REDIS_REPLY_ERROR) return;
+    server_->command({plain_command(), config_.stream, ""});
+    server_->command({"DISCARD"});
+}
+
 // The id 0-0 is invalid, but the server checks the user's permissions first.
 void publisher::try_permissions() {
     if (stream_.is_templated()) return;
-    server_->queue({"XADD", config_.stream, "0-0", payload_field, ""});
+    if (config_.form != structure::stream) return try_plain_command();
+    server_->queue({"XADD", config_.stream, "0-0", config_.payload_field, ""});
     const reply refusal = server_->await_reply();
     if (const std::string_view text = reply_view(refusal.get()).text(); !text.starts_with("ERR The ID")) throw failure_of(text);
     server_->queue({"XLEN", config_.stream});
@@ -91,11 +111,26 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
         streams_.get(stream, [] { return true; });
     }
     if (size > max_value_bytes_) throw sdk::rejected("the message has ", size, " bytes, and the server accepts ", max_value_bytes_);
+    if (uses_transactions_ && !std::exchange(is_transaction_open_, true)) {
+        server_->queue({"MULTI"});
+        transaction_bytes_ = transaction_replies_ = 0;
+    }
+    transaction_bytes_ += size;
+    if (config_.form == structure::stream)
+        queue_entry(stream, message);
+    else
+        server_->queue({plain_command(), stream, message.text()});
+    if (unconfirmed_.empty()) last_progress_ = broker::clock::now();
+    unconfirmed_.push_back(number);
+    return true;
+}
+
+void publisher::queue_entry(const std::string& stream, sdk::message_view message) {
     fields_.clear();
     broker::each_header(
         config_, redis_dialect, message, left_out_, [](const sdk::metadata_entry&) { return false; },
         [&](std::string_view name, const sdk::metadata_entry& entry) {
-            if (name == payload_field || name == id_field)
+            if (name == config_.payload_field || name == id_field)
                 left_out_.add(name, "an entry has a field of that name");
             else
                 fields_.emplace_back(name, entry);
@@ -103,11 +138,6 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const sdk::metadata_block id_header = broker::plain_id_header(config_, message);
     for (const sdk::metadata_entry id : id_header.view()) fields_.emplace_back(id.key(), id);
     const bool is_tombstone = broker::is_tombstone(message);
-    if (uses_transactions_ && !std::exchange(is_transaction_open_, true)) {
-        server_->queue({"MULTI"});
-        transaction_bytes_ = transaction_replies_ = 0;
-    }
-    transaction_bytes_ += size;
     server_->begin(7 + 2 * fields_.size() + (config_.maxlen ? 3 : 0) + (is_tombstone ? 2 : 0));
     server_->add("XADD");
     server_->add(stream);
@@ -118,13 +148,10 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     }
     server_->add("*");
     const auto add_field = [&](std::string_view name, std::string_view value) { server_->add(name), server_->add(value); };
-    add_field(payload_field, message.text());
+    add_field(config_.payload_field, message.text());
     add_field(id_field, broker::hex_of(message.id().data()));
     if (is_tombstone) add_field(broker::keys::tombstone, "true");
     for (const auto& [name, entry] : fields_) add_field(name, broker::bytes_form(entry, text_));
-    if (unconfirmed_.empty()) last_progress_ = broker::clock::now();
-    unconfirmed_.push_back(number);
-    return true;
 }
 
 void publisher::serve() {
@@ -147,7 +174,14 @@ void publisher::take_result(reply_view result) {
     const broker::ticket number = unconfirmed_.front();
     unconfirmed_.pop_front();
     if (result.is(REDIS_REPLY_ERROR)) return take_error(number, result.text());
+    if (config_.form == structure::channel && result.integer() == 0) report_unheard();
     confirmed(number);
+}
+
+void publisher::report_unheard() {
+    host().count("messages_without_subscriber", 1);
+    if (!std::exchange(has_warned_of_unheard_, true))
+        host().warn("a message was published to a channel without a subscriber on this server; further ones are only counted");
 }
 
 // The replies are one for MULTI, one for each queued command, and the results of EXEC.
@@ -178,8 +212,9 @@ void publisher::take_transaction_reply(reply_view response) {
 void publisher::take_error(broker::ticket number, std::string_view error) {
     const sdk::failure failed = failure_of(error);
     if (failed.answer == sdk::status::retry) return back_off(number, failed.what());
-    const bool is_about_key = error.starts_with("WRONGTYPE") || error.starts_with("ERR The stream") ||
-                              (error.starts_with("NOPERM") && error.find("key") != std::string_view::npos);
+    const bool is_about_key =
+        error.starts_with("WRONGTYPE") || error.starts_with("ERR The stream") ||
+        (error.starts_with("NOPERM") && error.find(config_.form == structure::channel ? "channel" : "key") != std::string_view::npos);
     if (!is_about_key || !stream_.is_templated()) throw sdk::failure(failed);
     refused(number, failed.what());
 }

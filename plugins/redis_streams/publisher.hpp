@@ -1,4 +1,4 @@
-// Appends messages to a stream with pipelined XADD commands.
+// Sends messages to a stream, a list or a channel with pipelined commands.
 #pragma once
 
 #include "connection.hpp"
@@ -20,7 +20,10 @@ public:
         order_on_request(made, promise(with));
     }
     ~publisher() override { stop(); }
-    static sdk::promises promise(const config& with) { return broker::publisher::promise(with).orders_on_request(); }
+    static sdk::promises promise(const config& with) {
+        sdk::promises all = broker::publisher::promise(with).orders_on_request();
+        return with.form == structure::channel ? all.unconfirmed() : all;
+    }
 
 private:
     void open() override;
@@ -34,6 +37,10 @@ private:
     bool publish(broker::ticket number, sdk::message_view message) override;
     void flush() override;
 
+    std::string_view plain_command() const noexcept;
+    void try_plain_command();
+    void queue_entry(const std::string& stream, sdk::message_view message);
+    void report_unheard();
     void write_queued();
     bool allows_transactions();
     bool has_room_in_order(std::size_t bytes) const;
@@ -46,11 +53,12 @@ private:
     sdk::distance_report distance_;
     support::interrupter cancellation_;
     std::unique_ptr<connection> server_;
-    broker::destination stream_{host(), "stream", config_.stream};
+    broker::destination stream_{host(), config_.name_option(), config_.stream};
     broker::destination_cache<bool> streams_{config_.max_destinations};
     broker::omissions left_out_{host()};
     std::size_t max_value_bytes_ = 0;
     std::deque<broker::ticket> unconfirmed_;
+    bool has_warned_of_unheard_ = false;
     bool uses_transactions_ = false;
     bool is_transaction_open_ = false;  // EXEC has not been queued
     std::size_t transaction_bytes_ = 0, transaction_replies_ = 0;

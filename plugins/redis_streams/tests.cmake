@@ -7,3 +7,5 @@ mqb_add_python_test(e2e.redis_streams_surface brokers/broker_surfaces_test.py Su
 mqb_add_python_test(e2e.redis_streams_positions brokers/broker_positions_test.py Redis PLUGINS redis_streams)
 mqb_add_python_test(e2e.redis_streams_peek brokers/peek_test.py Redis PLUGINS redis_streams)
 mqb_add_python_test(e2e.redis_streams_limits redis_limits_test.py PLUGINS redis_streams)
+mqb_add_python_test(e2e.redis_structures redis_structures_test.py PLUGINS redis_streams)
+mqb_add_python_test(conformance.redis_structures brokers/database_kit_test.py -k test_redis_structures PLUGINS redis_streams COST 40)

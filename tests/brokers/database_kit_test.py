@@ -65,9 +65,25 @@ class Kit(bridge.Case):
         server = self.enterContext(databases.Redis())
         self.run_kit("redis_streams", [self.endpoint(server, TEXT_METADATA | {"keeps_null": True}), self.store(server)], 44)
 
+    def test_redis_structures(self):
+        server = self.enterContext(databases.Redis())
+        quirks = PAYLOAD_ONLY | {"keeps_null": False}
+        queue = {"url": server.url(), "list": "${TOPIC}"}
+        channel = {"url": server.url(), "channel": "${TOPIC}"}
+        subjects = [
+            {"endpoint": "redis_list", "consumer": queue | {"redelivery_timeout_ms": 5000}, "publisher": queue, "quirks": quirks},
+            {"endpoint": "redis_pubsub", "config": channel, "quirks": quirks | {"consumer_first": True}},
+        ]
+        self.run_kit("redis_streams", subjects, 44)
+
     def test_object_store(self):
         server = self.enterContext(databases.Minio())
         self.run_kit("object_store", [self.endpoint(server, TEXT_METADATA | {"keeps_repeated": False})], 30)
+
+    def test_object_store_whole(self):
+        server = self.enterContext(databases.Minio())
+        config = server.output("${TOPIC}", format="whole", object_name="a")[server.type]
+        self.run_kit("object_store", [{"endpoint": server.type, "sides": ["publisher"], "config": config}], 5)
 
     def test_azure_blob(self):
         import azurite

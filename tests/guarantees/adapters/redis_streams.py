@@ -2,15 +2,16 @@
 
 import contextlib
 
+import bridge
 import databases
 import redis
 import servers
-from endpoint import FIRST_PASSWORD, Endpoint
+from endpoint import FIRST_PASSWORD, NO_HISTORY, NO_SEQUENCE, Endpoint, NotApplicable
 
 
 def serve(link):
     kind = databases.Valkey if servers.CURRENT else databases.Redis
-    return kind(f"proto-max-bulk-len 1mb\nuser bob on >{FIRST_PASSWORD} ~* +@all", front=link.port)
+    return kind(f"proto-max-bulk-len 1mb\nuser bob on >{FIRST_PASSWORD} ~* &q* +@all", front=link.port)
 
 
 class Stream(Endpoint):
@@ -63,3 +64,64 @@ class Stream(Endpoint):
         self.client.execute_command("ACL", "SETUSER", "bob", "resetpass", ">" + password)
         config = self.server.folder / "extra.conf"
         config.write_text(config.read_text().replace(self.cell.secrets["password"], password))
+
+
+class List(Stream):
+    input_row = output_row = "redis_list: {url: r, list: l}"
+    expire = recreate = restore = NO_SEQUENCE
+
+    def input(self):
+        return self.output(redelivery_timeout_ms=2000)
+
+    def output(self, **options):
+        return {"redis_list": {"url": self.server.url(), "list": self.name} | self.login() | options}
+
+    def write(self, payloads):
+        self.client.rpush(self.name, *payloads)
+
+    def read(self):
+        return self.client.lrange(self.name, 0, -1)
+
+    def fail_one(self, number):
+        """Its key has another type."""
+        self.refuses_failing = True
+        self.client.set(self.name + "-text", "")
+        self.divert(number, "list", self.name + "-text")
+
+
+class Channel(Stream):
+    input_row = output_row = "redis_pubsub: {url: r, channel: c}"
+    is_main = is_durable = False
+    expire = recreate = restore = NO_HISTORY
+    full = NotApplicable("the server stores nothing, and drops a slow subscriber instead of refusing a publisher")
+
+    def create(self):
+        super().create()
+        self.subscriber = self.cell.enterContext(self.client.pubsub())
+        self.subscriber.subscribe(self.name)
+        self.read()
+
+    def input(self):
+        return {"redis_pubsub": {"url": self.server.url(), "channel": self.name} | self.login()}
+
+    output = input
+
+    def write(self, payloads):
+        for payload in payloads:
+            self.client.publish(self.name, payload)
+
+    def read(self):
+        self.subscriber.ping()
+        while (event := self.subscriber.get_message(timeout=bridge.PATIENCE))["type"] != "pong":
+            if event["type"] == "message":
+                self.arrived.append(event["data"])
+        return list(self.arrived)
+
+    def crash_server(self):
+        super().crash_server()
+        self.create()
+
+    def fail_one(self, number):
+        """The user may not publish to its channel."""
+        self.refuses_failing = True
+        self.divert(number, "channel", "denied")

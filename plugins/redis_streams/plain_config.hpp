@@ -1,0 +1,61 @@
+// The options of redis_list and redis_pubsub, whose messages are only payloads. `stream` holds the list or the channel.
+#pragma once
+
+#include "config.hpp"
+
+namespace mqb::redis_streams {
+
+struct list_config : config {
+    list_config() : config{} { form = structure::list; }
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(
+                   url_option(),
+                   option("list", &config::stream)
+                       .required()
+                       .not_empty()
+                       .destination()
+                       .address("name")
+                       .doc("The key of the list. An output takes a template."),
+                   option("push", &config::push)
+                       .by_default("right")
+                       .value("right", list_end::right)
+                       .value("left", list_end::left)
+                       .doc("The end at which writers add: `right` for `RPUSH`, `left` for `LPUSH`. An input reads from the other end."),
+                   option("redelivery_timeout_ms", &config::redelivery_timeout_ms)
+                       .by_default(60'000)
+                       .at_least(1000)
+                       .at_most(INT32_MAX)
+                       .consumer_only()
+                       .doc("After how long the unacknowledged elements of a silent reader return to the list."),
+                   broker::pending_first_option(&config::pending_first), broker::max_destinations_option(&config::max_destinations)) +
+               server_options() + source_options();
+    }
+};
+
+struct channel_config : config {
+    bool patterns = false;
+
+    channel_config() : config{} { form = structure::channel; }
+
+    static constexpr auto options() {
+        using sdk::option;
+        return sdk::options(url_option(),
+                            option("channel", &config::stream)
+                                .required()
+                                .not_empty()
+                                .or_list()
+                                .destination()
+                                .address("name")
+                                .doc("The channel. An input also takes a list, and an output a template."),
+                            option("patterns", &channel_config::patterns)
+                                .by_default(false)
+                                .consumer_only()
+                                .doc("Treats `*`, `?` and `[…]` in `channel` as wildcards."),
+                            broker::max_destinations_option(&config::max_destinations)) +
+               server_options() + source_options();
+    }
+};
+
+}  // namespace mqb::redis_streams
