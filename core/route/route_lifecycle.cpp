@@ -747,7 +747,10 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
 boost::asio::awaitable<void> running_route::tell_of_end() {
     if (!input_ended_ || requests_->wants_stop() || shutdown_->has_failed() || shutdown_->is_late()) co_return;
     last_word_.id = "input.ended";
+    const ledger_totals totals = counters_.totals();
+    const std::uint64_t undelivered = totals.dead_lettered + totals.rejected + totals.nacked + totals.returned + totals.in_flight;
     last_word_.request = "{}";
+    if (undelivered != 0) last_word_.request = R"({"undelivered":)" + std::to_string(undelivered) + '}';
     last_word_.done = [](call& c, status came) noexcept { static_cast<last_word&>(c).came = came; };
     last_word_.came = output_->link->control(last_word_);
     while (last_word_.came == status::pending && !shutdown_->is_too_late()) co_await until_mail();

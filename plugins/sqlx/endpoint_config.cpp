@@ -2,6 +2,7 @@
 
 #include "input/checkpoint.hpp"
 #include "options/checks.hpp"
+#include "sql/query_kind.hpp"
 #include "sql/query_template.hpp"
 
 namespace mqb::sqlx {
@@ -50,7 +51,18 @@ void check_field_selection(const config& options) {
                    "key: with key_from: kafka_position, name the three columns for the topic, the partition and the offset");
 }
 
+void check_load_mode(const config& options) {
+    if (options.load_mode == load_policy::append) return;
+    require_option(!options.mirror && options.lookup_query.text.empty() && !options.table.has_tokens(),
+                   "load_mode: cannot be combined with mirror, lookup_query or a templated table");
+    require_option(options.insert_query.text.empty() || is_plain_write(options.insert_query.text),
+                   "load_mode: insert_query must begin with INSERT, UPDATE, DELETE or REPLACE, because other statements could commit");
+}
+
 void check_output(const config& with) {
+    check_load_mode(with);
+    for (const std::string& text : with.init_statements.value_or(std::vector<std::string>()))
+        require_option(!base::trim(text).empty(), "init_statements: a statement is empty");
     check_field_selection(with);
     check_table_changes(with);
     require_option(!with.mirror || !with.lowercase_columns, "lowercase_columns: cannot be combined with mirror");

@@ -6,6 +6,7 @@ mqb_add_python_test(e2e.mirror_migrations mirror_migrations_test.py PLUGINS sqlx
 mqb_add_python_test(e2e.postgres brokers/sqlx_test.py PostgreSql PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.mariadb brokers/sqlx_test.py MariaDb PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_sqlite brokers/sqlx_test.py Sqlite PLUGINS sqlx COST 40)
+mqb_add_python_test(e2e.sqlx_load sqlx_load_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.postgres_cdc postgres_cdc_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_snapshots snapshot_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(e2e.sqlx_faults brokers/sqlx_faults_test.py PostgreSql MariaDb MySql Sqlite PLUGINS sqlx COST 40)

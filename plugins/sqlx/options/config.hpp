@@ -20,6 +20,7 @@ class query_template;
 enum class connect_envelope : std::uint8_t { with_schema, without_schema };
 enum class jdbc_numeric_mapping : std::uint8_t { none, precision_only, best_fit };
 enum class key_source : std::uint8_t { message_key, kafka_position, none };
+enum class load_policy : std::uint8_t { append, atomic_append, replace };
 enum class rounding_policy : std::uint8_t { warn, reject };
 enum class invalid_value_policy : std::uint8_t { reject, replace };
 // By default, the deletes of an SQL capture are applied, and tombstones are not.
@@ -66,6 +67,8 @@ struct config : server_settings {
     jdbc_numeric_mapping numeric_mapping;
     std::vector<std::string> fields;
     std::optional<std::vector<std::string>> table_changes;
+    std::optional<std::vector<std::string>> init_statements;
+    load_policy load_mode = load_policy::append;
     int polling_interval_ms, lease_seconds, stall_timeout_ms;
     std::optional<int> max_polling_interval_ms, cursor_delay_ms, reread_interval_ms;
     std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
@@ -316,6 +319,17 @@ struct config : server_settings {
                 .schema(sql)
                 .publisher_only()
                 .doc("The statement to run for each message. Tokens such as `${payload:id}` become bound parameters."),
+            option("init_statements", &config::init_statements)
+                .publisher_only()
+                .doc("SQL statements to run at each start, before the first write, such as `CREATE TABLE IF NOT EXISTS`."),
+            option("load_mode", &config::load_mode)
+                .by_default("append")
+                .value("append", load_policy::append)
+                .value("atomic_append", load_policy::atomic_append)
+                .value("replace", load_policy::replace)
+                .publisher_only()
+                .doc("`append` commits each batch. `atomic_append` commits a finite input as one transaction, and `replace` also deletes "
+                     "the earlier rows in it."),
             option("lookup_query", &config::lookup_query)
                 .schema(sql)
                 .publisher_only()

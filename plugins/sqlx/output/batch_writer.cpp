@@ -59,7 +59,7 @@ bool batch_writer::is_full() const noexcept {
 
 // A slow statement can still commit after a crash. For a plain INSERT, that adds only duplicates.
 bool batch_writer::may_commit_early(row_span rows) const {
-    if (stamps_ != nullptr) return false;
+    if (stamps_ != nullptr || config_.load_mode != load_policy::append) return false;
     if (!is_distant_ || config_.mirror || config_.key || config_.format == changes::format::debezium || ignores_foreign_keys_) return false;
     return std::ranges::all_of(rows,
                                [](const bulk::row& row) { return row.shape->kind == row_shape::form::multi && row.shape->tail.empty(); });

@@ -1,5 +1,6 @@
 #include "publisher.hpp"
 
+#include "init_statements.hpp"
 #include "target_rules.hpp"
 
 #include "changes/markers.hpp"
@@ -65,12 +66,13 @@ publisher::publisher(const sdk::context& made, const config& with)
         positions_->follow(*mirror_logs_);
     }
     if (witness_) witness_->read_again_until(config_.read_again_until.value_or(""));
+    if (config_.load_mode != load_policy::append) load_ = std::make_unique<atomic_load>(made, config_);
     keeps_order_ = config_.keep_order || made.requires_ordered_retry();
     config_.warn_of_server_risks(host());
     // A route's own SQL can leave anything in its session. Mirrors and stamps check each new session for a restored database.
     const bool has_query = !config_.insert_query.text.empty() || !config_.lookup_query.text.empty();
     const dialect& language = dialect_of(config_.url);
-    const bool needs_own_session = has_query || config_.mirror || scope_ || !language.traits.is_server;
+    const bool needs_own_session = has_query || config_.mirror || scope_ || load_ || !language.traits.is_server;
     if (config_.pool_size > 0 && !needs_own_session) pooled_ = std::make_unique<pooled_connection>(host(), language, config_.pool_size);
     if (!has_query) return;
     query_shape_ = std::make_shared<const row_shape>(row_shape{row_shape::form::single, query_.emplace(config_.query()).sql()});
@@ -92,7 +94,7 @@ sdk::promises publisher::promise(const config& with) {
     const bool is_always_ordered = with.keep_order || with.mirror || with.stop_at_refusal;
     all.set(is_always_ordered ? MQB_ORDERED_RETRY : MQB_ORDERS_ON_REQUEST);
     if (!with.lookup_query.text.empty()) return all.responds();
-    all.set(MQB_COMMITS_STAMPS);
+    if (with.load_mode == load_policy::append) all.set(MQB_COMMITS_STAMPS);
     const std::string query = lower_case(with.insert_query.text);
     const bool ignores_duplicates = query.find("do nothing", query.find("on conflict")) != std::string::npos;
     return with.key || with.mirror || ignores_duplicates ? all.idempotent() : all;
@@ -102,6 +104,9 @@ void publisher::open() {
     begin_connection();
     broker::reread_secrets(config_);
     if (comparison_) return comparison_->open(cancellation_);
+    if (load_ && load_->has_failed()) return;  // an error here would be retried, whereas the next send fails the route
+    if (!is_initialized_) run_init_statements(config_, cancellation_);
+    is_initialized_ = true;
     const bool looks_up = !config_.lookup_query.text.empty();
     open_connection();
     distance_.measure([this] { database_->execute(database_->language == mariadb_dialect() ? "DO 1" : "SELECT 1"); });
@@ -127,7 +132,7 @@ void publisher::open() {
         put_off(number, reason);
         if (keeps_order_) throw sdk::disconnected(reason);  // returns the later messages unsent
     };
-    row_probe* const probe = scope_ || config_.mirror || config_.stop_at_refusal ? nullptr : &probe_;
+    row_probe* const probe = scope_ || load_ || config_.mirror || config_.stop_at_refusal ? nullptr : &probe_;
     if (scope_) {
         const auto finder = [this](broker::ticket number) { return stamp_of(number); };
         stamps_ = std::make_unique<stamped_transaction>(host(), config_, *database_, scope_.value(), finder, retries_refused_, *witness_);
@@ -152,6 +157,11 @@ void publisher::open() {
 }
 
 sdk::status publisher::control(sdk::control_call& call) {
+    if (load_ && call.name() == "input.ended")
+        return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
+            taken->answer(load_->conclude(taken->request()));
+            taken.complete(sdk::status::done);
+        });
     const bool is_of_tables = call.name() == mirror::tables_control && (tables_ || comparison_);
     if (!is_of_tables && (call.name() != sdk::positions_control || !witness_)) return ordered_publisher::control(call);
     const auto responder = is_of_tables ? &publisher::report_tables : &publisher::compare_positions;
@@ -209,6 +219,9 @@ void publisher::open_connection() {
     own_session_ = connect_to(config_, looks_up ? access::read : config_.auto_create_table ? access::create : access::write, cancellation_);
     database_ = own_session_.get();
     if (!looks_up) warn_of_durability(database_->language.request_durable_commits(*database_, scope_.has_value()));
+    if (!load_) return;
+    load_->open(std::move(own_session_));
+    database_ = load_.get();
 }
 
 // Also between the transactions of a busy output, so that the others get their turn.
@@ -241,6 +254,7 @@ void publisher::close() noexcept {
     stamps_.reset();
     database_ = nullptr;
     own_session_.reset();
+    if (load_) load_->close();
     if (pooled_) pooled_->close();
 }
 
@@ -281,6 +295,7 @@ values publisher::bind(sdk::message_view message) {
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
+    if (load_) load_->require_intact();
     require_no_gap();
     if (comparison_) {
         comparison_->take(message);
@@ -361,6 +376,7 @@ void publisher::skip_duplicate(broker::ticket number) {
 }
 
 void publisher::refuse(broker::ticket number, const std::string& reason) {
+    if (load_) load_->fail(reason);
     const std::optional<sdk::message_view> message = message_of(number);
     const bool is_stamped = stamps_ && message && sdk::stamp_of(message->metadata());
     const bool is_final = !config_.mirror && !config_.stop_at_refusal;
@@ -396,7 +412,7 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
 }
 
 void publisher::flush() {
-    if (comparison_) return;
+    if (!writer_) return;
     turn_.restart();
     ++turns_;
     if (const auto wait = writer_->gathering_time(); wait.count() > 0)

@@ -1,6 +1,7 @@
 // Writes the messages that are waiting as one transaction, or responds to each with the result of a query.
 #pragma once
 
+#include "atomic_load.hpp"
 #include "changes/placeholder.hpp"
 #include "comparison/comparison_output.hpp"
 #include "drivers/pooled_connection.hpp"
@@ -61,7 +62,8 @@ private:
     support::interrupter cancellation_;
     std::unique_ptr<pooled_connection> pooled_;  // null if the output has a session of its own
     std::unique_ptr<connection> own_session_;
-    connection* database_ = nullptr;  // one of the two, while the output is open
+    std::unique_ptr<atomic_load> load_;
+    connection* database_ = nullptr;  // one of the three, while the output is open
     sdk::distance_report distance_;
     std::optional<query_template> query_;
     std::shared_ptr<const row_shape> query_shape_;
@@ -88,6 +90,7 @@ private:
     std::string numbered_column_;                     // in which insert_query would replace a 0; empty after the warning
     bool expects_tombstones_ = false;                 // after a delete event or a warning
     bool has_reported_duplicate_ = false;
+    bool is_initialized_ = false;
     bool has_looked_up_ = false;
     bool checks_zones_ = config_.encoding_warnings && config_.timestamps == timestamp_format::rfc3339;  // until a lookup finds a row
     bool is_dry_run_ = false;                                                                           // of the control `positions`

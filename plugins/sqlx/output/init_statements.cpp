@@ -1,0 +1,51 @@
+#include "init_statements.hpp"
+
+#include "drivers/drivers.hpp"
+
+#include <mysql.h>
+
+namespace mqb::sqlx {
+
+namespace {
+
+// MySQL takes no further command until all results are read.
+void run_discarding_results(connection& database, const std::string& text) {
+    database.execute(text);
+    MYSQL* const handle = database.mariadb_handle();
+    if (handle == nullptr) return;
+    for (bool has_result = true; has_result; has_result = mysql_next_result(handle) == 0) {
+        mysql_free_result(mysql_store_result(handle));
+        if (mysql_errno(handle) != 0) break;
+    }
+    if (mysql_errno(handle) != 0) throw sql_error(sdk::status::bad_config, mysql_error(handle));
+}
+
+// On PostgreSQL, IF NOT EXISTS fails once if another host creates the same object at that moment.
+void run_init_statement(connection& database, const std::string& text) {
+    try {
+        run_discarding_results(database, text);
+    } catch (const sql_error& error) {
+        const bool exists = error.is_duplicate || has_any_part(error.what(), {"42P07", "42710"});
+        if (!exists || !has_any_part(lower_case(text), {"if not exists"})) throw;
+        run_discarding_results(database, text);
+    }
+}
+
+}  // namespace
+
+void run_init_statements(const config& options, support::interrupter& cancellation) {
+    if (!options.init_statements) return;
+    const std::vector<std::string>& statements = options.init_statements.value();
+    const std::unique_ptr<connection> database = connect_to(options, access::create, cancellation);
+    database->use_server_sql_mode();
+    for (std::size_t i = 0; i < statements.size(); ++i) {
+        try {
+            run_init_statement(*database, statements[i]);
+        } catch (const sql_error& error) {
+            const sdk::status kind = error.answer == sdk::status::rejected ? sdk::status::bad_config : error.answer;
+            throw sdk::failure(kind, sdk::join("init_statements[", i, "]: ", error.what()));
+        }
+    }
+}
+
+}  // namespace mqb::sqlx

@@ -1,0 +1,123 @@
+"""Set-up statements (P08) and load_mode."""
+
+import json
+
+import bridge
+import databases
+from routes import Case, file, route
+
+
+class Loads:
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(cls.kind())
+
+    def setUp(self):
+        super().setUp()
+        self.server.sql(f"CREATE TABLE {self.name} (id INTEGER PRIMARY KEY)", f"INSERT INTO {self.name} VALUES (1)")
+
+    def rows(self, *ids):
+        return file(self.write("rows", "".join(json.dumps({"id": number}) + "\n" for number in ids)))
+
+    def target(self, mode="replace", **options):
+        return self.server.table(self.name, columns="auto", load_mode=mode, **options)
+
+    def stored(self):
+        return [number for (number,) in self.server.sql(f"SELECT id FROM {self.name} ORDER BY id")]
+
+    def assert_unchanged(self, source, target, reason):
+        self.assertIn(reason, self.drain(source, target, code=1, batch_size=1, send_window=1).text)
+        self.assertEqual(self.stored(), [1])
+
+    def test_p08_statements_run_before_the_first_write(self):
+        self.name += "_new"
+        statements = ["SELECT 1", f"CREATE TABLE IF NOT EXISTS {self.name} (id INTEGER NOT NULL)"]
+        query = f"INSERT INTO {self.name} (id) VALUES (${{payload:id}})"
+        for number in (2, 3):
+            self.drain(self.rows(number), self.server.table(self.name, init_statements=statements, insert_query=query))
+        self.assertEqual(self.stored(), [2, 3])
+
+    def test_p08_a_refused_statement_is_named(self):
+        self.assert_unchanged(self.rows(2), self.target("append", init_statements=["SELECT 1", "CREATE TABEL t"]), "init_statements[1]")
+
+    def test_a_complete_run_commits(self):
+        self.drain(self.rows(2, 3), self.target("atomic_append"), batch_size=1)
+        self.assertEqual(self.stored(), [1, 2, 3])
+        self.drain(self.rows(3, 4), self.target(), batch_size=1)
+        self.assertEqual(self.stored(), [3, 4])
+
+    def test_a_load_creates_its_table(self):
+        self.name += "_new"
+        self.drain(self.rows(2, 3), self.target(auto_create_table=True))
+        self.assertEqual(self.stored(), [2, 3])
+
+    def test_a_refused_row_undoes_the_earlier_ones(self):
+        for mode in ("atomic_append", "replace"):
+            self.assert_unchanged(self.rows(2, 3, 2), self.target(mode), "nothing was committed")
+
+    def test_a_dead_letter_that_the_output_never_saw_prevents_the_commit(self):
+        source = self.rows(2, "x" * 2000, 3)
+        source["file"]["max_record_bytes"] = 1024
+        self.assert_unchanged(source, self.target(), "1 of the messages became dead letters")
+
+    def test_an_empty_run_replaces_nothing(self):
+        self.assert_unchanged(self.rows(), self.target(), "had no rows")
+
+    def test_replace_does_not_cascade(self):
+        self.server.sql(f"CREATE TABLE {self.name}_child (id INTEGER, FOREIGN KEY (id) REFERENCES {self.name} (id) ON DELETE CASCADE)")
+        self.assert_unchanged(self.rows(2), self.target(), "a foreign key refers to")
+
+    def begin_long_load(self):
+        source = self.rows(*range(2, 50_000)) | {"middlewares": [{"limiter": {"messages_per_second": 20}}]}
+        running = self.host("--drain", r=route(source, self.target(), batch_size=1))
+        self.until(lambda: self.status(running).get("delivered"))
+        self.assertEqual(self.stored(), [1])
+        return running
+
+    def test_a_stop_rolls_back(self):
+        running = self.begin_long_load()
+        running.process.terminate()
+        running.end()
+        self.assertIn("nothing was committed", running.text)
+        self.assertEqual(self.stored(), [1])
+
+
+class PostgreSql(Loads, Case):
+    kind = databases.Postgres
+
+    def test_copy_is_a_part_of_the_load(self):
+        self.assert_unchanged(self.rows(2, 3, 2), self.target(bulk_copy=True), "nothing was committed")
+
+    def test_a_load_does_not_continue_on_a_new_connection(self):
+        running = self.begin_long_load()
+        self.server.sql(f"SELECT pg_terminate_backend(pid) FROM pg_locks WHERE relation = '{self.name}'::regclass")
+        self.assertEqual((running.end(), self.stored()), (1, [1]))
+
+
+class MariaDb(Loads, Case):
+    kind = databases.MariaDb
+
+    def test_a_table_without_transactions_is_refused(self):
+        self.server.sql(f"ALTER TABLE {self.name} ENGINE = MyISAM")
+        self.assert_unchanged(self.rows(2), self.target(), "InnoDB")
+
+    def test_a_new_column_does_not_commit_the_load(self):
+        source = file(self.write("rows", '{"id":2}\n{"id":3,"extra":1}\n'))
+        self.assert_unchanged(source, self.target(auto_create_table=True), "within a transaction")
+
+
+class Sqlite(Loads, Case):
+    kind = databases.Sqlite
+
+    def test_the_input_must_end_and_keep_its_messages(self):
+        self.assert_unchanged(self.append(['{"id":2}']), self.target(), "saves a position")
+        self.assertTrue(self.host(r=route(self.rows(2), self.target())).wait_for("needs an input that ends"))
+
+    def test_p08_check_warns_of_a_queue_table_for_other_columns(self):
+        for column, warns in (("name", True), ("payload", False)):
+            target = self.server.table("t", auto_create_table=True, insert_query=f"INSERT INTO t ({column}) VALUES (${{payload:id}})")
+            self.assertEqual("init_statements" in self.check(self.rows(2), target).stderr, warns)
+
+
+if __name__ == "__main__":
+    bridge.main()
