@@ -5,6 +5,7 @@
 #include <mqb/plugin.h>
 
 #include "formats/naming/rolling_period.hpp"
+#include "formats/whole_format.hpp"
 #include "input/path_pattern.hpp"
 #include "small_file.hpp"
 
@@ -79,6 +80,21 @@ void check_plugin_format(const config& settings, std::uint32_t side) {
         throw sdk::bad_config("rolling.keep: parts are never deleted, because their names record which messages were written");
 }
 
+void check_whole_files(const config& settings) {
+    check_whole_format(settings);
+    refuse_with_whole(settings.rolls(), "rolling");
+    refuse_with_whole(settings.is_parts(), "name_by");
+    if (settings.path == standard_output)
+        throw sdk::bad_config("path: `format: whole` needs a file; standard output takes `format: lines`");
+    if (!settings.removes_files()) return;
+    const std::string_view option = settings.remove ? "delete" : "move_to";
+    if (settings.remove && settings.move_to) throw sdk::bad_config("move_to: cannot be combined with `delete`; remove one of them");
+    if (settings.path == standard_input) throw sdk::bad_config(option, ": does not apply to standard input; remove it");
+    if (settings.mode != read_mode::consume || settings.start == "latest")
+        throw sdk::bad_config(option,
+                              ": reads every file that is left, so it needs no position; remove `resume`, `group`, `mode` and `start`");
+}
+
 void check_start(const config& settings) {
     const bool skips_existing = settings.mode == read_mode::subscribe || settings.read_from_tail;
     if (settings.start == "earliest" && skips_existing)
@@ -119,14 +135,19 @@ void config::check(std::uint32_t side) const {
     if (keep_empty_lines && remove)
         throw sdk::bad_config("keep_empty_lines: cannot be combined with `delete`; use `mode: group_subscribe`");
     if (format == record_format::json_array) check_array(*this, side);
-    if (format.is_plugin()) check_plugin_format(*this, side);
+    if (format.is_whole())
+        check_whole_files(*this);
+    else if (move_to || stable_for_ms)
+        throw sdk::bad_config(move_to ? "move_to" : "stable_for_ms", ": needs `format: whole`");
+    else if (format.is_plugin())
+        check_plugin_format(*this, side);
     check_packing(*this, side);
     if (side == MQB_SIDE_CONSUMER && is_group()) check_group(*this);
     if (side == MQB_SIDE_PUBLISHER) {
         check_rolling(*this);
         check_parts(*this);
     }
-    if (side == MQB_SIDE_CONSUMER && remove) check_delete(*this);
+    if (side == MQB_SIDE_CONSUMER && remove && !format.is_whole()) check_delete(*this);
     if (path == standard_input && side == MQB_SIDE_CONSUMER && mode == read_mode::subscribe)
         throw sdk::bad_config("path: /dev/stdin cannot be read from its end; `mode: consume` reads it");
     if (path == standard_input && side == MQB_SIDE_PUBLISHER) throw sdk::bad_config("path: /dev/stdin cannot be written");

@@ -45,9 +45,10 @@ struct config : format_options {
     read_mode mode = read_mode::consume;
     fsync_mode fsync = fsync_mode::off;
     rolling_config rolling;
-    std::optional<std::string> group_id, start;
+    std::optional<std::string> group_id, start, move_to;
     std::optional<bool> idempotency, recursive;
     std::optional<std::uint64_t> max_message_bytes;
+    std::optional<std::uint32_t> stable_for_ms;
     bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false, keep_empty_lines = false;
     std::string checkpoint_directory;    // not an option: the consumer sets it
     bool lacks_state_directory = false;  // likewise
@@ -70,6 +71,7 @@ struct config : format_options {
                 .uri_query()
                 .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per line), "
                      "`fixed` or `rdw` (binary records with a fixed length or a length prefix), "
+                     "`whole` (each file is one message), "
                      "an envelope with id and metadata (`normal`, `json`, `text`), or the name of a format plugin, such as `parquet`."),
             plugin_option(), source_types_option(),
             sdk::option("mode", &config::mode)
@@ -163,7 +165,17 @@ struct config : format_options {
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("Removes acknowledged records from the file. It requires the mode `consume` or `subscribe`."),
+                .doc("Removes acknowledged records from the file. It requires the mode `consume` or `subscribe`. With `format: whole`, "
+                     "it deletes the file."),
+            sdk::option("move_to", &config::move_to)
+                .not_empty()
+                .consumer_only()
+                .uri_query()
+                .doc("With `format: whole`, the directory to which an acknowledged file is moved."),
+            sdk::option("stable_for_ms", &config::stable_for_ms)
+                .consumer_only()
+                .uri_query()
+                .doc("With `format: whole`, how long a file must stay unchanged before it is read. The default is one second."),
             sdk::option("group_id", &config::group_id)
                 .consumer_only()
                 .uri_query()
@@ -238,6 +250,7 @@ struct config : format_options {
     bool is_parts() const { return name_by == "source_position" || idempotency.value_or(false); }
     bool syncs() const noexcept { return fsync == fsync_mode::batch || fsync == fsync_mode::periodic; }
     bool is_array() const noexcept { return format == record_format::json_array; }
+    bool removes_files() const noexcept { return format.is_whole() && (remove || move_to); }
     bool is_group() const { return mode == read_mode::group_subscribe; }
 };
 

@@ -2,6 +2,7 @@
 #include "input/consumer.hpp"
 #include "output/background_target.hpp"
 #include "whole/input.hpp"
+#include "whole/message_output.hpp"
 #include "whole/output.hpp"
 
 #include <mqb/sdk/plugin.hpp>
@@ -15,11 +16,13 @@ namespace {
 struct offer_by_format {
     using streamed = sdk::offer_endpoint<"file", config, consumer, background_target>;
     using whole_files = sdk::offer_endpoint<"file", config, whole::input, whole::output>;
+    using file_per_message = sdk::offer_endpoint<"file", config, whole::input, whole::message_output>;
 
     static const mqb_factory& factory_for(mqb_text settings) noexcept {
         try {
             const sdk::json_value options = sdk::parse_json(sdk::view(settings));
             const sdk::json_value* const name = options.find("format");
+            if (name != nullptr && name->text == whole_format_name) return file_per_message::factory;
             if (name != nullptr && find_built_in(name->text) == nullptr) return whole_files::factory;
         } catch (const std::exception&) {  // the factory reports it
         }

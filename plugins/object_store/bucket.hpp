@@ -48,6 +48,10 @@ public:
     virtual void put(const std::string& key, std::shared_ptr<const std::string> content) = 0;
     // As put(), for a small object. Returns false if the key is taken, unless the store cannot make a write conditional.
     virtual bool create(const std::string& key, std::shared_ptr<const std::string> content) = 0;
+    // Deletes this version of the object, and leaves any other. With `archive`, a prefix of the same bucket, it is first copied there.
+    virtual void remove(const object_info& object, const std::optional<location>& /*archive*/) {
+        throw sdk::bad_config(url_of(object.key), ": this store cannot delete objects");
+    }
     // Throws unless the location exists and the credentials are valid. It needs no permission that put() does not need.
     virtual void check_reachable() = 0;
     // Throws if put() would be refused. Leaves no object.

@@ -94,8 +94,9 @@ void check_whole_objects(const config& settings, std::uint32_t side) {
     formats::refuse_with_whole(settings.on_change == change_policy::continue_reading, "on_change");
     if (settings.remove && settings.move_to) throw sdk::bad_config("move_to: cannot be combined with `delete`; remove one of them");
     if (settings.removes_objects() && settings.cursor_id)
-        throw sdk::bad_config(settings.remove ? "delete" : "move_to",
-                              ": reads every object that is left, so it needs no position; remove `resume`, `group` and `checkpoint_store`");
+        throw sdk::bad_config(
+            settings.remove ? "delete" : "move_to",
+            ": reads every object that is left, so it needs no position; remove `resume`, `group` and `checkpoint_store`");
     if (settings.move_to) check_move(address, location("move_to", *settings.move_to));
 }
 

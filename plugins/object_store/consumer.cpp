@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "aws/signature.hpp"
+#include "formats/whole_format.hpp"
 #include "hive.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -55,6 +56,10 @@ consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with, MQB_SIDE_CONSUMER)), context_(made),
       byte_budget_(made.byte_budget()) {
     state_.drains = made.drains();
+    if (with.format.is_whole()) {
+        config_.on_change = change_policy::reread;
+        config_.partition_columns = false;
+    }
     config_.must_exist = with.must_exist.value_or(requires_object(with, format_->info()));
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_risks(host(), "the object store", false);
@@ -64,7 +69,7 @@ consumer::consumer(const sdk::context& made, const config& with)
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
-    return with.cursor_id ? all.keeps_position() : all;
+    return with.cursor_id || with.removes_objects() ? all.keeps_position() : all;
 }
 
 void consumer::open() {
@@ -73,7 +78,7 @@ void consumer::open() {
     if (!has_loaded_ && objects_->is_missing()) host().warning("'", location("url", config_.url).path, "' does not exist yet");
     const bool can_save = config_.checkpoint_store || context_.store != nullptr || !context_.directory.empty();
     if (config_.cursor_id && can_save) position_ = open_checkpoint(host(), context_, config_, state_);
-    if (!has_loaded_) {
+    if (!has_loaded_ && !config_.removes_objects()) {
         // The store's clock may be this much behind without refusing a signature.
         const auto store_time = aws::wall_clock::now() + state_.clock_offset - std::chrono::minutes(15);
         const std::optional<std::string> saved = position_ ? position_->load() : std::nullopt;
@@ -159,6 +164,7 @@ bool consumer::read_records(const object_info& object, sdk::batch& to, const sdk
         damage_ = failed.what();
     } catch (const object_changed& change) {
         report_interruption(object, change);
+        if (config_.removes_objects()) feed_->forget(object);
         is_finished = true;
     }
     return is_finished;
@@ -217,6 +223,7 @@ void consumer::label(const object_info& object, sdk::batch& to) const {
         add_columns(columns, to, i);
         sdk::added_message message(to, i);
         message.lane(lane_);
+        if (config_.format.is_whole() && !positions_.empty()) formats::add_file_name(message, object.key);
         if (!sdk::message_view(&message.raw()).has_id()) message.id(reader_->id_of(first_id + i).data());
         if (!config_.source_metadata) continue;
         sdk::is_utf8(object.key) ? message.text("mqb.src.object_key", object.key) : message.raw_bytes("mqb.src.object_key", object.key);
@@ -250,12 +257,26 @@ void consumer::give_back(const std::uint64_t& of) {
 void consumer::flush() {
     for (; !milestones_.empty() && milestones_.front().end <= settled_end_; milestones_.pop_front()) {
         const milestone& reached = milestones_.front();
+        if (config_.removes_objects() && reached.object) {
+            if (!reached.positions.empty())
+                remove_object(*reached.object);
+            else if (reached.end > reached.begin)
+                settled_.add(*reached.object);  // a rejected object stays, and is reported once in each run
+            continue;
+        }
         if (reached.marks) settle_mark(*reached.object, reached.marks->after);
         if (reached.is_finished) settled_.add(*reached.object);
         if (reached.object || settled_.adopt(reached.survey)) is_dirty_ = true;
     }
     if (!milestones_.empty() && milestones_.front().marks) settle_part(milestones_.front());
     save_if_due();
+}
+
+void consumer::remove_object(const object_info& object) {
+    std::optional<location> archive;
+    if (config_.move_to) archive.emplace("move_to", *config_.move_to);
+    objects_->store().remove(object, archive);
+    feed_->forget(object);
 }
 
 void consumer::settle_mark(const object_info& object, const object_mark& mark) {

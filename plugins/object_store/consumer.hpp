@@ -50,6 +50,7 @@ private:
     void report_undecodable(const object_info& object, std::string_view reason, sdk::batch& to);
     void label(const object_info& object, sdk::batch& to) const;
     void report_partitions(const object_info& object, std::string_view record);
+    void remove_object(const object_info& object);
     void settle_mark(const object_info& object, const object_mark& mark);
     void settle_part(const milestone& batch);
     void save_if_due();

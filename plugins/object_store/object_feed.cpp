@@ -48,7 +48,7 @@ void object_feed::list_page(pass& current, bool drains) {
         report_unmarked(current);
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
         survey_ = {newest_ms_ - progress::margin_ms, current.listed, std::move(current.unlisted)};
-        if (current.listed > listed_.known_objects())
+        if (current.listed > listed_.known_objects() && !config_.removes_objects())
             broker::report_gap(
                 host_,
                 sdk::join(
@@ -57,7 +57,8 @@ void object_feed::list_page(pass& current, bool drains) {
         listed_.adopt(*survey_);
         next_rescan_ = now + milliseconds(current.scanned < cheap_listing ? 0 : config_.rescan_interval_ms);
     }
-    newest_ms_ = std::max(newest_ms_, current.newest_ms);
+    // If delivered objects are removed, no object counts as read because of its age, so the horizon stays at its start.
+    if (!config_.removes_objects()) newest_ms_ = std::max(newest_ms_, current.newest_ms);
     next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.polling_interval_ms);
     pass_.reset();
 }
@@ -88,10 +89,12 @@ void object_feed::report_unmarked(const pass& complete) {
 void object_feed::report_no_objects() const {
     if (config_.must_exist.value_or(false) && listed_.last_key().empty() && !objects_.has_empty_object())
         throw sdk::bad_config("url: there is no object at or below ", config_.url, "; correct the name, or set must_exist: false");
+    if (config_.removes_objects()) return;
     host_.warning("there are no objects below ", config_.url, ", and none with content matches it as a name or a pattern");
 }
 
 bool object_feed::can_prefetch(const object_info& object) const noexcept {
+    if (config_.format.is_whole() && object.size > config_.max_record_bytes) return false;
     return !is_too_large(object) && (!reads_ranges_ || object.size <= chunk_bytes);
 }
 

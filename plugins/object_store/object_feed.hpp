@@ -25,6 +25,8 @@ public:
     // The chunk that begins there, of an object that is prefetched. It is valid until the next read.
     std::string_view chunk_at(std::uint64_t offset);
     void pop();
+    // After its removal, so that an upload of the same bytes is read too.
+    void forget(const object_info& object) { listed_.forget(object); }
     bool is_prefetched() const noexcept { return queue_.front().is_prefetched; }
     // Of what has been read, which may not be settled yet.
     object_marks& marks() noexcept { return listed_.marks(); }

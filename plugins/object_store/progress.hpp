@@ -32,6 +32,11 @@ public:
     // `earlier_keys` is from before the listing, so that one pass does not depend on its order.
     bool has_read(const object_info& object, const key_bounds& earlier_keys) const noexcept;
     void add(const object_info& object);
+    // Makes an object after the horizon count as unread again.
+    void forget(const object_info& object) {
+        recent_.erase(fingerprint(object));
+        marks_.erase(digest_of(object.key));
+    }
     // The result of a listing from the first key, all of whose objects have been added.
     struct survey {
         std::int64_t horizon_ms = 0;  // it saw every object that was modified up to this time

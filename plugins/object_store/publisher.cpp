@@ -27,6 +27,8 @@ publisher::publisher(const sdk::context& made, const config& with)
       uses_positions_(with.names_by_position() || (with.name_by == "auto" && !with.idempotency)) {
     if (with.url.ends_with(writer_.extension()))
         host().warning("url: names a directory to which objects are added, not one object; end it with / to confirm that");
+    if (with.format.is_whole() && !with.object_name.has_tokens() && !with.is_partitioned())
+        host().warning("object_name: each message replaces the same object; to keep all, use a template such as ${metadata:filename}");
     with.warn_of_risks(host(), "the object store", false);
 }
 
@@ -238,6 +240,10 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (keeps_order_) require_no_gap();
     if (std::exchange(expects_resends_, false)) resends_due_at_ = broker::clock::now() + std::chrono::seconds(1);
     set_prefix(message);
+    if (config_.format.is_whole()) {
+        finish_whole(number, message);
+        return true;
+    }
     const std::optional<formats::source_position> at = position_of(message);
     if (at && is_stored(*at, message)) {
         if (!std::exchange(has_reported_duplicate_, true))
@@ -308,7 +314,6 @@ std::string publisher::key_of(const std::string& stem, const open_object& object
 }
 
 void publisher::finish(object_map::iterator object) {
-    constexpr std::size_t max_finished_bytes = 32 << 20;
     if (finished_.stems.contains(object->first)) store_finished();
     auto taken = objects_.extract(object);
     open_object& done = taken.mapped();
@@ -322,6 +327,24 @@ void publisher::finish(object_map::iterator object) {
     finished_.tickets.push_back(std::move(done.tickets));
     finished_.stems.insert(taken.key());
     finished_.bytes += content->size();
+    store_if_due();
+}
+
+// The stem is the whole key, so that two messages for one key are stored in order.
+void publisher::finish_whole(broker::ticket number, sdk::message_view message) {
+    const std::string& relative_key = object_name_.of(message);
+    if (!is_key_prefix(relative_key) || relative_key.ends_with('/')) object_name_.reject(key_prefix_rule);
+    stem_ += relative_key;
+    if (finished_.stems.contains(stem_)) store_finished();
+    finished_.uploads.push_back({stem_, std::make_shared<const std::string>(message.text())});
+    finished_.tickets.emplace_back().push_back(number);
+    finished_.stems.insert(stem_);
+    finished_.bytes += message.text().size();
+    store_if_due();
+}
+
+void publisher::store_if_due() {
+    constexpr std::size_t max_finished_bytes = 32 << 20;
     const bool is_serial = keeps_order_ && !config_.is_partitioned();
     if (is_serial || finished_.bytes >= max_finished_bytes) store_finished();
 }

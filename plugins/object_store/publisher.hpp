@@ -68,6 +68,8 @@ private:
     object_map::iterator append(sdk::message_view message);
     std::string key_of(const std::string& stem, const open_object& object, std::string_view content);
     void finish(object_map::iterator object);
+    void finish_whole(broker::ticket number, sdk::message_view message);
+    void store_if_due();
     void finish_current();
     void finish_expired();
     void store_index();
@@ -88,6 +90,7 @@ private:
     date_partition dates_{config_.date_partition_style, config_.date_partition_unit};
     std::optional<std::string> writable_directory_;  // of the last stored object
     broker::destination prefix_{host(), "key_prefix", config_.key_prefix};
+    broker::destination object_name_{host(), "object_name", config_.object_name};
     formats::position_reader positions_;
     std::map<std::string, written_ranges, std::less<>> partitions_;  // by stem
     std::map<std::string, position_index, std::less<>> indexes_;     // by source partition

@@ -17,3 +17,4 @@ mqb_add_python_test(e2e.object_edition object_edition_test.py PLUGINS object_sto
 mqb_add_python_test(e2e.object_properties object_properties_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_growth object_growth_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_store_peek brokers/peek_test.py Objects PLUGINS object_store)
+mqb_add_python_test(e2e.object_whole object_whole_test.py PLUGINS object_store)

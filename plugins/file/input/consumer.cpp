@@ -66,7 +66,7 @@ sdk::promises consumer::promise(const config& settings) {
     sdk::promises kept;
     kept.acknowledges(sdk::settles::prefix).needs_polling();
     if (chosen.mode == read_mode::subscribe) kept.clear(MQB_ACKNOWLEDGES);
-    if (chosen.is_group() || chosen.remove) kept.keeps_position();
+    if (chosen.is_group() || chosen.remove || chosen.move_to) kept.keeps_position();
     if (chosen.path == standard_input) kept.finite();
     if (record_stamps::are_possible(chosen)) kept.set(MQB_GIVES_STAMPS);
     return kept;

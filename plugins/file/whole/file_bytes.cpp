@@ -23,6 +23,16 @@ std::string hidden_beside(const std::string& path, std::string_view suffix) {
     return sdk::join(path.substr(0, name_start), '.', path.substr(name_start), suffix);
 }
 
+int create_parents(const std::string& path, bool syncs) {
+    for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1)) {
+        const std::string directory = path.substr(0, end);
+        int error = ::mkdir(directory.c_str(), 0777) == 0 ? 0 : errno;
+        if (error == 0 && syncs) error = base::sync_directory_of(directory);
+        if (error != 0 && error != EEXIST) return error;
+    }
+    return 0;
+}
+
 std::string create_temporary_directory() {
     std::error_code error;
     std::string path = (std::filesystem::temp_directory_path(error) / "mqbridge-XXXXXX").string();

@@ -13,6 +13,8 @@ namespace mqb::file::whole {
 void check_write(int error, std::string_view path);
 // `.NAME` with the suffix, in the same directory. Patterns and query engines skip such names.
 std::string hidden_beside(const std::string& path, std::string_view suffix);
+// Creates the missing directories of a file's path. Returns 0 or errno.
+int create_parents(const std::string& path, bool syncs);
 // Creates a private directory under TMPDIR.
 std::string create_temporary_directory();
 

@@ -1,11 +1,15 @@
 // Finds the files of an input, and the file of its saved positions.
 #pragma once
 
+#include <filesystem>
+
 #include "config.hpp"
 #include "file_bytes.hpp"
 #include "file_look.hpp"
+#include "formats/naming/checksum.hpp"
 #include "input/file_order.hpp"
 #include "input/path_tree.hpp"
+#include "progress_table.hpp"
 
 namespace mqb::file::whole {
 
@@ -13,6 +17,25 @@ struct listed_file {
     std::string path;
     file_look look;
 };
+
+inline bool is_same_file(const file_look& first, const file_look& second) noexcept {
+    return key_of(first) == key_of(second) && first.size == second.size && first.changed == second.changed;
+}
+
+// The path below the directory that precedes the first wildcard.
+inline std::string relative_name(const config& settings, const std::string& path) {
+    const std::string& pattern = settings.path_text();
+    const std::size_t wildcard = path == pattern ? std::string::npos : pattern.find_first_of("*?[");
+    const std::filesystem::path directory = pattern.substr(0, pattern.rfind('/', wildcard) + 1);
+    return directory.empty() ? path : std::filesystem::path(path).lexically_relative(directory).string();
+}
+
+// With `format: whole` the name is part of the message, so another name of the same file is another message.
+inline file_key progress_key(const config& settings, const std::string& path, const file_look& look) {
+    file_key key = key_of(look);
+    if (settings.format.is_whole()) key.second ^= checksum(relative_name(settings, path));
+    return key;
+}
 
 // In the order of their names.
 inline std::vector<listed_file> list_files(const config& settings, bool missing_is_final, const unread_folder& report = {}) {

@@ -4,9 +4,11 @@
 
 #include <mqb/sdk/source_metadata.hpp>
 
+#include "formats/whole_format.hpp"
 #include "input/consumer.hpp"
 #include "input/start_log.hpp"
 #include "progress_command.hpp"
+#include "removal.hpp"
 #include "shortage.hpp"
 
 namespace mqb::file::whole {
@@ -27,8 +29,10 @@ void input::connect() {
     if (settings_.path == standard_input) {
         stream_.emplace();
     } else {
+        if (settings_.format.is_whole()) arrivals_.emplace(settings_);
+        if (settings_.removes_files()) prepare_removal(settings_, drains_);
         if (!is_pattern_) input_file(settings_.path_text()).open(drains_);
-        load_progress();
+        if (!settings_.removes_files()) load_progress();
         if (!drains_) host().info("file source '", settings_.path, "' waits for new files at its end; use --drain to stop there");
     }
     is_connected_ = true;
@@ -51,7 +55,8 @@ void input::load_progress() {
     acknowledged_ = saved.value_or(progress_map{});
     const bool skips_existing = settings_.mode == read_mode::subscribe || (table_ && !saved && settings_.read_from_tail);
     if (skips_existing)
-        for (const listed_file& file : files) acknowledged_[key_of(file.look)] = progress_at_end(file.path, file.look);
+        for (const listed_file& file : files)
+            acknowledged_[progress_key(settings_, file.path, file.look)] = progress_at_end(file.path, file.look);
     if (table_) table_->replace(acknowledged_);
     delivered_ = acknowledged_;
     if (saved)
@@ -60,8 +65,8 @@ void input::load_progress() {
         log_new_start(host(), settings_, drains_);
 }
 
-bool input::is_unread(const file_look& look) const {
-    const auto entry = delivered_.find(key_of(look));
+bool input::is_unread(const std::string& path, const file_look& look) const {
+    const auto entry = delivered_.find(progress_key(settings_, path, look));
     return entry == delivered_.end() || !entry->second.describes(look) || !entry->second.is_finished;
 }
 
@@ -72,11 +77,16 @@ void input::list(bool drains) {
     const auto now_ns = static_cast<std::int64_t>(host().wall());
     const auto report = [this](const std::string& path, const std::string& reason) { report_unreadable(path, reason); };
     std::set<file_key> keys;
+    std::vector<listed_file> unread;
     for (listed_file& file : list_files(settings_, drains, report)) {
-        keys.insert(key_of(file.look));
-        const bool is_quiet = drains || std::abs(now_ns - file.look.changed) >= quiet_ns;
-        if (is_quiet && is_unread(file.look)) waiting_.push_back(std::move(file.path));
+        keys.insert(progress_key(settings_, file.path, file.look));
+        const bool is_quiet = drains || arrivals_ || std::abs(now_ns - file.look.changed) >= quiet_ns;
+        if (is_quiet && is_unread(file.path, file.look)) unread.push_back(std::move(file));
     }
+    const std::size_t unread_count = unread.size();
+    if (arrivals_) unread = arrivals_->select_stable(std::move(unread));
+    has_incomplete_ = unread.size() < unread_count;
+    for (listed_file& file : unread) waiting_.push_back(std::move(file.path));
     // Missing files are forgotten only in bulk, because a listing can miss one that is being renamed.
     constexpr std::size_t spare_entries = 1000;
     if (delivered_.size() > 2 * keys.size() + spare_entries) {
@@ -111,12 +121,23 @@ bool input::open_next() {
     return file_.has_value();
 }
 
+bool input::is_complete(const std::string& path, int descriptor) {
+    const bool is_written = has_open_writer(descriptor);
+    if (is_written && !std::exchange(has_reported_writer_, true))
+        host().info("file source '", path, "' is open for writing; such a file is read after it is closed");
+    if (!is_written && arrivals_->is_unchanged(path, look_at_open(descriptor).value_or(file_look{}))) return true;
+    has_incomplete_ = true;
+    return false;
+}
+
 void input::begin_file(const std::string& path, sdk::unique_fd descriptor) {
     const auto look = look_at_open(descriptor.get());
     if (!look) throw sdk::disconnected("cannot stat file source '", path, "': ", std::generic_category().message(errno));
-    if (!is_unread(*look)) return;
+    if (!is_unread(path, *look)) return;
+    if (arrivals_ && !is_complete(path, descriptor.get())) return;
+    const file_key key = progress_key(settings_, path, *look);
     const std::uint64_t fingerprint = fingerprint_of(descriptor.get(), look->size);
-    file_progress& progress = delivered_[key_of(*look)];
+    file_progress& progress = delivered_[key];
     if (!progress.describes(*look)) {
         const bool has_grown = format_->info().is_appendable && look->size > progress.size &&
                                fingerprint_of(descriptor.get(), progress.size) == progress.fingerprint;
@@ -128,7 +149,7 @@ void input::begin_file(const std::string& path, sdk::unique_fd descriptor) {
         progress = {look->size, look->changed, fingerprint, progress.position, progress.records};
     }
     const file_source source(descriptor.get(), look->size);
-    file_.emplace(open_file{path, std::move(descriptor), key_of(*look), source});
+    file_.emplace(open_file{path, std::move(descriptor), key, source, *look});
 }
 
 sdk::status input::receive(sdk::receive_call& call, std::chrono::milliseconds slice) {
@@ -138,11 +159,11 @@ sdk::status input::receive(sdk::receive_call& call, std::chrono::milliseconds sl
     if (stream_) {
         if (!stream_->advance(std::min(slice, std::chrono::milliseconds(50)))) return sdk::status::pending;
         begin_file(settings_.path, sdk::unique_fd(::fcntl(stream_->descriptor(), F_DUPFD_CLOEXEC, 0)));
-    } else if (call.drains() || std::chrono::steady_clock::now() >= next_listing_) {
+    } else if ((call.drains() && !has_incomplete_) || std::chrono::steady_clock::now() >= next_listing_) {
         list(call.drains());
     }
     if (open_next()) return read_batch(call);
-    has_ended_ = stream_ || call.drains();
+    has_ended_ = stream_ || (call.drains() && !has_incomplete_);
     if (has_ended_) return sdk::status::end;
     batches_.trim();
     std::unique_lock lock(mutex_);
@@ -170,6 +191,7 @@ sdk::status input::read_batch(const sdk::receive_call& call) {
     const bool skips = file_->records_to_skip > 0 && !file_->damage;
     if (skips) limits.max_messages = static_cast<std::uint32_t>(std::min<std::uint64_t>(limits.max_messages, file_->records_to_skip));
     const bool is_at_end = read_records(*batch, limits, origin.positions);
+    if (arrivals_ && !label_whole_file(*batch, origin)) return sdk::status::pending;
     const bool delivers = !skips && batch->size() > 0;
     if (skips) file_->records_to_skip -= batch->size();
     if (delivers) {
@@ -179,6 +201,18 @@ sdk::status input::read_batch(const sdk::receive_call& call) {
     }
     if (is_at_end) finish_file(delivers);
     return delivers ? batches_.give(batch, call) : sdk::status::pending;
+}
+
+// Returns false and closes the file if it has changed while it was read. A later listing finds it again.
+bool input::label_whole_file(sdk::batch& batch, batch_origin& origin) {
+    if (!is_complete(file_->path, file_->descriptor.get())) {
+        file_.reset();
+        return false;
+    }
+    if (batch.size() == 0 || file_->damage) return true;  // a replayed rejection must not be stored under the file's name
+    add_file_name(sdk::added_message(batch, 0), relative_name(settings_, file_->path));
+    if (settings_.removes_files()) origin.file_to_remove = listed_file{file_->path, file_->look};
+    return true;
 }
 
 // Returns true at the end of the file.
@@ -235,6 +269,14 @@ void input::acknowledge(const file_key& key, file_progress progress) {
     if (table_) table_->save(acknowledged_, key);
 }
 
+void input::remove_file(const batch_origin& origin) {
+    remove_delivered(settings_, *origin.file_to_remove);
+    acknowledged_.erase(origin.key);
+    const auto entry = delivered_.find(origin.key);
+    const bool is_open = file_ && file_->key == origin.key;
+    if (!is_open && entry != delivered_.end() && entry->second.describes(origin.file_to_remove->look)) delivered_.erase(entry);
+}
+
 void input::settle(sdk::settle_call& call) {
     batch_origin& origin = batches_.of(call)->extra;
     if (origin.lane != lane_) return call.all_gone();
@@ -243,7 +285,10 @@ void input::settle(sdk::settle_call& call) {
     file_progress progress = origin.start;
     progress.position = origin.positions[count - 1];
     progress.records += count;
-    acknowledge(origin.key, progress);
+    if (origin.file_to_remove)
+        remove_file(origin);
+    else
+        acknowledge(origin.key, progress);
     origin.settled = count;
     call.all_ok();
 }

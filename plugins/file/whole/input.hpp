@@ -1,4 +1,4 @@
-// The input endpoint for plugin formats. It reads complete files, one after the other, on a thread.
+// The input endpoint for plugin formats and `whole`. It reads complete files, one after the other, on a thread.
 #pragma once
 
 #include <condition_variable>
@@ -9,6 +9,7 @@
 #include <mqb/sdk/trimmed_batch_pool.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
+#include "arrivals.hpp"
 #include "file_listing.hpp"
 #include "progress_table.hpp"
 #include "stream_copy.hpp"
@@ -18,6 +19,7 @@ namespace mqb::file::whole {
 // Invariants:
 // - `delivered_` is ahead of `acknowledged_` by the messages in flight. A batch that is freed unsettled sets it back.
 // - A batch has records of one file. A file is finished in `acknowledged_` when its end was read and all its records are settled.
+// - Only a file whose content is acknowledged is removed, and both maps then forget it. A rejected file stays, as finished.
 class input : public sdk::blocking_consumer {
 public:
     input(const sdk::context& context, config settings);
@@ -37,12 +39,14 @@ private:
         file_progress start;
         std::vector<std::uint64_t> positions;  // behind each message
         std::uint32_t settled = 0;
+        std::optional<listed_file> file_to_remove{};
     };
     struct open_file {
         std::string path;
         sdk::unique_fd descriptor;
         file_key key;
         file_source source;
+        file_look look;
         std::unique_ptr<reader> records{};
         std::uint64_t records_to_skip = 0;
         std::optional<std::string> damage{};  // reported after the records before it
@@ -51,7 +55,9 @@ private:
     void load_progress();
     void list(bool drains);
     void report_unreadable(const std::string& path, std::string_view reason);
-    bool is_unread(const file_look& look) const;
+    bool is_unread(const std::string& path, const file_look& look) const;
+    bool is_complete(const std::string& path, int descriptor);
+    bool label_whole_file(sdk::batch& batch, batch_origin& origin);
     bool open_next();
     void begin_file(const std::string& path, sdk::unique_fd descriptor);
     sdk::status read_batch(const sdk::receive_call& call);
@@ -59,6 +65,7 @@ private:
     void add_source_metadata(sdk::batch& batch, const file_progress& start) const;
     void finish_file(bool has_last_batch);
     void acknowledge(const file_key& key, file_progress progress);
+    void remove_file(const batch_origin& origin);
     void rewind();
 
     config settings_;
@@ -67,6 +74,9 @@ private:
     const bool is_pattern_;
     std::optional<stream_copy> stream_;
     std::optional<progress_table> table_;
+    std::optional<arrivals> arrivals_;  // with `format: whole`, except on standard input
+    bool has_incomplete_ = false;       // since the last listing; a drain waits for such a file
+    bool has_reported_writer_ = false;
     bool is_connected_ = false;
     bool has_ended_ = false;
     progress_map delivered_;

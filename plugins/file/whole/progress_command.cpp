@@ -28,7 +28,7 @@ void change_progress(const config& settings, const sdk::checkpoint_request& requ
     }
     progress_map files;
     if (reads_pattern(settings)) files = table.load().value_or(progress_map{});
-    files[key_of(look)] = progress;
+    files[progress_key(settings, path, look)] = progress;
     table.replace(files);
 }
 
@@ -50,7 +50,7 @@ sdk::checkpoint_reports handle_progress_request(const config& settings, const sd
     sdk::checkpoint_reports reports;
     for (const listed_file& file : list_files(settings, true)) {
         reports.push_back({file.path, summary.location});
-        const auto entry = files.find(key_of(file.look));
+        const auto entry = files.find(progress_key(settings, file.path, file.look));
         if (entry == files.end() || !entry->second.describes(file.look)) continue;
         reports.back().position = entry->second.is_finished ? "end" : std::to_string(entry->second.records);
     }

@@ -138,8 +138,9 @@ private:
     void copy_blob(const object_info& object, const location& archive) {
         constexpr int max_polls = 600;
         const std::string path = sdk::join('/', where_.bucket, '/', archive.prefix, object.key);
-        aws::request request = put_request(object.key, {}, std::make_shared<const std::string>());
-        request.path = path;
+        aws::request request{"PUT", path};
+        request.body = std::make_shared<const std::string>();
+        request.headers["content-type"] = "application/octet-stream";
         request.headers["x-ms-copy-source"] = service_.signed_url(path_of(object.key));
         request.headers["x-ms-source-if-match"] = object.version;
         http_client::response response = perform(std::move(request), object.key);

@@ -83,6 +83,11 @@ std::string service::authorization(const aws::request& request, const aws::param
     }
 }
 
+std::string service::signed_url(std::string_view path, aws::parameters query) const {
+    query.insert(account_.signature.begin(), account_.signature.end());
+    return sdk::join(account_.endpoint, base::percent_encoded(path, "/"), query.empty() ? "" : "?", aws::encode_parameters(query));
+}
+
 service::call service::start(aws::request request, std::string subject) {
     constexpr std::size_t max_other_bytes = 64 << 20, slowest_bytes_per_ms = 64;
     auto exchange = std::make_shared<aws::transport::exchange>();
@@ -98,11 +103,8 @@ service::call service::start(aws::request request, std::string subject) {
     for (const auto& [name, value] : headers)
         if (!value.empty()) http.headers.text(name, value);
 
-    aws::parameters query = request.query;
-    query.insert(account_.signature.begin(), account_.signature.end());
     http.method = request.method;
-    http.url =
-        sdk::join(account_.endpoint, base::percent_encoded(request.path, "/"), query.empty() ? "" : "?", aws::encode_parameters(query));
+    http.url = signed_url(request.path, request.query);
     http.timeout = timeout_ + std::chrono::milliseconds((http.body.size() + request.expected_bytes) / slowest_bytes_per_ms);
     http.max_response_bytes = request.expected_bytes + max_other_bytes;
     transport_.start(exchange);

@@ -21,6 +21,8 @@ public:
     call start(aws::request request, std::string subject);
     // Waits for a 2xx response, and repeats the request a few times if its error may pass.
     http_client::response finish(call pending);
+    // With the shared access signature, if there is one, so it must not be logged.
+    std::string signed_url(std::string_view path, aws::parameters query = {}) const;
 
 private:
     std::string authorization(const aws::request& request, const aws::parameters& headers, std::size_t body_bytes);

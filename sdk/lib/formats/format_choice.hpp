@@ -7,7 +7,9 @@
 
 namespace mqb::formats {
 
-// A name that is not built in is that of a plugin.
+inline constexpr std::string_view whole_format_name = "whole";
+
+// A name that is not built in is that of a plugin. `whole` counts as one, because it also needs complete files.
 class format_choice {
 public:
     format_choice& operator=(std::string_view name) {
@@ -20,6 +22,7 @@ public:
     operator record_format() const noexcept { return kind_; }
     // As configured, so it may be an alias.
     const std::string& name() const noexcept { return name_; }
+    bool is_whole() const noexcept { return name_ == whole_format_name; }
     bool is_plugin() const noexcept { return kind_ == record_format::plugin; }
 
 private:
@@ -59,6 +62,8 @@ constexpr std::size_t write_file_formats(char* text) {
     sdk::detail::schema_writer schema{text};
     schema.put(R"("type":"object","x-mqb-formats":{"built_in":[)");
     write_names(schema);
+    schema.put(',');
+    schema.quoted(whole_format_name);
     schema.put(R"(],"extensions":{)");
     write_extensions(schema);
     schema.put(R"(},"compression":"compression","send_window":4096,"copy":{"other":"raw","stream":"jsonl",)");

@@ -1,7 +1,9 @@
 """Files of JSON lines."""
 
 import fcntl
+import json
 import math
+import shutil
 
 from endpoint import NO_HISTORY, NO_RETENTION, SIZE_LIMIT, Local, append_lines, complete_lines
 
@@ -88,3 +90,28 @@ class Parts(Local):
 
     def read(self):
         return [line for part in sorted(self.path.glob("part-*")) for line in complete_lines(part)]
+
+
+class Whole(Local):
+    input_row = "file: {path: inbox/, format: whole, delete: true}"
+    output_row = "file: {path: out.bin, format: whole}"
+    is_main = True
+    expire = NO_RETENTION
+
+    def input(self):
+        return {"file": {"path": f"{self.path}/", "format": "whole", "delete": True, "stable_for_ms": 20}}
+
+    def output(self):
+        """The names sort by time, so they show duplicates and the order."""
+        return {"file": {"path": str(self.path / "${gen:uuid}.bin"), "format": "whole", "max_message_bytes": SIZE_LIMIT}}
+
+    def write(self, payloads):
+        for payload in payloads:
+            self.cell.write("staged", payload).rename(self.path / f"{json.loads(payload)['n']:09}.bin")
+
+    def read(self):
+        return [path.read_text() for path in sorted(self.path.glob("*.bin"))]
+
+    def recreate(self):
+        shutil.rmtree(self.path, ignore_errors=True)  # the input may be deleting a file
+        self.path.mkdir(exist_ok=True)

@@ -1,5 +1,7 @@
 """S3 on MinIO, through boto3."""
 
+import json
+
 import databases
 from endpoint import ACCEPTS_ALL, FIRST_PASSWORD, Endpoint, NotApplicable
 
@@ -81,3 +83,20 @@ class Bucket(Endpoint):
     def set_password(self, password):
         with self.server.down("kill"):
             set_root_password(self.server, password)
+
+
+class Whole(Bucket):
+    input_row = 'object_store: {url: "s3://b", format: whole, delete: true}'
+    output_row = 'object_store: {url: "s3://b", format: whole, object_name: a}'
+    is_main = False
+    grow = Endpoint.grow
+
+    def output(self):
+        return {"object_store": super().output()["object_store"] | {"format": "whole", "object_name": "${gen:uuid}"}}
+
+    def input(self):
+        return {"object_store": super().output()["object_store"] | {"format": "whole", "delete": True, "polling_interval_ms": 100}}
+
+    def write(self, payloads):
+        for payload in payloads:
+            self.server.put(f"{self.name}/{json.loads(payload)['n']:09}", payload)

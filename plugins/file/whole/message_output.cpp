@@ -1,0 +1,89 @@
+#include "message_output.hpp"
+
+#include <mqb/base/files.hpp>
+
+#include "file_look.hpp"
+#include "held_file.hpp"
+#include "output/target.hpp"
+#include "output/write_failure.hpp"
+#include "small_file.hpp"
+
+namespace mqb::file::whole {
+namespace {
+
+constexpr std::string_view staged_payload_prefix = ".mqbridge-";
+
+}  // namespace
+
+message_output::message_output(const sdk::context& context, config settings)
+    : sdk::blocking_publisher(context), context_(context, std::move(settings)), path_(context_.settings.path_text()) {
+    keep_order_of_retries();
+    for (const std::string& text : context_.settings.warnings(MQB_SIDE_PUBLISHER)) host().warning("file target '", path_, "': ", text);
+}
+
+sdk::promises message_output::promise(const config& /*settings*/) { return sdk::promises{}.ordered().ordered_retry(); }
+
+void message_output::connect() {
+    if (!context_.settings.path.has_tokens()) check_write(create_parents(path_, context_.syncs), path_);
+}
+
+sdk::status message_output::send(sdk::send_call& call) {
+    const bool is_templated = context_.settings.path.has_tokens();
+    for (std::uint32_t index = 0; index < call.size(); ++index) {
+        if (should_stop()) return sdk::status::cancelled;
+        if (context_.refuse_oversized(call, index)) continue;
+        if (const std::string fault = choose_path(call[index]); !fault.empty()) {
+            call.refused(index, sdk::join("file target: ", fault));
+            continue;
+        }
+        const int error = write_payload(call[index].text());
+        if (error == 0) {
+            call.done(index);
+            ++written_;
+            if (written_ == 2 && !is_templated)
+                host().warning("each message replaces '", path_, "'; to keep all, use a template such as ${metadata:filename}");
+            continue;
+        }
+        std::string reason;
+        sdk::append_as_utf8(sdk::join("cannot write '", path_, "': ", std::generic_category().message(error)), reason);
+        if (may_pass(error)) {
+            mark_unwritten(call, index, error, reason);
+            return call.fail(sdk::status::retry, reason);
+        }
+        if (!is_templated || error == EROFS) return call.fail(sdk::status::bad_config, reason);
+        call.refused(index, reason);
+    }
+    return sdk::status::done;
+}
+
+std::string message_output::choose_path(sdk::message_view message) {
+    const sdk::path_template& pattern = context_.settings.path;
+    if (!pattern.has_tokens()) return {};
+    if (!host().render(pattern.tokens(), message.raw(), path_)) {
+        const std::string reason = host().why_not_rendered(pattern.tokens(), message.raw());
+        return reason.empty() ? "a value in its path is missing or cannot be used in a file name" : reason;
+    }
+    const std::string_view name = std::string_view(path_).substr(path_.rfind('/') + 1);
+    if (name.starts_with(staged_payload_prefix)) return sdk::join("its name has the reserved prefix ", staged_payload_prefix);
+    return std::string(why_no_path(path_, 0));
+}
+
+// The staged name follows from the final one, so a redelivery reuses what a crash has left. Its lock keeps two writers apart.
+int message_output::write_payload(std::string_view payload) const {
+    if (const auto existing = look_at_path(path_); existing && !existing->is_regular) return EEXIST;
+    const std::size_t name_start = path_.rfind('/') + 1;
+    held_file staged(sdk::join(path_.substr(0, name_start), staged_payload_prefix, checksum(path_.substr(name_start)), ".tmp"));
+    int error = staged.take();
+    if (error == ENOENT) error = create_parents(path_, context_.syncs);
+    if (error == 0) error = staged.take();
+    if (error != 0) return error;
+    if (::ftruncate(staged.descriptor(), 0) != 0) return errno;
+    error = base::write_all(staged.descriptor(), payload);
+    if (error != 0) return error;
+    if (context_.syncs && ::fdatasync(staged.descriptor()) != 0) return errno;
+    if (std::rename(staged.path().c_str(), path_.c_str()) != 0) return errno;
+    staged.leave();
+    return context_.syncs ? base::sync_directory_of(path_) : 0;
+}
+
+}  // namespace mqb::file::whole
