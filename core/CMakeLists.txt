@@ -164,6 +164,7 @@ add_library(mqb_builtins STATIC
     middlewares/loop_guards.cpp
     middlewares/metadata.cpp
     middlewares/metrics.cpp
+    middlewares/parallel.cpp
     middlewares/pacing/delay.cpp
     middlewares/pacing/limited_consumer.cpp
     middlewares/pacing/limited_publisher.cpp
@@ -239,6 +240,9 @@ add_library(mqb_builtins STATIC
     steps/step_keys.cpp
     structural/branch.cpp
     structural/branching_publisher.cpp
+    structural/fanin.cpp
+    structural/fanin_consumer.cpp
+    structural/fanin_input.cpp
     structural/fanout.cpp
     structural/fanout_publisher.cpp
     structural/null.cpp
@@ -286,7 +290,7 @@ mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/
 mqb_add_test(core_templates THREADED_CASES "a counter begins*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_route_chain LABEL unit SOURCES route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_structural SINGLE_THREADED LABEL unit SOURCES structural/branching_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
+mqb_add_test(core_structural SINGLE_THREADED LABEL unit SOURCES structural/branching_test.cpp structural/fanin_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
     structural/switch_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_middlewares SINGLE_THREADED LABEL unit
              SOURCES middlewares/dlq_test.cpp middlewares/filter_test.cpp middlewares/id_test.cpp metadata_edit_test.cpp middlewares/retry/ordered_retry_test.cpp

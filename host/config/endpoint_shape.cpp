@@ -117,7 +117,8 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
     }
     if (value.what == shape::list) {
         to.error(value.at, out.path,
-                 R"(an endpoint must be a map, not a list; put several outputs under "fanout", and give each input a route of its own)");
+                 R"(an endpoint must be a map, not a list; put several outputs under "fanout", and several inputs under )"
+                 R"("fanin: {endpoints: {NAME: {TYPE: …}, …}}")");
         return out;
     }
     if (value.what != shape::map) {

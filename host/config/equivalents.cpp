@@ -21,7 +21,7 @@ constexpr equivalent endpoint_equivalents[] = {
     {"csv", "file: {path: FILE, format: csv}"},
     {"drop blackhole", "null: {}"},
     {"generate demo_logs cron schedule", R"("timer" or "static")"},
-    {"broker fan_out", R"("fanout" for several outputs, and one route for each input)"},
+    {"broker fan_in fan_out", R"("fanout" for several outputs, and "fanin" for several inputs)"},
     {"fallback", R"(a "dlq" step on the output)"},
     {"inproc", R"("memory")"},
     {"resource", R"("ref")"},

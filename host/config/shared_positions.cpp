@@ -40,10 +40,11 @@ struct position_user {
     const reader_position* reader;
 };
 
-void report_sharing(const position_user& first, const reader_position& second, findings& found) {
+void report_sharing(const position_user& first, const reader_position& second, bool is_same_route, findings& found) {
     const reader_position& other = *first.reader;
-    const std::string sharing = "shares the position \"" + second.name + "\" with the route " + first.route->definition.name;
-    const std::string advice = "; give each route its own " + second.option;
+    const std::string partner = is_same_route ? other.path : "the route " + first.route->definition.name;
+    const std::string sharing = "shares the position \"" + second.name + "\" with " + partner;
+    const std::string advice = (is_same_route ? "; give each input its own " : "; give each route its own ") + second.option;
     const bool has_selections = !second.selection.empty() && !other.selection.empty();
     if (has_selections && second.selection != other.selection)
         found.error(second.at, second.path,
@@ -72,7 +73,9 @@ void check_shared_positions(const std::vector<planned_route>& routes, findings& 
         for (const reader_position& reader : route.positions) {
             if (!route.is_enabled || reader.name.empty() || is_local(reader)) continue;
             const auto first = users.try_emplace({source_identity(reader), reader.name}, position_user{&route, &reader}).first;
-            if (first->second.route != &route) report_sharing(first->second, reader, found);
+            const bool is_same_route = first->second.route == &route;
+            const bool is_sibling = route.definition.input.type == "fanin" && first->second.reader->path != reader.path;
+            if (!is_same_route || is_sibling) report_sharing(first->second, reader, is_same_route, found);
         }
 }
 

@@ -1,8 +1,10 @@
 #include "host/runtime/type_lookup.hpp"
 
 #include "core/middlewares/builtin.hpp"
+#include "core/middlewares/parallel.hpp"
 #include "core/middlewares/telemetry/steps.hpp"
 #include "core/middlewares/types/types_step.hpp"
+#include "core/structural/fanin.hpp"
 #include "core/structural/fanout.hpp"
 #include "core/structural/null.hpp"
 #include "core/structural/reader.hpp"
@@ -110,6 +112,10 @@ void look_up(const config::type_names& names, loading::plugin_catalogue& in, con
     if (to.missing_middlewares.erase("types") != 0) to.middlewares.add("types", std::make_shared<core::types_factory>());
     if (to.missing_middlewares.erase("log") != 0) to.middlewares.add("log", core::make_log_factory());
     if (to.missing_middlewares.erase("metric") != 0) to.middlewares.add("metric", core::make_metric_factory());
+    if (to.missing_middlewares.erase("parallel") != 0) to.middlewares.add("parallel", core::make_parallel_factory());
+#ifndef MQB_QUICK_START
+    if (to.missing_endpoints.erase("fanin") != 0) to.endpoints.add("fanin", core::make_fanin_factory());
+#endif
     for (const std::string& name : names.handlers)
         look_up_one(name, to.handlers, to.missing_handlers, to.broken_handlers, [&] { return in.find_handler(name); });
     for (const std::string& name : names.stores)

@@ -19,8 +19,9 @@ struct plugin_options {
 [[nodiscard]] loading::plugin_catalogue open_catalogue(const plugin_options& options);
 // The endpoints that need no plugin.
 void add_built_in(config::known_types& to);
-// The built-in steps that look_up adds only if no plugin has their name.
-inline constexpr std::array replaceable_steps{"log", "metric", "types"};
+// The built-in steps and endpoints that look_up adds only if no plugin has their name.
+inline constexpr std::array replaceable_steps{"log", "metric", "parallel", "types"};
+inline constexpr std::array replaceable_endpoints{"fanin"};
 // Looks every name up; what is missing or broken is noted there.
 void look_up(const config::type_names& names, loading::plugin_catalogue& in, config::known_types& to);
 // Names that two plugin files offer, or a file and the host, as one line each.

@@ -66,6 +66,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     input_mode mode = input_mode::listen;
     protocols server_protocol = protocols::both;
     std::optional<hmac_settings> hmac;
+    std::optional<std::vector<std::string>> forward_headers;
     bool fire_and_forget = false, receive_streamable = false, inline_response_fast_path = false, reconnect_after_204 = false;
     std::optional<bool> answer_head_and_options;
     std::uint32_t internal_buffer_size = 0, concurrency_limit = 0, max_connections = 0, workers = 0;
@@ -188,6 +189,10 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .consumer_only()
                 .warns(R"([{"stamps":true,"records":true,"matches":"true","text":"http_stream_index"}])")
                 .doc("Makes each line of an NDJSON body and each event of an SSE body a message."),
+            option("forward_headers", &config::forward_headers)
+                .consumer_only()
+                .warns(listener_only)
+                .doc("The request headers that become metadata, in any case. A final `*` matches any ending. If unset, all do."),
             option("fire_and_forget", &config::fire_and_forget)
                 .by_default(false)
                 .consumer_only()

@@ -47,10 +47,12 @@ private:
 
 }  // namespace
 
+bool header_reader::is_forwarded(std::string_view name) const noexcept { return !request_names_ || net::is_listed(name, *request_names_); }
+
 void header_reader::add_request(sdk::metadata_block& metadata, sdk::metadata_view headers, bool is_authorized) {
     const hop_headers dropped(headers);
     for (const sdk::metadata_entry header : headers) {
-        if (header.key() == "content-encoding" || dropped.contains(header.key())) continue;
+        if (header.key() == "content-encoding" || dropped.contains(header.key()) || !is_forwarded(header.key())) continue;
         if (is_authorized && header.key() == "authorization") continue;
         if (header.key() == "reply_to") warn_of_reply_address();
         add_hiding_credentials(metadata, header.key(), header.value());
@@ -60,6 +62,7 @@ void header_reader::add_request(sdk::metadata_block& metadata, sdk::metadata_vie
 void header_reader::add_marks(sdk::metadata_block& metadata, sdk::metadata_view headers, std::string_view id_header) const {
     for (const sdk::metadata_entry header : headers) {
         const std::string_view name = header.key();
+        if (!is_forwarded(name)) continue;
         if (name == id_header && metadata.view().get(name) && !net::is_credential_name(name))
             net::add_value(metadata, sdk::broker::keys::received_id, header.value());
         if (sdk::broker::is_ambiguous_key(name) && !net::is_listed(name, kept_names_))

@@ -100,6 +100,7 @@ mqb_add_python_test(e2e.step_types_inference end-to-end/step_types_test.py Infer
 mqb_add_python_test(e2e.limits end-to-end/limits_test.py PLUGINS compression)
 mqb_add_python_test(e2e.ordered_sends end-to-end/ordered_sends_test.py Scripted)
 mqb_add_python_test(e2e.ordered_sends_http end-to-end/ordered_sends_test.py Http PLUGINS http)
+mqb_add_python_test(e2e.fanin end-to-end/fanin_test.py PLUGINS http)
 mqb_add_python_test(e2e.departed_caller end-to-end/departed_caller_test.py Memory PLUGINS memory)
 mqb_add_python_test(e2e.departed_caller_http end-to-end/departed_caller_test.py Http PLUGINS http memory)
 mqb_add_python_test(e2e.trace end-to-end/trace_test.py Outcomes Storage PLUGINS file)

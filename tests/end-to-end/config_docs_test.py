@@ -92,7 +92,7 @@ class Docs(bridge.Case):
 
     def test_each_endpoint_made_of_endpoints_has_its_table(self):
         text = (DOCS / "structural.md").read_text()
-        for name in ("switch", "fanout", "request", "response", "reader", "sequence", "stream_buffer"):
+        for name in ("switch", "fanout", "request", "response", "reader", "fanin", "sequence", "stream_buffer"):
             with self.subTest(name):
                 section = re.search(rf"(?m)^## {name}\n(.*?)(?=^## |\Z)", text, flags=re.S | re.M)[1]
                 said = json.loads(self.bridge("describe", name, "--json").stdout)

@@ -161,6 +161,12 @@ class Warnings(Case):
             with self.subTest(middlewares):
                 self.assertEqual(self.check({"input": STATIC | {"middlewares": middlewares}, "output": NULL}).stderr, "")
 
+    def test_parallel_of_mq_bridge_is_accepted_and_says_that_it_has_no_effect(self):
+        source = STATIC | {"middlewares": [{"parallel": {"max_in_flight": 4}}]}
+        done = self.check({"input": source, "output": NULL | {"middlewares": [{"parallel": {}}]}})
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("warning: r.input.middlewares[0].parallel: has no effect", done.stderr)
+
     def test_U32_metrics_exports_nothing(self):
         done = self.check({"input": STATIC, "output": NULL | {"middlewares": [{"metrics": {}}]}})
         self.assertIn("warning: r.output.middlewares[0].metrics: exports nothing", done.stderr)

@@ -64,6 +64,8 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     while (true) {
         const config::type_names unknown = set.unknown_names(out.types);
         if (unknown.empty()) break;
+        for (const char* type : replaceable_endpoints)  // a built-in endpoint gets no stand-in
+            if (unknown.endpoints.contains(type) && !catalogue.find_endpoint(type)) look_up({{type}, {}, {}}, catalogue, out.types);
         if (instead.add_types) instead.add_types(unknown, out.types);
         look_up(unknown, catalogue, out.types);
     }

@@ -166,6 +166,8 @@ std::optional<std::string> starter_side(const new_route_options& options, core::
     };
     config::known_types built_in;
     add_built_in(built_in);
+    for (const char* name : replaceable_endpoints)
+        if (type == name && !catalogue.find_endpoint(name)) look_up({{name}, {}, {}}, catalogue, built_in);
     if (built_in.endpoints.find(type)) {
         std::cerr << "new route: \"" << type << "\" is built in; start with a plugin's endpoint, such as file, and replace it\n";
         return std::nullopt;

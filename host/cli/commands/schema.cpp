@@ -17,6 +17,7 @@ config::known_types all_types(const plugin_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options);
     config::type_names names;
     names.middlewares.insert(replaceable_steps.begin(), replaceable_steps.end());
+    names.endpoints.insert(replaceable_endpoints.begin(), replaceable_endpoints.end());
     for (const loading::catalogue_entry& e : catalogue.list(false)) {
         if (e.state == loading::file_state::unusable)
             std::cerr << "warning: " << e.file.string() << " is omitted from the schema: " << e.why << '\n';

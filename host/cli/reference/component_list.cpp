@@ -103,6 +103,8 @@ std::string titled_lines(std::string_view title, const std::string& lines) {
 std::string component_list(const std::vector<loading::catalogue_entry>& files, loading::plugin_catalogue& catalogue) {
     config::known_types built_in;
     add_built_in(built_in);
+    for (const char* name : replaceable_endpoints)
+        if (!catalogue.find_endpoint(name)) look_up({{name}, {}, {}}, catalogue, built_in);
     for (const char* name : replaceable_steps)
         if (!catalogue.find_middleware(name)) look_up({{}, {name}, {}}, catalogue, built_in);
     std::vector<listed_component> components;

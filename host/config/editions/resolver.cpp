@@ -94,6 +94,15 @@ bool leaves_order_open(const route_shape& route) {
     return !route.options.has_ordered && !definition.keep_order && !definition.order_by && !definition.requires_exactly_once;
 }
 
+// Inside a fanin, an input is known by its name, so that it keeps its position when others are added or removed.
+std::string reader_suffix(const nesting& place, std::size_t number) {
+    const auto is_fanin = [](const std::string& level) { return level.starts_with("fanin."); };
+    if (!place.within.empty() && std::ranges::none_of(place.within, is_fanin)) return '_' + std::to_string(number);
+    std::string suffix;
+    for (const std::string& level : place.within) suffix.append("_").append(level.substr(level.find('.') + 1));
+    return suffix;
+}
+
 }  // namespace
 
 core::result<std::shared_ptr<const schema>> resolver::schema_of(std::string_view text) {
@@ -253,7 +262,7 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.route["reads_source"] = facts_.reads_source;
     context.route["repeatable"] = facts_.is_repeatable;
     context.place["type"] = component.type;
-    context.place["reader"] = place.within.empty() ? name : name + '_' + std::to_string(nested_inputs_);
+    context.place["reader"] = name + reader_suffix(place, nested_inputs_);
     context.place["within"] = json_list(place.within);
     context.place["siblings"] = json_list(place.siblings);
     context.place["variables"] = options_with_variables(component.config);

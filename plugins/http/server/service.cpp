@@ -19,7 +19,7 @@ std::size_t listener_read_ahead(std::uint64_t budget) noexcept { return budget =
 service::service(const sdk::context& context, config with)
     : host_(context.host()), settings_(std::move(with)), route_(context.route()), path_(settings_.address().path),
       method_(net::upper_case(settings_.method.value_or(""))), access_(settings_, [this](std::string_view text) { warn(text); }),
-      headers_(host_, settings_.keep_names), format_(settings_.open_format(context, MQB_SIDE_CONSUMER)),
+      headers_(host_, settings_.keep_names, settings_.forward_headers), format_(settings_.open_format(context, MQB_SIDE_CONSUMER)),
       read_ahead_bytes_(settings_.limit_read_ahead ? listener_read_ahead(context.byte_budget()) : SIZE_MAX) {
     net::assign_lower_case(id_header_, settings_.message_id_header);
 }

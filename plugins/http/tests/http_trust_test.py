@@ -14,6 +14,16 @@ CREDENTIALS = dict.fromkeys(("token", "api_key", "x-auth-key", "x-functions-key"
 
 
 class Credentials(web.Case):
+    def test_forward_headers_limits_the_metadata(self):
+        headers = {"x-kind": "a", "x-trace-id": "b", "x-other": "c", "api_key": SECRET}
+        for names, kept in ((["X-Kind", "x-trace-*", "api_key"], {"x-kind": "a", "x-trace-id": "b", "api_key": "***"}), ([], {})):
+            running = self.listen(envelopes(), forward_headers=names)
+            self.post(b"1", headers)
+            self.stop(running)
+            metadata = self.messages()[-1]["metadata"]
+            self.assertEqual({name: metadata[name] for name in headers if name in metadata}, kept)
+            self.assertEqual(metadata["http_method"], "POST")
+
     def test_W04_a_verified_credential_is_not_stored(self):
         running = self.listen({"http": {"url": self.stub(lambda h: h.reply(400)).url}}, bearer_token=SECRET)
         self.assertEqual(self.post(b"the payload", {"authorization": f"Bearer {SECRET}"}).status, 422)

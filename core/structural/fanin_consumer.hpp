@@ -1,0 +1,66 @@
+// Merges the batches of several inputs, which take turns.
+#pragma once
+
+#include "core/chain_links.hpp"
+#include "core/errand.hpp"
+#include "core/structural/fanin_input.hpp"
+
+#include <map>
+
+namespace mqb::core {
+
+// Invariants:
+// - A settle completes at once. The input's ledger records it later, and the end of the route waits for that through `holding`.
+// - A pending receive completes only in a turn, which comes by mail.
+// - A drain ends only if each input was found empty during the same receive.
+// Used by one route.
+class fanin_consumer final : public consumer, private holding, private event_relay {
+public:
+    explicit fanin_consumer(instance_context context);
+    ~fanin_consumer() override;
+
+    // Before the first call. The source keeps itself connected.
+    void add(std::string path, std::unique_ptr<consumer> source, const promises& promised);
+
+    status connect(call& request) override { return connect_all(request).start_for(request); }
+    status receive(receive_call& request) override;
+    status settle(settle_call& request) override;
+    void free_batch(void* batch) override;
+    status control(control_call& request) override;
+    void cancel(call& request) override;
+    status close(call& request) override { return close_all(request).start_for(request); }
+    void listen(event_sink* sink) override { above_ = sink; }
+
+private:
+    struct turn : mail {
+        fanin_consumer* self = nullptr;
+        bool is_posted = false;
+    };
+
+    status poll_inputs(receive_call& request);
+    status next_batch(receive_call& request);
+    void post_turn();
+    void take_turn();
+    errand connect_all(call& request);
+    errand control_all(control_call& request);
+    errand close_all(call& request);
+
+    bool has_messages() const override { return false; }
+    std::size_t settling() const override;
+    void give_back() override;
+    void give_up() override;
+    void on_state(bool connected, std::string_view cause) override;
+
+    const instance_context context_;
+    std::vector<std::unique_ptr<fanin_input>> inputs_;
+    std::map<const call*, cancellation> errands_;  // pending connects and controls
+    std::vector<settle_entry> entries_;
+    turn turn_;
+    receive_call* upper_ = nullptr;  // the pending receive
+    std::uint64_t round_ = 0;        // counts the receives
+    std::size_t next_ = 0;           // the input whose turn it is
+    bool is_cancelled_ = false;
+    bool is_stopped_ = false;
+};
+
+}  // namespace mqb::core

@@ -1,0 +1,73 @@
+"""Several inputs for one route."""
+
+import contextlib
+import http.client
+import json
+
+import bridge
+import routes
+import servers
+from routes import file, numbers, route
+
+
+def fanin(**endpoints: object) -> dict[str, object]:
+    return {"fanin": {"endpoints": endpoints}}
+
+
+class Fanin(routes.Case):
+    def test_Q10_each_input_keeps_its_order_and_its_position(self) -> None:
+        first, second = numbers(500), numbers(500, 500)
+        source = fanin(a=self.append(first, "a"), b=self.append(second, "b"))
+        self.assert_delivered(self.drain(source, file("out"), batch_size=7).ledgers()["r"], 1000)
+        self.assertEqual(sorted(self.lines(), key=lambda line: line in second), first + second)
+        self.append(["new"], "b")
+        self.assertEqual(self.received(source), ["new"])
+
+    def test_Q10_a_listener_and_a_file_are_read_together(self) -> None:
+        port = servers.free_port()
+        source = fanin(web={"http": {"url": f"127.0.0.1:{port}"}}, log=self.append([]))
+        running = self.until_state(self.host(r=route(source, file("out"))))
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=bridge.PATIENCE)) as client:
+            client.request("POST", "/", b"posted")
+            self.assertIn(client.getresponse().status, (200, 202))
+        self.append(["appended"])
+        self.until(lambda: self.lines() == ["posted", "appended"])
+        self.stop(running)
+        self.assert_delivered(running.ledgers()["r"], 2, "stopped")
+
+    def test_Q10_a_kill_loses_nothing(self) -> None:
+        source = fanin(a=self.append(numbers(300), "a"), b=self.append(numbers(300, 300), "b"))
+        slow = file("out") | {"middlewares": [{"delay": {"delay_ms": 20}}]}
+        running = self.host(r=route(source, slow, batch_size=3))
+        self.until(lambda: len(self.lines()) > 10)
+        running.process.kill()
+        running.end()
+        self.assertEqual(set(self.lines() + self.received(source)), set(numbers(600)))
+
+    def test_Q10_a_default_position_survives_the_removal_of_another_input(self) -> None:
+        for run, names in enumerate(("ab", "b")):
+            self.append([f'"a{run}"'], "a.jsonl")
+            self.append([f'"b{run}"'], "b.jsonl")
+            source = fanin(**{name: {"file": {"path": f"{name}.jsonl"}} for name in names})
+            definition = {"input": source, "output": {"file": {"path": "out.jsonl"}}}
+            self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": definition}}))
+            running = self.start("run", "routes.json", "--drain", "--state-dir", "state")
+            self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(sorted(self.lines("out.jsonl")), ['"a0"', '"b0"', '"b1"'])
+
+    def test_Q10_a_route_test_mocks_each_input(self) -> None:
+        self.write("r.yaml", json.dumps({"r": route(fanin(a=file("a"), b=file("b")), file("out"))}))
+        messages = [{"payload": "1", "from": f"input.fanin.endpoints.{name}"} for name in "ab"]
+        case = {"name": "t", "input": messages, "expect": {"output": [{"payload": "1"}] * 2}}
+        self.write("r.test.yaml", json.dumps({"tests": [case]}))
+        self.assertIn("1 passed, 0 failed", self.bridge("test", "r.yaml").stdout)
+
+    def test_Q10_errors_show_how_to_write_it(self) -> None:
+        for source, text in (([file("a"), file("b")], "fanin: {endpoints: {NAME:"), (fanin(), "needs 1 to 64 inputs")):
+            done = self.check(source, file("out"))
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(text, done.stderr)
+
+
+if __name__ == "__main__":
+    bridge.main()
