@@ -58,7 +58,7 @@ class Fanin(routes.Case):
     def test_Q10_a_route_test_mocks_each_input(self) -> None:
         self.write("r.yaml", json.dumps({"r": route(fanin(a=file("a"), b=file("b")), file("out"))}))
         messages = [{"payload": "1", "from": f"input.fanin.endpoints.{name}"} for name in "ab"]
-        case = {"name": "t", "input": messages, "expect": {"output": [{"payload": "1"}] * 2}}
+        case = {"name": "t", "input": messages, "expect": {"sent": {"output": [{"payload": "1"}] * 2}}}
         self.write("r.test.yaml", json.dumps({"tests": [case]}))
         self.assertIn("1 passed, 0 failed", self.bridge("test", "r.yaml").stdout)
 
