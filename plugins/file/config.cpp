@@ -132,6 +132,9 @@ void config::check(std::uint32_t side) const {
     check_format(side);
     check_start(*this);
     if (keep_empty_lines && format != record_format::raw) throw sdk::bad_config("keep_empty_lines: needs `format: raw`");
+    if (keep_empty_lines && has_text_framing())
+        throw sdk::bad_config("keep_empty_lines: cannot be combined with `record_start` or a delimiter of several bytes");
+    if (record_start && remove) throw sdk::bad_config("record_start: cannot be combined with `delete`; use `mode: group_subscribe`");
     if (keep_empty_lines && remove)
         throw sdk::bad_config("keep_empty_lines: cannot be combined with `delete`; use `mode: group_subscribe`");
     if (format == record_format::json_array) check_array(*this, side);

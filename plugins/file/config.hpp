@@ -37,6 +37,7 @@ struct record_boundaries {
     std::optional<record_frame> frame;
     std::string delimiters;
     bool may_be_cr = false;
+    std::string sequence{};  // replaces `delimiters` if it has several bytes
 };
 
 struct config : format_options {
@@ -80,7 +81,7 @@ struct config : format_options {
                 .value("subscribe", read_mode::subscribe)
                 .value("group_subscribe", read_mode::group_subscribe)
                 .warns(R"([{"stamps":true,"needs":true,"sides":["consumer"],)"
-                       R"("text":"the mode consume or group_subscribe, and no standard input, delete or plugin format"},)"
+                       R"("text":"the mode consume or group_subscribe, and no standard input, record_start, delete or plugin format"},)"
                        R"({"stamps":true,"rereads":true,"text":"mode: group_subscribe"},)"
                        R"({"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
                 .consumer_only()
@@ -109,8 +110,9 @@ struct config : format_options {
                      "for files of GnuCOBOL."),
             sdk::option("delimiter", &config::delimiter)
                 .uri_query()
-                .doc("The byte that ends a record: one character or `0xNN`. If unset, it is a line feed, and inputs other than `raw` also "
-                     "detect CR line endings."),
+                .doc("What ends a record, as text or as hex after `0x`. Only `raw` takes several bytes. If unset, it is a line feed, and "
+                     "inputs other than `raw` also detect CR line endings."),
+            record_timeout_option().uri_query(),
             sdk::option("keep_empty_lines", &config::keep_empty_lines)
                 .by_default(false)
                 .consumer_only()
@@ -238,7 +240,7 @@ struct config : format_options {
     void check(std::uint32_t side) const;
 
     // Of a configuration that was checked.
-    record_boundaries boundaries() const { return {frame(), stored_bytes_of(delimiter_byte()), detects_line_ends()}; }
+    record_boundaries boundaries() const { return {frame(), stored_bytes_of(delimiter_byte()), detects_line_ends(), delimiter_text()}; }
     // The file that holds the position of a group, or its journal for a pattern.
     std::string position_file(bool of_pattern = false) const;
     // Options that have no effect, and likely mistakes.

@@ -17,6 +17,7 @@ mqb_add_python_test(e2e.file_rolling file_rolling_test.py PLUGINS file TIMEOUT 6
 mqb_add_python_test(e2e.file_templates file_templates_test.py PLUGINS file TIMEOUT 600)
 mqb_add_python_test(chaos.kill_delete kill_delete_test.py PLUGINS file)
 mqb_add_python_test(chaos.kill_file kill_file_test.py PLUGINS file)
+mqb_add_python_test(e2e.file_framing file_framing_test.py PLUGINS file)
 mqb_add_python_test(chaos.kill_folder kill_folder_test.py PLUGINS file)
 mqb_add_python_test(chaos.kill_packed_file kill_packed_file_test.py PLUGINS file)
 mqb_add_python_test(chaos.kill_rotation kill_rotation_test.py PLUGINS file)

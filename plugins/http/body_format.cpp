@@ -7,6 +7,8 @@ formats::format_options body_format::layer_options() const {
     options.format = format.value_or("raw");
     options.plugin_options = format_options;
     options.csv = csv;
+    options.delimiter = delimiter;
+    options.record_start = record_start;
     options.encoding = encoding;
     options.compression = compression_name;
     options.source_types = source_types;

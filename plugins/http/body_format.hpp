@@ -6,7 +6,7 @@
 namespace mqb::http {
 
 struct body_format {
-    std::optional<std::string> format, encoding;
+    std::optional<std::string> format, encoding, delimiter, record_start, stream_format;
     sdk::json_value format_options;
     formats::csv_config csv;
     std::string compression_name;  // empty if unset
@@ -35,6 +35,17 @@ struct body_format {
                 .doc("The options of a format that a plugin provides, such as the `schema` of `parquet`."),
             formats::format_options::source_types_option(&body_format::source_types),
             shared_option("csv", &body_format::csv).warns(needs_format).doc("Options for `format: csv` and `format: tsv`, as on `file`."),
+            shared_option("delimiter", &body_format::delimiter).warns(needs_format).doc("What ends a record of `format`, as on `file`."),
+            shared_option("record_start", &body_format::record_start)
+                .not_empty()
+                .consumer_only()
+                .warns(needs_format)
+                .doc(formats::format_options::record_start_doc),
+            shared_option("stream_format", &body_format::stream_format)
+                .value("lines")
+                .value("sse")
+                .consumer_only()
+                .doc("How `receive_streamable` or `mode: sse` splits a body, whatever its Content-Type."),
             shared_option("encoding", &body_format::encoding)
                 .consumer_only()
                 .warns(needs_format)

@@ -22,6 +22,9 @@ void config::check(std::uint32_t side) const {
         if (is_input && value.has_tokens()) throw sdk::bad_config("custom_headers.", name, ": templates are supported only on outputs");
     }
     check_format(side);
+    if (stream_format == "lines" && mode == input_mode::sse) throw sdk::bad_config("stream_format: lines needs mode: poll or a listener");
+    if (stream_format && !receive_streamable && mode != input_mode::sse)
+        throw sdk::bad_config("stream_format: needs `receive_streamable: true`");
     if (format) check_format_conflicts(is_input);
     if (is_input && mode != input_mode::listen && !http_sink::parse_servers(url).other_hosts.empty())
         throw sdk::bad_config("url: an input takes one server, not a list");

@@ -83,6 +83,11 @@ std::optional<item_format> item_format_of(std::string_view media_types) noexcept
     return std::nullopt;
 }
 
+std::optional<item_format> stream_format_of(sdk::metadata_view headers, const std::optional<std::string>& configured) {
+    if (!configured) return item_format_of(net::value_of(headers, "content-type"));
+    return *configured == "sse" ? item_format::sse : item_format::ndjson;
+}
+
 sdk::metadata_block stream_metadata(sdk::metadata_view base, std::string_view stream_id, std::string_view format) {
     sdk::metadata_block all;
     constexpr std::size_t max_header_bytes = 4096;  // each item gets a copy

@@ -32,6 +32,8 @@ std::string_view content_type_of(sdk::metadata_view metadata) noexcept;
 
 // For the value of Content-Type, or the first suitable type of Accept.
 std::optional<item_format> item_format_of(std::string_view media_types) noexcept;
+// For a received body. The option `stream_format` overrides its Content-Type.
+std::optional<item_format> stream_format_of(sdk::metadata_view headers, const std::optional<std::string>& configured);
 inline std::string_view name_of(item_format format) noexcept { return format == item_format::sse ? "sse" : "ndjson"; }
 // What all the items of a stream share.
 sdk::metadata_block stream_metadata(sdk::metadata_view base, std::string_view stream_id, std::string_view format);

@@ -1,3 +1,4 @@
+mqb_add_python_test(e2e.http_framing http_framing_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_input http_input_test.py PLUGINS http COST 50)
 mqb_add_python_test(e2e.http_early_response http_early_response_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_paths http_paths_test.py PLUGINS http)

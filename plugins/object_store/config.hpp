@@ -76,7 +76,7 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to false "
                      "for files of GnuCOBOL."),
             option("delimiter", &config::delimiter)
-                .doc("The byte that ends a record: one character or `0xNN`. The default is a line feed."),
+                .doc("What ends a record, as text or as hex after `0x`. Only `raw` takes several bytes. The default is a line feed."),
             option("encoding", &config::encoding).consumer_only().doc("The encoding of objects without a byte order mark, as for `file`."),
             option("compression", &config::compression)
                 .value("none")

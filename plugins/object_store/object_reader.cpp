@@ -128,7 +128,7 @@ bool object_reader::has_plain_lines() const {
     using formats::record_format;
     const record_format kind = config_.format;
     const bool has_lines = kind == record_format::raw || kind == record_format::jsonl || formats::is_envelope(kind);
-    return has_lines && !config_.encoding && format_.packing_of(url_).is_plain();
+    return has_lines && !config_.has_text_framing() && !config_.encoding && format_.packing_of(url_).is_plain();
 }
 
 sdk::message_id object_reader::id_of(std::uint64_t record) const noexcept {

@@ -240,6 +240,7 @@ std::string consumer::line_name(std::uint64_t line) const {
 
 // Fills the batch with what is there of one file. Throws what is wrong with it.
 void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call, time_slice& slice) {
+    bool is_idle = false;
     for (bool at_end = file_ended_;;) {
         if (asks_for_earlier_ && input().position() > 0) {
             if (files_->has_earlier()) {
@@ -252,7 +253,10 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (broken_.whole && !put_aside(to, ends, call)) return;
         look seen;
         const std::uint32_t before = to.size();
-        if (knows_start(at_end, call.drains())) seen = take(at_end && !leaves_partial_record(), to, ends, call);
+        const bool was_idle = std::exchange(is_idle, false);
+        intake_->set_idle(was_idle);
+        const bool takes_all = at_end || (was_idle && packed_ && is_pattern(config_.path));
+        if (knows_start(at_end || was_idle, call.drains())) seen = take(takes_all && !leaves_partial_record(), to, ends, call);
         if (seen.what == found::too_much) keep(seen);
         if (is_broken(seen.what)) set_aside(seen);
         const bool has_only_messages = !intake_->took_extra_lines() && (seen.what == found::record || seen.what == found::more);
@@ -275,6 +279,8 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         if (!slice.allows_read()) return;
         const std::size_t size = read_into_block();
         if (size > 0 || (packed_ && packed_->is_skipping()) || (asks_for_earlier_ && input().position() > 0)) continue;
+        is_idle = has_idle_record(call.drains()) && !was_idle;
+        if (is_idle) continue;
         if (!call.drains()) report_unfinished_file();
         const file_order::sight further = files_->look(packed_ ? 0 : unfinished());
         if (further == file_order::sight::again) continue;
@@ -304,6 +310,7 @@ void consumer::report_unfinished_file() {
     if (watched.path.empty()) {
         const bool has_data = broken_.passed > 0 || block_.unread().find_first_not_of(" \t\r\n") != std::string_view::npos;
         const bool is_footer = config_.footer_bytes > 0 && unfinished() == config_.footer_bytes;
+        if (config_.record_start && block_.unread().ends_with(config_.delimiter_text())) return;
         if (has_data && !is_footer && input().can_change()) watched = {input().path(), input().position(), now, false};
         return;
     }
@@ -335,6 +342,18 @@ bool consumer::has_quiet_tail() {
     const std::uint64_t size = input().size() + files_->current().removed, now = host().now();
     if (size != std::exchange(tail_size_, size)) tail_since_ = now;
     return now - tail_since_ >= quiet;
+}
+
+// At the end of the data: whether a record of several lines has waited long enough. A pattern may never return to a packed or a
+// renamed file.
+bool consumer::has_idle_record(bool drains) {
+    if (!config_.record_start || (drains && input().has_end())) return false;
+    if (unfinished() == 0) {
+        record_timers_.forget(input());
+        return false;
+    }
+    if (is_pattern(config_.path) && (packed_ || input().named_by(input().path()) != naming::same)) return true;
+    return record_timers_.idle_time(input(), host().now()) >= config_.record_timeout();
 }
 
 // With the next file; the batch is empty.

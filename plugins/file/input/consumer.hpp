@@ -24,6 +24,7 @@
 #include "idle_wait.hpp"
 #include "packed/packed_input.hpp"
 #include "record_stamps.hpp"
+#include "record_timers.hpp"
 
 namespace mqb::file {
 
@@ -96,6 +97,7 @@ private:
     // What was read of a record that is not whole.
     std::uint64_t unfinished() const noexcept { return unread_in_file() + broken_.passed; }
     bool has_quiet_tail();
+    bool has_idle_record(bool drains);
     void report_unfinished_file();
     bool knows_start(bool at_end, bool drains);
     void check_size(bool drains);
@@ -147,6 +149,7 @@ private:
     std::optional<sdk::failure> postponed_;  // to be told when what was read before it has been given
     sdk::checkpoint_control checkpoints_;
     idle_wait idle_;
+    record_timers record_timers_;
 };
 
 }  // namespace mqb::file

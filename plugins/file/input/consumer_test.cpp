@@ -324,7 +324,8 @@ TEST_CASE("what cannot be read is refused with path and reason") {
 TEST_CASE("what this version does not do is refused by name") {
     const auto text = [](const std::string& more) { return refused(config("in", more)); };
     CHECK(text(R"("format":"parquet")").find("parquet") != std::string::npos);
-    CHECK(text(R"("delimiter":"ab")") == "delimiter: one byte, or 0xNN, was expected, not \"ab\"");
+    CHECK(text(R"("delimiter":"ab")") ==
+          "delimiter: one byte, or 0xNN, was expected, not \"ab\"; a longer one needs `format: raw`, also called `lines`");
     CHECK(text(R"("delimiter":",")") == "delimiter: \",\" may be part of a JSON record itself");
     CHECK(text(R"("format":"csv","csv":{"header":false})") == "csv: an input with `header: false` needs `columns`");
     CHECK(text(R"("format":"csv","csv":{"separator":"ab"})").starts_with("csv.separator"));

@@ -130,9 +130,10 @@ std::uint64_t input_file::end_of_records(std::uint64_t before, const record_boun
     }
     const std::uint64_t from = before - std::min(before, most);
     const std::string last = bytes_at(descriptor_, from, before - from);
-    std::size_t end = last.find_last_of(boundaries.delimiters);
+    const std::size_t length = std::max<std::size_t>(boundaries.sequence.size(), 1);
+    std::size_t end = length > 1 ? last.rfind(boundaries.sequence) : last.find_last_of(boundaries.delimiters);
     if (end == std::string::npos && boundaries.may_be_cr) end = last.rfind('\r');
-    return end == std::string::npos ? (from == 0 ? 0 : before) : from + end + 1;
+    return end == std::string::npos ? (from == 0 ? 0 : before) : from + end + length;
 }
 
 bool input_file::can_change() const noexcept { return regular_ && path_ != standard_input; }

@@ -285,6 +285,11 @@ void matched_files::proceed() {
         one.print.path.clear();
         remember_path(left.bytes, one.print);
         one.read_size = left.bytes.position();
+        // Its last record waits for a timeout, so the file is opened again even if it does not change.
+        if (config_.record_start && left_at_ < one.read_size) {
+            one.read_size = left_at_;
+            one.is_waiting = true;
+        }
         one.read_changed = one.changed;
         // Looked at afterwards: if it still is what was read, these were its bytes.
         if (left.bytes.is_cut()) set_lost(left);

@@ -19,6 +19,7 @@ std::filesystem::path incarnation_directory(const config& settings) {
 
 bool record_stamps::are_possible(const config& settings) {
     const bool is_stream = settings.path == standard_input || settings.path == "-";
+    if (settings.record_start) return false;  // a timeout can end a record, so a second reading may find other boundaries
     return !is_stream && !settings.remove && settings.mode != read_mode::subscribe;
 }
 
@@ -85,6 +86,8 @@ void record_stamps::stamp_record(sdk::added_message message, std::uint64_t end, 
 }
 
 bool record_stamps::is_delimiter(const input_file& input, std::uint64_t begin, std::uint64_t end) const {
+    if (const std::string sequence = settings_.delimiter_text(); sequence.size() > 1)
+        return end - begin == sequence.size() && bytes_at(input.descriptor(), begin, end - begin) == sequence;
     constexpr std::uint64_t max_size = 4;  // CR LF in UTF-16
     if (end - begin > max_size || is_binary(settings_.format)) return false;
     const std::string characters{'\r', '\n', '\0', settings_.delimiter_byte()};

@@ -23,7 +23,7 @@ std::string reason(int error) { return std::generic_category().message(error); }
 
 }  // namespace
 
-output_file::opened output_file::open(char delimiter, bool durable, const std::optional<csv_row_end>& row) {
+output_file::opened output_file::open(std::string_view delimiter, bool durable, const std::optional<csv_row_end>& row) {
     close();
     durable_ = durable;
     if (path_ == standard_output) {
@@ -74,7 +74,8 @@ void output_file::check_beginning() const {
     if (!why.empty()) throw sdk::bad_config("file target '", path_, "' ", why);
 }
 
-output_file::opened output_file::claim_and_cut(const struct stat& is, char delimiter, bool durable, const std::optional<csv_row_end>& row) {
+output_file::opened output_file::claim_and_cut(const struct stat& is, std::string_view delimiter, bool durable,
+                                               const std::optional<csv_row_end>& row) {
     opened answer;
     id_ = output_claim::id_of(descriptor_);
     auto size = static_cast<std::uint64_t>(is.st_size);
@@ -107,9 +108,10 @@ output_file::opened output_file::claim_and_cut(const struct stat& is, char delim
             throw sdk::bad_config("file target '", path_, "' has a partial or invalid record at byte ", end,
                                   ", so appended records could not be read; check the format, or use another path");
     }
-    char last = delimiter;
-    answer.unended =
-        !frame_ && how_.is_plain() && size > 0 && ::pread(descriptor_, &last, 1, static_cast<off_t>(size - 1)) == 1 && last != delimiter;
+    if (!frame_ && how_.is_plain() && size > 0) {
+        std::string last(std::min<std::uint64_t>(size, delimiter.size()), '\0');
+        answer.unended = ::pread(descriptor_, last.data(), last.size(), static_cast<off_t>(size - last.size())) > 0 && last != delimiter;
+    }
     begin_ = size;
     written_ = 0;
     if (size > 0) answer.modified_ms = std::int64_t{is.st_mtim.tv_sec} * 1000 + is.st_mtim.tv_nsec / 1000000;
@@ -117,7 +119,7 @@ output_file::opened output_file::claim_and_cut(const struct stat& is, char delim
 }
 
 // Behind the last delimiter that is not before `from`; `from` if there is none, and the size where that cannot be seen.
-std::uint64_t output_file::end_of_records(std::uint64_t from, std::uint64_t size, char delimiter) const {
+std::uint64_t output_file::end_of_records(std::uint64_t from, std::uint64_t size, std::string_view delimiter) const {
     if (frame_) {
         const record_frame::boundary last = frame_->last_boundary(descriptor_, from, size);
         return last.is_damaged ? UINT64_MAX : last.offset;
@@ -127,8 +129,8 @@ std::uint64_t output_file::end_of_records(std::uint64_t from, std::uint64_t size
         const std::uint64_t at = size - std::min<std::uint64_t>(size - from, piece.size());
         if (::pread(descriptor_, piece.data(), size - at, static_cast<off_t>(at)) != static_cast<ssize_t>(size - at)) return UINT64_MAX;
         const std::size_t found = std::string_view(piece.data(), size - at).rfind(delimiter);
-        if (found != std::string_view::npos) return at + found + 1;
-        size = at;
+        if (found != std::string_view::npos) return at + found + delimiter.size();
+        size = at == from ? at : at + delimiter.size() - 1;  // a delimiter may span two pieces
     }
     return from;
 }

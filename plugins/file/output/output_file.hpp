@@ -36,7 +36,7 @@ public:
         int unclaimed = 0;                        // not 0, errno: after a kill nobody will know what is ours
     };
     // Makes the file if it is not there. row: how a record ends where not every delimiter ends one. Throws sdk::failure.
-    opened open(char delimiter, bool durable, const std::optional<csv_row_end>& row = {});
+    opened open(std::string_view delimiter, bool durable, const std::optional<csv_row_end>& row = {});
     void close() noexcept;
 
     // Whether the next byte is the first of the file.
@@ -70,8 +70,8 @@ public:
 private:
     void sync_directory() const;
     void check_beginning() const;
-    opened claim_and_cut(const struct stat& is, char delimiter, bool durable, const std::optional<csv_row_end>& row);
-    std::uint64_t end_of_records(std::uint64_t from, std::uint64_t size, char delimiter) const;
+    opened claim_and_cut(const struct stat& is, std::string_view delimiter, bool durable, const std::optional<csv_row_end>& row);
+    std::uint64_t end_of_records(std::uint64_t from, std::uint64_t size, std::string_view delimiter) const;
     std::uint64_t end_of_rows(std::uint64_t from, std::uint64_t size, const csv_row_end& row) const;
     void move_claim();
     int claim_from(std::uint64_t from, bool durable);

@@ -62,7 +62,7 @@ bool starts_with_envelope(std::string_view text) {
 
 publisher::publisher(const sdk::context& made, config chosen)
     : sdk::publisher(made), config_(normalized(std::move(chosen), MQB_SIDE_PUBLISHER)),
-      output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_byte()), records_(config_, config_.path) {
+      output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_text()), records_(config_, config_.path) {
     if (config_.is_parts()) parts_.emplace(config_, records_);
     if (config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_)
         periodic_.emplace(std::chrono::milliseconds(config_.fsync_interval_ms));
@@ -166,7 +166,7 @@ void publisher::check_text() {
     if (is_marked && records_.is_plain() && !mend_)  // the payloads may be UTF-16 too, or binary
         host().warning("file target '", config_.path,
                        "' starts with a UTF-16 byte order mark, but payloads are appended without conversion");
-    else if (is_marked || (!records_.is_plain() && delimiter_ == '\n' && unmarked_utf16(text)))
+    else if (is_marked || (!records_.is_plain() && delimiter_ == "\n" && unmarked_utf16(text)))
         throw sdk::bad_config("file target '", config_.path,
                               "' is UTF-16, so nothing can be appended; convert it to UTF-8 or use another path");
     if (!config_.detects_line_ends()) return;
@@ -316,7 +316,7 @@ bool publisher::begin() {
 
 // Between two records, all of which are whole: a kill finds the old file, the renamed one, or that and the new one.
 void publisher::roll() {
-    int error = mend_ ? output_.write({&delimiter_, 1}) : 0;
+    int error = mend_ ? output_.write(delimiter_) : 0;
     if (error == 0) {
         mend_ = false;
         error = rolling_->roll(now_ms());
@@ -381,7 +381,7 @@ int publisher::append(const sdk::message_view& message) {
         refuse(message, sdk::join("a payload of ", message.payload().size(), " bytes is longer than max_message_bytes, ",
                                   *config_.max_message_bytes));
     } else if (records_.is_plain() && message.payload().size() >= piece) {
-        if (!has_room_until(end_of_run(message.payload().size() + 1), begin)) return not_written;
+        if (!has_room_until(end_of_run(message.payload().size() + delimiter_.size()), begin)) return not_written;
         if (const int error = append_large(message); error != 0) return error;
     } else {
         const std::size_t before = buffer_.size();

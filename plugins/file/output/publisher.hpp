@@ -100,7 +100,7 @@ private:
     bool was_open_ = false;
     bool array_is_open_ = false;  // the file lacks its closing bracket
     bool cannot_roll_ = false;    // this send goes on in the file; told
-    char delimiter_;
+    std::string delimiter_;
     record_writer records_;
     std::optional<part_sender> parts_;  // instead of the one file
     text_buffer buffer_;

@@ -149,7 +149,7 @@ private:
     // Once for each response that has succeeded.
     void examine() {
         if (!response.is_success() || std::exchange(has_examined_, true)) return;
-        const auto format = request.is_stream ? item_format_of(net::value_of(response.headers.view(), "content-type")) : std::nullopt;
+        const auto format = request.is_stream ? stream_format_of(response.headers.view(), session_.settings().stream_format) : std::nullopt;
         if (!format || (is_sse_ && format != item_format::sse)) return;
         splitter_.emplace(*format, request.max_response_bytes);
         stream_metadata_ = new_stream_metadata(name_of(*format));
@@ -305,6 +305,8 @@ private:
         // Another request would meet the same item again.
         if (response.is_success() && response.failure == http_client::fault::too_large)
             throw sdk::bad_config(describe_failure(*this), "; raise max_response_bytes");
+        if (response.is_success() && !splitter_ && response.error.starts_with("no complete response"))
+            throw sdk::retry_later(describe_failure(*this), "; for an endless body, set receive_streamable: true and stream_format: lines");
         if (!response.is_success() || response.failure != http_client::fault::none) throw sdk::retry_later(describe_failure(*this));
         if (is_sse_) return;  // an event without its terminator is incomplete
         if (decoder_) decoder_->check_end();

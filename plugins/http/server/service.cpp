@@ -124,7 +124,7 @@ bool service::report_counts() {
 std::shared_ptr<exchange> service::begin(const request_head& head, std::string_view path, std::string_view query, responder& to,
                                          std::int32_t stream) {
     const sdk::metadata_view headers = head.headers.view();
-    const auto format = settings_.receive_streamable ? item_format_of(net::value_of(headers, "content-type")) : std::nullopt;
+    const auto format = settings_.receive_streamable ? stream_format_of(headers, settings_.stream_format) : std::nullopt;
     if (std::optional<response> refused = refusal(head, format.has_value())) return respond(to, stream, std::move(*refused)), nullptr;
     had_request_ = true;
     warn_of_routed_probe(head.method);

@@ -1,20 +1,31 @@
 #include "format_options.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include <mqb/base/hex.hpp>
+
+#include "framing/text_splitter.hpp"
 #include "json/json_delimiter.hpp"
 
 namespace mqb::formats {
 namespace {
 
-std::optional<char> byte_of(std::string_view text) noexcept {
-    if (text.size() == 1) return text.front();
-    unsigned byte = 0;
-    if (text.size() != 4 || !text.starts_with("0x")) return std::nullopt;
-    const auto [end, error] = std::from_chars(text.data() + 2, text.data() + 4, byte, 16);
-    if (error != std::errc{} || end != text.data() + 4) return std::nullopt;
-    return static_cast<char>(byte);
+void check_text_framing(const format_options& options) {
+    constexpr std::size_t max_delimiter = 256;
+    const bool is_raw = options.format == record_format::raw;
+    const std::size_t size = options.delimiter_text().size();
+    if (size != 1 && !is_raw)
+        throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", *options.delimiter,
+                              "\"; a longer one needs `format: raw`, also called `lines`");
+    if (size == 0 || size > max_delimiter)
+        throw sdk::bad_config("delimiter: expected 1 to ", max_delimiter, " bytes, as text or as 0x and pairs of hex digits");
+    if (size > 1 && options.delimiter->starts_with('\\'))
+        throw sdk::bad_config("delimiter: escapes need double quotes in YAML; for a backslash, use hex, such as 0x5c6e");
+    if (size > 1 && options.encoding) throw sdk::bad_config("delimiter: must be one byte if `encoding` is set");
+    if (options.record_timeout_ms && !options.record_start) throw sdk::bad_config("record_timeout_ms: needs `record_start`");
+    if (!options.record_start) return;
+    if (!is_raw) throw sdk::bad_config("record_start: needs `format: raw`, also called `lines`");
+    const text_splitter checked_pattern(options);
 }
 
 void check_csv(const format_options& options, std::uint32_t side) {
@@ -75,12 +86,13 @@ void format_options::check_format(std::uint32_t side) const {
         check_built_in(*this);
     check_framing(*this, side);
     if (encoding) (void)decoder(encoding_of(*encoding));
-    const auto byte = byte_of(delimiter.value_or("\n"));
-    if (!byte) throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", *delimiter, '"');
-    if (format != record_format::raw && !is_table(format) && is_json_syntax(*byte))
+    check_text_framing(*this);
+    if (record_start && side != MQB_SIDE_CONSUMER) throw sdk::bad_config("record_start: applies only to inputs; remove it");
+    const char byte = delimiter_byte();
+    if (format != record_format::raw && !is_table(format) && is_json_syntax(byte))
         throw sdk::bad_config("delimiter: \"", *delimiter, "\" may be part of a JSON record itself");
     if (is_table(format)) check_csv(*this, side);
-    if (format == record_format::json_array && *byte != '\n')
+    if (format == record_format::json_array && byte != '\n')
         throw sdk::bad_config("delimiter: cannot be combined with `format: json_array`; use `format: jsonl`");
     if (encryption) encryption->check();
 }
@@ -93,7 +105,16 @@ std::vector<std::string> format_options::format_warnings() const {
     return all;
 }
 
-char format_options::delimiter_byte() const { return delimiter ? byte_of(*delimiter).value_or('\n') : '\n'; }
+std::string format_options::delimiter_text() const {
+    if (!delimiter) return "\n";
+    if (!delimiter->starts_with("0x")) return *delimiter;
+    return base::from_hex(std::string_view(*delimiter).substr(2)).value_or("");
+}
+
+char format_options::delimiter_byte() const {
+    const std::string text = delimiter_text();
+    return text.empty() ? '\n' : text.back();
+}
 
 std::string format_options::stored_bytes_of(char letter) const {
     return encoding_kind() == text_encoding::iconv ? iconv_decoder(*encoding).bytes_of(letter) : std::string(1, letter);

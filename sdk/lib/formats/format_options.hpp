@@ -1,6 +1,8 @@
 // The options that choose and configure a format. An endpoint's configuration derives from them.
 #pragma once
 
+#include <chrono>
+
 #include <mqb/sdk/option.hpp>
 
 #include "csv/csv_config.hpp"
@@ -21,6 +23,9 @@ struct format_options {
     sdk::json_value plugin_options;  // the option `format_options`
     csv_config csv;
     std::optional<std::string> delimiter;
+    std::optional<std::string> record_start;
+    std::optional<std::uint32_t> record_timeout_ms;
+    bool is_syslog = false;  // for a stream_reader: a raw record may start with its decimal length
     std::optional<std::string> encoding;
     std::optional<std::uint64_t> record_bytes;
     bool length_includes_rdw = true;
@@ -47,19 +52,35 @@ struct format_options {
             .doc("Passes the types of a format such as `parquet` or `avro` to the output, in the metadata `mqb.types`.");
     }
 
+    static constexpr std::string_view record_start_doc =
+        "A regular expression for the first line of a record. Other lines are joined to the record before them.";
+
+    template <class Owner = format_options>
+    static constexpr auto record_timeout_option() {
+        return sdk::option("record_timeout_ms", &Owner::record_timeout_ms)
+            .consumer_only()
+            .at_least(1)
+            .at_most(86'400'000)
+            .doc("With `record_start`, the time without new data after which the last record is complete. The default is one second.");
+    }
+
+    static constexpr auto with_prefixes(auto declared) {
+        return declared.by_default("rdw")
+            .value("rdw", prefix_kind::rdw)
+            .value("rdw_le", prefix_kind::rdw_le)
+            .value("uint16", prefix_kind::uint16)
+            .value("uint16_le", prefix_kind::uint16_le)
+            .value("uint32", prefix_kind::uint32)
+            .value("uint32_le", prefix_kind::uint32_le)
+            .doc("The prefix of a record with `format: rdw`. `_le` is little-endian.");
+    }
+
     // `declare(name, member, is_for_reading)` returns an option.
     static constexpr auto framing_options(auto declare) {
         constexpr int max_margin = 16 << 20;
         return sdk::options(
-            declare("length_prefix", &format_options::length_prefix, false)
-                .by_default("rdw")
-                .value("rdw", prefix_kind::rdw)
-                .value("rdw_le", prefix_kind::rdw_le)
-                .value("uint16", prefix_kind::uint16)
-                .value("uint16_le", prefix_kind::uint16_le)
-                .value("uint32", prefix_kind::uint32)
-                .value("uint32_le", prefix_kind::uint32_le)
-                .doc("The prefix of a record with `format: rdw`. `_le` is little-endian."),
+            with_prefixes(declare("length_prefix", &format_options::length_prefix, false)),
+            declare("record_start", &format_options::record_start, true).not_empty().doc(record_start_doc),
             declare("header_bytes", &format_options::header_bytes, true)
                 .size()
                 .at_most(max_margin)
@@ -82,7 +103,12 @@ struct format_options {
     // Options that have no effect.
     std::vector<std::string> format_warnings() const;
 
+    std::string delimiter_text() const;
+    // The last byte of the delimiter.
     char delimiter_byte() const;
+    // Whether it takes more than that byte to end a record.
+    bool has_text_framing() const { return record_start || delimiter_text().size() > 1; }
+    std::chrono::milliseconds record_timeout() const noexcept { return std::chrono::milliseconds(record_timeout_ms.value_or(1000)); }
     // The bytes that each stand for this character in the configured encoding.
     std::string stored_bytes_of(char letter) const;
     std::optional<text_encoding> encoding_kind() const;

@@ -4,6 +4,7 @@
 
 #include "excerpt.hpp"
 #include "formats/csv/csv_file_header.hpp"
+#include "formats/framing/text_splitter.hpp"
 #include "formats/json/json_check.hpp"
 #include "formats/json/json_delimiter.hpp"
 #include "json/text.hpp"
@@ -33,7 +34,8 @@ bool copy_and_find(std::string_view text, char wanted, char* to) noexcept {
 }  // namespace
 
 record_writer::record_writer(const format_options& of, std::string path)
-    : format_(of.format), path_(std::move(path)), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail"), frame_(of.frame()) {
+    : format_(of.format), path_(std::move(path)), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail"), frame_(of.frame()),
+      delimiter_(of.delimiter_text()) {
     if (is_table(of.format))
         csv_.emplace(dialect_, of.csv.nested == "flatten", strict_);
     else if (is_envelope(of.format))
@@ -47,6 +49,10 @@ std::string_view record_writer::append(const sdk::message_view& message, bool is
     } else if (!is_plain()) {
         if (frame_) return why_ = frame_->append(message.text(), to);
         return append_json(message.text(), is_first, to);
+    } else if (delimiter_.size() > 1) {
+        check_plain(message.text());
+        to.append(message.text());
+        to.append(delimiter_);
     } else {
         const std::string_view payload = message.text();
         char* const record = to.room(payload.size() + 1);
@@ -58,7 +64,7 @@ std::string_view record_writer::append(const sdk::message_view& message, bool is
 }
 
 void record_writer::check_plain(std::string_view payload) {
-    if (warned_delimiter_ || payload.find(dialect_.delimiter) == std::string_view::npos) return;
+    if (warned_delimiter_ || !is_divided_by(payload, delimiter_)) return;
     warned_delimiter_ = true;
     warnings_.emplace_back(
         "a payload contains the record delimiter, so it will be read back as several records. "

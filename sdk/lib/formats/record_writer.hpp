@@ -51,6 +51,7 @@ private:
     csv_dialect dialect_;
     bool strict_;
     std::optional<record_frame> frame_;
+    std::string delimiter_;
     std::optional<envelope_writer> envelope_;
     std::optional<csv_writer> csv_;
     std::vector<std::string> warnings_;

@@ -2,6 +2,8 @@
 
 #include "binary_intake.hpp"
 #include "csv_intake.hpp"
+#include "formats/framing/framed_intake.hpp"
+#include "formats/framing/text_splitter.hpp"
 #include "json_intake.hpp"
 #include "raw_intake.hpp"
 
@@ -62,6 +64,7 @@ std::unique_ptr<intake> make_raw_intake(const format_options& options, bool keep
 }
 
 std::unique_ptr<intake> make_intake(const format_options& c, const intake_source& source) {
+    if (c.has_text_framing()) return std::make_unique<framed_intake<text_splitter>>(c);
     if (c.format == record_format::raw) return make_raw_intake(c, false);
     if (is_binary(c.format)) return make_binary_intake(c);
     return is_table(c.format) ? make_csv_intake(c, source) : make_json_intake(c, source);

@@ -29,6 +29,9 @@ public:
     // The next record is not the first of the file, which begins with these bytes. False: they are not enough to tell how to read it.
     virtual bool resume(std::string_view) { return true; }
 
+    // While it is set, a record of several lines does not wait for the start of the next one.
+    virtual void set_idle(bool) {}
+
     // Whether a record can be told from what the file begins with: a CSV header.
     virtual bool knows_columns() const { return true; }
 
