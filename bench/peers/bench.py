@@ -20,6 +20,7 @@ import broker_works
 import brokers
 import distance_works
 import file_works
+import socket_works
 from commands import EXACTLY_ONCE
 from measuring import OURS, PEERS, PROGRAMS, Figures, Rounds, Setting, medians
 
@@ -27,7 +28,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 results = importlib.import_module("results")
 
 PAYLOADS = {"200 B": 200, "10 kB": 10_000, "1 MB": 1_000_000}
-WORKS = ["files", *brokers.BROKERS]
+WORKS = ["files", "socket", *brokers.BROKERS]
 ROWS = ["rates", "tls", "latency", "reading", "writing"]
 
 Row = tuple[str, str, Rounds]  # the table, the title and the figures
@@ -79,6 +80,10 @@ def queue_rows(options: argparse.Namespace, bench: broker_works.Bench) -> Iterat
 
 
 def rows(options: argparse.Namespace, setting: Setting, work: str) -> Iterator[Row]:
+    if work == "socket":
+        if "rates" in options.rows and "200 B" in options.payload:
+            yield "files", "TCP lines to a file, 200 B", socket_works.compare(setting)
+        return
     if work == "files":
         payloads = {label: PAYLOADS[label] for label in options.payload if "rates" in options.rows}
         yield from (("files", title, rounds) for title, rounds in file_works.results(setting, payloads))

@@ -24,7 +24,7 @@ ls /usr/share/man/man1/mqbridge.1* /usr/share/bash-completion/completions/mqbrid
 mqbridge plugins
 mqbridge-qmb-import --help >/dev/null
 mqbridge-connect-import --help >/dev/null
-for plugin in amqp amqp1 association aws clickhouse file grpc http http_bulk ibmmq kafka memory messageq mongodb mqtt nats object_store otel redis_streams sqlx websocket zeromq; do
+for plugin in amqp amqp1 association aws clickhouse file grpc http http_bulk ibmmq kafka memory messageq mongodb mqtt nats object_store otel redis_streams socket sqlx websocket zeromq; do
   mqbridge describe "$plugin" >/dev/null
 done
 

@@ -29,6 +29,9 @@ class Suite(web.Case):
     def test_http(self):
         self.run_suite("http")
 
+    def test_socket(self):
+        self.run_suite("socket")
+
     def test_websocket(self):
         self.run_suite("websocket")
 

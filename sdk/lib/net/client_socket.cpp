@@ -66,6 +66,22 @@ void client_socket::start_tls(const sdk::broker::tls_settings& settings, const s
             throw sdk::disconnected(name_, " did not complete the TLS handshake within connect_timeout_ms");
 }
 
+void client_socket::adopt(sdk::unique_fd accepted, SSL_CTX* context) {
+    descriptor_ = std::move(accepted);
+    if (context == nullptr) return;
+    tls_.reset(SSL_new(context));
+    if (!tls_ || SSL_set_fd(tls_.get(), descriptor()) != 1) throw sdk::disconnected("cannot create a TLS connection");
+    SSL_set_accept_state(tls_.get());
+    // A sender that closes with an unread ticket would reset the connection, and lose its last data.
+    SSL_set_num_tickets(tls_.get(), 0);
+}
+
+void client_socket::shut_down() noexcept {
+    if (tls_) SSL_shutdown(tls_.get());
+    ERR_clear_error();
+    ::shutdown(descriptor(), SHUT_WR);
+}
+
 bool client_socket::wait_for(short events) const {
     pollfd readiness{descriptor(), events, 0};
     return ::poll(&readiness, 1, timeout_ms_) == 1;
@@ -93,6 +109,7 @@ sdk::failure client_socket::system_failure(int error) const {
 
 std::size_t client_socket::transferred(ssize_t result, short plain_events) {
     if (result > 0) return static_cast<std::size_t>(result);
+    has_ended_ = result == 0 && (!tls_ || SSL_get_error(tls_.get(), 0) == SSL_ERROR_ZERO_RETURN);
     if (!tls_ && (result == 0 || errno != EAGAIN)) throw system_failure(result == 0 ? 0 : errno);
     awaited_events_ = tls_ ? events_of_tls(static_cast<int>(result)) : plain_events;
     return 0;

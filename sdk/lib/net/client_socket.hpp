@@ -21,6 +21,12 @@ public:
     void connect(const std::string& host, std::uint16_t port);
     void connect_unix(const std::string& path);
     void start_tls(const sdk::broker::tls_settings& settings, const std::string& host);
+    // Instead of connecting: takes an accepted, non-blocking socket. With a context, read() does the server's TLS handshake.
+    void adopt(sdk::unique_fd accepted, SSL_CTX* context);
+    // Tells the other side that nothing more is written.
+    void shut_down() noexcept;
+    // After read() has thrown: whether the other side has ended its data in an orderly way.
+    bool has_ended() const noexcept { return has_ended_; }
 
     const std::string& name() const noexcept { return name_; }
     int descriptor() const noexcept { return descriptor_.get(); }
@@ -46,6 +52,7 @@ private:
     sdk::unique_fd descriptor_;
     sdk::broker::owned<SSL, SSL_free> tls_;
     short awaited_events_ = 0;
+    bool has_ended_ = false;
 };
 
 }  // namespace mqb::net

@@ -1,0 +1,117 @@
+#include "publisher.hpp"
+
+#include "formats/framing/text_splitter.hpp"
+
+namespace mqb::sockets {
+
+publisher::publisher(const sdk::context& made, const config& settings)
+    : sdk::broker::publisher(made, sdk::broker::settings{}), config_(settings), delimiter_(settings.delimiter_text()),
+      writer_(settings.framing()) {
+    order_on_request(made, promise(settings));
+}
+
+// UDP can reorder datagrams.
+sdk::promises publisher::promise(const config& settings) {
+    sdk::promises promised;
+    promised.concurrent().unconfirmed();
+    if (!settings.url.starts_with("udp:")) promised.ordered().orders_on_request();
+    return promised;
+}
+
+void publisher::open() {
+    if (config_.address().has_datagrams)
+        datagrams_ = open_socket(config_);
+    else
+        stream_ = connect_stream(host(), config_);
+}
+
+void publisher::close() noexcept {
+    if (stream_ && !why_closed() && written_ == 0) linger();
+    stream_.reset();
+    datagrams_.close();
+    buffer_.clear(0);
+    records_.clear();
+    written_ = 0;
+    needs_room_ = has_input_ = false;
+}
+
+// Input for a closed socket resets the connection, which discards what the kernel has not sent. The peer's end throws.
+void publisher::linger() noexcept try {
+    stream_->shut_down();
+    discard_input();
+    if (!has_input_ && !stream_->has_tls()) return;
+    const auto deadline = sdk::broker::clock::now() + std::chrono::seconds(2);
+    while (sdk::broker::clock::now() < deadline) {
+        pollfd input{stream_->descriptor(), POLLIN, 0};
+        ::poll(&input, 1, 100);
+        discard_input();
+    }
+} catch (const std::exception&) {}
+
+void publisher::discard_input() {
+    std::array<char, 16 << 10> discarded;
+    if (stream_->read(discarded) > 0) has_input_ = true;
+}
+
+// Reading finds a closed connection, to which one more write would succeed.
+void publisher::serve() {
+    needs_room_ = false;
+    if (stream_) discard_input();
+}
+
+pollfd publisher::watched() {
+    if (!stream_) return {needs_room_ ? datagrams_.get() : -1, POLLOUT, 0};
+    const bool has_output = needs_room_ || !records_.empty();
+    return {stream_->descriptor(), static_cast<short>(has_output ? POLLIN | POLLOUT : POLLIN), 0};
+}
+
+void publisher::append_record(sdk::message_view message) {
+    const std::string_view payload = message.text();
+    if (payload.size() > config_.max_record_bytes)
+        throw sdk::rejected(payload.size(), " bytes exceed max_message_bytes (", config_.max_record_bytes, ')');
+    if (config_.fills_datagram()) {
+        if (stream_) buffer_.append(sdk::join(payload.size(), ' '));
+        buffer_.append(payload);
+        return;
+    }
+    if (writer_.is_plain() && formats::is_divided_by(payload, delimiter_))
+        throw sdk::rejected("the payload contains the delimiter, so it would arrive divided; use another `delimiter` or `format`");
+    const std::string_view refusal = writer_.append(message, false, buffer_);
+    if (!refusal.empty()) throw sdk::rejected(refusal);
+}
+
+bool publisher::publish(sdk::broker::ticket number, sdk::message_view message) {
+    if (!stream_) return send_datagram(number, message);
+    needs_room_ = buffer_.size() >= buffer_bytes;
+    if (needs_room_) return false;
+    append_record(message);
+    records_.push_back({number, buffer_.size()});
+    return true;
+}
+
+bool publisher::send_datagram(sdk::broker::ticket number, sdk::message_view message) {
+    buffer_.clear(buffer_bytes);
+    append_record(message);
+    if (::send(datagrams_.get(), buffer_.text().data(), buffer_.size(), MSG_NOSIGNAL) >= 0) {
+        confirmed(number);
+        return true;
+    }
+    const int error = errno;
+    if (error == EMSGSIZE) throw sdk::rejected(buffer_.size(), " bytes do not fit into a datagram; use tcp:// or unix://");
+    if (error != EAGAIN) throw sdk::disconnected(config_.url, ": ", std::generic_category().message(error));
+    needs_room_ = true;
+    return false;
+}
+
+void publisher::flush() {
+    while (!records_.empty()) {
+        const std::size_t size = stream_->write(buffer_.from(written_));
+        if (size == 0) return;
+        written_ += size;
+        for (; !records_.empty() && records_.front().end <= written_; records_.pop_front()) confirmed(records_.front().number);
+    }
+    buffer_.clear(buffer_bytes);
+    written_ = 0;
+}
+
+}  // namespace mqb::sockets

@@ -1,0 +1,140 @@
+"""The socket endpoint against rsyslog, logger and Python's sockets."""
+
+import os
+import socket
+import subprocess
+
+import bridge
+import servers
+import web
+from routes import file, route
+
+RSYSLOGD = "/usr/sbin/rsyslogd"
+
+
+class Sockets(web.Case):
+    def listener(self, **options):
+        return {"socket": {"listen": f"tcp://127.0.0.1:{self.port}"} | options}
+
+    def collect(self, **options):
+        return self.listen(file("out", delimiter="0x00"), **options)
+
+    def records(self, count):
+        path = self.folder / "out"
+        self.until(lambda: path.exists() and path.read_bytes().count(b"\0") >= count)
+        return path.read_bytes().split(b"\0")[:-1]
+
+    def until_rejected(self, running, count):
+        self.until(lambda: self.status(running).get("dead_lettered") == count)
+
+    def remote(self):
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        server.settimeout(bridge.PATIENCE)
+        return server, {"socket": {"url": f"tcp://127.0.0.1:{server.getsockname()[1]}"}}
+
+    def test_P04_logger_reaches_every_kind_of_listener(self):
+        network = ["--server", "127.0.0.1", "--port", str(self.port)]
+        local = ["--socket", str(self.folder / "log.sock"), "--socket-errors=on"]
+        for count, (address, flags, text) in enumerate(
+            (
+                (f"tcp://127.0.0.1:{self.port}", [*network, "--tcp"], "line"),
+                (f"tcp://127.0.0.1:{self.port}", [*network, "--tcp", "--octet-count"], "two\nlines"),
+                (f"udp://127.0.0.1:{self.port}", [*network, "--udp"], "one\ndatagram"),
+                (f"unix://{self.folder}/log.sock", [*local, "--tcp"], "local"),
+                (f"unixgram://{self.folder}/log.sock", [*local, "--udp"], "on a stale file"),
+            ),
+            start=1,
+        ):
+            running = self.collect(listen=address, format="syslog")
+            subprocess.run(["logger", *flags, text], check=True)
+            self.assertRegex(self.records(count)[-1].decode(), rf"^<13>.* {text}\Z")
+            self.stop(running)
+
+    def test_P04_rsyslog_relays_from_the_output_to_the_input(self):
+        if not os.path.exists(RSYSLOGD):
+            self.skipTest("needs rsyslog")
+        self.collect(format="syslog")
+        port = servers.free_port()
+        config = self.write(
+            "rsyslog.conf",
+            f"""global(workDirectory="{self.folder}")
+            module(load="imtcp")
+            template(name="same" type="string" string="%rawmsg%")
+            ruleset(name="relay") {{
+              action(type="omfwd" target="127.0.0.1" port="{self.port}" protocol="tcp" TCP_Framing="octet-counted" template="same")
+            }}
+            input(type="imtcp" address="127.0.0.1" port="{port}" ruleset="relay")
+            """,
+        )
+        relay = self.enterContext(subprocess.Popen([RSYSLOGD, "-n", "-f", config, "-i", self.folder / "rsyslog.pid"]))
+        self.addCleanup(relay.kill)
+        messages = [f"<13>1 2026-01-01T00:00:00Z host app - - - {n}" for n in range(100)]
+        self.host(r=route(self.append(messages), {"socket": {"url": f"tcp://127.0.0.1:{port}", "format": "syslog"}}))
+        self.assertCountEqual([record.decode() for record in self.records(100)], messages)
+
+    def test_P04_a_client_drains_a_server(self):
+        server, endpoint = self.remote()
+        endpoint["socket"]["on_partial_record"] = "pass"
+        running = self.host("--drain", r=route(endpoint, file("out")))
+        with server.accept()[0] as link:
+            link.sendall(b"a\nb")
+        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(self.lines(), ["a", "b"])
+
+    def test_P04_an_output_does_not_divide_a_payload(self):
+        server, endpoint = self.remote()
+        self.write("in", "a;b\nc;d;")
+        running = self.host(r=route(file("in", delimiter=";"), endpoint))
+        with server.accept()[0] as link, link.makefile("rb") as stream:
+            link.settimeout(bridge.PATIENCE)
+            self.assertEqual(stream.read(4), b"a\nd\n")
+            self.until_rejected(running, 1)
+
+    def test_P04_tls_requires_the_client_certificate(self):
+        running = self.collect(tls=self.certificates("server") | {"ca_file": "ca.pem"})
+        self.enterContext(self.client_tls().wrap_socket(self.connect(), server_hostname="localhost"))
+        self.assertTrue(running.wait_for("a connection was cut"))
+        with self.client_tls("client").wrap_socket(self.connect(), server_hostname="localhost") as link:
+            link.sendall(b"python\n")
+        self.send(["ours"], {"socket": {"url": f"tls://localhost:{self.port}", "tls": self.certificates("client") | {"ca_file": "ca.pem"}}})
+        self.assertCountEqual(self.records(2), [b"python", b"ours"])
+
+    def test_H06_connections_are_joined_separately(self):
+        self.collect(record_start="^[0-9]", record_timeout_ms=100)
+        self.connect().sendall(b"1\n a\n")
+        self.connect().sendall(b" b\n2\n c\n")
+        self.assertCountEqual(self.records(3), [b"1\n a", b" b", b"2\n c"])
+
+    def test_P04_long_and_truncated_frames_are_dead_letters(self):
+        running = self.collect(format="rdw", length_prefix="uint32", length_includes_rdw=False, max_message_bytes=100)
+        with self.connect() as link:
+            link.sendall(b"\0\x10\0\0" + bytes(1 << 20) + b"\0\0\0\2ok\0\0\0\5cut")
+        self.until_rejected(running, 2)
+        self.assertEqual(self.records(1), [b"ok"])
+
+    def test_P04_half_a_line_is_a_dead_letter(self):
+        running = self.collect()
+        with self.connect() as link:
+            link.sendall(b"whole\nhal")
+        self.until_rejected(running, 1)
+        self.assertEqual(self.records(1), [b"whole"])
+
+    def test_P04_a_connection_over_the_limit_waits(self):
+        running = self.collect(max_connections=1)
+        with self.connect() as first:
+            self.connect().sendall(b"second\n")
+            self.assertTrue(running.wait_for("max_connections is reached"))
+            first.sendall(b"first\n")
+        self.assertEqual(self.records(2), [b"first", b"second"])
+
+    def test_P04_an_idle_connection_is_closed(self):
+        self.collect(idle_timeout_ms=100)
+        self.assertEqual(web.read_to_end(self.connect()), b"")
+
+    def test_P04_both_sides_are_at_most_once(self):
+        for ends in ((self.listener(), file("out")), (self.append(["a"]), self.remote()[1])):
+            self.assertIn("at most once", self.check(*ends, "--json").stdout)
+
+
+if __name__ == "__main__":
+    bridge.main()
