@@ -7,6 +7,7 @@
 #include "core/middlewares/config_fields.hpp"
 #include "core/passing.hpp"
 #include "core/points/route_points.hpp"
+#include "core/route/final_commit.hpp"
 #include "core/route/lag_probe.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/operator_requests.hpp"
@@ -745,7 +746,12 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
 
 // An output that leaves a mark where everything has arrived hears whether it has; most do not care.
 boost::asio::awaitable<void> running_route::tell_of_end() {
-    if (!input_ended_ || requests_->wants_stop() || shutdown_->has_failed() || shutdown_->is_late()) co_return;
+    const bool must_commit = !definition_.connect_only && !final_commit_option(definition_.output, in_.endpoints).empty();
+    const bool is_complete = input_ended_ && !requests_->wants_stop() && !shutdown_->is_late();
+    if (must_commit && !is_complete) fail(definition_.output.path + ": nothing was committed, because the run was stopped; run it again");
+    if (must_commit && snapshot().counts.contains("source_gaps"))
+        fail(definition_.output.path + ": nothing was committed, because the input had a gap; run it again");
+    if (!is_complete || shutdown_->has_failed()) co_return;
     last_word_.id = "input.ended";
     const ledger_totals totals = counters_.totals();
     const std::uint64_t undelivered = totals.dead_lettered + totals.rejected + totals.nacked + totals.returned + totals.in_flight;
@@ -760,6 +766,8 @@ boost::asio::awaitable<void> running_route::tell_of_end() {
         const std::string reason{response ? response->text("failed", "") : ""};
         if (!reason.empty()) fail(definition_.output.path + ": " + reason);
     }
+    if (must_commit && came != status::ok)
+        fail(definition_.output.path + ": the commit was not confirmed, so the destination has all messages or none of them");
     if (came == status::pending || came == status::ok || came == status::unsupported) co_return;
     const auto text = last_word_.texts.best(whole_call);
     log_.write(log_level::warning, definition_.name, definition_.output.path,

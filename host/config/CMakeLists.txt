@@ -29,6 +29,7 @@ add_library(mqb_config STATIC
     isolation.cpp
     json_reader.cpp
     json_schema.cpp
+    load_checks.cpp
     metric_names.cpp
     near_match.cpp
     option_text.cpp

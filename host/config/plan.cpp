@@ -5,6 +5,7 @@
 #include "host/config/declared_ids.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
+#include "host/config/load_checks.hpp"
 #include "host/config/metric_names.hpp"
 #include "host/config/replicas.hpp"
 #include "host/config/send_window.hpp"
@@ -243,6 +244,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     if (!ends.input_chain.empty() && !ends.output_chain.empty()) {
         fix_window_if_held(out.definition, types);
         check_promises(from, ends, types, out, to);
+        check_load(from, out, ends, types, to);
         warn_of_responses(ends, to);
         warn_of_types(from, out.definition, ends, types, to);
     }

@@ -1,5 +1,6 @@
 #include "host/cli/commands/copy_plan.hpp"
 
+#include "core/route/final_commit.hpp"
 #include "host/cli/commands/copy_files.hpp"
 #include "host/cli/commands/copy_schema.hpp"
 #include "host/cli/routes/memory_budget.hpp"
@@ -208,6 +209,10 @@ planned_copy plan_copy(const copy_options& options) {
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     share_memory(set, out.types, out.routes, out.found);
     if (out.found.has_errors()) return out;
+    for (const config::planned_route& route : out.routes) {
+        const std::string option = core::final_commit_option(route.definition.output, out.types.endpoints);
+        if (!option.empty() && options.limit != 0) out.found.error(target->at, "", option + ": needs the whole source; remove --limit");
+    }
     if (std::string why = source_problem(from->argument); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
     const std::string path = file_option(input, "path");
     for (const std::string& pattern : from->format.is_plugin() ? patterns_by_depth(path) : std::vector{path}) {

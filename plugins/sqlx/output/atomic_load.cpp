@@ -6,12 +6,13 @@ namespace mqb::sqlx {
 
 atomic_load::atomic_load(const sdk::context& made, const config& options)
     : connection(dialect_of(options.url)), host_(made.host()), config_(options), replaces_(options.load_mode == load_policy::replace) {
+    if (made.path().starts_with("replay.")) throw sdk::bad_config("load_mode: dead letters are only a part of a load; run the route again");
     const bool is_finite = made.input_promises(MQB_FINITE);
     if (made.input_promises(MQB_KEEPS_POSITION) || made.input_promises(MQB_EMPTIED_AT_STOP) ||
         (!is_finite && !made.input_promises(MQB_ACKNOWLEDGES)))
         throw sdk::bad_config(
             "load_mode: the input consumes its messages or saves a position, so a rollback would lose them; "
-            "read a file, an object or a table with resume: false");
+            "read files or objects with resume: false, or a table with read_once: true");
     if (!is_finite && !made.drains()) throw sdk::bad_config("load_mode: needs an input that ends; set exit_on_empty: true, or use --drain");
 }
 
@@ -80,6 +81,8 @@ void atomic_load::begin() {
 
 // The savepoint proves that the transaction is still the one that began.
 void atomic_load::commit() {
+    if (replaces_ && rows(sql(sdk::join("SELECT 1 FROM ", require_table(config_.table).sql_name, " LIMIT 1"))).empty())
+        fail("no row has reached the table, and replace never empties a table");
     execute("RELEASE SAVEPOINT mqb_load");
     has_begun_ = false;
     try {

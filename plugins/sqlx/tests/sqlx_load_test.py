@@ -1,6 +1,7 @@
 """Set-up statements (P08) and load_mode."""
 
 import json
+import os
 
 import bridge
 import databases
@@ -68,16 +69,24 @@ class Loads:
         self.assert_unchanged(self.rows(2), self.target(), "a foreign key refers to")
 
     def begin_long_load(self):
-        source = self.rows(*range(2, 50_000)) | {"middlewares": [{"limiter": {"messages_per_second": 20}}]}
+        source = self.rows(*range(2, 10_000)) | {"middlewares": [{"limiter": {"messages_per_second": 20}}]}
         running = self.host("--drain", r=route(source, self.target(), batch_size=1))
         self.until(lambda: self.status(running).get("delivered"))
         self.assertEqual(self.stored(), [1])
         return running
 
+    def test_the_run_after_a_crash_starts_at_the_first_row(self):
+        running = self.begin_long_load()
+        running.close()
+        self.assertEqual(self.stored(), [1])
+        routes = self.write("again.json", json.dumps({"r": route(file(self.folder / "rows"), self.target())}))
+        again = self.start("run", routes, "--drain", "--state-dir", running.state)
+        self.assertEqual(again.end(), 0, again.text)
+        self.assertEqual(self.stored(), list(range(2, 10_000)))
+
     def test_a_stop_rolls_back(self):
         running = self.begin_long_load()
-        running.process.terminate()
-        running.end()
+        self.stop(running, code=1)
         self.assertIn("nothing was committed", running.text)
         self.assertEqual(self.stored(), [1])
 
@@ -110,8 +119,36 @@ class Sqlite(Loads, Case):
     kind = databases.Sqlite
 
     def test_the_input_must_end_and_keep_its_messages(self):
-        self.assert_unchanged(self.append(['{"id":2}']), self.target(), "saves a position")
-        self.assertTrue(self.host(r=route(self.rows(2), self.target())).wait_for("needs an input that ends"))
+        rows = self.rows(2)
+        os.mkfifo(self.folder / "fifo")
+        phases = {"endpoints": [rows, file("more")], "cursor_id": "c", "checkpoint_store": f"file://{self.folder}/phase"}
+        for source, reason in (
+            (rows, "needs an input that ends"),
+            (self.append(['{"id":2}']), "saves a position"),
+            (file("rows", delete=True), "consumes its messages"),
+            (file("-"), "a pipe cannot be read again"),
+            (file("fifo"), "a pipe cannot be read again"),
+            ({"sequence": phases}, "keeps state between runs"),
+        ):
+            done = self.check(source, self.target())
+            self.assertEqual(done.returncode, 2, source)
+            self.assertIn(reason, done.stderr)
+        self.assertIn("a route of its own", self.check(rows, {"fanout": [self.target(), file("out")]}).stderr)
+
+    def test_check_accepts_a_load_that_ends_and_changes_nothing(self):
+        routes = self.write("load.json", json.dumps({"r": route(self.rows(2), self.target(), exit_on_empty=True)}))
+        done = self.bridge("check", "--connect", routes)
+        self.assertEqual((done.returncode, self.stored()), (0, [1]), done.stdout + done.stderr)
+
+    def test_a_limited_copy_is_refused(self):
+        source = self.write("rows.jsonl", '{"id":2}\n{"id":3}\n')
+        done = self.bridge("copy", source, f"{self.server.url()}?table={self.name}&load_mode=replace", "--limit", "1")
+        self.assertIn("remove --limit", done.stderr)
+        self.assertEqual(self.stored(), [1])
+
+    def test_a_query_that_stores_no_row_replaces_nothing(self):
+        target = self.server.table(self.name, load_mode="replace", insert_query=f"UPDATE {self.name} SET id = ${{payload:id}}")
+        self.assert_unchanged(self.rows(2), target, "no row has reached")
 
     def test_p08_check_warns_of_a_queue_table_for_other_columns(self):
         for column, warns in (("name", True), ("payload", False)):
