@@ -181,7 +181,7 @@ std::vector<plugin_catalogue::candidate*> plugin_catalogue::claimants(offer_kind
     };
     auto telling = [&](const candidate& c) { return c.found.is_named || name_in_file_name(c.found.file) == name; };
     std::vector<candidate*> found = collect(telling);
-    const auto yields = [kind](const candidate* c) { return is_replaceable(c->found, to_text(kind)); };
+    const auto yields = [&](const candidate* c) { return is_replaceable(c->found, to_text(kind)) || is_replaceable(c->found, name); };
     if (std::ranges::all_of(found, yields)) found = collect([](const candidate&) { return true; });
     if (!std::ranges::all_of(found, yields)) std::erase_if(found, yields);
     return found;
