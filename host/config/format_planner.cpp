@@ -50,14 +50,23 @@ planned_format check_format_options(const format_planner& planner, const known_f
     return result;
 }
 
+// A replaceable name counts as a plugin's until it has been looked up.
+bool selects_built_in(const std::string& name, const format_rules& rules, const known_types& types) {
+    if (std::ranges::count(rules.replaceable, name) == 0) return std::ranges::count(rules.built_in, name) != 0;
+    const auto known = types.formats.find(name);
+    return known != types.formats.end() && known->second.is_missing;
+}
+
 }  // namespace
 
 planned_format format_planner::plan(const node& map, const property& options, const place& where) const {
     const format_rules& rules = *options.what.formats;
     const entry* selector = entry_with_value(map, rules.name_option);
-    if (!selector || std::ranges::count(rules.built_in, selector->value->text) != 0) {
+    if (!selector || selects_built_in(selector->value->text, rules, types)) {
         const entry* given = entry_with_value(map, options.name);
-        if (given && !given->value->entries.empty())
+        // Even empty options would tell the component that a plugin has replaced the format.
+        const bool is_replaceable = selector && std::ranges::count(rules.replaceable, selector->value->text) != 0;
+        if (given && (is_replaceable || !given->value->entries.empty()))
             found.error(given->at, joined(where.path, options.name),
                         "applies only to a format from a plugin; remove it, or set \"" + rules.name_option + "\" to such a format");
         return {};

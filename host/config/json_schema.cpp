@@ -130,7 +130,7 @@ private:
 
     schema with_plugin_formats(schema option) const {
         for (const auto& [name, format] : types_->formats)
-            if (format.problem.empty()) option.choices.push_back(name);
+            if (format.problem.empty() && std::ranges::count(option.choices, name) == 0) option.choices.push_back(name);
         return option;
     }
 

@@ -80,6 +80,7 @@ format_rules read_format_rules(const json::object& from) {
     if (const json::value* value = from.if_contains("compression")) rules.compression_option = text_of(*value);
     if (const json::value* value = from.if_contains("side")) rules.side = sides_of(*value);
     if (const json::value* value = from.if_contains("built_in")) rules.built_in = texts_of(*value);
+    if (const json::value* value = from.if_contains("replaceable")) rules.replaceable = texts_of(*value);
     if (const json::value* value = from.if_contains("extensions")) rules.extensions = string_map_of(*value);
     if (const json::value* value = from.if_contains("send_window")) rules.send_window = value->to_number<std::uint16_t>();
     const json::value* copy = from.if_contains("copy");

@@ -60,6 +60,8 @@ struct format_rules {
     std::uint32_t side = 0;              // whether the format is read or written; 0: as the component's side
     std::uint32_t send_window = 0;       // the default of a route whose output has a plugin's format
     std::vector<std::string> built_in;
+    // The built-in names for which a plugin takes precedence.
+    std::vector<std::string> replaceable = {};
     string_map extensions;  // of built-in formats
     // For `copy`.
     std::string other_format;                           // of an unknown extension; empty: names imply no format

@@ -12,7 +12,8 @@ add_library(file_parts OBJECT
     whole/destination.cpp whole/file_bytes.cpp whole/file_series.cpp whole/growing_file.cpp whole/input.cpp whole/journal.cpp
     whole/output.cpp whole/part_series.cpp whole/progress_command.cpp whole/progress_table.cpp whole/single_file.cpp
     input/path_tree.cpp whole/timed_series.cpp checkpoint/incarnation.cpp checkpoint/incarnation_table.cpp input/record_stamps.cpp
-    input/gap_finder.cpp input/change_watcher.cpp input/idle_wait.cpp whole/arrivals.cpp whole/message_output.cpp whole/removal.cpp)
+    input/gap_finder.cpp input/change_watcher.cpp input/idle_wait.cpp whole/arrivals.cpp whole/message_output.cpp whole/removal.cpp
+    whole/late_writes.cpp)
 target_link_libraries(file_parts PUBLIC mqb::formats Boost::json ZLIB::ZLIB)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

@@ -138,7 +138,7 @@ void config::check(std::uint32_t side) const {
     if (keep_empty_lines && remove)
         throw sdk::bad_config("keep_empty_lines: cannot be combined with `delete`; use `mode: group_subscribe`");
     if (format == record_format::json_array) check_array(*this, side);
-    if (format.is_whole())
+    if (is_whole())
         check_whole_files(*this);
     else if (move_to || stable_for_ms)
         throw sdk::bad_config(move_to ? "move_to" : "stable_for_ms", ": needs `format: whole`");
@@ -150,7 +150,7 @@ void config::check(std::uint32_t side) const {
         check_rolling(*this);
         check_parts(*this);
     }
-    if (side == MQB_SIDE_CONSUMER && remove && !format.is_whole()) check_delete(*this);
+    if (side == MQB_SIDE_CONSUMER && remove && !is_whole()) check_delete(*this);
     if (path == standard_input && side == MQB_SIDE_CONSUMER && mode == read_mode::subscribe)
         throw sdk::bad_config("path: /dev/stdin cannot be read from its end; `mode: consume` reads it");
     if (path == standard_input && side == MQB_SIDE_PUBLISHER) throw sdk::bad_config("path: /dev/stdin cannot be written");

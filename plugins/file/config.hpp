@@ -252,7 +252,7 @@ struct config : format_options {
     bool is_parts() const { return name_by == "source_position" || idempotency.value_or(false); }
     bool syncs() const noexcept { return fsync == fsync_mode::batch || fsync == fsync_mode::periodic; }
     bool is_array() const noexcept { return format == record_format::json_array; }
-    bool removes_files() const noexcept { return format.is_whole() && (remove || move_to); }
+    bool removes_files() const noexcept { return is_whole() && (remove || move_to); }
     bool is_group() const { return mode == read_mode::group_subscribe; }
 };
 

@@ -22,7 +22,8 @@ struct offer_by_format {
         try {
             const sdk::json_value options = sdk::parse_json(sdk::view(settings));
             const sdk::json_value* const name = options.find("format");
-            if (name != nullptr && name->text == whole_format_name) return file_per_message::factory;
+            const bool has_plugin = options.find("format_options") != nullptr;
+            if (name != nullptr && name->text == whole_format_name && !has_plugin) return file_per_message::factory;
             if (name != nullptr && find_built_in(name->text) == nullptr) return whole_files::factory;
         } catch (const std::exception&) {  // the factory reports it
         }

@@ -110,7 +110,9 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config("url: is a local directory, to which region, endpoint_url, credentials and tls do not apply");
     side == MQB_SIDE_CONSUMER ? check_checkpoint(*this) : check_output(*this);
     check_format(side);
-    if (format.is_whole())
+    if (unique_keys && (!removes_objects() || location("url", url).is_azure))
+        throw sdk::bad_config("unique_keys: applies only to `delete` and `move_to` in S3; remove it");
+    if (is_whole())
         check_whole_objects(*this, side);
     else if (removes_objects())
         throw sdk::bad_config(remove ? "delete" : "move_to", ": needs `format: whole`");

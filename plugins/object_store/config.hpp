@@ -60,7 +60,7 @@ struct config : aws::settings, object_properties, formats::format_options {
     int polling_interval_ms, rescan_interval_ms;
     change_policy on_change;
     bool date_partition, warn_of_dropped_keys;
-    bool remove = false;
+    bool remove = false, unique_keys = false;
 
     static constexpr auto record_options() {
         using sdk::option;
@@ -116,6 +116,10 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .not_empty()
                 .consumer_only()
                 .doc("With `format: whole`, the URL of a prefix in the same bucket to which an acknowledged object is moved."),
+            option("unique_keys", &config::unique_keys)
+                .by_default(false)
+                .consumer_only()
+                .doc("States that no object is overwritten. `delete` and `move_to` need it on an S3 service without conditional deletes."),
             option("skip_hidden", &config::skip_hidden)
                 .consumer_only()
                 .doc("Skips objects and directories whose names begin with `_` or `.`, such as `_SUCCESS`. By default, a pattern skips "

@@ -56,7 +56,7 @@ consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with, MQB_SIDE_CONSUMER)), context_(made),
       byte_budget_(made.byte_budget()) {
     state_.drains = made.drains();
-    if (with.format.is_whole()) {
+    if (with.is_whole()) {
         config_.on_change = change_policy::reread;
         config_.partition_columns = false;
     }
@@ -75,6 +75,7 @@ sdk::promises consumer::promise(const config& with) {
 void consumer::open() {
     broker::reread_secrets(config_);
     objects_.emplace(host(), config_, state_);
+    if (config_.removes_objects() && !config_.unique_keys) objects_->store().check_conditional_delete();
     if (!has_loaded_ && objects_->is_missing()) host().warning("'", location("url", config_.url).path, "' does not exist yet");
     const bool can_save = config_.checkpoint_store || context_.store != nullptr || !context_.directory.empty();
     if (config_.cursor_id && can_save) position_ = open_checkpoint(host(), context_, config_, state_);
@@ -223,7 +224,7 @@ void consumer::label(const object_info& object, sdk::batch& to) const {
         add_columns(columns, to, i);
         sdk::added_message message(to, i);
         message.lane(lane_);
-        if (config_.format.is_whole() && !positions_.empty()) formats::add_file_name(message, object.key);
+        if (config_.is_whole() && !positions_.empty()) formats::add_file_name(message, object.key);
         if (!sdk::message_view(&message.raw()).has_id()) message.id(reader_->id_of(first_id + i).data());
         if (!config_.source_metadata) continue;
         sdk::is_utf8(object.key) ? message.text("mqb.src.object_key", object.key) : message.raw_bytes("mqb.src.object_key", object.key);

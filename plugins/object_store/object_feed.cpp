@@ -94,7 +94,7 @@ void object_feed::report_no_objects() const {
 }
 
 bool object_feed::can_prefetch(const object_info& object) const noexcept {
-    if (config_.format.is_whole() && object.size > config_.max_record_bytes) return false;
+    if (config_.is_whole() && object.size > config_.max_record_bytes) return false;
     return !is_too_large(object) && (!reads_ranges_ || object.size <= chunk_bytes);
 }
 

@@ -27,8 +27,8 @@ std::string default_extension(const formats::format& format) {
 
 object_writer::object_writer(const sdk::context& context, const config& options)
     : host_(context.host()),
-      table_(options.format.is_plugin() && !options.format.is_whole() ? context.table_of<mqb_format>(options.format.name(), MQB_FORMAT_ID)
-                                                                      : nullptr),
+      table_(options.format.is_plugin() && !options.is_whole() ? context.table_of<mqb_format>(options.format.name(), MQB_FORMAT_ID)
+                                                               : nullptr),
       format_(formats::make_format(host_, options, MQB_SIDE_PUBLISHER, table_)),
       extension_(options.extension.value_or(default_extension(*format_))) {
     if (!extension_.starts_with('.')) extension_.insert(0, 1, '.');

@@ -27,7 +27,7 @@ publisher::publisher(const sdk::context& made, const config& with)
       uses_positions_(with.names_by_position() || (with.name_by == "auto" && !with.idempotency)) {
     if (with.url.ends_with(writer_.extension()))
         host().warning("url: names a directory to which objects are added, not one object; end it with / to confirm that");
-    if (with.format.is_whole() && !with.object_name.has_tokens() && !with.is_partitioned())
+    if (with.is_whole() && !with.object_name.has_tokens() && !with.is_partitioned())
         host().warning("object_name: each message replaces the same object; to keep all, use a template such as ${metadata:filename}");
     with.warn_of_risks(host(), "the object store", false);
 }
@@ -240,7 +240,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (keeps_order_) require_no_gap();
     if (std::exchange(expects_resends_, false)) resends_due_at_ = broker::clock::now() + std::chrono::seconds(1);
     set_prefix(message);
-    if (config_.format.is_whole()) {
+    if (config_.is_whole()) {
         finish_whole(number, message);
         return true;
     }

@@ -117,8 +117,21 @@ public:
             if (archive) copy_object(object, *archive);
             delete_object(object);
         } catch (const aws::service_error& error) {
-            if (error.code != "NoSuchKey" && error.http_status != 412) throw;
+            if (error.code != "NoSuchKey" && error.code != "ConditionalRequestConflict" && error.http_status != 412) throw;
         }
+    }
+
+    // S3 deletes a missing key successfully unless there is a condition. A service that ignores conditions responds alike to both.
+    void check_conditional_delete() override {
+        aws::parameters condition;
+        condition["if-match"] = sdk::join('"', std::string(32, '0'), '"');
+        const int http_status = delete_missing_key(condition);
+        if (http_status == 412 || (http_status == 404 && delete_missing_key({}) != 404)) return;
+        if (http_status == 403)
+            throw sdk::bad_config(url_of(""), ": a trial deletion was denied; allow s3:DeleteObject, s3:GetObject and s3:ListBucket");
+        throw sdk::bad_config(url_of(""),
+                              ": the service does not confirm conditional deletes, so `delete` or `move_to` could destroy a newer upload; "
+                              "set `unique_keys: true` if no object is ever overwritten, or use `resume: true` instead");
     }
 
     void check_reachable() override {
@@ -174,7 +187,18 @@ private:
             throw sdk::disconnected("cannot move ", url_of(object.key), ": ", result.document_element().child_value("Code"));
     }
 
-    // Some compatible services ignore or refuse the condition of a DELETE, so a HEAD tests it first.
+    // Returns the status.
+    int delete_missing_key(const aws::parameters& headers) {
+        constexpr std::string_view key = "_mqbridge/delete-check";
+        try {
+            return perform({"DELETE", path_of(key), {}, headers}, key).status;
+        } catch (const aws::service_error& error) {
+            if (error.answer != sdk::status::bad_config || error.http_status == 0) throw;
+            return error.http_status;
+        }
+    }
+
+    // With `unique_keys`, the service may ignore or refuse the condition of a DELETE, so a HEAD tests it first.
     void delete_object(const object_info& object) {
         const aws::parameters condition{{"if-match", object.version}};
         try {

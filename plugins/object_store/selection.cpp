@@ -72,7 +72,7 @@ bool selection::selects(const object_info& object) {
     static const key_pattern everything("**");
     if (uses_pattern_ && object.key == name_) has_empty_object_ = object.size == 0;
     // Some tools mark a directory with an empty object.
-    const bool may_be_empty = config_.format.is_whole() && name_.find('.') != std::string::npos;
+    const bool may_be_empty = config_.is_whole() && name_.find('.') != std::string::npos;
     if (uses_pattern_ && !has_wildcards()) return object.key == name_ && (object.size > 0 || may_be_empty);
     if (is_bookkeeping(object.key)) return false;
     const key_pattern& pattern = uses_pattern_ ? pattern_ : everything;

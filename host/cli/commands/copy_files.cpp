@@ -150,6 +150,13 @@ bool pattern_matches(std::string pattern, const std::string& file) {
     return ::fnmatch(resolved(pattern).c_str(), resolved(file).c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
 }
 
+void yield_to_plugin(implied_format& implied, loading::plugin_catalogue& catalogue) {
+    if (std::ranges::count(implied.rules->replaceable, implied.selected) == 0 || !catalogue.find_format(implied.selected)) return;
+    auto rules = std::make_shared<config::format_rules>(*implied.rules);
+    std::erase(rules->built_in, implied.selected);
+    implied.rules = std::move(rules);
+}
+
 }  // namespace
 
 node_ptr with_option_default(const node_ptr& endpoint, const std::string& dotted_name, const std::string& value) {
@@ -201,6 +208,7 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
     implied.has_must_exist = options.find("must_exist") != nullptr;
     const auto refusal = [](std::string text) { return core::failure{core::status::bad_config, std::move(text)}; };
     implied.selected = endpoint_option(endpoint, implied.rules ? implied.rules->name_option : "format");
+    if (implied.rules) yield_to_plugin(implied, catalogue);
     if (!implied.rules || (!argument.path && !has_url)) return implied;
 
     const std::string name = argument.path.value_or(path_in_url(argument.uri));
@@ -228,6 +236,7 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
         return refusal(fmt::format("\"{}\" could be {}; choose one with ?format=NAME", name, fmt::join(formats, " or ")));
     if (formats.empty() && is_binary_extension(type.extension)) return refusal(unsupported_type(name, type.extension, *implied.rules));
     implied.selected = formats.empty() ? implied.rules->other_format : formats.front();
+    yield_to_plugin(implied, catalogue);
     return implied;
 }
 

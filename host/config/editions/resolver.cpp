@@ -266,6 +266,9 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.place["within"] = json_list(place.within);
     context.place["siblings"] = json_list(place.siblings);
     context.place["variables"] = options_with_variables(component.config);
+    const entry* const selector = component.config ? component.config->find("format") : nullptr;
+    const auto plugin = selector ? types_.formats.find(selector->value->text) : types_.formats.end();
+    context.place["plugin_format"] = plugin != types_.formats.end() && !plugin->second.is_missing;
     context.only_warns_of_replicas = route.replicas.only_warns;
     return context;
 }

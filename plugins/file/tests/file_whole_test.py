@@ -3,7 +3,9 @@
 import fcntl
 import hashlib
 import json
+import os
 import random
+import shutil
 
 import bridge
 import servers
@@ -102,10 +104,50 @@ class Whole(Directories):
         self.until(lambda: "newer" in self.lines())
         self.stop(running)
 
+    def test_P02_no_hidden_file_is_dropped_after_a_crash(self):
+        self.put({".a.mqb-taken": b"old", "a": b"new", ".mqb-taken/" + "b" * 255: b"long"})
+        running = self.drain(inbox(delete=True), file("out"))
+        self.assertEqual(self.lines(), ["new", "long"])
+        (kept,) = (self.folder / "inbox").iterdir()
+        self.assertEqual(kept.read_bytes(), b"old")
+        self.assertIn(kept.name, running.text)
+
+    def test_P02_a_late_write_to_another_users_file_is_reported(self):
+        if os.geteuid() != 0 or not shutil.which("setpriv"):
+            self.skipTest("only root can give a file to another user")
+        path = self.folder / "inbox/a"
+        for options, event in (({"delete": True}, "deletion"), ({"move_to": "done"}, "move")):
+            self.put({"a": b"first"})
+            os.chown(path, 1, 1)
+            routes = self.write("late.json", json.dumps({"routes": {"r": route(inbox(**options), file("out"))}}))
+            arguments = ["--bounding-set=-lease", "--inh-caps=-lease", bridge.BINARY, "run", routes]
+            with open(path, "ab") as writer:
+                running = bridge.Running(self.folder, arguments, binary="setpriv")
+                self.addCleanup(running.close)
+                if event == "move":
+                    self.until((self.folder / "done/a").exists)
+                else:
+                    self.assertTrue(running.wait_for("while a process has it open"), running.text)
+                writer.write(b" second")
+            self.assertTrue(running.wait_for(f"was written after its {event}"), running.text)
+            self.stop(running)
+            self.assertEqual(self.counts(running)["source_gaps"], 1)
+
+    def test_P02_a_plugin_named_whole_takes_precedence(self):
+        """The plugin is the test format `counted`, which puts a length before each record."""
+        plugin = ("--plugin", bridge.BUILD / "whole-format/libmqb_whole.so")
+        stored = file("stored", format="whole")
+        for source, target in ((self.append(["a", "bc"]), stored), (stored, file("out"))):
+            running = self.host("--drain", *plugin, r=route(source, target))
+            self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual((self.folder / "stored").read_bytes(), b"\1a\2bc")
+        self.assertEqual(self.lines(), ["a", "bc"])
+
     def test_P02_contradictions_are_refused(self):
         for source, text in (
             (inbox(delete=True, move_to="done"), "remove one of them"),
             (inbox(delete=True, mode="group_subscribe", group_id="g"), "needs no position"),
+            (inbox(format_options={}), "only to a format from a plugin"),
             (inbox(compression="gzip"), "one unchanged payload"),
             (file("in", move_to="done"), "needs `format: whole`"),
         ):

@@ -1,6 +1,7 @@
 #include "arrivals.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 
@@ -35,17 +36,17 @@ bool arrivals::is_unchanged(const std::string& path, const file_look& look) cons
 }
 
 // A read lease is refused while there is a writer. Network file systems also refuse it for other reasons.
-bool has_open_writer(int descriptor) {
+writer_state find_writer(int descriptor) {
     constexpr std::array<std::uint32_t, 5> local_types{EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, TMPFS_MAGIC,
                                                        OVERLAYFS_SUPER_MAGIC};
     struct statfs volume {};
-    if (::fstatfs(descriptor, &volume) != 0) return false;
-    if (std::ranges::count(local_types, static_cast<std::uint32_t>(volume.f_type)) == 0) return false;
+    if (::fstatfs(descriptor, &volume) != 0) return writer_state::unknown;
+    if (std::ranges::count(local_types, static_cast<std::uint32_t>(volume.f_type)) == 0) return writer_state::unknown;
     // A writer that arrives during the lease raises a signal. SIGIO would end the process, whereas SIGURG is ignored.
-    if (::fcntl(descriptor, F_SETSIG, SIGURG) != 0) return false;
-    if (::fcntl(descriptor, F_SETLEASE, F_RDLCK) != 0) return errno == EAGAIN;
+    if (::fcntl(descriptor, F_SETSIG, SIGURG) != 0) return writer_state::unknown;
+    if (::fcntl(descriptor, F_SETLEASE, F_RDLCK) != 0) return errno == EAGAIN ? writer_state::present : writer_state::unknown;
     ::fcntl(descriptor, F_SETLEASE, F_UNLCK);
-    return false;
+    return writer_state::absent;
 }
 
 }  // namespace mqb::file::whole

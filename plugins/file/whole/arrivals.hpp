@@ -26,7 +26,9 @@ private:
     std::map<std::string, sighting> sightings_;
 };
 
-// Whether a process has the file open for writing. False if the kernel does not tell, as for another user's or a remote file.
-bool has_open_writer(int descriptor);
+enum class writer_state { absent, present, unknown };
+
+// Whether a process has the file open for writing. The kernel does not tell for another user's or a remote file.
+writer_state find_writer(int descriptor);
 
 }  // namespace mqb::file::whole

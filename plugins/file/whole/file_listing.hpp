@@ -33,7 +33,7 @@ inline std::string relative_name(const config& settings, const std::string& path
 // With `format: whole` the name is part of the message, so another name of the same file is another message.
 inline file_key progress_key(const config& settings, const std::string& path, const file_look& look) {
     file_key key = key_of(look);
-    if (settings.format.is_whole()) key.second ^= checksum(relative_name(settings, path));
+    if (settings.is_whole()) key.second ^= checksum(relative_name(settings, path));
     return key;
 }
 

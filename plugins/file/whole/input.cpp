@@ -8,7 +8,6 @@
 #include "input/consumer.hpp"
 #include "input/start_log.hpp"
 #include "progress_command.hpp"
-#include "removal.hpp"
 #include "shortage.hpp"
 
 namespace mqb::file::whole {
@@ -17,6 +16,7 @@ input::input(const sdk::context& context, config settings)
     : sdk::blocking_consumer(context), settings_(with_checkpoints(normalized(std::move(settings), MQB_SIDE_CONSUMER), context)),
       format_(make_format(context, settings_, MQB_SIDE_CONSUMER)), drains_(context.drains()), is_pattern_(reads_pattern(settings_)) {
     settings_.source_metadata = settings_.source_metadata || sdk::environment_asks_for_source();
+    if (settings_.removes_files()) set_idle_period(std::chrono::seconds(1));
     for (const std::string& text : settings_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", settings_.path, "': ", text);
 }
 
@@ -29,8 +29,8 @@ void input::connect() {
     if (settings_.path == standard_input) {
         stream_.emplace();
     } else {
-        if (settings_.format.is_whole()) arrivals_.emplace(settings_);
-        if (settings_.removes_files()) prepare_removal(settings_, drains_);
+        if (settings_.is_whole()) arrivals_.emplace(settings_);
+        if (settings_.removes_files()) remover_.prepare(drains_);
         if (!is_pattern_) input_file(settings_.path_text()).open(drains_);
         if (!settings_.removes_files()) load_progress();
         if (!drains_) host().info("file source '", settings_.path, "' waits for new files at its end; use --drain to stop there");
@@ -122,7 +122,7 @@ bool input::open_next() {
 }
 
 bool input::is_complete(const std::string& path, int descriptor) {
-    const bool is_written = has_open_writer(descriptor);
+    const bool is_written = find_writer(descriptor) == writer_state::present;
     if (is_written && !std::exchange(has_reported_writer_, true))
         host().info("file source '", path, "' is open for writing; such a file is read after it is closed");
     if (!is_written && arrivals_->is_unchanged(path, look_at_open(descriptor).value_or(file_look{}))) return true;
@@ -270,7 +270,7 @@ void input::acknowledge(const file_key& key, file_progress progress) {
 }
 
 void input::remove_file(const batch_origin& origin) {
-    remove_delivered(settings_, *origin.file_to_remove);
+    remover_.remove(*origin.file_to_remove);
     acknowledged_.erase(origin.key);
     const auto entry = delivered_.find(origin.key);
     const bool is_open = file_ && file_->key == origin.key;

@@ -12,6 +12,7 @@
 #include "arrivals.hpp"
 #include "file_listing.hpp"
 #include "progress_table.hpp"
+#include "removal.hpp"
 #include "stream_copy.hpp"
 
 namespace mqb::file::whole {
@@ -30,6 +31,8 @@ public:
     void settle(sdk::settle_call& call);
     void free_batch(void* batch);
     sdk::status control(sdk::control_call& call);
+    void idle(std::uint32_t /*unsettled*/) { remover_.report_late_writes(); }
+    void disconnect() { remover_.report_late_writes(); }
     void wake() noexcept;
 
 private:
@@ -72,6 +75,7 @@ private:
     const std::unique_ptr<format> format_;
     const bool drains_;
     const bool is_pattern_;
+    file_remover remover_{host(), settings_};
     std::optional<stream_copy> stream_;
     std::optional<progress_table> table_;
     std::optional<arrivals> arrivals_;  // with `format: whole`, except on standard input

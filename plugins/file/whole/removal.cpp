@@ -5,13 +5,16 @@
 #include <filesystem>
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "arrivals.hpp"
 #include "small_file.hpp"
 
 namespace mqb::file::whole {
 namespace {
 
+// Also the name of the directory that hides a file whose name has no room for a suffix.
 constexpr std::string_view taken_suffix = ".mqb-taken";
 
 // A file that is already gone is no error.
@@ -21,19 +24,29 @@ void check_removal(int error, const std::string& path) {
     throw sdk::failure(status, sdk::join("cannot delete or move '", path, "': ", std::generic_category().message(error)));
 }
 
-// If the name is in use again, the producer has meant to replace the hidden file.
-void restore_taken(const std::string& taken, const std::string& path) {
-    if (::renameat2(AT_FDCWD, taken.c_str(), AT_FDCWD, path.c_str(), RENAME_NOREPLACE) == 0) return;
-    const int result = look_at_path(path) ? ::unlink(taken.c_str()) : std::rename(taken.c_str(), path.c_str());
-    if (result != 0) check_removal(errno, taken);
-}
+std::string sibling_path(const std::string& path, std::string_view name) { return sdk::join(path.substr(0, path.rfind('/') + 1), name); }
 
 // Returns 0 or errno.
-int dispose_of(const config& settings, const std::string& current_path, const std::string& listed_path) {
-    if (!settings.move_to) return ::unlink(current_path.c_str()) == 0 ? 0 : errno;
-    const std::string new_path = sdk::join(*settings.move_to, '/', relative_name(settings, listed_path));
-    if (const int error = create_parents(new_path, true)) return error;
-    return std::rename(current_path.c_str(), new_path.c_str()) == 0 ? 0 : errno;
+int rename_over(const std::string& old_path, const std::string& new_path) {
+    return std::rename(old_path.c_str(), new_path.c_str()) == 0 ? 0 : errno;
+}
+
+// Returns 0 or errno. NFS lacks the flag, and some file systems also lack links.
+int rename_if_free(const std::string& old_path, const std::string& new_path) {
+    if (::renameat2(AT_FDCWD, old_path.c_str(), AT_FDCWD, new_path.c_str(), RENAME_NOREPLACE) == 0) return 0;
+    if (errno != EINVAL && errno != ENOSYS) return errno;
+    if (::link(old_path.c_str(), new_path.c_str()) == 0) return ::unlink(old_path.c_str()) == 0 ? 0 : errno;
+    return look_at_path(new_path) ? EEXIST : rename_over(old_path, new_path);
+}
+
+bool is_found_at(const listed_file& delivered, const std::string& path) {
+    return is_same_file(delivered.look, look_at_path(path).value_or(file_look{}));
+}
+
+// Opening also makes NFS refresh the size and the time.
+writer_state find_writer_at(const std::string& path) {
+    const sdk::unique_fd descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    return descriptor ? find_writer(descriptor.get()) : writer_state::unknown;
 }
 
 void prepare_archive(const std::string& archive, const std::string& pattern) {
@@ -51,37 +64,82 @@ void prepare_archive(const std::string& archive, const std::string& pattern) {
 
 }  // namespace
 
-void prepare_removal(const config& settings, bool drains) {
-    const std::string& pattern = settings.path_text();
-    const std::string directories = pattern.ends_with("**") ? pattern + '/' : pattern.substr(0, pattern.rfind('/') + 1);
-    for (const std::string& taken : matching_tree(sdk::join(directories, ".?*", taken_suffix), drains, {})) {
-        std::string path = taken.substr(0, taken.size() - taken_suffix.size());
-        path.erase(path.rfind('/') + 1, 1);
-        restore_taken(taken, path);
-    }
+void file_remover::prepare(bool drains) const {
+    const std::string& pattern = settings_.path_text();
+    const std::string directories = pattern.ends_with("**") ? pattern + '/' : sibling_path(pattern, "");
+    for (const std::string& taken : matching_tree(sdk::join(directories, ".*", taken_suffix.substr(1)), drains, {})) recover(taken);
     if (!is_pattern(directories + "name")) {
         const std::string inbox = pattern_folder(pattern);
         if (::eaccess(inbox.c_str(), W_OK) != 0) check_write(errno, inbox);
     }
-    if (settings.move_to) prepare_archive(*settings.move_to, pattern);
+    if (settings_.move_to) prepare_archive(*settings_.move_to, pattern);
 }
 
-void remove_delivered(const config& settings, const listed_file& delivered) {
+void file_remover::recover(const std::string& taken) const {
+    const std::string name = taken.substr(taken.rfind('/') + 1);
+    if (name == taken_suffix) {
+        for (const auto& entry : std::filesystem::directory_iterator(taken))
+            restore(entry.path().string(), sibling_path(taken, entry.path().filename().string()));
+        ::rmdir(taken.c_str());
+    } else if (name.ends_with(taken_suffix)) {
+        restore(taken, sibling_path(taken, name.substr(1, name.size() - 1 - taken_suffix.size())));
+    }
+}
+
+// A producer may have used the name only because it was free, so the hidden file does not count as replaced.
+void file_remover::restore(const std::string& taken, const std::string& path) const {
+    int error = rename_if_free(taken, path);
+    if (error == EEXIST) {
+        const std::string kept = sibling_path(path, sdk::join(".mqb-kept-", host_.wall()));
+        error = rename_if_free(taken, kept);
+        if (error == 0) host_.warning("an earlier '", path, "' may be undelivered, and is kept as '", kept, "'; rename it to deliver it");
+    }
+    check_removal(error, taken);
+}
+
+bool file_remover::dispose_of(const std::string& taken, const listed_file& delivered) {
+    const writer_state writers = find_writer_at(taken);
+    if (writers == writer_state::present) return false;
+    if (settings_.move_to) {
+        const std::string new_path = sdk::join(*settings_.move_to, '/', relative_name(settings_, delivered.path));
+        check_write(create_parents(new_path, true), new_path);
+        if (!is_found_at(delivered, taken)) return false;
+        const int error = rename_over(taken, new_path);
+        check_removal(error, delivered.path);
+        if (writers == writer_state::unknown) late_writes_.add_moved({new_path, delivered.look});
+        return error == 0;
+    }
+    const int watch_id = writers == writer_state::unknown ? late_writes_.watch(taken, delivered.path) : -1;
+    int error = 0;
+    if (is_found_at(delivered, taken)) {
+        if (::unlink(taken.c_str()) == 0) return true;
+        error = errno;
+    }
+    late_writes_.cancel(watch_id);
+    check_removal(error, delivered.path);
+    return false;
+}
+
+void file_remover::remove(const listed_file& delivered) {
     const std::string& path = delivered.path;
-    const auto is_delivered = [&delivered](const std::string& name) {
-        return is_same_file(delivered.look, look_at_path(name).value_or(file_look{}));
-    };
-    if (!is_delivered(path)) return;
-    const std::string taken = hidden_beside(path, taken_suffix);
-    int error = std::rename(path.c_str(), taken.c_str()) == 0 ? 0 : errno;
-    if (error == 0) {
-        const bool is_intact = is_delivered(taken);
-        if (is_intact) error = dispose_of(settings, taken, path);
-        if (!is_intact || error != 0) restore_taken(taken, path);
-    } else if (error == ENAMETOOLONG || error == ENOSPC || error == EDQUOT) {
-        error = dispose_of(settings, path, path);  // there is no room for the longer name
+    if (!is_found_at(delivered, path)) return;
+    const std::string directory = sibling_path(path, taken_suffix);
+    std::string taken = hidden_beside(path, taken_suffix);
+    int error = rename_over(path, taken);
+    const bool needs_directory = error == ENAMETOOLONG;
+    if (needs_directory) {
+        if (::mkdir(directory.c_str(), 0777) != 0 && errno != EEXIST) check_removal(errno, path);
+        taken = sdk::join(directory, '/', path.substr(path.rfind('/') + 1));
+        error = rename_over(path, taken);
     }
     check_removal(error, path);
+    try {
+        if (error == 0 && !dispose_of(taken, delivered)) restore(taken, path);
+    } catch (const sdk::failure&) {
+        restore(taken, path);
+        throw;
+    }
+    if (needs_directory) ::rmdir(directory.c_str());
 }
 
 }  // namespace mqb::file::whole

@@ -11,6 +11,8 @@ OBJECTS = {"a b.txt": b"one\r\ntwo\n", "c.gz": b"\0\xff", "empty": b"", "sub/lar
 
 
 class Whole:
+    removal = {}
+
     def place(self, prefix, **options):
         return self.server.output(f"{self.name}/{prefix}/", format="whole", **options)
 
@@ -24,7 +26,7 @@ class Whole:
     def test_P02_objects_are_copied_under_their_names_and_moved(self):
         self.put(OBJECTS)
         archive = self.place("done")["object_store"]["url"]
-        for options, left in (({}, OBJECTS), ({"move_to": archive}, {})):
+        for options, left in (({}, OBJECTS), ({"move_to": archive} | self.removal, {})):
             self.drain(self.place("in", **options), self.place("out", object_name="${metadata:filename}"))
             self.assertTrue(self.content("out") == OBJECTS)
             self.assertTrue(self.content("in") == left)
@@ -33,7 +35,8 @@ class Whole:
 
     def test_P02_an_equal_upload_is_read_again_and_an_oversized_one_is_kept(self):
         self.put({"large": b"12345"})
-        running = self.host(r=route(self.place("in", delete=True, max_record_bytes=4, polling_interval_ms=20), file("out")))
+        source = self.place("in", delete=True, max_record_bytes=4, polling_interval_ms=20, **self.removal)
+        running = self.host(r=route(source, file("out")))
         for count in (1, 2):
             self.put({"small": b"1"})
             self.until(lambda expected=["1"] * count: self.lines() == expected and self.count_left() == 1)
@@ -50,12 +53,21 @@ class Whole:
 
 
 class S3(Whole, Case):
+    removal = {"unique_keys": True}
+
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(databases.Minio())
 
     def count_left(self):
         return self.server.client("s3").list_objects_v2(Bucket="bucket", Prefix=f"{self.name}/in/")["KeyCount"]
+
+    def test_P02_nothing_is_deleted_on_a_service_that_ignores_conditions(self):
+        self.put({"a": b"1"})
+        running = self.host("--drain", r=route(self.place("in", delete=True), file("out")))
+        self.assertNotEqual(running.end(), 0)
+        self.assertIn("unique_keys: true", running.text)
+        self.assertEqual(self.content("in"), {"a": b"1"})
 
 
 class Azure(Whole, Case):

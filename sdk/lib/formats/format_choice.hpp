@@ -22,7 +22,6 @@ public:
     operator record_format() const noexcept { return kind_; }
     // As configured, so it may be an alias.
     const std::string& name() const noexcept { return name_; }
-    bool is_whole() const noexcept { return name_ == whole_format_name; }
     bool is_plugin() const noexcept { return kind_ == record_format::plugin; }
 
 private:
@@ -63,6 +62,8 @@ constexpr std::size_t write_file_formats(char* text) {
     schema.put(R"("type":"object","x-mqb-formats":{"built_in":[)");
     write_names(schema);
     schema.put(',');
+    schema.quoted(whole_format_name);
+    schema.put(R"(],"replaceable":[)");
     schema.quoted(whole_format_name);
     schema.put(R"(],"extensions":{)");
     write_extensions(schema);

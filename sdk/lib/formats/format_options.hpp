@@ -103,6 +103,8 @@ struct format_options {
     // Options that have no effect.
     std::vector<std::string> format_warnings() const;
 
+    // The built-in `whole`. The host passes `format_options`, even empty ones, exactly if a plugin has that name.
+    bool is_whole() const noexcept { return format.name() == whole_format_name && plugin_options.is(sdk::json_kind::null); }
     std::string delimiter_text() const;
     // The last byte of the delimiter.
     char delimiter_byte() const;

@@ -95,7 +95,8 @@ class Whole(Bucket):
         return {"object_store": super().output()["object_store"] | {"format": "whole", "object_name": "${gen:uuid}"}}
 
     def input(self):
-        return {"object_store": super().output()["object_store"] | {"format": "whole", "delete": True, "polling_interval_ms": 100}}
+        options = {"format": "whole", "delete": True, "unique_keys": True, "polling_interval_ms": 100}
+        return {"object_store": super().output()["object_store"] | options}
 
     def write(self, payloads):
         for payload in payloads:
