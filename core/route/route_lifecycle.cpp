@@ -723,6 +723,7 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
         input_->book->return_waiting();
     }
     while (!shutdown_->is_late() && input_->book->unrecorded() != 0 && !input_->link->has_given_up()) co_await until_mail();
+    while (!shutdown_->is_late() && links_.settling() != 0) co_await until_mail();  // a fanin still acknowledges the last dead letters
     if (!shutdown_->is_too_late()) {
         auto finishing = finish({&dead_flush_});
         co_await std::move(finishing);

@@ -64,8 +64,6 @@ public:
             if (!input) return input.error();
             merged.flags &= input->flags | ~shared_flags;
             merged.flags |= input->flags & spreading_flags;
-            // A stop must deliver the batch that was read ahead, because it will not come again.
-            if (!input->has(promises::acknowledges)) merged.flags |= promises::emptied_at_stop;
             merged.dispositions &= input->dispositions;
             // A step that holds messages cannot tell their inputs apart, so it must respect the limits of each.
             tighten(merged.max_unsettled_messages, input->max_unsettled_messages);

@@ -156,7 +156,7 @@ std::unique_ptr<fanin_part> fanin_input::take(const receive_call& request) {
     return part;
 }
 
-bool fanin_input::is_exhausted() const noexcept { return phase_ == phase::drained || (is_retired_ && phase_ != phase::reading && !batch_); }
+bool fanin_input::is_exhausted() const noexcept { return phase_ == phase::drained || (is_retired_ && !is_ahead()); }
 
 void fanin_input::forget_drain_before(std::uint64_t round) noexcept {
     if (phase_ == phase::drained && round_ < round) phase_ = phase::idle;
@@ -173,12 +173,6 @@ void fanin_input::retire() {
     interrupt();
 }
 
-void fanin_input::give_back() {
-    retire();
-    drops_batches_ = true;
-    drop_unread();
-}
-
 void fanin_input::drop_unread() {
     if (batch_ && !promised_.has(promises::acknowledges))
         on_warning(path_ + ": " + std::to_string(unread()) +
@@ -187,8 +181,10 @@ void fanin_input::drop_unread() {
 }
 
 void fanin_input::give_up() {
-    give_back();
     const std::uint64_t unrecorded = book_->unrecorded();
+    retire();
+    drops_batches_ = true;
+    drop_unread();
     book_->give_up();
     if (book_->unrecorded() < unrecorded)
         on_warning(path_ + ": some acknowledgements were not recorded, so their messages will be redelivered");

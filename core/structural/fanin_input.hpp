@@ -35,6 +35,11 @@ public:
     // Starts a read like `request` if one is due. `round` numbers the requests.
     void read(const receive_call& request, std::uint64_t round);
     [[nodiscard]] std::uint32_t unread() const noexcept { return batch_ ? read_.messages.count - taken_ : 0; }
+    [[nodiscard]] bool is_ahead() const noexcept { return phase_ == phase::reading || batch_ != nullptr; }
+    // A source that keeps no position may be a pipe.
+    [[nodiscard]] bool redelivers() const noexcept {
+        return promised_.has(promises::acknowledges) && promised_.has(promises::keeps_position);
+    }
     // Requires unread messages.
     [[nodiscard]] std::unique_ptr<fanin_part> take(const receive_call& request);
     void pass_events_on();
@@ -50,8 +55,7 @@ public:
     // Each of these includes the one before it.
     void interrupt();  // cancels the current read or pause
     void retire();     // starts no other read
-    void give_back();  // frees the unread messages
-    void give_up();    // abandons the acknowledgements that the source has not recorded
+    void give_up();    // frees the unread messages, and abandons the acknowledgements that the source has not recorded
     [[nodiscard]] bool is_at_rest() const noexcept;
 
 private:

@@ -27,12 +27,12 @@ struct fanin_bench final : logger, event_sink {
     void write(log_level, std::string_view, std::string_view, std::string_view) noexcept override {}
     void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t, std::uint64_t) override { ending.push_back(lanes[0]); }
 
-    hand_leaf* add(settle_unit unit) {
+    hand_leaf* add(settle_unit unit, std::uint32_t flags = promises::acknowledges | promises::keeps_position) {
         auto source = std::make_unique<hand_leaf>();
         hand_leaf* const leaf = source.get();
         leaf->at_once = true;
         promises promised;
-        promised.flags = promises::acknowledges;
+        promised.flags = flags;
         promised.unit = unit;
         fanin->add("input", std::move(source), promised);
         return leaf;
@@ -139,8 +139,59 @@ TEST_CASE("Q10 fanin: a stop waits for acknowledgements and returns what was rea
     bench.links.give_back();
     bench.complete(bench.queue, status::ok);
     CHECK(bench.queue->settles.empty());
-    CHECK(bench.queue->freed.size() == 1);
     CHECK_FALSE(bench.links.is_at_rest());
     bench.journal->answer(0, "o");
     CHECK(bench.links.is_at_rest());
+    bench.links.stop();
+    CHECK(bench.queue->freed.size() == 1);
+}
+
+TEST_CASE("Q10 fanin: an unread batch does not void a late acknowledgement of its lane") {
+    fanin_bench bench;
+    REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
+    bench.complete(bench.journal, status::ok);
+    void* const first = bench.upper.batch;
+    REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
+    bench.links.give_back();
+    bench.complete(bench.journal, status::ok);
+    bench.acknowledge(first, 0);
+    CHECK(bench.journal->settles.size() == 1);
+    bench.fanin->free_batch(first);
+    bench.links.stop();
+    CHECK(bench.journal->freed.size() == 2);
+}
+
+TEST_CASE("Q10 fanin: a stop delivers only the batches that would be lost") {
+    fanin_bench bench;
+    hand_leaf* const broadcast = bench.add(settle_unit::message, 0);
+    REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
+    bench.complete(bench.journal, status::ok);
+    bench.fanin->free_batch(bench.upper.batch);
+    bench.complete(bench.queue, status::ok);
+    bench.links.end_pauses();
+    CHECK(bench.links.would_lose());
+    REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
+    bench.complete(broadcast, status::ok);
+    bench.fanin->free_batch(bench.upper.batch);
+    CHECK(broadcast->freed.size() == 1);
+    CHECK_FALSE(bench.links.would_lose());
+    CHECK(bench.fanin->receive(bench.upper) == status::cancelled);
+    bench.links.stop();
+}
+
+TEST_CASE("Q10 fanin: a pause takes what was read ahead and starts no read") {
+    fanin_bench bench;
+    REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
+    bench.complete(bench.journal, status::ok);
+    bench.fanin->free_batch(bench.upper.batch);
+    CHECK(bench.links.batches_read_ahead == 1);
+    bench.links.reads = chain_links::reading::paused;
+    REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
+    CHECK(bench.queue->cancelled.size() == 1);
+    bench.complete(bench.queue, status::ok);
+    bench.fanin->free_batch(bench.upper.batch);
+    CHECK(bench.links.batches_read_ahead == 0);
+    CHECK(bench.fanin->receive(bench.upper) == status::ok);
+    CHECK(bench.upper.messages.empty());
+    CHECK(bench.journal->asked.size() == 1);
 }

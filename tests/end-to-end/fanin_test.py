@@ -5,6 +5,7 @@ import http.client
 import json
 
 import bridge
+import databases
 import routes
 import servers
 from routes import file, numbers, route
@@ -67,6 +68,52 @@ class Fanin(routes.Case):
             done = self.check(source, file("out"))
             self.assertEqual(done.returncode, 2)
             self.assertIn(text, done.stderr)
+
+
+class Brokers(routes.Case):
+    def setUp(self) -> None:
+        super().setUp()
+        self.redis = self.enterContext(databases.Redis())
+        subscription, self.subject = self.prepare(server=self.enterContext(servers.Nats()))
+        self.source = fanin(stream=self.redis.input(self.name), subject=subscription)
+
+    def add_entries(self, payloads: list[str]) -> None:
+        for payload in payloads:
+            self.redis.command("XADD", self.name, "*", "payload", payload)
+
+    def pending_entries(self) -> int:
+        (group,) = self.redis.command("XINFO GROUPS", self.name)
+        return int(group["pending"])
+
+    def until_arrived(self, count: int) -> None:
+        self.until(lambda: set(self.lines()) == set(numbers(count)))
+
+    def test_Q10_one_broker_is_read_while_the_other_is_down(self) -> None:
+        running = self.until_state(self.host(r=route(self.source, file("out"), shutdown_timeout_ms=40_000)))
+        with self.redis.down():
+            self.until_state(running, "reconnecting")
+            self.send(numbers(50), self.subject)
+            self.until_arrived(50)
+        self.add_entries(numbers(50, 50))
+        self.until_arrived(100)
+        self.until_state(running)
+        self.stop(running)
+        self.assertEqual(self.pending_entries(), 0)
+
+    def test_Q10_a_stop_during_an_outage_loses_nothing(self) -> None:
+        definition = route(self.source, file("out"), shutdown_timeout_ms=40_000)
+        running = self.until_state(self.host(r=definition))
+        with self.redis.down():
+            self.until_state(running, "reconnecting")
+            self.send(numbers(50), self.subject)
+            self.until_arrived(50)
+            self.stop(running)
+        self.assertNotIn("were not recorded", running.text)
+        self.add_entries(numbers(50, 50))
+        self.send(numbers(50, 100), self.subject)
+        running = self.host(r=definition)
+        self.until_arrived(150)
+        self.stop(running)
 
 
 if __name__ == "__main__":
