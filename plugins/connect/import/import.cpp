@@ -207,11 +207,11 @@ private:
         const auto refusals = subject.config.refusals();
         if (refusals.empty()) return;
         const std::string& first = subject.routes.empty() ? subject.name : subject.routes.front().name;
-        node& gaps = routes_[first]["TODO"];
+        node& gaps = routes_[first]["MISSING"];
         gaps.comment("The route lacks these parts. Add them, then remove this key.");
         for (const auto& refusal : refusals) gaps.append(literal(refusal));
         for (const auto& source : subject.routes)
-            if (source.name != first) routes_[source.name]["TODO"].append(literal("see the route " + first));
+            if (source.name != first) routes_[source.name]["MISSING"].append(literal("see the route " + first));
     }
 
     void report(const std::string& name, const std::vector<std::string>& notes, const std::vector<std::string>& ignored) {

@@ -6,7 +6,7 @@
 namespace mqb::connect_import {
 
 struct import_result {
-    /// The routes of a connector with refusals list them under `TODO`, a key that mqbridge refuses.
+    /// The routes of a connector with refusals list them under `MISSING`, a key that mqbridge refuses.
     std::string route_file;
     std::vector<std::string> refusals;
     /// Assumptions, differences and ignored properties.

@@ -17,7 +17,7 @@ Prints the routes that replace Kafka Connect connectors or MirrorMaker 2. It con
   FILE           connector JSON, a properties file, or Strimzi resources; - is standard input
   --worker FILE  the worker's properties or KafkaConnect resource, for its converters, servers and login
   --edition 1|2  the edition of the route file; the default is 2
-  --partial      print the routes despite errors; they fail `mqbridge check` until you resolve each TODO
+  --partial      print the routes despite errors; they fail `mqbridge check` until you complete them
 
 Assumptions and ignored properties are listed on standard error. If a property that changes the data
 cannot be honoured, it is named, the exit code is 2, and only --partial prints routes.

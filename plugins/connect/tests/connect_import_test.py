@@ -16,6 +16,8 @@ UNCOMMITTED = {"consumer_options": {"isolation.level": "read_uncommitted"}}
 MIRROR = "org.apache.kafka.connect.mirror."
 CAPTURE = {"connector.class": "MySqlConnector", "database.hostname": "127.0.0.1", "topic.prefix": "p"}
 JDBC_SINK = {"connector.class": "io.confluent.connect.jdbc.JdbcSinkConnector", "connection.url": "jdbc:sqlite:d", "topics": "a.b"}
+S3_SINK = SINK | {"connector.class": "S3Sink", "s3.bucket.name": "b", "format.class": "io.confluent.connect.s3.format.json.JsonFormat"}
+AVRO = {"value.converter": "AvroConverter", "value.converter.schema.registry.url": "http://127.0.0.1:9"}
 
 
 def resource(kind, name="out", **spec):
@@ -141,18 +143,28 @@ class Definitions(Case):
             (CAPTURE, "skip.messages.without.change"),
             (CAPTURE, "message.key.columns"),
             (CAPTURE, "database.tinyInt1isBit"),
+            (CAPTURE | AVRO, "value.converter.value.schema.id.serializer"),
+            (CAPTURE | AVRO, "value.converter.request.header.Authorization"),
+            (S3_SINK, "s3.sse.customer.key"),
+            (JDBC_SINK, "sql.complex.types.enable"),
             (JDBC_SINK, "connection.ssl"),
             (JDBC_SINK | {"connector.class": "JdbcSinkConnector"}, "primary.key.mode"),
         ):
             self.assertIn(f"{key}: ", self.refused(config | {key: "true"}))
+
+    def test_p05_objects_keep_their_encryption(self):
+        for algorithm, wanted in (("AES256", ("AES256", None)), ("aws:kms", (None, "k")), ("", (None, None))):
+            done = self.attempt(S3_SINK | {"s3.ssea.name": algorithm, "s3.sse.kms.key.id": "k"})
+            output = yaml.safe_load(done.stdout)["routes"]["out"]["output"]["s3"]
+            self.assertEqual((output.get("server_side_encryption"), output.get("kms_key_id")), wanted)
 
     def test_p05_a_partial_route_fails_check_until_it_is_completed(self):
         own = {"transforms": "t", "transforms.t.type": "my.Filter", "transforms.t.key": "sesame"}
         done = self.run_import("-", "--partial", stdin=json.dumps(SINK | own | {"consumer.override.bootstrap.servers": "127.0.0.1:9"}))
         self.assertEqual(done.returncode, 2)
         self.assertNotIn("sesame", done.stdout)
-        self.assertIn("routes.out.TODO", self.bridge("check", self.write("routes.yaml", done.stdout)).stderr)
-        text, _, gaps = done.stdout.partition("    TODO:")
+        self.assertIn("routes.out.MISSING", self.bridge("check", self.write("routes.yaml", done.stdout)).stderr)
+        text, _, gaps = done.stdout.partition("    MISSING:")
         self.assertIn("transforms.t.type", gaps)
         self.assertIn("transforms[0]: type names my.Filter", self.bridge("check", self.write("routes.yaml", text)).stderr)
         self.assertEqual(self.bridge("check", self.write("routes.yaml", text.replace("my.Filter", "Filter"))).returncode, 0)
@@ -166,7 +178,7 @@ class Definitions(Case):
             {"value.converter": "AvroConverter", "value.converter.schema.registry.url": url},
         ):
             done = self.run_import("-", "--partial", stdin=json.dumps(SINK | config))
-            self.assertIn("TODO", yaml.safe_load(done.stdout)["routes"]["out"])
+            self.assertIn("MISSING", yaml.safe_load(done.stdout)["routes"]["out"])
             self.assertNotIn("sesame", done.stdout + done.stderr)
 
 

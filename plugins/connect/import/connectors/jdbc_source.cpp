@@ -91,6 +91,7 @@ void translate_jdbc_source(connector& source) {
     if (tables.empty()) source.add_route().value = record_form::json_with_schema;  // so that the remaining properties are checked
     take_utc_zone(config, "db.timezone");
     config.take_only("timestamp.granularity", "connect_logical");
+    config.ignore({"timestamp.initial*"});  // the connector's offset replaces it
     config.accept({"incrementing.column.name", "timestamp.column.name"});
     config.ignore({"batch.max.rows", "table.poll.interval.ms", "table.types", "table.monitoring.*", "validate.non.null",
                    "query.retry.attempts", "quote.sql.identifiers", "sql.quote.identifiers", "timestamp.delay.interval.ms"});

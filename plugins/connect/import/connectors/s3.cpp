@@ -172,19 +172,28 @@ void add_bucket_access(connector& sink, node& output) {
         sink.config.refuse("s3.credentials.provider.class", "only the providers of AWS's default chain are supported");
 }
 
+// The connector asks for KMS only if it also has a key.
+void add_bucket_encryption(properties& config, node& output) {
+    const auto algorithm = config.take_choice("s3.ssea.name", "", {"", "AES256", "aws:kms"});
+    const auto key = config.take("s3.sse.kms.key.id", "");
+    if (algorithm == "AES256") output["server_side_encryption"] = algorithm;
+    if (algorithm == "aws:kms" && !key.empty()) output["kms_key_id"] = literal(key);
+}
+
 void take_bucket_options(properties& config) {
     config.take_only("storage.class", "io.confluent.connect.s3.storage.S3Storage");
     config.take_only("schema.compatibility", "NONE", "the route does not project records to another version of their schema");
-    config.take_only("s3.ssea.name", "", "the route uses the bucket's default encryption; configure that, and remove this property");
     for (const auto* key : {"store.kafka.keys", "store.kafka.headers", "s3.object.tagging"})
         config.take_only(key, "false", "the route stores only the values");
     config.ignore({"flush.size", "s3.part.*", "s3.retry.backoff.ms", "retry.backoff.ms", "s3.compression.level", "s3.wan.mode",
                    "s3.elastic.buffer.*", "s3.http.send.expect.continue", "s3.path.style.access.enabled", "schema.generator.class",
                    "schemas.cache.config", "schema.cache.size", "shutdown.timeout.ms", "locale"});
+    config.ignore({"s3.send.digest", "enable.conditional.writes", "max.files.scan.limit", "max.write.duration.ms",
+                   "partitioner.max.open.files", "rotate.file.on.partition.change", "s3.object.behavior.on.tagging.error"});
     config.ignore({"file.delim", "filename.offset.zero.pad.width"});  // objects get other names
     // These have no effect with the chosen partitioner and format.
     config.ignore({"timezone", "path.format", "partition.duration.ms", "partition.field.name", "timestamp.extractor", "timestamp.field",
-                   "keys.format.class", "headers.format.class", "avro.codec", "parquet.codec", "connect.meta.data",
+                   "keys.format.class", "headers.format.class", "avro.codec", "parquet.*", "connect.meta.data",
                    "enhanced.avro.schema.support"});
 }
 
@@ -205,6 +214,7 @@ void translate_s3_sink(connector& sink) {
         add_line_format(config, output, added.value == record_form::json);
     output["rolling"]["every"] = rolling_period(config);
     add_bucket_access(sink, output);
+    add_bucket_encryption(config, output);
     take_bucket_options(config);
     if (output.find("name_by") != nullptr) added.input["kafka"]["source_metadata"] = true;
     // An ordered route would wait for an object after each record.

@@ -48,7 +48,7 @@ std::string client_properties::servers() {
     for (auto& address : addresses) {
         if (address.find('@') != std::string::npos) {
             refuse("bootstrap.servers", "must not contain credentials");
-            return "TODO";
+            return "MISSING";
         }
         address = std::string(base::split_url(address).after_scheme);
     }

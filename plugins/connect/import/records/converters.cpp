@@ -60,8 +60,10 @@ void take_registry(connector& subject, converter& result) {
     const bool has_login = url_list.find('@') != std::string::npos;
     if (has_login) config.refuse(url_key, "has a login; move it to basic.auth.user.info, with USER_INFO");
     if (urls.size() > 1) subject.note("Only the first URL of " + url_key + " is used.");
-    if (!urls.empty()) result.registry["url"] = has_login ? std::string("TODO") : subject.url_without_secrets(url_key, urls.front());
+    if (!urls.empty()) result.registry["url"] = has_login ? std::string("MISSING") : subject.url_without_secrets(url_key, urls.front());
     take_registry_login(subject, result);
+    for (const auto* tuning : {".max.schemas.per.subject", ".max.retries", ".*.ms", ".latest.cache.*"})
+        config.ignore({result.property(tuning)});
     config.take_only(result.property(".connect.meta.data"), "true");
     if (result.kind == converter_kind::avro) result.registry["connect_schema"] = true;
     if (!subject.is_sink) {

@@ -8,7 +8,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     using namespace mqb::connect_import;
     try {
         const auto result = import_connectors(read_definitions("site", {reinterpret_cast<const char*>(data), size}), 2);
-        check(result.refusals.empty() || result.route_file.find("TODO:") != std::string::npos);
+        check(result.refusals.empty() || result.route_file.find("MISSING:") != std::string::npos);
         if (result.refusals.empty()) check(YAML::Load(result.route_file)["routes"].size() > 0);
     } catch (const bad_file& error) { check(std::string_view(error.what()).starts_with("site")); }
     return 0;
