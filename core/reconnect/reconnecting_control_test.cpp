@@ -141,6 +141,26 @@ TEST_CASE_TEMPLATE("a control can be cancelled, and is at the end", S, input, ou
     CHECK(s.link->is_at_rest());
 }
 
+TEST_CASE("a partial lag is not taken for the source's backlog") {
+    for (const bool is_partial : {false, true}) {
+        input s;
+        s.clock.advance_to(s.clock.now_steady() + 10'000'000'000);
+        asker<receive_call> receive;
+        REQUIRE(s.link->receive(receive) == status::pending);
+        asker<control_call> activity;
+        activity.id = source_activity::control_name;
+        activity.request = R"({"time_ms":1,"quiet_ms":60000})";
+        CHECK(s.link->control(activity) == status::retry);
+        REQUIRE(s.leaf->asked.size() == 1);
+        control_call& below = *s.leaf->asked[0];
+        below.answer = is_partial ? R"({"messages":5,"partial":true})" : R"({"messages":5})";
+        below.done(below, status::ok);
+        s.leaf->answer = status::unsupported;
+        CHECK(s.link->control(activity) == (is_partial ? status::ok : status::retry));
+        s.leaf->receiving->done(*s.leaf->receiving, status::cancelled);
+    }
+}
+
 TEST_CASE("a control that finds the connection lost takes a receive with it, which goes on above") {
     input s;
     asker<receive_call> receive;

@@ -68,8 +68,8 @@ struct config {
                      "supported on a socket."),
             option("enable_nack", &config::enable_nack)
                 .consumer_only()
-                .warns(R"([{"is":"false","text":"has no effect; it is accepted for compatibility with mq-bridge, but a nacked message )"
-                       R"(is always redelivered. To limit that, set max_deliveries on the route"}])")
+                // This text makes edition 2 refuse the option. A rule with `unset` gives no warning in edition 1.
+                .warns(R"([{"unset":true,"text":"has no effect; it is accepted for compatibility with mq-bridge"}])")
                 .doc("Accepted for compatibility with mq-bridge and has no effect. A nacked message is always redelivered."));
     }
 

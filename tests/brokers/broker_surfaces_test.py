@@ -115,6 +115,11 @@ class Surfaces(bridge.Case):
     def test_messageq(self):
         self.assert_rows("messageq", {"queue": "Q"}, ("output", {"request_timeout": "2s"}, {"timeout_ms": 2000}))
 
+    def test_edition_1_takes_enable_nack_silently_and_upgrade_removes_it(self):
+        path = self.write("old.yaml", "r:\n  input: {memory: {topic: t, enable_nack: false}}\n  output: {file: {path: out, format: raw}}\n")
+        self.assertNotIn("has no effect", self.bridge("check", path).stderr)
+        self.assertNotIn("enable_nack:", editions.upgrade(self, path))
+
     def test_memory(self):
         self.assert_rows("memory", {"topic": "t"}, ("output", {}, {"ack": True}), ("output", {"request_reply": True}, {"ack": False}))
         self.assert_rows("memory", {"topic": "t"}, ("input", {"enable_nack": False}, "has no effect"))
