@@ -255,7 +255,7 @@ void consumer::fill(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk:
         const std::uint32_t before = to.size();
         const bool was_idle = std::exchange(is_idle, false);
         intake_->set_idle(was_idle);
-        const bool takes_all = at_end || (was_idle && packed_ && is_pattern(config_.path));
+        const bool takes_all = at_end || (was_idle && files_->has_left());
         if (knows_start(at_end || was_idle, call.drains())) seen = take(takes_all && !leaves_partial_record(), to, ends, call);
         if (seen.what == found::too_much) keep(seen);
         if (is_broken(seen.what)) set_aside(seen);
@@ -344,15 +344,14 @@ bool consumer::has_quiet_tail() {
     return now - tail_since_ >= quiet;
 }
 
-// At the end of the data: whether a record of several lines has waited long enough. A pattern may never return to a packed or a
-// renamed file.
+// At the end of the data: whether a record of several lines has waited long enough, or could be lost by waiting.
 bool consumer::has_idle_record(bool drains) {
     if (!config_.record_start || (drains && input().has_end())) return false;
     if (unfinished() == 0) {
         record_timers_.forget(input());
         return false;
     }
-    if (is_pattern(config_.path) && (packed_ || input().named_by(input().path()) != naming::same)) return true;
+    if (files_->has_left() || !files_->can_hold()) return true;
     return record_timers_.idle_time(input(), host().now()) >= config_.record_timeout();
 }
 

@@ -45,6 +45,10 @@ public:
     };
     virtual sight look(std::uint64_t unread) = 0;
     virtual void proceed() = 0;
+    // Whether the current file no longer matches the pattern, so that it is not read again after proceed().
+    virtual bool has_left() { return false; }
+    // Whether the last multi-line record of the current file stays readable after proceed(), even if the file is then removed.
+    virtual bool can_hold() const noexcept { return true; }
     // For when the first bytes of a file were read: whether others come before it after all. Then current() is the first of them.
     virtual bool has_earlier() { return false; }
     // Before records of what was read are given: what the next start has to know of it is kept. Throws when that cannot be done now.

@@ -1,8 +1,11 @@
 #include "matched_files.hpp"
 
 #include <algorithm>
+#include <cerrno>
+#include <system_error>
 #include <utility>
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -16,6 +19,7 @@ namespace mqb::file {
 namespace {
 
 constexpr std::size_t most_open = 64;               // files with something unsettled, and the one that is read
+constexpr std::size_t max_held_files = 256;         // each takes a descriptor
 constexpr std::size_t most_files = 100'000;         // of which something is remembered
 constexpr std::size_t places_to_spare = 1000;       // of files that are gone, which may be renamed back
 constexpr std::uint64_t least_pause = 100'000'000;  // ns, between two lists
@@ -122,12 +126,14 @@ void matched_files::list() {
         one.changed = is->changed;
         const bool is_as_read = is->size == one.read_size && one.changed == one.read_changed;
         const bool is_done = is_as_read || (is_packed_ && one.read_size > 0);
-        one.is_waiting = !is_done && !is_ahead(identity) && is->size > 0;
+        const bool has_unread = held_.contains(identity) || (!is_done && is->size > 0);
+        one.is_waiting = has_unread && !is_ahead(identity);
         if (one.is_waiting && path <= complete_until) next_.push_back(identity);
     }
+    queue_departed();
     report_vanished();
     std::vector<file_identity> there;
-    std::erase_if(all_, [&](const auto& one) { return !one.second.is_there && !is_in_files(one.first); });
+    std::erase_if(all_, [&](const auto& one) { return !one.second.is_there && !is_in_files(one.first) && !held_.contains(one.first); });
     for (const auto& [identity, one] : all_) there.push_back(identity);
     if (table_ && is_first)
         table_->expect_copies(paths, [this](const file_identity& of, const saved_place& place) {
@@ -135,6 +141,29 @@ void matched_files::list() {
             return at == all_.end() || is_another(at->second.born, place.born) ? std::string() : at->second.path;
         });
     if (table_ && table_->size() > 2 * there.size() + places_to_spare) table_->keep_only(there);
+}
+
+bool matched_files::has_left() {
+    const auto entry = all_.find(identity_of(current().bytes));
+    return entry == all_.end() || !entry->second.is_there;
+}
+
+bool matched_files::can_hold() const noexcept { return held_.size() < max_held_files; }
+
+void matched_files::hold(const input_file& bytes) {
+    sdk::unique_fd copy(::fcntl(bytes.descriptor(), F_DUPFD_CLOEXEC, 0));
+    if (!copy) throw sdk::disconnected("cannot keep file source '", bytes.path(), "' open: ", std::generic_category().message(errno));
+    held_[identity_of(bytes)] = std::move(copy);
+}
+
+// Held files that no longer match come first, because a newer file may have their name.
+void matched_files::queue_departed() {
+    for (const auto& [identity, descriptor] : held_) {
+        known& entry = all_.at(identity);
+        if (entry.is_there) continue;
+        entry.is_waiting = false;
+        if (!is_ahead(identity)) next_.push_front(identity);
+    }
 }
 
 void matched_files::report_vanished() {
@@ -191,7 +220,10 @@ matched_files::file matched_files::open_next() {
     file opened = std::make_unique<read_file>(one.path, ++last_number_);
     input_file& bytes = opened->bytes;
     try {
-        bytes.open(false);
+        if (const auto held = held_.find(identity); held != held_.end())
+            bytes.take_over(held->second.get(), 0, read_mark());
+        else
+            bytes.open(false);
     } catch (const sdk::failure& failed) {
         host_.warning(failed.what());  // the next list tries again
         return nullptr;
@@ -212,6 +244,7 @@ matched_files::file matched_files::open_next() {
         next_.push_front(identity);
         return nullptr;
     }
+    held_.erase(identity);
     one.print.path.clear();
     if (one.print.place > 0 && one.print.place == bytes.size()) {
         remember_path(bytes, one.print);
@@ -258,6 +291,7 @@ matched_files::sight matched_files::look(std::uint64_t unread) {
     if (next_.empty()) {
         if (!drains_ && host_.now() - listed_ < pause_) return sight::nothing;
         list();
+        if (config_.record_start && next == sight::moved && unread > 0 && has_left()) return sight::again;
     }
     while (!next_.empty()) {
         if (files_.size() >= most_open) return sight::full;
@@ -279,6 +313,7 @@ void matched_files::set_lost(read_file& cut) {
 
 void matched_files::proceed() {
     read_file& left = current();
+    held_.erase(identity_of(left.bytes));  // after a rewind
     if (const auto at = all_.find(identity_of(left.bytes)); at != all_.end() && !left.lost) {
         known& one = at->second;
         one.print = print_of(left.bytes, left_at_);
@@ -286,7 +321,8 @@ void matched_files::proceed() {
         remember_path(left.bytes, one.print);
         one.read_size = left.bytes.position();
         // Its last record waits for a timeout, so the file is opened again even if it does not change.
-        if (config_.record_start && left_at_ < one.read_size) {
+        if (config_.record_start && left_at_ < one.read_size && one.is_there) {
+            if (can_hold()) hold(left.bytes);
             one.read_size = left_at_;
             one.is_waiting = true;
         }
@@ -342,6 +378,7 @@ void matched_files::go_back(std::span<const lost_records> lost) {
         if (!table_->save(bytes, one.position)) throw sdk::rejected("'", one.path, "' was truncated");
     }
     files_.clear();
+    held_.clear();
     all_.clear();
     read_paths_.clear();
     reading_ = 0;

@@ -10,6 +10,8 @@
 #include <unordered_set>
 #include <vector>
 
+#include <mqb/sdk/unique_fd.hpp>
+
 #include "checkpoint/place_table.hpp"
 #include "file_order.hpp"
 
@@ -24,6 +26,8 @@ public:
     read_file& current() noexcept override { return *files_[reading_]; }
     sight look(std::uint64_t unread) override;
     void proceed() override;
+    bool has_left() override;
+    bool can_hold() const noexcept override;
     bool keeps_place() const noexcept override { return table_.has_value(); }
     void settle(std::uint64_t number, std::uint64_t end, std::uint32_t messages) override;
     void rewind() override;
@@ -48,6 +52,8 @@ private:
 
     void log_start() const;
     void list();
+    void hold(const input_file& bytes);
+    void queue_departed();
     void report_vanished();
     void remember_path(const input_file& bytes, const saved_place& read);
     void report_repeat(const input_file& bytes);
@@ -73,6 +79,8 @@ private:
     std::map<file_identity, known> all_;
     std::deque<file_identity> next_;  // those with something to read, in order; of one pass
     std::deque<file> files_;
+    // Files whose last multi-line record waits. Each stays in all_, and is read after every list, whether it matches or not.
+    std::map<file_identity, sdk::unique_fd> held_;
     std::map<std::uint64_t, std::pair<file_identity, saved_place>> last_reads_;  // by the checksum of the path
     std::size_t reading_ = 0;
     std::uint64_t last_number_ = 0;

@@ -318,3 +318,53 @@ TEST_CASE("a file whose name holds a wildcard is itself, and other sides take no
     CHECK(refused([] { consumer_under_test(R"({"path":"in/","delete":true})"); }) ==
           "delete: requires a single file, not the pattern 'in/'");
 }
+
+namespace {
+const std::string joined_for_an_hour = R"("format":"raw","record_start":"^[0-9]","record_timeout_ms":3600000)";
+}
+
+TEST_CASE("H06: a waiting record is delivered when its file leaves the pattern") {
+    for (const std::string& mode : {consume, group}) {
+        scratch dir;
+        write_file(dir / "a.log", "1\n2\n a\n");
+        write_file(dir / "b.log", "3\n unended");
+        write_file(dir / "c.log", "4\n c\n");
+        reader input(dir, mode, false, "*.log", joined_for_an_hour);
+        CHECK(input.all() == texts{"1"});
+        fs::rename(dir / "a.log", dir / "a.old");
+        write_file(dir / "a.old", " late\n", true);
+        write_file(dir / "a.log", "5\n6\n");
+        fs::remove(dir / "b.log");
+        fs::remove(dir / "c.log");
+        texts records = input.next(1);
+        REQUIRE(records.size() == 4);
+        CHECK(records.back() == "5");
+        std::ranges::sort(records);
+        CHECK(records == texts{"2\n a\n late", "3\n unended", "4\n c", "5"});
+        CHECK(input.next().empty());
+        CHECK(input.host.warnings.empty());
+    }
+}
+
+TEST_CASE("H06: the record of a removed file comes again until it is settled") {
+    scratch dir;
+    write_file(dir / "a.log", "1\n one\n");
+    write_file(dir / "b.log", "2\n two\n");
+    reader input(dir, group, false, "*.log", joined_for_an_hour);
+    CHECK(input.all().empty());
+    fs::remove(dir / "a.log");
+    input.host.time += 1'000'000'000;
+    REQUIRE(input.receive() == MQB_OK);
+    REQUIRE(input.got.size() == 1);
+    input.free_batch();
+    CHECK(input.next() == texts{"1\n one"});
+}
+
+TEST_CASE("H06: records do not wait in more files than can stay open") {
+    scratch dir;
+    for (int number = 0; number < 260; ++number) write_file(dir / (std::to_string(number) + ".log").c_str(), "1\n one\n");
+    reader input(dir, consume, false, "*.log", joined_for_an_hour);
+    CHECK(input.all().size() == 4);
+    for (const auto& entry : fs::directory_iterator(dir.path)) fs::remove(entry);
+    CHECK(input.next().size() == 256);
+}
