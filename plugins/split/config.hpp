@@ -9,6 +9,7 @@
 namespace mqb::splitting {
 
 // The names `json` and `lines` belong to this middleware: their elements are parts of the payload, and nothing is decoded.
+// With `record_start`, the format layer reads the lines.
 struct config : formats::format_options {
     std::optional<std::uint64_t> max_decoded_bytes;
     std::string path;
@@ -51,7 +52,7 @@ struct config : formats::format_options {
     void check(std::uint32_t side) const;
 
     bool is_array() const { return format.name() == "json"; }
-    bool decodes() const { return !is_array() && format.name() != "lines"; }
+    bool decodes() const { return !is_array() && (format.name() != "lines" || record_start); }
     std::uint64_t decoded_limit() const { return max_decoded_bytes.value_or(128 << 20); }
     formats::format_options for_layer() const;
 };

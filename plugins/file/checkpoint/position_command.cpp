@@ -18,6 +18,8 @@ namespace {
 bool follows_record(const config& settings, const input_file& file, std::uint64_t offset) {
     if (const auto frame = settings.frame()) return frame->last_boundary(file.descriptor(), 0, offset).offset == offset;
     if (offset == 0 || offset == file.size() || settings.is_array()) return true;
+    if (const std::string sequence = settings.delimiter_text(); sequence.size() > 1)
+        return offset >= sequence.size() && bytes_at(file.descriptor(), offset - sequence.size(), sequence.size()) == sequence;
     const std::string delimiters = settings.stored_bytes_of(settings.delimiter_byte());
     const auto is_delimiter_at = [&](std::uint64_t place) {
         const std::string byte = bytes_at(file.descriptor(), place, 1);

@@ -36,7 +36,7 @@ void killed(const Do& what) {
 void write_and_die(const std::string& path, const std::vector<std::string>& batches) {
     killed([&] {
         auto* const file = new output_file(path);
-        file->open('\n', false);
+        file->open("\n", false);
         for (const std::string& text : batches)
             if (file->begin_batch() != output_file::fate::here || file->write(text) != 0) ::_exit(1);
     });
@@ -87,7 +87,7 @@ TEST_CASE("a last record that was there before is ended, never cut") {
     CHECK(content_of(dir / "out") == "theirs\nnext\n");
 
     write_file(dir / "other", "theirs");
-    killed([&] { (new output_file(dir / "other"))->open('\n', false); });
+    killed([&] { (new output_file(dir / "other"))->open("\n", false); });
     next_start ended(dir / "other");
     CHECK(content_of(dir / "other") == "theirs\nnext\n");
 }
@@ -96,7 +96,7 @@ TEST_CASE("where another program appends, nothing is cut") {
     scratch dir;
     killed([&] {
         auto* const file = new output_file(dir / "out");
-        file->open('\n', false);
+        file->open("\n", false);
         file->begin_batch();
         file->write("ours\n");
         write_file(dir / "out", "theirs\n", true);
@@ -112,7 +112,7 @@ TEST_CASE("a file that somebody cut short while it was open is ours from there o
     scratch dir;
     killed([&] {
         auto* const file = new output_file(dir / "out");
-        file->open('\n', false);
+        file->open("\n", false);
         file->begin_batch();
         file->write("a long record\n");
         write_file(dir / "out", "");

@@ -126,7 +126,7 @@ TEST_CASE("csv: a row that a kill leaves half-written is cut from its beginning,
         REQUIRE(child >= 0);
         if (child == 0) {
             auto* const file = new mqb::file::output_file(dir / "out");
-            file->open('\n', false);
+            file->open("\n", false);
             const bool written = file->begin_batch() == mqb::file::output_file::fate::here && file->write("1,\"x\n\"\"\n\"\n2,y\n") == 0 &&
                                  file->write(half) == 0;
             ::_exit(written ? 0 : 1);

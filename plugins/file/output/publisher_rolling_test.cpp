@@ -170,7 +170,7 @@ TEST_CASE("rolling: a kill between any two steps loses and cuts nothing") {
         REQUIRE(child >= 0);
         if (child == 0) {
             auto* const file = new mqb::file::output_file(dir / "out");
-            file->open('\n', false);
+            file->open("\n", false);
             file->begin_batch();
             if (file->write("a\nb\n") != 0) ::_exit(1);
             if (steps >= 1) std::filesystem::rename(dir / "out", dir / "out-19700101T010000.000Z");

@@ -151,7 +151,7 @@ TEST_CASE("what a killed publisher left of a batch is cut, and no whole one") {
             const pid_t child = ::fork();
             if (child == 0) {
                 auto* const file = new output_file(path, f.how);
-                file->open('\n', false);
+                file->open("\n", false);
                 if (file->begin_batch() != output_file::fate::here || file->write(f.one) != 0) ::_exit(1);
                 if (file->begin_batch() != output_file::fate::here || file->write(f.two.substr(0, size)) != 0) ::_exit(1);
                 ::_exit(0);
@@ -215,7 +215,7 @@ TEST_CASE("where half a packed batch cannot be cut nothing is appended, and the 
     const packing how{compression::gzip, false};
     const auto leave_half = [&] {
         output_file file(path, how);
-        file.open('\n', false);
+        file.open("\n", false);
         CHECK(file.begin_batch() == output_file::fate::here);
         CHECK(file.write(whole) == 0);
         CHECK(file.begin_batch() == output_file::fate::here);

@@ -81,6 +81,23 @@ class Sockets(web.Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(self.lines(), ["a", "b"])
 
+    def test_P04_a_client_keeps_its_records_and_reconnects_after_a_close(self):
+        server, endpoint = self.remote()
+        self.host(r=route(endpoint, file("out")))
+        for data in (b"a\nb\n", b"c\n"):
+            with server.accept()[0] as link:
+                link.sendall(data)
+        self.until(lambda: self.lines() == ["a", "b", "c"])
+
+    def test_P04_an_output_rejects_what_does_not_fit_into_a_datagram(self):
+        server = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        server.bind(("127.0.0.1", 0))
+        server.settimeout(bridge.PATIENCE)
+        endpoint = {"socket": {"url": f"udp://127.0.0.1:{server.getsockname()[1]}", "format": "datagram"}}
+        running = self.host(r=route(self.append(["a", "x" * 70_000, "b"]), endpoint))
+        self.assertCountEqual([server.recv(100), server.recv(100)], [b"a", b"b"])
+        self.until_rejected(running, 1)
+
     def test_P04_an_output_does_not_divide_a_payload(self):
         server, endpoint = self.remote()
         self.write("in", "a;b\nc;d;")

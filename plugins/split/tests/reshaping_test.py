@@ -47,6 +47,10 @@ class Split(Case):
         got = self.run_through(["a\r\n\nb\nc", "\n"], {"split": {"format": "lines"}})
         self.assertEqual(([row["payload"] for row in got], self.ledger["filtered"]), (["a", "b", "c"], 1))
 
+    def test_H06_lines_are_joined_into_records(self):
+        got = self.run_through(["1\n a\n2\n"], {"split": {"format": "lines", "record_start": "^[0-9]"}})
+        self.assertEqual([row["payload"] for row in got], ["1\n a", "2"])
+
     def test_a_byte_order_mark_and_cr_line_endings(self):
         for form, payload in (("lines", "\ufeff1\r2\r"), ("json", "\ufeff[1,2]")):
             self.assertEqual([row["payload"] for row in self.run_through([payload], {"split": {"format": form}})], ["1", "2"])
