@@ -11,13 +11,6 @@ double share_of(std::int64_t amount, std::int64_t limit) {
     return limit > 0 ? static_cast<double>(amount) / static_cast<double>(limit) : 0;
 }
 
-// Messages of other subjects look like a gap if they are stored and discarded between two checks.
-bool has_ample_limits(const stream_info& stream) {
-    constexpr std::chrono::nanoseconds age = std::chrono::minutes(10);
-    return share_of(1'000'000, stream.max_messages) <= 1 && share_of(1 << 30, stream.max_bytes) <= 1 &&
-           share_of(age.count(), stream.max_age_ns) <= 1;
-}
-
 }  // namespace
 
 gap_monitor::gap_monitor(const sdk::context& context, const config& options)
@@ -187,7 +180,8 @@ void gap_monitor::compare(jetstream& server, const stream_info& stream, const co
     if (!is_unfiltered_ && reader.pending == 0) position_ = std::max(position_, stream.last_sequence);
     identity_ = stream.identity;
     is_consumer_empty_ = reader.pending == 0 && reader.ack_pending == 0;
-    is_quiet_ = is_consumer_empty_ && stream.last_sequence == last_sequence_ && (is_unfiltered_ || has_ample_limits(stream));
+    // Messages of other subjects look like a gap if they are stored and purged between two checks.
+    is_quiet_ = is_unfiltered_ && is_consumer_empty_ && stream.last_sequence == last_sequence_;
     if (stream.messages != 0 || stream.last_sequence != last_sequence_) last_stored_ns_ = stream.last_stored_ns;
     last_sequence_ = stream.last_sequence;
     checked_at_ = broker::clock::now();

@@ -11,6 +11,7 @@ import time
 import bridge
 import broker_faults
 import servers
+from proxy import Proxy
 from routes import file, numbers, route
 
 sys.path.append(f"{servers.CACHE}/clients")
@@ -80,6 +81,24 @@ class JetStream(broker_faults.Case):
             self.publish(numbers(15))
             self.assertEqual(self.received(self.source()), numbers(15))
         self.assertEqual(self.drain_again(self.source()), ([], {}))
+
+    def test_O05_an_idle_input_passes_other_subjects_before_they_are_purged(self):
+        self.create()
+        link = self.enterContext(Proxy())
+        traffic = bytearray()
+        link.target, link.rewrite = self.server.port, lambda piece: traffic.extend(piece) or piece
+        running = self.resume(self.source(url=self.server.url(port=link.port)))
+        self.until(lambda: b"MSG.NEXT" in traffic)
+        self.publish(["x"], "other")
+        traffic.clear()
+        record = self.state_file("source-*")
+        # One query finds that the consumer has skipped the message, and the next that the stream still has it.
+        self.until(lambda: traffic.count(b'"last_seq":1,') >= 2 or traffic.count(b'"expires":5000000000') > 4)
+        self.ask(lambda api: api.purge_stream(self.name))
+        self.publish(["y"])
+        self.until(lambda: '"last_sequence":2,' in record.read_text())
+        self.stop(running)
+        self.assertEqual(self.counts(running), {})
 
     def test_N01_a_recreated_stream_is_reported_once_and_read_from_its_start(self):
         source = self.source(start="latest")
