@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <system_error>
 
 namespace mqb::host {
 
@@ -20,10 +21,18 @@ namespace {
 
 unique_fd open_for_reading(const std::string& path) { return unique_fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)}; }
 
-bool ends_with_line_break(const std::string& path) {
-    const unique_fd file = open_for_reading(path);
+bool ends_with_line_break(const unique_fd& file) {
     char last = 0;
     return ::pread(file.get(), &last, 1, ::lseek(file.get(), 0, SEEK_END) - 1) == 1 && last == '\n';
+}
+
+// A file that cannot be opened shows no line break either.
+std::string missing_line_break_error(const std::string& path) {
+    const unique_fd file = open_for_reading(path);
+    const int error = errno;
+    if (file.get() < 0) return path + ": cannot be read: " + std::generic_category().message(error);
+    if (ends_with_line_break(file)) return path + ": could not be read completely; reload again";
+    return path + ": looks truncated, because it no longer ends with a line break; add one if the file is complete";
 }
 
 // NFS and SMB also refuse a lease when they have no delegation from their server.
@@ -56,7 +65,7 @@ route_files route_files::examine(const std::vector<std::string>& names, const st
         out.stamp_ += config::file_stamp(path);
         std::error_code missing;
         if (std::filesystem::is_regular_file(path, missing))
-            out.files_[path] = ends_with_line_break(path) ? ending::line_break : ending::other;
+            out.files_[path] = ends_with_line_break(open_for_reading(path)) ? ending::line_break : ending::other;
         else if (!missing || path == "-")
             out.files_[path] = ending::not_a_file;
     }
@@ -86,7 +95,7 @@ std::vector<std::string> route_files::defects(const route_files& loaded) const {
         else if (is_open_for_writing(path))
             out.push_back(path + ": is still open for writing; reload when it is complete");
         else if (end == ending::other && before != loaded.files_.end() && before->second == ending::line_break && !path.ends_with(".json"))
-            out.push_back(path + ": looks truncated, because it no longer ends with a line break; add one if the file is complete");
+            out.push_back(missing_line_break_error(path));
     }
     return out;
 }

@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import resource
+import signal
 import socket
 from unittest import mock
 
@@ -67,6 +68,17 @@ class Descriptors(operations.Case):
             self.assertEqual(json.loads(status.stdout)["routes"]["door"]["state"], "running")
             self.assertEqual(self.bridge("pause", "idle").returncode, 0)
             self.until(lambda: b"1 paused" in manager.recv(200))
+
+    def test_O05_a_reload_without_descriptors_does_not_call_the_file_truncated(self):
+        running = self.start("run", self.write("routes.yaml", json.dumps({"idle": IDLE}) + "\n"), "--reload-on-sighup")
+        self.assertTrue(running.wait_for("idle: memory to null"))
+        self.until(lambda: self.bridge("status", "routes.yaml").returncode == 0)
+        limits = resource.prlimit(running.process.pid, resource.RLIMIT_NOFILE)
+        resource.prlimit(running.process.pid, resource.RLIMIT_NOFILE, (3, limits[1]))
+        running.process.send_signal(signal.SIGHUP)
+        self.assertTrue(running.wait_for("reload refused"), running.text)
+        resource.prlimit(running.process.pid, resource.RLIMIT_NOFILE, limits)
+        self.assertIn("routes.yaml: cannot be read: Too many open files", running.text)
 
     def test_O05_a_route_that_lacked_descriptors_at_its_start_recovers(self):
         (self.folder / "out").mkdir()
