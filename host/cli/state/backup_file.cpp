@@ -28,8 +28,9 @@ void append_backup_number(std::string& bytes, std::uint64_t number) {
 }  // namespace
 
 backup_writer::backup_writer(std::string path)
-    : path_(std::move(path)), staged_(path_ + ".XXXXXX"), buffer_(backup_signature), file_(::mkostemp(staged_.data(), O_CLOEXEC)) {
-    if (file_.get() < 0) check(errno);
+    : path_(std::move(path)), staged_(path_ + '.' + std::to_string(::getpid()) + ".new"), buffer_(backup_signature),
+      file_(::open(staged_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)) {
+    if (file_.get() < 0) throw std::system_error(errno, std::generic_category(), staged_ + " cannot be written");
 }
 
 backup_writer::~backup_writer() { ::unlink(staged_.c_str()); }
