@@ -22,7 +22,7 @@ public:
         if (!creation.directory().empty()) path_ = join(creation.directory(), "/source-", hex_of(id_from_text(source_).data()));
     }
 
-    // Returns whether there is a record. Throws bad_config if it is damaged.
+    // Returns whether there is a record. Throws bad_config if it is damaged, and retry_later without a free descriptor.
     bool load() {
         const checkpoint_report report = read();
         if (!report.problem.empty())
@@ -74,7 +74,10 @@ private:
         const unique_fd file(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
         std::string json(file_size, ' ');
         if (!file || ::pread(file.get(), json.data(), json.size(), 0) < 0) {
-            if (errno != ENOENT) report.problem = std::generic_category().message(errno);
+            const int error = errno;
+            const std::string reason = std::generic_category().message(error);
+            if (error == EMFILE || error == ENFILE) throw retry_later("cannot read ", report.location, ": ", reason);
+            if (error != ENOENT) report.problem = reason;
             return report;
         }
         constexpr std::string_view padding(" \n\0", 3);  // a power failure can leave a new file empty or zeroed
