@@ -79,7 +79,7 @@ class Fleet(deployment.Case):
         self.wait_for_state("running", second)
 
     def test_O10_a_pause_needs_no_host_and_holds_every_replica(self):
-        self.assertIn("which has no running host", self.command("pause", "r"))
+        self.assertIn("which has no running host, so neither name was checked", self.command("pause", "r"))
         for name in "ab":
             self.append(numbers(3), f"{name}.in")
         hosts = [self.add_host(name, {"r": route(file(f"{name}.in"), file(name)), "idle": IDLE}) for name in "ab"]

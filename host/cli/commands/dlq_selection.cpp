@@ -7,6 +7,7 @@
 #include <mqb/base/time_scanner.hpp>
 
 #include <chrono>
+#include <iostream>
 
 namespace mqb::host {
 
@@ -68,12 +69,14 @@ core::result<std::optional<state::letter_archive>> open_archive(const dlq_place&
     if (!directory) return directory.error();
     std::error_code fault;
     const std::string hint = read_letter_hint(*path);
+    const std::string elsewhere = "the dead letters of this host are on " + hint + "; pass the route file or --state-url";
     if (!hint.empty() && (directory->holder() || !std::filesystem::exists(directory->letters_file(), fault)))
-        return failure{status::bad_config, "the dead letters of this host are on " + hint + "; pass the route file or --state-url"};
+        return failure{status::bad_config, elsewhere};
     if (!std::filesystem::exists(directory->letters_file(), fault) && !fault) return std::optional<state::letter_archive>{};
     if (std::filesystem::file_size(directory->letters_file(), fault) == 0) return std::optional<state::letter_archive>{};  // a full disk
     auto opened = state::letter_archive::open(directory->letters_file());
     if (!opened) return opened.error();
+    if (!hint.empty()) std::cerr << "warning: this covers only the local directory: " << elsewhere << '\n';
     return std::optional{std::move(*opened)};
 }
 

@@ -69,7 +69,7 @@ core::result<std::string> pause_in_deployment(state::state_server& server, const
     if (!order) return order.error();
     const bool has_hosts = !current->at("hosts").as_object().empty();
     return fmt::format("{} in deployment \"{}\"{}", is_pause ? "pausing" : "resuming", server.deployment(),
-                       has_hosts ? "" : ", which has no running host");
+                       has_hosts ? "" : ", which has no running host, so neither name was checked");
 }
 
 }  // namespace mqb::host

@@ -1,5 +1,9 @@
 #include "host/cli/fleet/member.hpp"
 
+#include "host/cli/routes/state_record.hpp"
+
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <random>
 #include <utility>
@@ -65,6 +69,7 @@ void deployment_member::begin_round() {
     std::erase_if(pending, [](const auto& one) { return one.second.is_fenced; });
     std::string report;
     if (const auto now = std::chrono::steady_clock::now(); now >= next_report_) {
+        if (outage_.empty()) watch_record();
         report = status_text_();
         next_report_ = now + std::chrono::seconds{2};
         if (now >= next_lag_question_ && !routes_.is_stopping()) {
@@ -74,6 +79,20 @@ void deployment_member::begin_round() {
     }
     calls_.run([this, pending, report] { return visit_server(pending, report); },
                [this](const round_outcome& outcome) { end_round(outcome); });
+}
+
+// No command removes the record while a host runs, so its absence means that the server has lost data.
+void deployment_member::watch_record() {
+    const auto on_read = [this](const core::result<std::optional<state::server_entry>>& record) {
+        if (!record) return;
+        const bool had_record = std::exchange(has_record_, record->has_value());
+        if (!had_record || has_record_) return;
+        log_.write(core::log_level::error, "", "",
+                   fmt::format(R"(the state of the deployment "{}" has vanished from {}, and the routes continue without it. )"
+                               "Stop all hosts, and run `mqbridge state restore --force`",
+                               server_->deployment(), server_->address()));
+    };
+    calls_.run([this] { return server_->get(state_notes_table, state_record_note); }, on_read);
 }
 
 deployment_member::round_outcome deployment_member::visit_server(admissions pending, const std::string& report) const {

@@ -39,6 +39,7 @@ private:
     [[nodiscard]] std::string start_obstacle(const deployed_route& route, const std::shared_ptr<const lease_term>& term);
     void schedule(std::chrono::milliseconds delay);
     void begin_round();
+    void watch_record();
     // Blocks.
     [[nodiscard]] round_outcome visit_server(admissions pending, const std::string& report) const;
     void end_round(const round_outcome& outcome);
@@ -53,6 +54,7 @@ private:
     pause_orders followed_;
     std::string outage_;  // why the last round failed
     bool is_in_round_ = false;
+    bool has_record_ = false;  // whether the server last had the deployment's state record
     std::chrono::steady_clock::time_point next_report_, next_lag_question_;
     boost::asio::steady_timer timer_;
     background_calls calls_;

@@ -137,7 +137,8 @@ private:
 core::result<const mqb_state_server*> find_state_table(std::string_view url, loading::plugin_catalogue& plugins) {
     const base::url_parts parts = base::split_url(url);
     if (!parts.has_scheme)
-        return core::failure{core::status::bad_config, "needs the url of a server; for a local directory, use state_dir instead"};
+        return core::failure{core::status::bad_config,
+                             "needs the url of a server, as SCHEME://HOST/DATABASE; for a local directory, use state_dir instead"};
     const std::string refusal = fmt::format("no plugin offers a state server for {}://; see docs/state.md", parts.scheme);
     const auto store = plugins.find_store(parts.scheme);
     if (!store) return core::failure{core::status::bad_config, fmt::format("{} ({})", refusal, store.error().text)};

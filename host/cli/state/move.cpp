@@ -103,6 +103,7 @@ public:
     }
 
     void to_directory() {
+        require_own_deployment();
         state::state_server& server = *site_.server;
         for (const auto& [name, item] : site_.stores()) plan_table(name, on_server(name), in_store(*item));
         const std::string prefix = state::route_files_table("");
@@ -176,6 +177,16 @@ private:
         return std::make_unique<entry_table>(site_.store_host, item);
     }
     [[nodiscard]] bool is_working_copy() const { return record_.deployment == site_.server->deployment(); }
+
+    // A move from the wrong place would let the host start without its state. Another address can be the same server.
+    void require_own_deployment() const {
+        const std::string home = read_letter_hint(site_.local.directory);
+        const std::string named = letter_hint_for(site_.server.get());
+        if (is_resumed_ || site_.options.force || home.empty() || home == named) return;
+        if (is_working_copy() && site_.active.read_record()) return;
+        throw checkpoint_error(fmt::format(R"(the state of {} is on {}, not on {}; correct "state", or pass --force)",
+                                           site_.local.directory.string(), home, named));
+    }
 
     void conflict(const std::string& name) const {
         if (is_resumed_ || site_.options.force) return;
