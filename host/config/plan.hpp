@@ -39,7 +39,7 @@ struct planned_route {
     // What its endpoints add to the duplicates of a crash, in the form of `limits`.
     std::vector<std::string> crash_notes = {};
     bool has_max_in_flight_bytes = false;
-    std::uint64_t memory_limit = 0;  // of its host; 0 if there is none
+    std::uint64_t memory_limit = 0;               // of its host; 0 if there is none
     std::chrono::milliseconds max_letter_age{0};  // 0: dead letters are kept
     std::vector<state_item> inventory = {};
     file_sharing shared_files = file_sharing::none;

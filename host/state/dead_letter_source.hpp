@@ -89,7 +89,7 @@ private:
     std::uint64_t given_ = 0;
     std::chrono::steady_clock::time_point next_read_;  // that the rate allows
     std::unique_ptr<replay_claim> claim_;              // only on a state server
-    task_thread thread_;  // the last member: it ends before what it uses
+    task_thread thread_;                               // the last member: it ends before what it uses
 };
 
 // The endpoint over it, at inputs only. Its configuration: {"ids", "route", "endpoint", "class", "since", "until", "error", "limit"},

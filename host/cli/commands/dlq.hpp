@@ -14,9 +14,9 @@ namespace mqb::host {
 
 // Where the letters are.
 struct dlq_place {
-    std::string state_dir;             // --state-dir; empty: not given
-    std::string state_dir_of_file;     // the key state_dir of a route file that was given; empty: none
-    std::vector<std::string> secrets;  // of such a file: taken out of what is printed
+    std::string state_dir;                             // --state-dir; empty: not given
+    std::string state_dir_of_file;                     // the key state_dir of a route file that was given; empty: none
+    std::vector<std::string> secrets;                  // of such a file: taken out of what is printed
     std::shared_ptr<state::state_server> server = {};  // null: they are in the state directory
 };
 // Prints the error if there is none.
@@ -64,9 +64,9 @@ struct dlq_replay_options {
     plugin_options plugins;
     letter_selection which;
     bool json = false;
-    bool force = false;      // also replay the records that would be skipped
-    bool unchanged = false;  // bypass the input middlewares
-    std::uint32_t rate = 0;  // messages per second; 0: no limit
+    bool force = false;       // also replay the records that would be skipped
+    bool unchanged = false;   // bypass the input middlewares
+    std::uint32_t rate = 0;   // messages per second; 0: no limit
     std::string target = {};  // the route that sends them; empty: their own
 };
 // Sends letters through their routes again: the host that runs on the directory does it, and where none runs, this
