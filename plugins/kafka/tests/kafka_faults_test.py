@@ -144,18 +144,22 @@ class Faults(exactly_once.Case):
         name = bytes([len(self.name) + 1]) + self.topic().encode()
         group_and_topic = name + b"\x02" + name
         not_coordinator = struct.pack(">h", kafka.KafkaError.NOT_COORDINATOR)
-        errors = [not_coordinator] * 2  # for the plugin's request, and then librdkafka's
+        errors = []
 
         def refuse(data):
             if errors and is_one_frame(data) and group_and_topic in data:
                 return data[:-4] + errors.pop() + data[-2:]
             return data
 
-        self.produce(numbers(10))
         self.rewrite(refuse)
-        running = self.drain(self.source(**self.proxied()), file("out"))
-        self.assertIn("Failed to fetch committed offsets", running.text)
-        self.assertEqual(self.lines(), numbers(10))
+        for first in range(0, 50, 10):  # under load, the second error can miss librdkafka's request
+            errors[:] = [not_coordinator] * 2  # for the plugin's request, and then librdkafka's
+            self.produce(numbers(10, first))
+            running = self.drain(self.source(**self.proxied()), file("out"))
+            self.assertEqual(self.lines(), numbers(first + 10))
+            if "Failed to fetch committed offsets" in running.text:
+                return
+        self.fail("librdkafka's request was never refused")
 
     def test_an_offset_lookup_answered_after_a_rebalance_does_not_move_the_partition(self):
         held, released = threading.Event(), threading.Event()
