@@ -123,7 +123,7 @@ private:
 };
 
 // Without a stage it is only asked for promises.
-class mock_factory final : public core::endpoint_factory {
+class mock_factory : public core::endpoint_factory {
 public:
     explicit mock_factory(test_stage* stage = nullptr) : stage_(stage) {}
     std::uint32_t sides() const noexcept override { return core::consumer_side | core::publisher_side; }
@@ -150,6 +150,12 @@ public:
 
 private:
     test_stage* const stage_;
+};
+
+// Its option `to` becomes a route of its own, as in a run. A test opens no endpoint plugin that could declare this.
+class buffer_mock_factory final : public mock_factory {
+public:
+    std::string_view schema() const noexcept override { return R"({"additionalProperties": true, "x-mqb-traits": {"forwards": []}})"; }
 };
 
 class any_store final : public core::store_factory {
@@ -206,7 +212,8 @@ core::route_definition without_steps(core::route_definition route, const std::ve
 }
 
 void add_stand_ins(const config::type_names& unknown, config::known_types& to) {
-    for (const std::string& name : unknown.endpoints) to.endpoints.add(name, std::make_shared<mock_factory>());
+    for (const std::string& name : unknown.endpoints)
+        to.endpoints.add(name, name == "disk_buffer" ? std::make_shared<buffer_mock_factory>() : std::make_shared<mock_factory>());
     for (const std::string& name : unknown.stores) to.stores.add(name, std::make_shared<any_store>());
 }
 

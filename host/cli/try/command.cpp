@@ -80,10 +80,11 @@ loaded_routes load_for_trial(const try_options& options) {
 }
 
 const config::planned_route& route_to_try(const loaded_routes& loaded, const std::string& name) {
+    const auto written = std::ranges::count(loaded.routes, std::string{}, &config::planned_route::feeder);
     std::vector<std::string> names;
     for (const config::planned_route& route : loaded.routes) {
         names.push_back(route.definition.name);
-        if (name.empty() ? loaded.routes.size() > 1 : name != names.back()) continue;
+        if (name.empty() ? written > 1 || !route.feeder.empty() : name != names.back()) continue;
         if (!route.broken.empty()) throw std::invalid_argument(route.broken);
         return route;
     }
