@@ -51,6 +51,9 @@ void find(const json::object& schema, const json::value& value, const std::strin
 std::vector<nested_place> nested_places(const json::object& schema, const json::object& config, std::uint32_t side) {
     std::vector<nested_place> out;
     find(schema, config, {}, side, out);
+    // With this trait, the host makes `to` the output of another route and does not pass it to the plugin.
+    const json::object* traits = as_object(schema.if_contains("x-mqb-traits"));
+    if (traits && traits->contains("forwards")) std::erase_if(out, [](const nested_place& place) { return place.path == "/to"; });
     return out;
 }
 
