@@ -6,6 +6,7 @@ import sys
 from servers import CACHE
 
 sys.path.insert(0, f"{CACHE}/parquet-oracles")
+sys.modules["numpy"] = None  # pyarrow works without NumPy, but refuses Debian's version, which MkDocs installs
 duckdb = importlib.import_module("duckdb")
 pa = importlib.import_module("pyarrow")
 pq = importlib.import_module("pyarrow.parquet")
