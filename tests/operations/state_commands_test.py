@@ -264,8 +264,8 @@ class Releases(Case, deployment.Case):
         self.call("run", routes, "--drain")
         return [json.loads(line) for line in self.lines()]
 
-    def test_o11_a78fc15(self) -> None:
-        self.extract("a78fc15")
+    def move_fixtures_of(self, release: str) -> None:
+        self.extract(release)
         self.assertEqual(len(content_of(self.folder / "state")["letters"]), 3)
         row = {"id": 4, "shop": "a", "amount": 5}
         self.append([json.dumps(row)], "rows")
@@ -277,8 +277,14 @@ class Releases(Case, deployment.Case):
         self.round_trip("aggregate.json", "totals")
         self.assertEqual([line["totals"]["sum"] for line in self.output_of("aggregate.json")], [40, 50, 60, 65])
 
+    def test_o11_a78fc15(self) -> None:
+        self.move_fixtures_of("a78fc15")
+
     def test_o11_ee04f1f(self) -> None:
-        """The fixture of this release has only checkpoint files, so the test arranges them as a state directory."""
+        self.move_fixtures_of("ee04f1f")
+
+    def test_o11_ee04f1f_checkpoints_of_plugins(self) -> None:
+        """This fixture has only checkpoint files, so the test arranges them as a state directory."""
         self.configure({"r": route(file("in"), file("out"))})
         (self.folder / "state").mkdir(mode=0o700)
         for plugin, fixture in json.loads((OLD_DATA / "checkpoints-ee04f1f.json").read_text()).items():
