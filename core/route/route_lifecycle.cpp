@@ -353,6 +353,7 @@ void running_route::look_at_requests() {
     if (wanted == paused_ || shutdown_->is_stopping()) return;
     if (wanted) return pause_for("paused");
     paused_ = false;
+    links_.reads = chain_links::reading::ahead;  // also for a receive that began in the pause
     status_->set_quiet(false);
     input_->book->resume();
     log_.write_uncollapsed(log_level::info, definition_.name, {}, "resumed");
@@ -463,6 +464,11 @@ constexpr std::uint64_t first_making_pause_ns = 100'000'000;
 
 std::uint64_t in_nanoseconds(std::chrono::milliseconds time) {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
+}
+
+bool contains_fanin(const endpoint_definition& input) {
+    const auto is_merged = [&](const nested_definition& inner) { return input.type == "fanin" || contains_fanin(inner.endpoint); };
+    return std::ranges::any_of(input.nested, is_merged);
 }
 
 void add_essential_outputs(const endpoint_definition& output, std::vector<std::string>& names) {
@@ -612,7 +618,10 @@ void running_route::set_up() {
         can_nack_ = (promised->input.dispositions & bit(disposition::nack)) != 0;
         can_reject_ = (promised->input.dispositions & bit(disposition::reject)) != 0;
         const bool redelivers = promised->input.has(promises::acknowledges) && !input_->leaf.has(promises::emptied_at_stop);
-        if (in_place_ && redelivers) gap_ = order_gap::none;
+        // A fanin keeps the order of its durable inputs, and reports what that costs the others.
+        const bool step_acks_early = input_->leaf.has(promises::acknowledges) && !promised->input.has(promises::acknowledges);
+        const bool merges_durable = !step_acks_early && input_->leaf.has(promises::keeps_position) && contains_fanin(definition_.input);
+        if (in_place_ && (redelivers || merges_durable)) gap_ = order_gap::none;
     }
     if (input_->leaf.has(promises::returns_failures)) {
         announcer_.emplace(*input_->link);

@@ -48,14 +48,16 @@ errand join_consumer::fill(receive_call& c) {
 }
 
 errand join_consumer::read_until_ready(receive_call& c) {
+    bool is_paused = false;  // a step below then cancels every receive at once
     for (status answer = status::cancelled;;) {
         const bool is_at_end = answer == status::end && !(links_ && (links_->more_will_come() || links_->settling() != 0));
         end_groups(is_at_end || (stops_ && would_lose()));
         if (auto batch = take_ready(c)) co_return give(c, std::move(batch));
         if (answer == status::end && has_messages()) co_return status::ok;
-        if (answer != status::cancelled || reading_.is_requested || stops_) co_return answer;
+        if (answer != status::cancelled || reading_.is_requested || stops_ || is_paused) co_return answer;
         taken_ptr from;
         answer = co_await read_until_due(c, from);
+        is_paused = !from && links_ && links_->reads == chain_links::reading::paused;
         if (from) gather(from), answer = status::cancelled;
     }
 }

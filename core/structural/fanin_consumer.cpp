@@ -148,11 +148,12 @@ void fanin_consumer::take_turn() {
 }
 
 status fanin_consumer::settle(settle_call& request) {
-    const fanin_part& part = *static_cast<const fanin_part*>(request.batch);
+    fanin_part& part = *static_cast<fanin_part*>(request.batch);
     entries_.clear();
     for (std::uint32_t index = 0; index < request.entries.count; ++index) {
         entries_.push_back(request.entries.copy(index));
         entries_.back().index += part.offset;
+        if (entries_.back().what != disposition::reply_more) ++part.settled;
     }
     settle_call shifted;
     shifted.batch = part.batch.get();
@@ -161,7 +162,10 @@ status fanin_consumer::settle(settle_call& request) {
     return part.book->settle(shifted);  // never pending
 }
 
-void fanin_consumer::free_batch(void* batch) { delete static_cast<fanin_part*>(batch); }
+void fanin_consumer::free_batch(void* batch) {
+    const std::unique_ptr<fanin_part> part(static_cast<fanin_part*>(batch));
+    if (part->settled < part->messages.size()) inputs_[part->input_number]->note_abandoned(part->messages.size() - part->settled);
+}
 
 void fanin_consumer::cancel(call& request) {
     if (const auto found = errands_.find(&request); found != errands_.end()) return found->second.request();

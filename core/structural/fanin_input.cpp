@@ -140,6 +140,7 @@ std::unique_ptr<fanin_part> fanin_input::take(const receive_call& request) {
     part->book = book_.get();
     part->batch = batch_;
     part->offset = taken_;
+    part->input_number = number_;
     const std::uint32_t count = std::min(unread(), request.max_messages);
     part->messages.reserve(count);
     std::uint64_t bytes = 0;
@@ -174,10 +175,14 @@ void fanin_input::retire() {
 }
 
 void fanin_input::drop_unread() {
-    if (batch_ && !promised_.has(promises::acknowledges))
-        on_warning(path_ + ": " + std::to_string(unread()) +
-                   " messages that were read ahead are lost, because this input cannot redeliver");
+    const std::uint64_t count = std::exchange(abandoned_, 0) + unread();
     batch_.reset();
+    if (count == 0 || redelivers()) return;
+    const std::string text = path_ + ": " + std::to_string(count) + " messages were read but not delivered; they are lost";
+    if (promised_.has(promises::acknowledges)) return on_warning(text + " unless the source repeats them, which a pipe cannot");
+    on_count("source_gaps", 1);
+    on_count("messages_missed", static_cast<std::int64_t>(count));
+    on_warning(text + ", because this input cannot redeliver");
 }
 
 void fanin_input::give_up() {

@@ -15,6 +15,8 @@ struct fanin_part {
     ledger* book = nullptr;
     std::shared_ptr<void> batch;  // its last owner frees it
     std::uint32_t offset = 0;
+    std::uint32_t settled = 0;
+    std::uint64_t input_number = 0;
     std::vector<message> messages;  // with lanes that no other input has
 };
 
@@ -42,6 +44,8 @@ public:
     }
     // Requires unread messages.
     [[nodiscard]] std::unique_ptr<fanin_part> take(const receive_call& request);
+    // For messages that were freed unsettled. give_up() reports them, unless the source redelivers.
+    void note_abandoned(std::uint64_t count) noexcept { abandoned_ += count; }
     void pass_events_on();
     // It has ended, or was found empty by a drain.
     [[nodiscard]] bool is_exhausted() const noexcept;
@@ -89,7 +93,8 @@ private:
     std::shared_ptr<void> batch_;  // of read_, while it has unread messages
     std::vector<std::function<void()>> lane_events_;
     failure error_{status::ok, {}};
-    std::uint64_t round_ = 0;  // in which the last read started
+    std::uint64_t round_ = 0;      // in which the last read started
+    std::uint64_t abandoned_ = 0;  // not reported yet
     std::uint32_t taken_ = 0;
     std::uint32_t failures_ = 0;  // of consecutive reads
     phase phase_ = phase::idle;

@@ -26,6 +26,8 @@ struct fanin_bench final : logger, event_sink {
     log_level lowest() const noexcept override { return log_level::error; }
     void write(log_level, std::string_view, std::string_view, std::string_view) noexcept override {}
     void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t, std::uint64_t) override { ending.push_back(lanes[0]); }
+    void on_warning(std::string_view text) override { warnings.emplace_back(text); }
+    void on_count(std::string_view name, std::int64_t delta) override { missed += name == "messages_missed" ? delta : 0; }
 
     hand_leaf* add(settle_unit unit, std::uint32_t flags = promises::acknowledges | promises::keeps_position) {
         auto source = std::make_unique<hand_leaf>();
@@ -69,6 +71,8 @@ struct fanin_bench final : logger, event_sink {
     hand_leaf* queue = nullptr;
     ledger_bench::upper_receive upper;
     std::vector<std::uint64_t> ending;
+    std::vector<std::string> warnings;
+    std::int64_t missed = 0;
 };
 
 }  // namespace
@@ -194,4 +198,21 @@ TEST_CASE("Q10 fanin: a pause takes what was read ahead and starts no read") {
     CHECK(bench.fanin->receive(bench.upper) == status::ok);
     CHECK(bench.upper.messages.empty());
     CHECK(bench.journal->asked.size() == 1);
+}
+
+TEST_CASE("Q10 fanin: a failure reports the undelivered messages of a pipe or a broadcast once") {
+    for (const bool is_pipe : {true, false}) {
+        fanin_bench bench;
+        hand_leaf* const transient = bench.add(settle_unit::message, is_pipe ? std::uint32_t{promises::acknowledges} : 0U);
+        REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
+        bench.upper.max_messages = 1;
+        bench.complete(transient, status::ok);
+        bench.fanin->free_batch(bench.upper.batch);
+        bench.complete(bench.journal, status::ok);
+        bench.links.stop();
+        bench.links.stop();
+        REQUIRE(bench.warnings.size() == 1);
+        CHECK(bench.warnings[0].starts_with("input: 2 messages were read but not delivered"));
+        CHECK(bench.missed == (is_pipe ? 0 : 2));
+    }
 }

@@ -36,6 +36,18 @@ class Fanin(routes.Case):
         self.stop(running)
         self.assert_delivered(running.ledgers()["r"], 2, "stopped")
 
+    def test_Q10_a_stop_sends_nothing_past_a_failed_message_of_a_durable_input(self) -> None:
+        source = fanin(log=self.append(["first", "second"]), live={"memory": {"topic": "t"}})
+        target = self.scripted({"answer": "again", "not_before_ms": 600_000})
+        target["scripted"]["ordered"] = True
+        running = self.host(r=route(source, target, batch_size=1, send_window=1, concurrency=1, require=["ordered"]))
+        self.until(lambda: self.status(running).get("received") == 2)
+        self.assertEqual(self.bridge("pause", "r", "--state-dir", running.state).returncode, 0)
+        self.until_state(running, "paused")
+        running.process.terminate()
+        running.end()
+        self.assertEqual([payload for _, payload in self.sends()], ["first"])
+
     def test_Q10_a_kill_loses_nothing(self) -> None:
         source = fanin(a=self.append(numbers(300), "a"), b=self.append(numbers(300, 300), "b"))
         slow = file("out") | {"middlewares": [{"delay": {"delay_ms": 20}}]}

@@ -92,6 +92,19 @@ class Shapes(shape_broker.Case, routes.Case):
         self.stop(running)
         self.assertEqual(self.lines(), ["[1]"])
 
+    def test_a_join_after_a_filter_continues_after_a_pause(self):
+        """A group is larger than the filter's read-ahead, so the pause leaves one open."""
+        join = {"weak_join": {"group_by": "none", "expected_count": 2000, "timeout_ms": 600_000}}
+        source = through(self.append(['{"n":1}'] * 40_000), join, {"filter": "n == 1"})
+        running = self.host(r=route(source, through(file("out"), {"delay": {"delay_ms": 100}}), batch_size=64))
+        self.until(self.lines)
+        self.until_state(running)
+        self.assertEqual(self.bridge("pause", "r", "--state-dir", running.state).returncode, 0)
+        self.until_state(running, "paused")
+        self.until(lambda: self.status(running)["in_flight"] < 2000)
+        self.assertEqual(self.bridge("resume", "r", "--state-dir", running.state).returncode, 0)
+        self.until(lambda: len(self.lines()) == 20)
+
     def test_the_end_of_a_drain_waits_for_a_member_that_comes_again(self):
         service = self.scripted({"response": "1"}, {"answer": "again"}, {"response": "2"})
         service["scripted"]["responds"] = True
