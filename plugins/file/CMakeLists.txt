@@ -30,7 +30,7 @@ if(COMMAND mqb_add_test)
         output/part_directory_test.cpp output/periodic_sync_test.cpp output/publisher_csv_test.cpp output/publisher_parts_test.cpp
         output/publisher_rolling_test.cpp output/publisher_sync_test.cpp output/publisher_test.cpp output/rolled_files_test.cpp
         output/target_test.cpp packed/batch_packer_test.cpp packed/packed_input_test.cpp packed/packing_test.cpp
-        packed/sealed_pieces_test.cpp testing/pread_under_test.cpp testing/sync_under_test.cpp)
+        packed/sealed_pieces_test.cpp testing/pread_under_test.cpp testing/sync_under_test.cpp whole/removal_test.cpp)
 endif()
 # By themselves: a case that one subject of a file skips is skipped for all of its endpoint.
 if(TARGET mqbridge AND MQB_BUILD_TESTS)

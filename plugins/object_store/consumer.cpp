@@ -56,6 +56,7 @@ consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<std::uint64_t>(made), config_(with), format_(formats::make_format(made, with, MQB_SIDE_CONSUMER)), context_(made),
       byte_budget_(made.byte_budget()) {
     state_.drains = made.drains();
+    if (with.unique_keys) host().warning("unique_keys: an object that is overwritten just before its removal can be lost unnoticed");
     if (with.is_whole()) {
         config_.on_change = change_policy::reread;
         config_.partition_columns = false;

@@ -30,7 +30,7 @@ public:
     s3_bucket(sdk::host_ref host, const config& with, const location& where, const std::string& endpoint, std::string bucket_path,
               std::string region, aws::endpoint_state& state)
         : where_(where), bucket_path_(std::move(bucket_path)), part_bytes_(with.part_bytes), properties_(with),
-          s3_(host, with, "s3", endpoint, std::move(region), state) {}
+          has_unique_keys_(with.unique_keys), s3_(host, with, "s3", endpoint, std::move(region), state) {}
 
     listing list(const std::string& prefix, const std::string& after, const std::string& continuation) override {
         aws::request request{"GET", bucket_path_ + '/', {{"list-type", "2"}, {"encoding-type", "url"}, {"prefix", where_.prefix + prefix}}};
@@ -117,6 +117,9 @@ public:
             if (archive) copy_object(object, *archive);
             delete_object(object);
         } catch (const aws::service_error& error) {
+            if (has_unique_keys_ && error.http_status == 412)
+                throw sdk::bad_config("unique_keys: ", url_of(object.key), " was overwritten and is kept, but another overwrite could be ",
+                                      "lost; give each upload its own key, or use `resume: true` instead of removing objects");
             if (error.code != "NoSuchKey" && error.code != "ConditionalRequestConflict" && error.http_status != 412) throw;
         }
     }
@@ -263,6 +266,7 @@ private:
     const std::string bucket_path_;  // empty if the bucket is in the host name
     const std::size_t part_bytes_;
     const object_properties& properties_;
+    const bool has_unique_keys_;
     bool sends_md5_ = false;
     aws::service s3_;
 };

@@ -63,9 +63,10 @@ public:
     bool take_over(const input_file& file, std::uint64_t place);
     // Files that are not there any more.
     void keep_only(const std::vector<file_identity>& there);
+    void forget(const file_identity& of);
+    const std::map<file_identity, saved_place>& places() const noexcept { return places_; }
 
 private:
-    void forget(const file_identity& of);
     void append(const file_identity& of, const saved_place& place);
     void write_anew();
 

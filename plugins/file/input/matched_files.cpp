@@ -26,11 +26,18 @@ constexpr std::uint64_t least_pause = 100'000'000;  // ns, between two lists
 
 constexpr auto identity_of = [](const input_file& file) { return file_identity{file.device(), file.inode()}; };
 
+bool is_readable_at(const std::string& path, const saved_place& place) try {
+    input_file bytes(path);
+    bytes.open(true);
+    return is_in(place, bytes);
+} catch (const sdk::failure&) { return false; }
+
 }  // namespace
 
 matched_files::matched_files(const config& chosen, sdk::host_ref host, bool drains)
     : config_(chosen), host_(host), drains_(drains), is_packed_(!chosen.packed().is_plain()) {
     if (chosen.is_group()) table_.emplace(chosen.position_file(true), chosen.is_array());
+    if (chosen.is_group() && chosen.record_start) unfinished_.emplace(chosen.position_file(true) + ".waiting");
 }
 
 bool matched_files::open() {
@@ -47,6 +54,10 @@ bool matched_files::open() {
         const std::string note = table_->open();
         if (!note.empty()) host_.warning("file source '", config_.path, "': ", note);
         if (!has_listed_) is_new_group_ = !table_->has_begun();
+    }
+    if (unfinished_) {
+        const std::string note = unfinished_->open();
+        if (!note.empty()) host_.warning("file source '", config_.path, "': ", note);
     }
     if (!has_listed_) log_start();
     if (next_.empty() && (drains_ || !has_listed_ || host_.now() - listed_ >= pause_)) list();
@@ -141,6 +152,29 @@ void matched_files::list() {
             return at == all_.end() || is_another(at->second.born, place.born) ? std::string() : at->second.path;
         });
     if (table_ && table_->size() > 2 * there.size() + places_to_spare) table_->keep_only(there);
+    if (unfinished_ && is_first) report_missing_records();
+    if (unfinished_) forget_departed_records();
+}
+
+// The file may have been renamed within the pattern, or restored under its name.
+void matched_files::report_missing_records() {
+    const std::map<file_identity, saved_place> places = unfinished_->places();
+    for (const auto& [identity, place] : places) {
+        const auto entry = all_.find(identity);
+        if (entry != all_.end() && is_readable_at(entry->second.path, place)) continue;
+        if (!is_readable_at(place.path, place))
+            sdk::broker::report_gap(host_, sdk::join("file source '", place.path, "' was removed, renamed or truncated while the route ",
+                                                     "was stopped, so its last record is not delivered; let `path` match rotated names"));
+        unfinished_->forget(identity);
+    }
+}
+
+// A file leaves all_ only after its record has been settled or reported.
+void matched_files::forget_departed_records() {
+    std::vector<file_identity> departed;
+    for (const auto& [identity, place] : unfinished_->places())
+        if (!all_.contains(identity)) departed.push_back(identity);
+    for (const file_identity& identity : departed) unfinished_->forget(identity);
 }
 
 bool matched_files::has_left() {
@@ -240,6 +274,7 @@ matched_files::file matched_files::open_next() {
     one.is_new = false;
     if (!is_read) {
         sdk::broker::report_gap(host_, sdk::join("file source '", one.path, "' was truncated or replaced: it is read from its beginning"));
+        if (unfinished_) unfinished_->forget(identity);
         one.print = {};
         next_.push_front(identity);
         return nullptr;
@@ -282,6 +317,8 @@ matched_files::sight matched_files::look(std::uint64_t unread) {
     const bool is_cut = now.bytes.is_cut();
     left_at_ = drains_ || is_cut ? now.bytes.position() : now.bytes.position() - unread;
     const sight next = drains_ || is_cut ? sight::ended : sight::moved;
+    if (unfinished_ && next == sight::moved && unread > 0 && !unfinished_->places().contains(identity_of(now.bytes)))
+        unfinished_->save(now.bytes, now.bytes.position());
     if (reading_ + 1 < files_.size()) return next;
     if (is_cut && !now.lost) {
         set_lost(now);
@@ -307,6 +344,7 @@ void matched_files::set_lost(read_file& cut) {
     sdk::broker::report_gap(host_,
                             sdk::join("file source '", cut.bytes.path(), "' was truncated; data appended since the last poll may be ",
                                       "lost. It is read from its beginning"));
+    if (unfinished_) unfinished_->forget(identity_of(cut.bytes));
     cut.lost = true;
     if (const auto at = all_.find(identity_of(cut.bytes)); at != all_.end()) at->second.print = {}, at->second.read_size = 0;
 }
@@ -346,6 +384,7 @@ void matched_files::settle(std::uint64_t number, std::uint64_t end, std::uint32_
     const auto at = std::ranges::find_if(files_, [&](const file& one) { return one->number == number; });
     if (at == files_.end()) return;
     read_file& of = **at;
+    if (unfinished_ && !of.lost && end >= of.bytes.size()) unfinished_->forget(identity_of(of.bytes));
     if (!of.lost && table_->save(of.bytes, end)) of.settled = end;
     of.unsettled -= std::min<std::uint64_t>(of.unsettled, messages);
     leave_settled();

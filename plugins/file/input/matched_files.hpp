@@ -55,6 +55,8 @@ private:
     void hold(const input_file& bytes);
     void queue_departed();
     void report_vanished();
+    void report_missing_records();
+    void forget_departed_records();
     void remember_path(const input_file& bytes, const saved_place& read);
     void report_repeat(const input_file& bytes);
     // Says so, once for each path.
@@ -76,6 +78,8 @@ private:
     sdk::host_ref host_;
     bool drains_, is_packed_;
     std::optional<place_table> table_;
+    // The files of a group that end with an undelivered multi-line record, so that the next run notices their absence.
+    std::optional<place_table> unfinished_;
     std::map<file_identity, known> all_;
     std::deque<file_identity> next_;  // those with something to read, in order; of one pass
     std::deque<file> files_;

@@ -368,3 +368,21 @@ TEST_CASE("H06: records do not wait in more files than can stay open") {
     for (const auto& entry : fs::directory_iterator(dir.path)) fs::remove(entry);
     CHECK(input.next().size() == 256);
 }
+
+TEST_CASE("H06: a waiting record whose file leaves the pattern between two runs is reported once") {
+    scratch dir;
+    write_file(dir / "a.log", "1\n one\n");
+    write_file(dir / "b.log", "2\n two\n");
+    CHECK(reader(dir, group, false, "*.log", joined_for_an_hour).all().empty());
+    fs::rename(dir / "a.log", dir / "a.old");
+    fs::rename(dir / "b.log", dir / "c.log");
+    {
+        reader second(dir, group, true, "*.log", joined_for_an_hour);
+        CHECK(second.all() == texts{"2\n two"});
+        REQUIRE(second.host.warnings.size() == 1);
+        CHECK(second.host.warnings[0].find("a.log' was removed") != std::string::npos);
+    }
+    fs::remove(dir / "c.log");
+    const reader third(dir, group, false, "*.log", joined_for_an_hour);
+    CHECK(third.host.warnings.empty());
+}

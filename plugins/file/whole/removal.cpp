@@ -1,11 +1,14 @@
 #include "removal.hpp"
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "arrivals.hpp"
@@ -64,6 +67,16 @@ void prepare_archive(const std::string& archive, const std::string& pattern) {
 
 }  // namespace
 
+std::string check_remote_delete(const config& settings, std::uint32_t volume_type) {
+    // NFS, CIFS, SMB2, Ceph and FUSE. Older kernel headers lack some of the names.
+    constexpr std::array<std::uint32_t, 5> remote_types{0x6969, 0xff534d42, 0xfe534d42, 0x00c36400, 0x65735546};
+    if (settings.move_to || std::ranges::count(remote_types, volume_type) == 0) return {};
+    std::string text = sdk::join("delete: '", settings.path, "' is on a network file system, where a file can be deleted unnoticed ",
+                                 "while its writer pauses for longer than `stable_for`; use `move_to`");
+    if (!settings.stable_for_ms) throw sdk::bad_config(text, ", or set `stable_for`");
+    return text;
+}
+
 void file_remover::prepare(bool drains) const {
     const std::string& pattern = settings_.path_text();
     const std::string directories = pattern.ends_with("**") ? pattern + '/' : sibling_path(pattern, "");
@@ -73,6 +86,10 @@ void file_remover::prepare(bool drains) const {
         if (::eaccess(inbox.c_str(), W_OK) != 0) check_write(errno, inbox);
     }
     if (settings_.move_to) prepare_archive(*settings_.move_to, pattern);
+    struct statfs volume {};
+    if (::statfs(pattern_folder(pattern).c_str(), &volume) != 0) return;
+    const std::string warning = check_remote_delete(settings_, static_cast<std::uint32_t>(volume.f_type));
+    if (!warning.empty()) host_.warning(warning);
 }
 
 void file_remover::recover(const std::string& taken) const {

@@ -8,6 +8,10 @@
 
 namespace mqb::file::whole {
 
+// On a network file system, nothing reveals a writer on another machine, so `delete` needs a stated `stable_for`.
+// `volume_type` is the f_type of statfs. Returns a warning, or an empty text.
+std::string check_remote_delete(const config& settings, std::uint32_t volume_type);
+
 class file_remover {
 public:
     // The settings must outlive it.

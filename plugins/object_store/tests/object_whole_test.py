@@ -69,6 +69,18 @@ class S3(Whole, Case):
         self.assertIn("unique_keys: true", running.text)
         self.assertEqual(self.content("in"), {"a": b"1"})
 
+    def test_P02_an_overwrite_despite_unique_keys_fails_the_route(self):
+        """The join withholds the first acknowledgement until a second message arrives."""
+        self.put({"a": b"1"})
+        join = {"weak_join": {"group_by": "none", "expected_count": 2, "timeout_ms": 600_000}}
+        source = self.place("in", delete=True, polling_interval_ms=20, **self.removal) | {"middlewares": [join]}
+        running = self.host(r=route(source, file("out")))
+        self.until(lambda: self.status(running).get("received") == 1)
+        self.put({"a": b"2", "b": b"3"})
+        self.assertNotEqual(running.end(), 0)
+        self.assertIn("was overwritten and is kept", running.text)
+        self.assertEqual(self.content("in")["a"], b"2")
+
 
 class Azure(Whole, Case):
     @classmethod
