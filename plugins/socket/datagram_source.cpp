@@ -13,6 +13,10 @@ public:
 
     int descriptor() const noexcept override { return socket_.get(); }
     bool has_backlog() const noexcept override { return has_datagram_; }
+    void finish() override {
+        report_drops();
+        source::finish();
+    }
 
     void take(sdk::batch& batch, const formats::batch_limits& limits) override {
         constexpr int max_datagrams = 1024;

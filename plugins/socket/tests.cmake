@@ -1,2 +1,5 @@
 mqb_add_python_test(e2e.socket socket_test.py PLUGINS socket)
 mqb_add_python_test(conformance.socket web/conformance_test.py -k test_socket PLUGINS socket)
+mqb_add_python_test(conformance.socket_udp web/conformance_test.py -k test_udp_socket PLUGINS socket)
+mqb_add_python_test(conformance.socket_unix web/conformance_test.py -k test_unix_socket PLUGINS socket)
+mqb_add_python_test(conformance.socket_unixgram web/conformance_test.py -k test_unixgram_socket PLUGINS socket)

@@ -8,8 +8,8 @@ import web
 
 
 class Suite(web.Case):
-    def run_suite(self, name):
-        text = (servers.HERE / "../../plugins" / name / "conformance.json").read_text()
+    def run_suite(self, name, subject="conformance.json"):
+        text = (servers.HERE / "../../plugins" / name / subject).read_text()
         config = self.write("conformance.json", text.replace("${PORT}", str(self.port)))
         done = subprocess.run(
             [bridge.BINARY, "conformance", bridge.PLUGINS / f"libmqb_{name}.so", "--config", config, "--limit", "90000"],
@@ -31,6 +31,15 @@ class Suite(web.Case):
 
     def test_socket(self):
         self.run_suite("socket")
+
+    def test_udp_socket(self):
+        self.run_suite("socket", "tests/conformance_udp.json")
+
+    def test_unix_socket(self):
+        self.run_suite("socket", "tests/conformance_unix.json")
+
+    def test_unixgram_socket(self):
+        self.run_suite("socket", "tests/conformance_unixgram.json")
 
     def test_websocket(self):
         self.run_suite("websocket")

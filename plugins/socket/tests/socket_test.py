@@ -1,6 +1,7 @@
 """The socket endpoint against rsyslog, logger and Python's sockets."""
 
 import os
+import signal
 import socket
 import subprocess
 
@@ -147,6 +148,18 @@ class Sockets(web.Case):
     def test_P04_an_idle_connection_is_closed(self):
         self.collect(idle_timeout_ms=100)
         self.assertEqual(web.read_to_end(self.connect()), b"")
+
+    def test_P04_datagrams_that_the_kernel_drops_are_counted(self):
+        running = self.collect(listen=f"udp://127.0.0.1:{self.port}", format="datagram")
+        running.process.send_signal(signal.SIGSTOP)
+        os.waitpid(running.process.pid, os.WUNTRACED)
+        with socket.socket(type=socket.SOCK_DGRAM) as sender:
+            for _ in range(400):
+                sender.sendto(b"x" * 60_000, ("127.0.0.1", self.port))
+        running.process.send_signal(signal.SIGCONT)
+        self.assertTrue(running.wait_for("the kernel has dropped datagrams"), running.text)
+        self.stop(running)
+        self.assertGreater(self.counts(running)["datagrams_dropped"], 0)
 
     def test_P04_both_sides_are_at_most_once(self):
         for ends in ((self.listener(), file("out")), (self.append(["a"]), self.remote()[1])):
