@@ -109,7 +109,7 @@ if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
     mqb_install_package(mqbridge-sdk ARCH_INDEPENDENT)
 
     if(TARGET mqb_core AND TARGET mqb_loading)
-        mqb_export(mqbridge mqb_asio mqb_re2 mqb_yaml mqb_type_model mqb_engine mqb_expressions mqb_builtins mqb_core mqb_loading mqb_state mqb_config mqb_running mqb_embedding)
+        mqb_export(mqbridge mqb_asio mqb_re2 mqb_yaml mqb_type_model mqb_engine mqb_expressions mqb_builtins mqb_core mqb_dropin mqb_loading mqb_state mqb_config mqb_running mqb_embedding)
         foreach(target IN ITEMS mqb_core mqb_loading mqb_state mqb_embedding)
             if(TARGET ${target})
                 target_include_directories(${target} INTERFACE "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/mqbridge>")

@@ -4,6 +4,7 @@
 #include "host/cli/command_words.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/commands/mistyped.hpp"
+#include "host/cli/commands/new_plugin.hpp"
 #include "host/cli/env_files.hpp"
 #include "host/cli/isolation/child_main.hpp"
 #include "host/cli/logs/journal.hpp"
@@ -11,7 +12,9 @@
 #include "host/config/environment.hpp"
 #include "host/config/scalar.hpp"
 #include "host/loading/describe.hpp"
+#include "host/loading/drop_in.hpp"
 #include "host/runtime/scrubber.hpp"
+#include "sdk/dropin/file_name.hpp"
 
 #include <mqb/status.h>
 #include <mqb/base/text.hpp>
@@ -43,6 +46,7 @@ struct words {
     plugins_options plugins;
     describe_options describe;
     new_plugin_options plugin;
+    std::string plugin_language;
 };
 
 bool has_route_variables() {
@@ -95,6 +99,7 @@ void add_check(CLI::App& app, check_options& into) {
     command.add_flag("--json", into.json, "Print the diagnostics, guarantees and connection results as JSON");
     command.add_flag("--connect", into.connect, "Also connect to the endpoints of each enabled route, without reading or sending messages");
     command.add_flag("--strict", into.strict, "Exit with code 2 if there is any warning");
+    command.add_flag("--separate-files", into.has_separate_files, "Check each file of a directory separately, as run does with this option");
     command.add_option("--state-dir", into.state_dir, "State directory of a running host, whose ports and files --connect does not try")
         ->type_name("DIR");
 }
@@ -123,13 +128,16 @@ void add_describe(CLI::App& app, describe_options& into) {
     command.add_flag("--json", into.json, "Print the JSON Schema and the capabilities as JSON");
 }
 
-void add_new(CLI::App& app, new_plugin_options& into) {
+void add_new(CLI::App& app, new_plugin_options& into, std::string& language) {
     CLI::App& command = add_command(app, "new", "Create a route file or a plugin project", "mqbridge new plugin pulsar");
     command.require_subcommand(1);
     CLI::App& plugin =
         add_command(command, "plugin", "Create a plugin project that is ready to build", "mqbridge new plugin pulsar ~/src/mqb-pulsar");
     plugin.add_option("name", into.name, "The name that route files will use for the endpoint")->required()->type_name("NAME");
     plugin.add_option("directory", into.directory, "A new or empty directory for the project (default: NAME)")->type_name("DIR");
+    plugin.add_option("--language", language, "The language of the plugin (default: cpp)")
+        ->type_name("LANGUAGE")
+        ->check(CLI::IsMember({"cpp", "python"}));
 }
 
 // Adds --env-file to every command that loads plugins or finds a state directory.
@@ -192,6 +200,13 @@ int run_conformance(int count, char** arguments) {
     std::error_code error;
     std::string program = std::filesystem::read_symlink("/proc/self/exe", error).replace_filename("mqbridge-conformance");
     std::vector<char*> command{program.data()};
+    std::string runner_flag = "--runner";
+    std::string runner;
+    if (std::any_of(arguments, arguments + count, dropin::is_manifest)) {
+        runner = loading::find_runner(loading::search_options::from_environment()).string();
+        command.push_back(runner_flag.data());
+        command.push_back(runner.data());
+    }
     command.insert(command.end(), arguments, arguments + count);
     command.push_back(nullptr);
     if (!error) {
@@ -254,13 +269,14 @@ int run_command_line(int count, char** arguments) {
     add_plugins(app, to.plugins);
     add_describe(app, to.describe);
     add_state_commands(app, to.state);
-    add_new(app, to.plugin);
+    add_new(app, to.plugin, to.plugin_language);
     add_command(app, "conformance", "Run the conformance suite against a plugin", "mqbridge conformance ./libmqb_pulsar.so");
     command_actions actions{{app.get_subcommand("run"), [&] { return run(to.run); }},
                             {app.get_subcommand("check"), [&] { return check(to.check); }},
                             {app.get_subcommand("plugins"), [&] { return list_plugins(to.plugins); }},
                             {app.get_subcommand("describe"), [&] { return describe(to.describe); }},
-                            {app.get_subcommand("new")->get_subcommand("plugin"), [&] { return new_plugin(to.plugin); }}};
+                            {app.get_subcommand("new")->get_subcommand("plugin"),
+                             [&] { return to.plugin_language == "python" ? new_python_plugin(to.plugin) : new_plugin(to.plugin); }}};
     add_tool_commands(app, actions);
     for (CLI::App* command : app.get_subcommands(uses_state_server)) add_state_server_options(*command);
     add_env_file_options(app);

@@ -9,6 +9,7 @@ add_library(mqb_loading STATIC
     descriptor.cpp
     discovery.cpp
     disposable_thread.cpp
+    drop_in.cpp
     elf_file.cpp
     exit_guard.cpp
     factories.cpp
@@ -48,7 +49,7 @@ add_library(mqb_loading STATIC
     watchdog.cpp)
 add_library(mqb::loading ALIAS mqb_loading)
 target_compile_features(mqb_loading PUBLIC cxx_std_20)
-target_link_libraries(mqb_loading PUBLIC mqb_core mqb_plugin_api PRIVATE Boost::json ${CMAKE_DL_LIBS})
+target_link_libraries(mqb_loading PUBLIC mqb_core mqb_plugin_api PRIVATE mqb_dropin Boost::json ${CMAKE_DL_LIBS})
 set_target_properties(mqb_loading PROPERTIES EXPORT_NAME loading)
 
 mqb_add_test(loading_test LABEL unit

@@ -1,11 +1,13 @@
 #include "host/loading/catalogue.hpp"
 
 #include "core/text/near_match.hpp"
+#include "host/loading/drop_in.hpp"
 #include "host/loading/elf_file.hpp"
 #include "host/loading/sha256.hpp"
 #include "host/loading/sidecar.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/trust.hpp"
+#include "sdk/dropin/file_name.hpp"
 
 #include "plugin_packages.hpp"
 
@@ -30,6 +32,7 @@ bool lists_word(std::string_view list, std::string_view word) {
 
 // What a later release has added to the project's plugins yields to a user's plugin, which may have had that name first.
 bool is_replaceable(const found_file& found, std::string_view what) {
+    if (dropin::is_manifest(found.file)) return false;
     const auto* const known = std::ranges::find(packaged_types, name_in_file_name(found.file), &packaged_type::plugin);
     return !found.is_named && known != std::end(packaged_types) && lists_word(known->replaceable, what);
 }
@@ -60,7 +63,9 @@ struct plugin_catalogue::candidate {
     std::string why;            // unusable
     bool is_described = false;  // by its index, a child or itself
     description about;
+    std::shared_ptr<const dropin::manifest> manifest;  // of a drop-in plugin
 
+    [[nodiscard]] bool is_runner() const { return !found.is_shadowed && found.file.filename() == dropin::runner_file; }
     [[nodiscard]] bool is_usable() const { return !found.is_shadowed && why.empty(); }
     [[nodiscard]] bool offers(offer_kind kind, std::string_view name) const {
         return std::ranges::any_of(about.offers, [&](const offer& o) { return o.kind == kind && o.name == name; });
@@ -108,9 +113,20 @@ void plugin_catalogue::scan() {
         c.found = std::move(f);
         if (!c.found.is_shadowed) examine(c);
     }
+    if (std::ranges::any_of(files_, &candidate::is_runner)) return;
+    for (candidate& c : files_)
+        if (c.manifest) refuse(c, "needs the plugin command; add " + std::string{dropin::runner_file} + " to a plugin directory");
 }
 
 void plugin_catalogue::examine(candidate& c) {
+    if (dropin::is_manifest(c.found.file)) {
+        const core::result<drop_in> plugin = read_drop_in(c.found, options_);
+        if (!plugin) return refuse(c, plugin.error().text);
+        c.is_described = true;
+        c.about = plugin->about;
+        c.manifest = plugin->manifest;
+        return;
+    }
     if (std::string why = fault_in_file(c.found.file, c.facts); !why.empty()) return refuse(c, std::move(why));
     if (!c.found.is_named) {
         std::string why = fault_in_owners(c.found.file, options_.binary, c.found.is_beside_binary);
@@ -140,6 +156,10 @@ void plugin_catalogue::take_index(candidate& c) {
 }
 
 void plugin_catalogue::describe(candidate& c) {
+    if (c.manifest) {
+        if (const auto opened = open(c); !opened) refuse(c, opened.error().text);
+        return;
+    }
     core::result<description> about = children_.describe(c.found.file);
     if (!about) return refuse(c, about.error().text);
     c.is_described = true;
@@ -152,6 +172,13 @@ core::result<std::shared_ptr<const library>> plugin_catalogue::open(candidate& c
         if (std::ranges::find(options_.allowed_sha256, sum) == options_.allowed_sha256.end())
             return core::failure{core::status::bad_config, c.found.file.string() + ": its SHA-256 " + sum + " is not in the allow-list"};
     }
+    if (c.manifest) {
+        candidate& runner = *std::ranges::find_if(files_, &candidate::is_runner);  // without one, scan() has refused the manifest
+        if (!runner.why.empty()) return core::failure{core::status::bad_config, runner.found.file.string() + ": " + runner.why};
+        const auto command = open(runner);
+        if (!command) return command.error();
+        return open_drop_in(*c.manifest, c.found.file, **command);
+    }
     auto opened = library::open(c.found.file, std::chrono::seconds{30}, &c.facts.identity);
     if (const std::string changed = restore_signals(); !changed.empty())
         warn(c.found.file.string() + ": changed the handler of " + changed + " when it was loaded; the host restored it");
@@ -160,6 +187,7 @@ core::result<std::shared_ptr<const library>> plugin_catalogue::open(candidate& c
 
 std::string plugin_catalogue::open_by_name(std::string_view plugin) {
     for (candidate& c : files_) {
+        if (dropin::is_manifest(c.found.file)) continue;
         if (c.found.is_shadowed || (c.is_described ? c.about.name : name_in_file_name(c.found.file)) != plugin) continue;
         if (!c.why.empty()) return c.found.file.string() + ": " + c.why;
         const auto opened = open(c);
@@ -192,7 +220,7 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
     for (const candidate& c : files_)
         if (!c.why.empty() && (name_in_file_name(c.found.file) == name || c.offers(kind, name)))
             return {lookup_failure::reason::unusable, "the " + what + " cannot be used: " + c.found.file.string() + ": " + c.why};
-    std::string text = "no plugin offers the " + what;
+    std::string text = "no plugin offers the " + what + optional_plugin_hint(kind, name);
     for (const packaged_type& known : packaged_types) {
         const auto is_its_file = [&](const candidate& file) { return name_in_file_name(file.found.file) == known.plugin; };
         if (kind == offer_kind::format && known.extensions.empty()) continue;
@@ -249,6 +277,7 @@ std::vector<std::string> plugin_catalogue::formats_with_extension(std::string_vi
     std::vector<std::string> names;
     if (extension.empty()) return names;
     for (candidate& file : files_) {
+        if (dropin::is_manifest(file.found.file)) continue;
         if (file.is_usable() && !file.is_described) describe(file);
         // A broken library is presumed to claim its own name, so that such a file is not taken for plain text.
         const std::string name = name_in_file_name(file.found.file);

@@ -1,6 +1,7 @@
 #include "host/loading/discovery.hpp"
 
 #include "plugin_directory.hpp"
+#include "sdk/dropin/file_name.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -110,6 +111,7 @@ std::vector<found_file> find_files(const search_options& options) {
 
 std::string name_in_file_name(const fs::path& file) {
     const std::string name = file.filename().string();
+    if (dropin::is_manifest(file) && !name.starts_with('.')) return name.substr(0, name.size() - dropin::manifest_suffix.size());
     if (name.size() <= file_prefix.size() + file_suffix.size() || !name.starts_with(file_prefix) || !name.ends_with(file_suffix)) return {};
     return name.substr(file_prefix.size(), name.size() - file_prefix.size() - file_suffix.size());
 }

@@ -27,7 +27,8 @@ core::result<void> add_surfaces(const char* table, std::vector<checked_factory>&
     for (const auto& surface : surfaces.get_object()) {
         const std::string name{surface.key()};
         const auto named = std::ranges::find_if(factories, [&](const checked_factory& factory) {
-            return factory.what.name == name && factory.what.kind != offer_kind::store && !factory.schema.empty();
+            const bool is_selected = factory.what.kind == offer_kind::middleware && "middleware:" + factory.what.name == name;
+            return (is_selected || factory.what.name == name) && factory.what.kind != offer_kind::store && !factory.schema.empty();
         });
         if (named == factories.end()) return core::failure{core::status::bad_config, "its surface describes the unknown component " + name};
         named->extended_schema = std::make_shared<const std::string>(schema_with_surface(named->schema, surface.value()));

@@ -1,4 +1,4 @@
-# sdk/conformance: the kit. Knows the ABI headers, the SDK's UTF-8 check and Boost.JSON, no core and no host.
+# sdk/conformance: the kit. Knows the ABI headers, the SDK's UTF-8 check, drop-in manifests and Boost.JSON, no core and no host.
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 add_library(mqb_conformance STATIC
     catalog.cpp child.cpp command.cpp consumer.cpp entered.cpp fake_host.cpp feeder.cpp format_driver.cpp guarded.cpp handle.cpp lent.cpp library.cpp nested.cpp operation.cpp
@@ -8,7 +8,7 @@ add_library(mqb_conformance STATIC
 add_library(mqb::conformance ALIAS mqb_conformance)
 target_include_directories(mqb_conformance PUBLIC include)
 target_compile_features(mqb_conformance PUBLIC cxx_std_20)
-target_link_libraries(mqb_conformance PUBLIC mqb::plugin_api PRIVATE mqb::sdk Boost::json ${CMAKE_DL_LIBS})
+target_link_libraries(mqb_conformance PUBLIC mqb::plugin_api PRIVATE mqb_dropin mqb::sdk Boost::json ${CMAKE_DL_LIBS})
 
 # `mqbridge conformance` starts this program from its own directory. Plugins get the same allocator as in the host.
 add_executable(mqbridge-conformance main.cpp)

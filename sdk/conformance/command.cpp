@@ -9,9 +9,11 @@ namespace mqb::conformance {
 namespace {
 constexpr const char* usage =
     "usage: mqbridge conformance PLUGIN.so [options]\n"
+    "       mqbridge conformance NAME.plugin.json [options]\n"
     "  --config FILE    Read configurations, quirks and skipped cases from this conformance.json\n"
     "  --case NAME      Run only this case\n"
     "  --factory NAME   Test only this factory\n"
+    "  --runner FILE    The libmqb_command.so for a manifest (default: from the plugin search path)\n"
     "  --json, --junit  Print the report as JSON or JUnit XML\n"
     "  --limit MS       Time limit for each case (default: 20000)\n"
     "  --in-process     Run without child processes, for use with a debugger\n"
@@ -31,6 +33,8 @@ int command(int count, const char* const* arguments) {
             o.only = value();
         else if (a == "--factory")
             o.factory = value();
+        else if (a == "--runner")
+            o.runner = value();
         else if (a == "--json")
             o.output = format::json;
         else if (a == "--junit")

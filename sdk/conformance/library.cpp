@@ -1,5 +1,8 @@
 #include "library.hpp"
 
+#include "sdk/dropin/file_name.hpp"
+#include "sdk/dropin/preset.hpp"
+
 #include <dlfcn.h>
 #include <elf.h>
 #include <unistd.h>
@@ -35,7 +38,19 @@ T at(const std::string& file, std::size_t offset) {
     std::memcpy(&out, file.data() + offset, sizeof out);
     return out;
 }
+const mqb_plugin* open_drop_in(const library& plugin) {
+    if (plugin.runner.empty()) fail(rules::loadable, "no trusted libmqb_command.so is on the plugin search path; name it with --runner");
+    const mqb_plugin host_side = as_known(library{plugin.runner}.open());
+    dropin::runner offers;
+    for (std::uint32_t i = 0; i < host_side.factory_count; ++i) offers.factories.push_back(as_known(host_side.factories[i]));
+    offers.table = [&](std::string_view id) { return host_side.table ? host_side.table({id.data(), id.size()}) : nullptr; };
+    try {
+        return dropin::make_plugin(dropin::read_manifest(plugin.path), offers);
+    } catch (const std::runtime_error& error) { fail(rules::loadable, plugin.path + ": " + error.what()); }
+}
 }  // namespace
+
+bool library::is_drop_in() const { return dropin::is_manifest(path); }
 
 const mqb_plugin* (*library::door() const)(void) {
     std::string full = path.find('/') == std::string::npos ? "./" + path : path;
@@ -51,6 +66,7 @@ const mqb_plugin* (*library::door() const)(void) {
 
 const mqb_plugin* library::open() const {
     if (linked) return linked;
+    if (is_drop_in()) return open_drop_in(*this);
     auto* call = door();
     const mqb_plugin* p = enter("mqb_plugin_v1", [&] { return call(); });
     if (!p) fail(rules::looking, "mqb_plugin_v1 returned null");

@@ -13,7 +13,9 @@ namespace mqb::conformance {
 struct library {
     std::string path;  // empty: linked in
     const mqb_plugin* linked = nullptr;
+    std::string runner = {};  // of a drop-in plugin
 
+    bool is_drop_in() const;
     // Opens it and asks the door; fails with the reason of the loader. Does nothing the second time in one process.
     const mqb_plugin* open() const;
     const mqb_plugin* (*door() const)(void);

@@ -54,6 +54,12 @@ std::string quirk_hint(case_id id, const failure& failed, const stage& state) {
     std::string hint;
     for (const quirk_suggestion& one : suggestions)
         if (one.applies) hint += std::string(hint.empty() ? "set the quirk " : ", or ") + one.setting + " if " + one.condition;
+    const bool wrong_redelivery = broke(rules::free_batch) || broke(rules::free_batch_lanes) || broke(rules::settle_batch);
+    if (wrong_redelivery || mentions("after it had been settled")) {
+        hint += hint.empty() ? "check" : "; otherwise check";
+        hint += " that a settle acknowledges exactly its own messages";
+        if (!state.lib.is_drop_in()) hint += ": batch_pool<State> reuses batches, so State needs a clear()";
+    }
     return hint;
 }
 

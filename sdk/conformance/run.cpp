@@ -5,6 +5,7 @@
 #include "child.hpp"
 #include "quirk_hint.hpp"
 #include "report.hpp"
+#include "rules.hpp"
 #include "workplace.hpp"
 
 #include <boost/json/array.hpp>
@@ -123,6 +124,9 @@ private:
         r.factory = face.factory;
         const bool door = c.id == case_id::create || c.id == case_id::connect;
         if (door && (r.found == verdict::crash || r.found == verdict::timeout)) broken_ = std::string(c.name) + " crashed or timed out";
+        // A step has no case `connect`, so the first case that connects it decides.
+        const bool tests_connect = c.id == case_id::connect || face.kind != MQB_ENDPOINT;
+        if (tests_connect && r.found == verdict::fail && r.rule.ends_with(rules::connect.text)) broken_ = "connect failed";
         report_.add(std::move(r));
         if (report_.timeouts() >= patience_with_timeouts && broken_.empty()) broken_ = "three earlier cases timed out";
     }
@@ -172,7 +176,7 @@ int run_on(const library& l, const options& o) {
 
 int run(const options& o) {
     start_here();
-    return run_on({as_meant_at_start(o.plugin), nullptr}, o);
+    return run_on({as_meant_at_start(o.plugin), nullptr, as_meant_at_start(o.runner)}, o);
 }
 int run_linked(const mqb_plugin* plugin, const options& o) { return run_on({o.plugin, plugin}, o); }
 

@@ -55,12 +55,12 @@ std::string offered_schema(const loading::offer& offer, loading::plugin_catalogu
 
 // Names that share a surface are aliases, and so are stores with the same options.
 void list_offers(const loading::catalogue_entry& file, loading::plugin_catalogue& catalogue, std::vector<listed_component>& components) {
-    std::map<std::string, std::size_t> index_by_schema;
+    std::map<std::pair<offer_kind, std::string>, std::size_t> index_by_schema;
     for (loading::offer offer : file.offers) {
         const std::string schema = offered_schema(offer, catalogue);
         if (offer.kind == offer_kind::store) offer.name += "://";
         const bool may_be_alias = offer.kind == offer_kind::store || !surface_text(schema).empty();
-        const auto [first, is_new] = index_by_schema.try_emplace(schema, components.size());
+        const auto [first, is_new] = index_by_schema.try_emplace(std::pair{offer.kind, schema}, components.size());
         if (may_be_alias && !is_new)
             components[first->second].aliases.push_back(offer.name);
         else

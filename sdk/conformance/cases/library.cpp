@@ -62,6 +62,7 @@ void load(stage& s) {
 
 void exported_symbols(stage& s) {
     if (s.lib.path.empty() || s.lib.linked) skip("the plugin is linked in");
+    if (s.lib.is_drop_in()) skip("a drop-in plugin has no library");
     std::vector<std::string> names;
     try {
         names = conformance::exported_symbols(s.lib.path);
@@ -86,7 +87,7 @@ void descriptor(stage& s) {
             "the descriptor has struct_size " + std::to_string(p->struct_size));
     require(p->draft == MQB_ABI_DRAFT, rules::draft,
             "the plugin has draft " + std::to_string(p->draft) + ", but this host requires " + std::to_string(MQB_ABI_DRAFT));
-    if (!s.lib.linked) {
+    if (!s.lib.linked && !s.lib.is_drop_in()) {
         auto* door = s.lib.door();
         require(enter("mqb_plugin_v1", [&] { return door(); }) == p, rules::looking,
                 "mqb_plugin_v1 returned another pointer the second time");
@@ -102,7 +103,7 @@ void descriptor(stage& s) {
     for (std::uint32_t i = 0; i < known.factory_count; ++i) check_factory(known.factories[i], i, names);
     const std::size_t slash = s.lib.path.rfind('/');
     const std::string file = s.lib.path.substr(slash == std::string::npos ? 0 : slash + 1);
-    if (!s.lib.path.empty() && file != "libmqb_" + as_string(known.name) + ".so")
+    if (!s.lib.path.empty() && !s.lib.is_drop_in() && file != "libmqb_" + as_string(known.name) + ".so")
         warn("the file is not called libmqb_" + as_string(known.name) + ".so");
 }
 

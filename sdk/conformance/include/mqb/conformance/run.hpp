@@ -21,6 +21,7 @@ struct options {
     bool verbose = false;                    // what the plugin printed and logged is shown for failures
     std::chrono::milliseconds limit{20000};  // for each case
     std::ostream* to = nullptr;              // null: std::cout
+    std::string runner = {};                 // path of libmqb_command.so, if `plugin` is the manifest of a drop-in plugin
 };
 
 // 0: no case failed, crashed or timed out; 1: some did; 2: the options or the configuration are wrong.
