@@ -269,7 +269,7 @@ int describe(const describe_options& given) {
     const bool is_stream = standard_stream_side(options.name) != 0 && options.edition >= 2 &&
                            types.missing_endpoints.contains(options.name) && !types.middlewares.find(options.name);
     if (is_stream) look_up({{"file"}, {}, {}}, catalogue, types);
-    if (const auto endpoint = types.endpoints.find(is_stream ? "file" : options.name)) {
+    if (const auto endpoint = types.endpoints.find(is_stream ? "file" : options.name); endpoint && !(middleware && kind == "middleware")) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(endpoint.get());
         found = {"endpoint", plugin ? plugin->from().file().string() : "", std::string{endpoint->schema()}, endpoint->sides(), endpoint};
         if (is_stream) {
@@ -320,8 +320,8 @@ int describe(const describe_options& given) {
         std::cout << as_json(options.name, found, **schema);
     } else {
         print(options, found, **schema);
-        const char* const other = shows_format ? "middleware" : "format";
-        if (has_both_kinds)
+        const char* const other = shows_format || found.endpoint ? "middleware" : "format";
+        if (has_both_kinds || (middleware && found.endpoint))
             std::cout << "\n`mqbridge describe " << other << ':' << options.name << "` shows the " << other << " of this name.\n";
         if (is_function_name(options.name))
             std::cout << "\n`mqbridge describe function:" << options.name << "` shows the function of this name.\n";

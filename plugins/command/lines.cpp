@@ -1,0 +1,292 @@
+// Children that exchange plain lines on their standard streams.
+#include "child.hpp"
+#include "formats/line_splitter.hpp"
+#include "process.hpp"
+
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <climits>
+
+namespace mqb::command::lines {
+namespace {
+
+using clock = std::chrono::steady_clock;
+using std::chrono::milliseconds;
+
+program program_of(const launch& plan) { return {plan.settings.run, plan.settings.env, plan.settings.directory}; }
+
+clock::time_point request_deadline(const launch& plan) { return clock::now() + milliseconds(plan.settings.request_timeout_ms); }
+
+void throw_if_cancelled(const launch& plan) {
+    if (plan.is_cancelled()) throw sdk::failure(sdk::status::cancelled, "cancelled");
+}
+
+// Waits until the child has ended or a wanted pipe is ready.
+void await_pipes(const process& running, bool reads, bool writes, milliseconds time = milliseconds(50)) {
+    std::array<pollfd, 3> watched{{{running.exit_descriptor(), POLLIN, 0},
+                                   {reads ? running.from_child() : -1, POLLIN, 0},
+                                   {writes ? running.to_child() : -1, POLLOUT, 0}}};
+    ::poll(watched.data(), watched.size(), static_cast<int>(time.count()));
+}
+
+// Returns what read() does.
+ssize_t append_output(const process& running, std::string& text) {
+    std::array<char, 64 << 10> buffer;
+    const ssize_t size = ::read(running.from_child(), buffer.data(), buffer.size());
+    if (size > 0) text.append(buffer.data(), static_cast<std::size_t>(size));
+    return size;
+}
+
+// Removes what the pipe takes. False if the child has closed it.
+bool write_input(const process& running, std::string_view& text) {
+    const ssize_t size = ::write(running.to_child(), text.data(), text.size());
+    if (size > 0) text.remove_prefix(static_cast<std::size_t>(size));
+    return size >= 0 || errno == EAGAIN;
+}
+
+result refusal(std::string reason) { return {verdict::refused, std::move(reason), {}}; }
+
+result append_line(const mqb_message& message, std::string& text) {
+    if (!message.payload.data) return refusal("a tombstone has no line; remove it with a `filter` step");
+    std::string_view line = sdk::view(message.payload);
+    if (line.ends_with('\n')) line.remove_suffix(1);
+    if (line.find('\n') != std::string_view::npos)
+        return refusal("the payload contains a line feed, so it would arrive divided; put it on one line with a `transform` step");
+    text.append(line);
+    text.push_back('\n');
+    return {};
+}
+
+// Each role overrides one of the two.
+class one_way_child : public child {
+public:
+    delivery receive(const sdk::receive_call&, milliseconds) override { throw std::logic_error("only an input receives"); }
+    std::vector<result> exchange(std::span<const mqb_message>) override { throw std::logic_error("an input takes no messages"); }
+};
+
+// The program's exit is reported only after everything that it printed has been given.
+class source final : public one_way_child {
+public:
+    explicit source(const launch& plan)
+        : process_(plan.host, program_of(plan), wiring::standard_output), splitter_('\n', plan.settings.max_message_bytes, true) {}
+    ~source() override { process_.stop(milliseconds(0)); }
+
+    delivery receive(const sdk::receive_call& call, milliseconds slice) override {
+        delivery made;
+        made.records = take(call);
+        if (made.records.empty() && !is_complete_) {
+            fill(slice);
+            made.records = take(call);
+        }
+        made.is_end = is_complete_ && made.records.empty();
+        if (made.is_end && !process_.has_succeeded()) throw sdk::disconnected(process_.ending());
+        return made;
+    }
+
+private:
+    void fill(milliseconds slice) {
+        buffer_.erase(0, std::exchange(taken_, 0));
+        await_pipes(process_, is_open_, false, slice);
+        const bool has_ended = process_.wait(milliseconds(0));
+        const ssize_t size = append_output(process_, buffer_);
+        is_open_ = size != 0;
+        is_complete_ = has_ended && size <= 0;
+    }
+
+    // With is_complete_, the buffer holds at most a last line without a line feed.
+    std::vector<record> take(const sdk::receive_call& call) {
+        std::vector<record> records;
+        while (records.size() < call.max_messages() && taken_ < buffer_.size()) {
+            const std::string_view unread = std::string_view(buffer_).substr(taken_);
+            const formats::look line = splitter_.next(unread, is_complete_);
+            taken_ += line.taken;
+            if (line.what == formats::found::more) break;
+            if (line.earlier != 0) continue;
+            record& made = records.emplace_back();
+            made.payload.emplace(unread.substr(line.begin, line.size));
+            if (line.what != formats::found::record)
+                made.error = "the line exceeds max_message_bytes, and may be kept only in part";
+            else if (is_complete_ && !process_.has_succeeded())
+                made.error = "the line is incomplete, because " + process_.ending();
+        }
+        return records;
+    }
+
+    process process_;
+    formats::line_splitter splitter_;
+    std::string buffer_;
+    std::size_t taken_ = 0;
+    bool is_open_ = true, is_complete_ = false;
+};
+
+// The program never reads half a line and then the end of its input: a pipe takes up to PIPE_BUF bytes whole or not at all, and the
+// program is killed if a longer line cannot be completed.
+class sink final : public one_way_child {
+public:
+    explicit sink(const launch& plan) : plan_(plan), process_(plan.host, program_of(plan), wiring::standard_input) {}
+    ~sink() override {
+        const std::string fault = sink::finish();
+        if (!fault.empty()) plan_.host.warning(fault);
+    }
+
+    std::vector<result> exchange(std::span<const mqb_message> messages) override {
+        std::vector<result> results;
+        std::string text;
+        for (const mqb_message& message : messages) {
+            if (!results.empty() && text.size() + message.payload.size >= PIPE_BUF) break;
+            results.push_back(append_line(message, text));
+        }
+        write_all(text);
+        return results;
+    }
+
+    std::string finish() override {
+        if (std::exchange(is_finished_, true)) return {};
+        if (is_inside_line_) process_.kill();
+        const auto deadline = clock::now() + plan_.shutdown_timeout * 3 / 4;
+        while (has_unread_input() && clock::now() < deadline && !process_.wait(milliseconds(5))) {}
+        const bool has_read_all = !has_unread_input();
+        process_.close_input();
+        if (!process_.wait(std::chrono::ceil<milliseconds>(deadline - clock::now()))) {
+            process_.stop(milliseconds(0));
+            return "lines may be lost, because the program did not exit at the end of its input; raise shutdown_timeout";
+        }
+        if (!has_read_all) return "unread lines are lost, because " + process_.ending();
+        return process_.has_succeeded() ? std::string() : "lines may be lost, because " + process_.ending();
+    }
+
+private:
+    bool has_unread_input() const {
+        int bytes = 0;
+        ::ioctl(process_.to_child(), FIONREAD, &bytes);
+        return bytes > 0;
+    }
+
+    void write_all(std::string_view text) {
+        const auto deadline = request_deadline(plan_);
+        for (std::string_view rest = text;;) {
+            if (process_.wait(milliseconds(0)) || !write_input(process_, rest)) {
+                if (!process_.wait(milliseconds(1000))) fail("the program closed its standard input");
+                fail(process_.ending());
+            }
+            is_inside_line_ = !rest.empty() && rest.size() < text.size();
+            if (rest.empty()) return;
+            throw_if_cancelled(plan_);
+            if (clock::now() >= deadline) fail("the program did not read its input within request_timeout");
+            await_pipes(process_, false, true);
+        }
+    }
+
+    // A line of which nothing was written cannot be the cause.
+    [[noreturn]] void fail(const std::string& cause) {
+        process_.kill();
+        if (is_inside_line_) throw crash(cause);
+        throw sdk::disconnected(cause);
+    }
+
+    const launch& plan_;
+    process process_;
+    bool is_inside_line_ = false, is_finished_ = false;
+};
+
+// Runs the program once for each batch, because only its exit shows that it has nothing more to print. It prints at most one line for
+// each line, so equal counts pair the lines with their messages. Any other batch is halved until the pairs are certain.
+class converter final : public one_way_child {
+public:
+    // A run without input tells a wrong command from a wrong message.
+    explicit converter(const launch& plan) : plan_(plan) {
+        const printout trial = run({});
+        if (!trial.fault.empty()) throw sdk::bad_config("the program of a step must succeed without input, but ", trial.fault);
+        if (!trial.text.empty()) throw sdk::bad_config("the program of a step must print nothing without input; log to standard error");
+    }
+
+    std::vector<result> exchange(std::span<const mqb_message> messages) override {
+        for (;;) {
+            const std::size_t count = std::min(messages.size(), batch_limit_);
+            std::vector<result> results = convert(messages.first(count));
+            if (!results.empty()) {
+                batch_limit_ = std::max(batch_limit_, 2 * count);
+                return results;
+            }
+            batch_limit_ = count / 2;
+        }
+    }
+
+private:
+    struct printout {
+        std::string text;   // whole lines
+        std::string fault;  // empty if the program succeeded
+        bool has_logged = false;
+    };
+
+    // Returns nothing if the messages must be tried in smaller batches.
+    std::vector<result> convert(std::span<const mqb_message> messages) {
+        std::vector<result> results(messages.size());
+        std::vector<result*> awaited;
+        std::string text;
+        for (std::size_t index = 0; index < messages.size(); ++index) {
+            if (!messages[index].payload.data) continue;
+            results[index] = append_line(messages[index], text);
+            if (results[index].kind == verdict::done) awaited.push_back(&results[index]);
+        }
+        if (awaited.empty()) return results;
+
+        printout printed = run(text);
+        const auto line_count = static_cast<std::size_t>(std::count(printed.text.begin(), printed.text.end(), '\n'));
+        if (printed.fault.empty() && line_count > awaited.size())
+            printed.fault = "the program printed several lines for one message; print one, as `jq -c` does, and divide a list with `split`";
+        // jq logs a failed line, but its status can be that of the last one.
+        const bool is_paired = line_count == awaited.size() || (line_count == 0 && !printed.has_logged);
+        if (awaited.size() > 1 && (!printed.fault.empty() || !is_paired)) return {};
+        if (!printed.fault.empty()) {
+            *awaited.front() = refusal(printed.fault);
+            return results;
+        }
+        std::string_view rest = printed.text;
+        for (result* outcome : awaited) {
+            outcome->kind = verdict::replaced;
+            if (rest.empty()) continue;
+            const std::size_t end = rest.find('\n');
+            outcome->records.emplace_back().payload.emplace(rest.substr(0, end));
+            rest.remove_prefix(end + 1);
+        }
+        return results;
+    }
+
+    printout run(std::string_view unwritten) const {
+        process running(plan_.host, program_of(plan_), wiring::both_pipes);
+        const auto deadline = request_deadline(plan_);
+        printout printed;
+        for (;;) {
+            throw_if_cancelled(plan_);
+            if (!unwritten.empty() && !write_input(running, unwritten)) unwritten = {};
+            if (unwritten.empty()) running.close_input();
+            const bool has_ended = running.wait(milliseconds(0));
+            const ssize_t size = append_output(running, printed.text);
+            if (printed.text.size() > plan_.settings.max_message_bytes + 1) return {{}, "the program's output exceeds max_message_bytes"};
+            if (has_ended && size <= 0) break;
+            if (!has_ended && clock::now() >= deadline) throw crash("the program did not exit within request_timeout");
+            await_pipes(running, size != 0, !unwritten.empty());
+        }
+        if (!running.has_exit_status()) throw crash(running.ending());
+        if (!running.has_succeeded()) printed.fault = running.ending();
+        if (!printed.text.empty() && !printed.text.ends_with('\n')) printed.text.push_back('\n');
+        printed.has_logged = running.has_logged();
+        return printed;
+    }
+
+    const launch& plan_;
+    std::size_t batch_limit_ = SIZE_MAX;
+};
+
+}  // namespace
+}  // namespace mqb::command::lines
+
+std::unique_ptr<mqb::command::child> mqb::command::start_line_child(const launch& plan) {
+    if (plan.part == role::input) return std::make_unique<lines::source>(plan);
+    if (plan.part == role::output) return std::make_unique<lines::sink>(plan);
+    return std::make_unique<lines::converter>(plan);
+}

@@ -1,0 +1,143 @@
+"""Plain lines through jq and the shell's tools, and the life of a child process."""
+
+import json
+import pathlib
+
+import bridge
+import routes
+from routes import file, numbers, route
+
+
+def command(*run, **options):
+    return {"command": {"run": run} | options}
+
+
+def shell(script, **options):
+    return command("sh", "-c", script, **options)
+
+
+def is_alive(pid):
+    try:
+        return ") Z " not in pathlib.Path(f"/proc/{pid}/stat").read_text()
+    except OSError:
+        return False
+
+
+class Lines(routes.Case):
+    def through(self, lines, step, **more):
+        return self.drain(self.append(lines), file("out"), steps=[step], reconnect_interval_ms=10, **more)
+
+    def assert_letters(self, running, *patterns):
+        errors = [letter["error"] for letter in self.dead_letters(running)]
+        self.assertEqual(len(errors), len(patterns), errors)
+        for pattern in patterns:
+            self.assertRegex("\n".join(errors), pattern)
+
+    def test_lines_pass_three_programs_in_order(self):
+        self.drain(command("seq", "0", "19999"), command("tee", "out"), steps=[command("cat")])
+        self.assertEqual(self.lines(), numbers(20000))
+
+    def test_LV1_only_a_step_is_at_least_once(self):
+        for parts, code in (({"input": command("cat")}, 2), ({"output": command("cat")}, 2), ({"steps": [command("cat")]}, 0)):
+            checked = route(self.append([]), file("out"), require=["at_least_once"]) | parts
+            done = self.bridge("check", self.write("r.json", json.dumps({"r": checked})))
+            self.assertEqual(done.returncode, code, done.stderr)
+
+    def test_a_line_keeps_the_metadata_of_its_message_when_jq_drops_others(self):
+        steps = [
+            {"metadata": {"set": {"n": "${payload:n}"}}},
+            command("jq", "-c", "select(.n % 3 != 0)"),
+            {"transform": {"expression": "[n, meta.n]"}},
+        ]
+        self.drain(self.append(json.dumps({"n": n}) for n in range(6)), file("out"), steps=steps)
+        self.assertEqual(self.lines(), [f'[{n},"{n}"]' for n in (1, 2, 4, 5)])
+
+    def test_a_line_on_which_jq_fails_is_not_taken_for_a_filtered_one(self):
+        self.assert_letters(self.through(['"a"', "1"], command("jq", "select(. + 1 > 5)")), "status 5: jq: error")
+
+    def test_too_much_output_for_a_message_is_a_dead_letter(self):
+        running = self.through(["1", "[2]", f'"{"x" * 200}"', "4"], command("jq", ".", max_message_bytes=100))
+        self.assertEqual(self.lines(), ["1", "4"])
+        self.assert_letters(running, "several lines", "max_message_bytes")
+
+    def test_a_line_larger_than_both_pipes_passes(self):
+        self.through(["x" * 1_000_000], command("cat"))
+        self.assertEqual(self.lines(), ["x" * 1_000_000])
+
+    def test_a_message_that_keeps_killing_a_step_is_a_dead_letter(self):
+        running = self.through(numbers(3), shell('while read n; do [ "$n" = 1 ] && kill -9 $$; echo "$n"; done'))
+        self.assertEqual(self.lines(), ["0", "2"])
+        self.assert_letters(running, "signal 9")
+
+    def test_a_wrong_command_fails_the_route_and_no_message(self):
+        self.write("script", "touch ran\n").chmod(0o755)
+        for step, text in (
+            (command("jq", "{"), "must succeed without input"),
+            (command("wc"), "must print nothing"),
+            (command("jq -c ."), "its own item"),
+            (command("./script"), "Exec format error"),
+        ):
+            running = self.through(["1"], step, code=1)
+            self.assertIn(text, running.text)
+            self.assertEqual(running.ledgers()["r"]["dead_lettered"], 0)
+
+    def test_a_failed_input_is_restarted_and_its_broken_lines_are_dead_letters(self):
+        script = "[ -e ran ] && exec printf last; touch ran; head -c 300000 /dev/zero; printf '\\nfirst\\ncut'; exit 3"
+        running = self.drain(shell(script, max_message_bytes=100), file("out"))
+        self.assertEqual(self.lines(), ["first", "last"])
+        self.assert_letters(running, "max_message_bytes", "incomplete, because sh exited with status 3")
+
+    def test_an_output_refuses_a_payload_of_two_lines(self):
+        self.write("in", "a\nb;c\n;")
+        self.assert_letters(self.drain(file("in", delimiter=";"), command("tee", "out")), "line feed")
+        self.assertEqual(self.lines(), ["c"])
+
+    def test_an_output_that_fails_at_the_end_fails_the_run(self):
+        self.assertIn("status 4: disk full", self.send(["1"], shell("cat; echo disk full >&2; exit 4"), code=1).text)
+
+    def test_an_output_that_leaves_lines_unread_fails_the_run(self):
+        self.assertIn("unread lines are lost", self.send(["1", "2"], command("dd", "bs=1", "count=1"), code=1).text)
+
+    def test_programs_that_hang_are_ended(self):
+        hanging = command("sleep", "600", request_timeout_ms=50)
+        for parts in ({"output": hanging}, {"steps": [hanging]}):
+            running = self.host(r=route(command("yes"), {"null": {}}) | parts)
+            self.assertTrue(running.wait_for("within request_timeout"), running.text)
+            running.close()
+
+    def test_a_flood_of_the_log_is_cut_and_restarts_the_program(self):
+        running = self.drain(shell(f"[ -e ran ] && exec echo calm; touch ran; yes {'noise' * 20} >&2"), file("out"))
+        self.assertIn("prints too much", running.text)
+        self.assertIn("flooded its log", running.text)
+        self.assertEqual(self.lines(), ["calm"])
+
+    def test_a_child_has_its_options_and_no_signal_setting_or_descriptor_of_the_host(self):
+        self.assertEqual(self.received(shell('echo "$A"; pwd -P', env={"A": "b c"}, directory="/")), ["b c", "/"])
+        self.assertEqual(self.received(command("ls", "/proc/self/fd")), numbers(4))  # the last is the listed directory
+        masks = self.received(command("grep", "-E", "^Sig(Blk|Ign)", "/proc/self/status"))
+        self.assertEqual([int(line.split()[1], 16) & 0x7FFFFFFF for line in masks], [0, 0])
+
+    def test_no_child_or_grandchild_outlives_the_host(self):
+        for ending in ("kill", "terminate"):
+            running = self.host(r=route(shell("trap '' TERM HUP; sleep 600 & echo $$ $!; wait"), file(ending)))
+            self.until(lambda name=ending: self.lines(name))
+            pids = self.lines(ending)[0].split()
+            self.assertTrue(all(map(is_alive, pids)))
+            getattr(running.process, ending)()
+            running.end()
+            self.until(lambda family=pids: not any(map(is_alive, family)))
+
+    def test_a_grandchild_does_not_keep_an_input_open(self):
+        (pid,) = self.received(shell("sleep 600 & echo $!"))
+        self.until(lambda: not is_alive(pid))
+
+    def test_a_uri_runs_no_program(self):
+        self.write("in.txt", "1\n")
+        uri = "command://?run=touch&run=ran"
+        for ends in ((uri, "-"), ("in.txt", uri), (f"file://{self.folder}/in.txt|command?run=touch&run=ran", "-")):
+            self.assertIn("a URI cannot run a program", self.bridge("copy", *ends).stderr)
+        self.assertFalse((self.folder / "ran").exists())
+
+
+if __name__ == "__main__":
+    bridge.main()
