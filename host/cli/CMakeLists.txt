@@ -8,6 +8,7 @@ function(mqb_embed_folder name folder)
         VERBATIM)
 endfunction()
 mqb_embed_folder(starter_files "${PROJECT_SOURCE_DIR}/sdk/template")
+mqb_embed_folder(python_starter_files "${PROJECT_SOURCE_DIR}/sdk/template-python")
 mqb_embed_folder(function_manual "${PROJECT_SOURCE_DIR}/docs/functions")
 
 add_library(mqb_host STATIC
@@ -186,6 +187,7 @@ add_library(mqb_host STATIC
     verify/side_instance.cpp
     verify/verification.cpp
     "${CMAKE_CURRENT_BINARY_DIR}/function_manual.cpp"
+    "${CMAKE_CURRENT_BINARY_DIR}/python_starter_files.cpp"
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
 target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")

@@ -1,6 +1,9 @@
-#include "host/cli/commands/commands.hpp"
+#include "host/cli/commands/new_plugin.hpp"
+
 #include "host/cli/templates/starter_files.hpp"
 #include "host/loading/offer.hpp"
+
+#include <sys/stat.h>
 
 #include <filesystem>
 #include <fstream>
@@ -28,9 +31,8 @@ void write(const fs::path& path, const std::string& text, bool is_executable) {
     if (is_executable) fs::permissions(path, fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec, fs::perm_options::add);
 }
 
-}  // namespace
-
-int new_plugin(const new_plugin_options& options) {
+int write_plugin_project(const new_plugin_options& options, std::span<const starter_file> files, std::string_view verb,
+                         std::string_view command) {
     if (!loading::is_plugin_name(options.name)) {
         std::cerr << "new plugin: the name must start with a lower-case letter and contain only lower-case letters, digits and _\n";
         return exit_bad_input;
@@ -41,19 +43,31 @@ int new_plugin(const new_plugin_options& options) {
             std::cerr << folder.string() << ": already exists; choose another name or an empty directory\n";
             return exit_failed;
         }
-        for (const starter_file& file : starter_files())
+        for (const starter_file& file : files)
             write(folder / filled(file.path, options.name), filled(file.text, options.name), file.is_executable);
     } catch (const std::exception& e) {
         std::cerr << "new plugin: " << e.what() << '\n';
         return exit_failed;
     }
-    if (starter_files().empty()) {
+    if (files.empty()) {
         std::cerr << "new plugin: this program was built without the template\n";
         return exit_failed;
     }
-    std::cout << "Created " << folder.string() << ". Build it with:\n  cd " << folder.string()
-              << " && cmake -B build && cmake --build build\n";
+    std::cout << "Created " << folder.string() << ". " << verb << " it with:\n  cd " << folder.string() << " && "
+              << filled(command, options.name) << '\n';
     return exit_done;
+}
+
+}  // namespace
+
+int new_plugin(const new_plugin_options& options) {
+    return write_plugin_project(options, starter_files(), "Build", "cmake -B build && cmake --build build");
+}
+
+int new_python_plugin(const new_plugin_options& options) {
+    ::umask(::umask(0) | S_IWGRP | S_IWOTH);  // the host runs these files, and does not trust what others can write
+    return write_plugin_project(options, python_starter_files(), "Test",
+                                "mqbridge conformance @NAME@.plugin.json --config conformance.json");
 }
 
 }  // namespace mqb::host

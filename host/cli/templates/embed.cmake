@@ -1,5 +1,6 @@
 # Writes OUTPUT, a source file whose function NAME returns the texts of all files below FOLDER. They travel inside the program, which so works wherever it is.
 file(GLOB_RECURSE files RELATIVE "${FOLDER}" "${FOLDER}/*")
+list(FILTER files EXCLUDE REGEX "__pycache__")
 list(SORT files)
 set(list "")
 foreach(file IN LISTS files)

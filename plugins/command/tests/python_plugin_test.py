@@ -1,0 +1,94 @@
+"""Follows "Writing a plugin in Python" as a new user would."""
+
+import json
+import os
+import pathlib
+import re
+import runpy
+import shlex
+import shutil
+import uuid
+import venv
+from unittest import mock
+
+import bridge
+
+GUIDE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "writing-a-python-plugin.md").read_text()
+
+
+def blocks(language):
+    return re.findall(rf"```{language}\n(.*?)```", GUIDE, re.S)
+
+
+NEW, _, COPY, RUN, CONFORMANCE = blocks("sh")[0].splitlines()
+QUEUE, STEP = blocks("python")
+
+
+class PythonPlugin(bridge.Case):
+    def setUp(self):
+        super().setUp()
+        self.addCleanup(os.umask, os.umask(0o022))
+        self.succeed(NEW)
+        self.folder /= "jobs"
+
+    def succeed(self, command):
+        done = self.bridge(*shlex.split(command)[1:])
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
+
+    def declare(self, **keys):
+        self.write("jobs.plugin.json", json.dumps(json.loads(blocks("json")[0]) | keys))
+
+    def test_the_input_of_the_guide_has_under_50_lines_and_conforms(self):
+        self.assertEqual((self.folder / "jobs/__main__.py").read_text(), QUEUE)
+        self.assertEqual([(self.folder / "jobs.plugin.json").read_text()], blocks("json"))
+        self.assertLess(len(QUEUE.splitlines()), 50)
+        with mock.patch.object(bridge, "PATIENCE", 600):
+            report = self.succeed(CONFORMANCE + " --limit 120000")
+        for case in ("receive", "free_unsettled", "round_trip"):
+            self.assertRegex(report, rf"\bpass\b.*\b{case}\b")
+
+    def test_acknowledged_messages_are_not_read_again(self):
+        self.succeed(COPY)
+        self.assertEqual([self.succeed(RUN), self.succeed(RUN)], ["first line\nsecond line\n", ""])
+
+    def test_a_child_that_dies_with_a_batch_loses_nothing(self):
+        crash = "        if os.path.exists('crash'):\n            os.remove('crash')\n            os._exit(1)\n"
+        self.write("jobs/__main__.py", "import os\n" + QUEUE.replace("        if rows:\n", crash + "        if rows:\n"))
+        marker = self.write("crash", "")
+        self.succeed(COPY)
+        self.assertEqual(self.succeed(RUN), "first line\nsecond line\n")
+        self.assertFalse(marker.exists())
+
+    def test_an_installed_plugin_uses_its_virtual_environment(self):
+        self.succeed(COPY)
+        venv.create(self.folder / "venv", symlinks=True)
+        (next(self.folder.glob("venv/lib/*/site-packages")) / "client.py").touch()
+        self.write("jobs/__main__.py", "import client\n" + QUEUE)
+        self.declare(run=[str(self.folder / "venv/bin/python"), "-B", "./jobs"])
+        (self.folder / "installed").mkdir(0o755)
+        for name in ("jobs", "jobs.plugin.json"):
+            shutil.move(self.folder / name, self.folder / "installed")
+        self.assertEqual(self.succeed("mqbridge run routes.yaml --plugin-dir installed"), "first line\nsecond line\n")
+
+    def test_the_step_of_the_guide_fails_a_bad_message_alone(self):
+        self.write("jobs/__main__.py", STEP)
+        self.declare(step={"schema": {"type": "object"}})
+        self.write("orders.jsonl", '{"price":2}\n{"price":2,"count":3}\n')
+        route = {"exit_on_empty": True, "input": {"file": {"path": "orders.jsonl"}}, "steps": [{"jobs": {}}], "output": {"stdout": {}}}
+        self.write("routes.yaml", json.dumps({"edition": 2, "routes": {"totals": route}}))
+        self.assertEqual(json.loads(self.succeed(RUN)), {"price": 2, "count": 3, "total": 6})
+        self.assertIn("KeyError", self.succeed("mqbridge dlq list --json"))
+
+    def test_ids_are_those_of_the_host(self):
+        id_bytes = runpy.run_path(str(self.folder / "jobs/mqbridge/_native.py"))["id_bytes"]
+        sample = uuid.UUID(int=2**127 + 255)
+        texts = ["7", "+007", "0xFf", "0x", "-1", "é", "1" * 32, str(2**128), str(sample), sample.urn, sample.hex, f"{{{sample}}}"]
+        self.write("ids", "".join(json.dumps({"message_id": text, "payload": "x"}) + "\n" for text in texts))
+        self.succeed("mqbridge copy file:ids?format=json file:out?format=json --drain")
+        found = [uuid.UUID(json.loads(line)["message_id"]).bytes for line in (self.folder / "out").read_text().splitlines()]
+        self.assertEqual(found, list(map(id_bytes, texts)))
+
+
+if __name__ == "__main__":
+    bridge.main()

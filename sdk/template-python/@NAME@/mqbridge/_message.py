@@ -1,0 +1,1 @@
+../../../../bindings/python/mqbridge/_message.py

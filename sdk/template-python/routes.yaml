@@ -1,0 +1,7 @@
+# Prints the messages of the queue, which removes them.
+edition: 2
+routes:
+  print:
+    exit_on_empty: true
+    input: {@NAME@: {path: queue.db}}
+    output: {stdout: {}}
