@@ -47,6 +47,22 @@ class Placement(deployment.Case):
             self.drain_on(disk)
         self.assertEqual(self.lines(), ["0", "1", "2"])
 
+    def test_o02_a_route_runs_only_once_its_starting_point_is_on_the_server(self) -> None:
+        self.assertEqual(self.bridge("pause", "other", *self.state_options).returncode, 0)  # creates the table
+        is_upload = f"NEW.deployment = '{self.deployment}' AND NEW.table_name = 'files/r'"
+        self.postgres.sql(
+            "CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.5); RETURN NEW; END'",
+            f"CREATE TRIGGER delay BEFORE INSERT ON mqb_state FOR EACH ROW WHEN ({is_upload}) EXECUTE FUNCTION delay()",
+        )
+        self.append(["old"])
+        host = self.add_host("a", {"r": route({"file": SOURCE["file"] | {"read_from_tail": True}}, file("out"))})
+        self.until(lambda: host.status().get("state") == "running")
+        self.destroy(host)
+        self.assertIn("files/r", self.stored())
+        self.append(["new"])
+        self.restart(host)
+        self.until(lambda: self.lines() == ["new"])
+
     def test_o02_a_local_checkpoint_is_adopted(self) -> None:
         for number, (settings, disk) in enumerate([({}, "first"), (self.shared, "first"), (self.shared, "second")]):
             self.settings = settings

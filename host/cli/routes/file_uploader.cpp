@@ -109,7 +109,8 @@ private:
 };
 
 // Unless the files are optional:
-// - The first batch of a connection waits for an upload, because the input may have chosen where to start.
+// - The first connect ends only after an upload, because the input may have chosen where to start. Until then the route does not run
+//   and reads nothing. The first batch of each connection waits too, because an input can also choose later.
 // - Settlements reach the input in their order. While uploads fail they are answered with `retry`, since a stop does not cancel them.
 // A batch cannot be held once its lane ends, or if it is cancelled while uploads fail. With `write_ahead` it is then given back, since its
 // stamps are unsaved. Any other goes on, because its input may be unable to repeat it.
@@ -120,6 +121,12 @@ public:
         : input_(std::move(input)), sharing_(sharing), folder_(copy->directory()),
           uploads_(std::make_shared<upload_loop>(std::move(copy), box, static_cast<core::mail&>(*this))) {
         deliver = [](core::mail& notice) noexcept { static_cast<uploading_consumer&>(notice).on_notice(); };
+        connecting_.owner = this;
+        connecting_.done = [](core::call& ended, core::status answer) noexcept {
+            uploading_consumer& owner = *static_cast<input_connect&>(ended).owner;
+            core::call& upper = *owner.connecting_.upper;
+            if (owner.on_connect_ended(answer) != core::status::pending) upper.done(upper, answer);
+        };
         receiving_.owner = this;
         receiving_.done = [](core::call& ended, core::status answer) noexcept {
             uploading_consumer& owner = *static_cast<input_receive&>(ended).owner;
@@ -144,7 +151,12 @@ public:
             return core::status::disconnected;
         }
         is_first_batch_ = sharing_ != config::file_sharing::optional;
-        return input_->connect(request);
+        if (sharing_ == config::file_sharing::optional || has_connected_) return input_->connect(request);
+        connecting_.upper = &request;
+        connecting_.is_cancelled = false;
+        connecting_.texts.clear();
+        const core::status answer = input_->connect(connecting_);
+        return answer == core::status::pending ? answer : on_connect_ended(answer);
     }
 
     core::status receive(core::receive_call& request) override {
@@ -171,6 +183,11 @@ public:
 
     void cancel(core::call& request) override {
         if (&request == closing_.upper) return input_->cancel(closing_);
+        if (&request == connecting_.upper) {
+            connecting_.is_cancelled = true;
+            if (connecting_.upload == 0) return input_->cancel(connecting_);
+            return uploads_->notify();
+        }
         if (&request == receiving_.upper) {
             receiving_.is_cancelled = true;
             if (receiving_.upload == 0) return input_->cancel(receiving_);
@@ -208,6 +225,12 @@ private:
         core::settle_call* request;
         std::uint64_t upload;
     };
+    struct input_connect : core::call {
+        uploading_consumer* owner = nullptr;
+        core::call* upper = nullptr;
+        std::uint64_t upload = 0;  // 0 unless the answer is held
+        bool is_cancelled = false;
+    };
     struct input_receive : core::receive_call {
         uploading_consumer* owner = nullptr;
         core::receive_call* upper = nullptr;
@@ -240,6 +263,24 @@ private:
         return core::status::retry;
     }
 
+    core::status on_connect_ended(core::status answer) {
+        connecting_.upper->texts = connecting_.texts;
+        has_connected_ = answer == core::status::ok || answer == core::status::unsupported;
+        if (!has_connected_ || connecting_.is_cancelled) {
+            connecting_.upper = nullptr;
+            return answer;
+        }
+        connecting_.upload = uploads_->request();
+        return core::status::pending;
+    }
+
+    void release_connect(core::status answer) {
+        if (std::exchange(connecting_.upload, 0U) == 0) return;
+        core::call& upper = *std::exchange(connecting_.upper, nullptr);
+        if (answer == core::status::bad_config) upper.texts.set(core::whole_call, failure_text());
+        upper.done(upper, answer);
+    }
+
     core::status on_received(core::status answer) {
         receiving_.upper->messages = receiving_.messages;
         receiving_.upper->batch = receiving_.batch;
@@ -265,11 +306,13 @@ private:
     }
 
     void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t token) override {
+        release_connect(core::status::ok);  // the route answers only a connected input
         release_batch();
         core::event_relay::on_lanes_ending(lanes, deadline_ns, token);
     }
 
     void on_lanes_ended(std::uint64_t token) override {
+        release_connect(core::status::ok);
         release_batch();
         core::event_relay::on_lanes_ended(token);
     }
@@ -283,6 +326,9 @@ private:
         const core::status before = progress_.error.what;
         progress_ = uploads_->take_progress();
         if (above_ != nullptr && (progress_.error.what != before || progress_.has_ended)) report_progress();
+        if (connecting_.is_cancelled) release_connect(core::status::cancelled);
+        if (is_refused()) release_connect(core::status::bad_config);
+        if (connecting_.upload <= progress_.saved) release_connect(core::status::ok);
         for (core::call* const request : std::exchange(cancelled_, {})) request->done(*request, core::status::cancelled);
         while (!held_.empty() && (has_failed() || held_.front().upload <= progress_.saved)) {
             core::settle_call& request = *held_.front().request;
@@ -316,9 +362,11 @@ private:
     upload_progress progress_;
     std::deque<held_settlement> held_;
     std::vector<core::call*> cancelled_;
+    input_connect connecting_;
     input_receive receiving_;
     input_close closing_;
     bool has_thread_ = false;
+    bool has_connected_ = false;
     bool is_first_batch_ = false;
 };
 
