@@ -125,7 +125,12 @@ status dead_letter_source::connect(core::call& c) { return run(c, &dead_letter_s
 status dead_letter_source::hold_claim(core::call& c) {
     if (!rules_.server) return status::ok;
     if (!claim_) claim_ = std::make_unique<replay_claim>(rules_.server, filter_.route);
-    const auto held = claim_->hold();
+    core::result<void> held = claim_->hold();
+    // Only once: a replay that gets its claim back does not know what another has written meanwhile.
+    if (held && rules_.server->fence_of(rules_.fence_name).epoch == 0) {
+        const auto raised = rules_.server->raise_fence(rules_.fence_name, [this] { return claim_->hold().has_value(); });
+        if (!raised) held = raised.error();
+    }
     if (held) return status::ok;
     c.texts.set(core::whole_call, held.error().text);
     return held.error().what;

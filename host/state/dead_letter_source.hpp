@@ -31,6 +31,7 @@ struct replay_rules {
     std::uint32_t rate = 0;                     // messages per second; 0: no limit
     std::shared_ptr<state_server> server = {};  // replaces the file
     bool is_redirected = false;                 // the dead letters are those of another route
+    std::string fence_name = {};                // under which its stores write to `server`
 };
 
 // Gives each letter that the filter names once, in the order of their ids, and ends; letters that are stored meanwhile wait for the

@@ -123,6 +123,8 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
     rules.is_redirected = which.route != route.name;
     rules.expiry_keys = core::expiry_keys_within(route.output, endpoints, core::letter_path::replay);
     rules.skips_delivered_branches = route.dead_letters.replays_to_failed_branches.value_or(false);
+    rules.fence_name = replay_name(route.name);
+    if (rules.server) rules.server->adopt_fence({rules.fence_name, 0});  // forgets that of an earlier replay
     source->follow(std::move(rules));
     endpoints.add(type, std::move(source));
     core::route_definition replay = route;

@@ -23,7 +23,8 @@ task_thread& thread_of_table(const std::string& table) {
 class server_store final : public core::store {
 public:
     server_store(std::shared_ptr<state_server> server, std::string table, const core::instance_context& context)
-        : server_(std::move(server)), table_(std::move(table)), fence_(server_->fence_of(context.route)), box_(context.box) {}
+        : server_(std::move(server)), table_(std::move(table)), fence_(server_->fence_of(context.route)),
+          is_replay_(!context.plugin_route.empty()), box_(context.box) {}
     server_store(const server_store&) = delete;
     server_store& operator=(const server_store&) = delete;
     ~server_store() override {
@@ -95,6 +96,7 @@ private:
             answered.owner->complete(answered);
         };
         requests_.push_back(pending);
+        if (is_replay_) fence_ = server_->fence_of(fence_.route);  // its input raises it, after this store was created
         const fence held = pending->writes ? fence_ : fence{};
         thread_of_table(table_).post([pending, server = server_, held] { perform(*pending, *server, held); });
         return core::status::pending;
@@ -148,7 +150,8 @@ private:
 
     const std::shared_ptr<state_server> server_;
     const std::string table_;
-    const fence fence_;
+    fence fence_;
+    const bool is_replay_;
     core::mailbox& box_;
     std::vector<std::shared_ptr<request>> requests_;
 };

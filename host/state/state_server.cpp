@@ -1,5 +1,7 @@
 #include "host/state/state_server.hpp"
 
+#include "host/state/replay_plan.hpp"
+
 #include <utility>
 
 namespace mqb::state {
@@ -18,6 +20,8 @@ process_server_slot& server_slot() {
 }
 
 core::failure lost_lease_failure(const std::string& route) {
+    if (route.ends_with(replay_name("")))
+        return {core::status::rejected, "a host or another replay has taken over the route's state; replay the remaining letters again"};
     return {core::status::rejected, "this host has lost the lease of the route \"" + route + "\", and cannot write its state"};
 }
 
@@ -91,7 +95,10 @@ core::result<fence> state_server::raise_fence(const std::string& route, const st
             replacement.condition = core::store_condition::if_version;
             replacement.version = entry->version;
         }
-        const auto reply = transact(sole_operation(std::move(replacement)));
+        // A replay that began earlier may take itself for the only writer of the route's stores.
+        server_operation end_of_replay{server_verb::remove, std::string{fence_table}, replay_name(route)};
+        end_of_replay.is_optional = true;
+        const auto reply = transact({replacement, end_of_replay});
         if (!reply) return reply.error();
         if (!reply->is_committed) continue;
         fence raised{route, reply->outcomes.front().version};

@@ -148,6 +148,22 @@ class Shared(LifeCycle, deployment.Case):
         self.until(lambda: holder.status("late").get("state") == "paused")
         self.assertEqual(self.listed(), [])
 
+    def test_O02_a_host_that_takes_the_route_ends_the_store_writes_of_a_replay(self):
+        self.refuse(long_lines(300), input=file("r"))
+        self.use_etcd(lease_seconds=60)
+        self.append([])
+        step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl_seconds": 600}}
+        source = with_middlewares(file("in"), step)
+        self.configure({"r": route(source, file("out"))})
+        slow = bridge.Running(self.folder, ["dlq", "replay", "routes.json", "--rate", 1, "--state-dir", "elsewhere"], summary=False)
+        self.addCleanup(slow.close)
+        self.until(self.lines)
+        self.add_host("a", {"r": route(source, file("a"), exclusive=True)})
+        self.assertTrue(slow.wait_for("has taken over the route's state"))
+        self.assertEqual(slow.end(), 1)
+        self.dlq("replay", "routes.json", "--state-dir", "elsewhere")
+        self.assertEqual((set(self.lines()), self.listed()), (set(long_lines(300)), []))
+
     def test_O02_two_processes_do_not_replay_the_same_letters(self):
         self.refuse(long_lines(300))
         self.configure({"r": copying("r", "slow")}, "slow.json")
