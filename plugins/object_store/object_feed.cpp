@@ -15,7 +15,7 @@ object_feed::object_feed(sdk::host_ref host, const config& with, selection& from
 const object_info* object_feed::next(bool drains) {
     if (queue_.empty()) {
         const auto now = broker::clock::now();
-        if (!pass_ && (drains || now >= next_poll_))
+        if (!pass_ && ((drains && absent_since_.empty()) || now >= next_poll_))
             pass_ = pass{drains || now >= next_rescan_ ? "" : listed_.last_key(), listed_.keys(), marks().keys()};
         if (pass_) list_page(*pass_, drains);
     }
@@ -32,6 +32,7 @@ void object_feed::list_page(pass& current, bool drains) {
         current.newest_ms = std::max(current.newest_ms, object.modified_ms);
         const std::uint64_t key = digest_of(object.key);
         current.unlisted.erase(key);
+        absent_since_.erase(key);
         if (listed_.has_read(object, current.earlier_keys)) continue;
         listed_.add(object);
         const std::optional<object_mark> mark = marks().find(key);
@@ -46,8 +47,11 @@ void object_feed::list_page(pass& current, bool drains) {
     if (current.after.empty()) {
         if (current.listed == 0 && drains) report_no_objects();
         report_unmarked(current);
+        const bool had_absences = !absent_since_.empty();
+        object_marks::key_set deleted = confirm_deletions(current.unlisted, now);
+        if (!absent_since_.empty()) is_caught_up_ = false;
         // The store's clock had reached this time before the pass began, so the pass saw every object that is older by the margin.
-        survey_ = {newest_ms_ - progress::margin_ms, current.listed, std::move(current.unlisted)};
+        survey_ = {newest_ms_ - progress::margin_ms, current.listed + absent_since_.size(), std::move(deleted)};
         if (current.listed > listed_.known_objects() && !config_.removes_objects())
             broker::report_gap(
                 host_,
@@ -56,11 +60,27 @@ void object_feed::list_page(pass& current, bool drains) {
                     " are not read, because they appeared with an old modification time and a key before the position; write them again"));
         listed_.adopt(*survey_);
         next_rescan_ = now + milliseconds(current.scanned < cheap_listing ? 0 : config_.rescan_interval_ms);
+        if (!had_absences && !absent_since_.empty()) next_rescan_ = std::min(next_rescan_, now + deletion_delay);
     }
     // If delivered objects are removed, no object counts as read because of its age, so the horizon stays at its start.
     if (!config_.removes_objects()) newest_ms_ = std::max(newest_ms_, current.newest_ms);
     next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.polling_interval_ms);
+    if (current.after.empty() && !absent_since_.empty()) next_poll_ = std::min(next_poll_, now + deletion_delay);
     pass_.reset();
+}
+
+object_marks::key_set object_feed::confirm_deletions(const object_marks::key_set& unlisted, broker::clock::time_point now) {
+    if (config_.removes_objects()) return unlisted;
+    const auto earlier = std::exchange(absent_since_, {});
+    object_marks::key_set deleted;
+    for (const std::uint64_t key : unlisted) {
+        const auto since = earlier.contains(key) ? earlier.at(key) : now;
+        if (now - since >= deletion_delay)
+            deleted.insert(key);
+        else
+            absent_since_.emplace(key, since);
+    }
+    return deleted;
 }
 
 void object_feed::count_found(pass& current, const object_info& object, bool has_mark) const {

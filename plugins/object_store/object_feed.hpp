@@ -43,6 +43,9 @@ public:
     std::uint64_t waiting_bytes() const noexcept;
 
 private:
+    // A listing can omit an object while it is overwritten, so one counts as deleted only after it has been absent for this long.
+    static constexpr std::chrono::milliseconds deletion_delay{500};
+
     // `chunks` follow `current` without a gap, and end at `requested`.
     struct waiting {
         object_info object;
@@ -67,6 +70,7 @@ private:
     void list_page(pass& current, bool drains);
     void count_found(pass& current, const object_info& object, bool has_mark) const;
     void report_unmarked(const pass& complete);
+    object_marks::key_set confirm_deletions(const object_marks::key_set& unlisted, broker::clock::time_point now);
     void report_no_objects() const;
     bool can_prefetch(const object_info& object) const noexcept;
     void prefetch();
@@ -81,7 +85,8 @@ private:
     progress listed_;
     std::deque<waiting> queue_;
     std::optional<pass> pass_;
-    std::int64_t newest_ms_ = 0;  // of the passes that have ended
+    std::unordered_map<std::uint64_t, broker::clock::time_point> absent_since_;  // of marked objects that do not count as deleted yet
+    std::int64_t newest_ms_ = 0;                                                 // of the passes that have ended
     std::optional<progress::survey> survey_;
     broker::clock::time_point next_poll_, next_rescan_;
     bool is_caught_up_ = false;

@@ -1,4 +1,4 @@
-"""An object_store output whose uploads race with those of an earlier attempt, an earlier run or a replica."""
+"""An object_store output whose uploads race with those of an earlier attempt, an earlier run or a replica; and listings that race."""
 
 import http.client
 import io
@@ -63,6 +63,27 @@ class LateUploads(Case):
             self.stop(running)
             self.assertEqual(self.counts(running), {"objects_overlapping": 1})
             shutil.rmtree(store)
+
+
+class Listings(Case):
+    def test_Y07_an_object_that_one_listing_omits_is_not_read_again(self):
+        server, key, overwrites = self.enterContext(databases.Minio()), f"{self.name}/a", []
+
+        def script(call):
+            if "list-type" not in call.path or not overwrites:
+                return call.reply(*forward(call, server))
+            server.client("s3").delete_object(Bucket="bucket", Key=key)
+            listing = forward(call, server)
+            server.put(key, overwrites.pop())
+            return call.reply(*listing)
+
+        front = self.enterContext(Stub(script))
+        server.put(key, "a\n")
+        self.host(r=route(server.input(self.name, format="raw", on_change="continue", endpoint_url=front.url), file("out")))
+        self.until(self.lines)
+        overwrites.append("a\nb\n")
+        self.until(lambda: "b" in self.lines())
+        self.assertEqual(self.lines(), ["a", "b"])
 
 
 class Replicas(Case):
