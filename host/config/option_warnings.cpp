@@ -105,15 +105,23 @@ std::string resource_name(std::string value, const schema& of) {
     return slash == 0 || slash == std::string::npos || value[slash - 1] == ':' ? value : value.substr(0, slash);
 }
 
-}  // namespace
-
-void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to) {
+// Visits the options of this side that are written or have rules. The entry is null for one that is not written.
+template <class Visitor>
+void visit_checked_options(const node& options, const schema& against, const place& where, const Visitor& visitor) {
     for (const property& option : against.properties) {
         if ((option.what.sides & where.side) == 0) continue;
         const auto found = std::ranges::find(options.entries, &option, [&](const entry& given) { return against.find(given.key); });
         const entry* const written = found == options.entries.end() ? nullptr : &*found;
         if (!written && option.what.warnings.empty()) continue;
         const place here{written ? written->at : where.at, joined(where.path, written ? written->name() : option.name), where.side};
+        visitor(option, written, here);
+    }
+}
+
+}  // namespace
+
+void warn_of_options(const node& options, const schema& against, const place& where, route_traits route, findings& to) {
+    visit_checked_options(options, against, where, [&](const property& option, const entry* written, const place& here) {
         const std::string value = given_value(options, against, option.name).value_or("");
         bool has_warned = false;
         for (const warning_rule& rule : option.what.warnings) {
@@ -123,20 +131,15 @@ void warn_of_options(const node& options, const schema& against, const place& wh
                        where.edition == 1 ? warning_text(rule) : with_common_names(warning_text(rule), against, where.side));
             has_warned = true;
         }
-        if (!written) continue;
+        if (!written) return;
         if (written->value->what == shape::map) warn_of_options(*written->value, option.what, here, route, to);
         if (written->value->what == shape::null && !has_warned && holds_credential(option.what))
             to.warning(here.at, here.path, "has no value, so it is switched off; give it a value, or remove the key if that is intended");
-    }
+    });
 }
 
 void add_local_state(const node& options, const schema& against, const place& where, std::vector<state_item>& inventory) {
-    for (const property& option : against.properties) {
-        if ((option.what.sides & where.side) == 0) continue;
-        const auto found = std::ranges::find(options.entries, &option, [&](const entry& given) { return against.find(given.key); });
-        const entry* const written = found == options.entries.end() ? nullptr : &*found;
-        if (!written && option.what.warnings.empty()) continue;
-        const place here{written ? written->at : where.at, joined(where.path, written ? written->name() : option.name), where.side};
+    visit_checked_options(options, against, where, [&](const property& option, const entry* written, const place& here) {
         if (written && written->value->what == shape::map) add_local_state(*written->value, option.what, here, inventory);
 
         const std::string value = given_value(options, against, option.name).value_or("");
@@ -145,14 +148,14 @@ void add_local_state(const node& options, const schema& against, const place& wh
             return is_relevant && warns_of_form(one, written) && applies(one, value, options, against);
         });
         const bool has_rule = rule != option.what.warnings.end();
-        if (!has_rule && !names_checkpoint_file(option.what, value)) continue;
+        if (!has_rule && !names_checkpoint_file(option.what, value)) return;
         state_item item{state_kind::file, here.path, here.at, has_rule ? rule->text : "the position is saved in a file"};
         if (item.text.ends_with("in the state directory"))
             item.kind = state_kind::position;
         else if (option.name == "path" || option.what.uri == "path" || !option.what.store.empty())
             item.local_path = value.starts_with("file://") ? value.substr(7) : value;
         inventory.push_back(std::move(item));
-    }
+    });
 }
 
 void warn_of_filter(const node& options, const place& where, const input_options& input, findings& to) {
