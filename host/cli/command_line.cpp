@@ -99,7 +99,8 @@ void add_check(CLI::App& app, check_options& into) {
     command.add_flag("--json", into.json, "Print the diagnostics, guarantees and connection results as JSON");
     command.add_flag("--connect", into.connect, "Also connect to the endpoints of each enabled route, without reading or sending messages");
     command.add_flag("--strict", into.strict, "Exit with code 2 if there is any warning");
-    command.add_flag("--separate-files", into.has_separate_files, "Check each file of a directory separately, as run does with this option");
+    command.add_flag("--separate-files", into.has_separate_files,
+                     "Check each file of a directory separately, as run does with this option");
     command.add_option("--state-dir", into.state_dir, "State directory of a running host, whose ports and files --connect does not try")
         ->type_name("DIR");
 }

@@ -51,6 +51,19 @@ class SeparateFiles(operations.Case):
         self.assertEqual(list(status.get("refused_files", {})), [f"teams/{name}.json" for name in names])
         self.assertEqual(self.metrics()["mqbridge_last_reload_successful"], 0 if names else 1)
 
+    def test_o13_check_names_the_refused_files_and_shows_the_other_routes(self):
+        self.assertEqual(self.bridge("check", *ARGUMENTS[1:]).returncode, 0)
+        self.team("b", {"b": MISSPELT})
+        self.team("c", {"c": copying("c", "c1")}, state_dir="elsewhere")
+        done = self.bridge("check", *ARGUMENTS[1:])
+        self.assertEqual(done.returncode, 2)
+        self.assertRegex(done.stdout, r"(?s)^a: file to file.*failed: 2 files are refused\n$")
+        self.assertRegex(done.stderr, r"(?s)batch_sise.*teams/b\.json: refused.*applies to the whole host")
+        report = json.loads(self.bridge("check", *ARGUMENTS[1:], "--json").stdout)
+        faulty = {finding["file"] for finding in report["findings"] if finding["severity"] == "error"}
+        self.assertEqual((report["ok"], len(report["routes"]), faulty), (False, 1, {"teams/b.json", "teams/c.json"}))
+        self.assertIn("no argument is a directory", self.bridge("check", "teams/a.json", "--separate-files").stderr)
+
     def test_o13_a_misspelt_file_keeps_its_last_valid_version_across_a_restart(self):
         self.start_host()
         self.team("a", {"a": copying("a", "a2")})

@@ -2,6 +2,7 @@
 #include "host/cli/commands/check_report.hpp"
 #include "host/cli/commands/commands.hpp"
 #include "host/cli/env_files.hpp"
+#include "host/cli/routes/separate_files.hpp"
 
 #include <fmt/format.h>
 
@@ -26,29 +27,63 @@ void suggest_env_file(loaded_routes& loaded) {
     }
 }
 
+// Loads the versions that a start would choose, and sets `refused` if they are valid.
+loaded_routes load_for_check(const check_options& options, std::vector<refused_file>& refused) {
+    load_options request{"", nullptr, env_files::of_process().diagnostics()};
+    if (!options.has_separate_files) return load_routes_with(options.files, options.plugins, request);
+    separate_files separate{options.files, options.state_dir};
+    if (!separate.has_directories())
+        request.earlier.error({}, "", "--separate-files applies to the files in a directory, but no argument is a directory");
+    loaded_routes loaded = separate.select([&] {
+        request.texts = separate.texts();
+        return load_routes_with(options.files, options.plugins, request);
+    });
+    if (!loaded.found.has_errors()) refused = separate.refused();
+    return loaded;
+}
+
+void print_refused_files(const std::vector<refused_file>& refused) {
+    for (const refused_file& file : refused)
+        for (const std::string& line : file.lines()) std::cerr << line << '\n';
+}
+
+void add_refused_files(const std::vector<refused_file>& refused, config::findings& found) {
+    for (const refused_file& file : refused) {
+        found.in_file(file.name);
+        for (const std::string& line : file.lines()) found.error({}, "", line);
+    }
+}
+
 }  // namespace
 
 int check(const check_options& options) {
-    loaded_routes loaded = load_routes_with(options.files, options.plugins, {"", nullptr, env_files::of_process().diagnostics()});
+    std::vector<refused_file> refused;
+    loaded_routes loaded = load_for_check(options, refused);
     suggest_env_file(loaded);
-    if (!options.json) print_check(loaded, !options.connect && !options.strict);
+    const bool ends_with_verdict = options.connect || options.strict || !refused.empty();
+    if (!options.json) {
+        print_refused_files(refused);
+        print_check(loaded, !ends_with_verdict);
+    }
     const auto conclude = [&](const std::vector<connect_result>& connects) -> int {
         std::size_t warnings = warning_count(loaded);
         for (const connect_result& result : connects) warnings += result.warnings.size();
         const bool has_forbidden_warnings = options.strict && warnings != 0;
-        const bool is_valid = is_good(loaded) && !has_forbidden_warnings;
+        const bool is_valid = is_good(loaded) && !has_forbidden_warnings && refused.empty();
         const auto failures = std::ranges::count_if(connects, [](const connect_result& result) { return !result.why.empty(); });
         std::size_t obstacles = 0;
         for (const connect_result& result : connects) obstacles += result.obstacles.size();
         const bool can_run = failures == 0 && obstacles == 0;
         if (options.json) {
+            add_refused_files(refused, loaded.found);
             std::cout << check_json(loaded, connects, is_valid && can_run) << std::flush;
-        } else if (is_good(loaded) && (options.connect || options.strict)) {
+        } else if (is_good(loaded) && ends_with_verdict) {
             print_connects(connects, scrubber{loaded.secrets});
             std::string problem;
             if (has_forbidden_warnings) problem = fmt::format("--strict allows no warnings, and found {}", warnings);
             if (obstacles != 0) problem = fmt::format("{} {} would stop a route", obstacles, obstacles == 1 ? "problem" : "problems");
             if (failures != 0) problem = fmt::format("{} of {} connections", failures, connects.size());
+            if (!refused.empty()) problem = fmt::format("{} {} refused", refused.size(), refused.size() == 1 ? "file is" : "files are");
             print_verdict(problem);
         }
         if (!is_valid) return exit_bad_input;

@@ -51,6 +51,7 @@ struct check_options {
     bool connect = false;   // connect to the ends of the routes too
     bool strict = false;    // a warning fails the check
     std::string state_dir;  // of a running host
+    bool has_separate_files = false;
 };
 [[nodiscard]] int check(const check_options& options);
 
