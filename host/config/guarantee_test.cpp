@@ -31,6 +31,25 @@ std::string text(const std::string& route) {
 
 }  // namespace
 
+TEST_CASE("O02: an input that does not say where it keeps its position waits for the state server") {
+    const auto sharing_of = [](const char* schema_text, std::uint32_t flags) {
+        known_types types = fakes::make_types();
+        types.endpoints.add("own", std::make_shared<fakes::endpoint>(schema_text, 1U, flags));
+        findings found;
+        std::vector<std::string> secrets;
+        std::vector<std::pair<std::string, std::string>> documents;
+        documents.emplace_back("f.yaml", "state: {url: 'postgres://db/d'}\nroutes: {r: {input: {own: {}}, output: {sink: {}}}}\n");
+        const route_set declared = read_route_texts(documents, {}, found, secrets);
+        return plan_routes(declared, types, found, secrets).at(0).shared_files;
+    };
+    const std::uint32_t resumes = promises::acknowledges | promises::keeps_position;
+    const char* const silent = R"({"type":"object"})";
+    const char* const at_source = R"({"type":"object","x-mqb-surface":{"rules":[{"side":"input","fact":"position_at_source"}]}})";
+    CHECK(sharing_of(silent, resumes) == file_sharing::required);
+    CHECK(sharing_of(silent, promises::acknowledges) == file_sharing::optional);
+    CHECK(sharing_of(at_source, resumes) == file_sharing::optional);
+}
+
 TEST_CASE("the guarantee names the link that weakens it") {
     CHECK(text("r: {input: {wire: {}}, output: {file: {path: x}}}") == "at most once (input.wire does not acknowledge messages), ordered");
     CHECK(text("r: {input: {file: {path: x}}, output: {file: {path: y}}}") ==

@@ -69,11 +69,15 @@ void weaken_by_overlap(const planned_ends& ends, const core::route_definition& r
 }
 
 // An input that keeps order on request is a queue. It gives each message to any reader, whatever its key.
-void warn_of_divided_order(const route_shape& route, const core::endpoint_definition& input, const known_types& types, findings& to) {
+void weaken_by_replicas(const route_shape& route, const core::endpoint_definition& input, const known_types& types, guarantee& has,
+                        findings& to) {
     const auto factory = types.endpoints.find(input.type);
     if (!route.is_replicated() || !factory || !input.nested.empty()) return;
     const auto declared = factory->promise(input.config, core::consumer_side);
     if (!declared || !declared->has(core::promises::orders_on_request)) return;
+    has.is_ordered = false;
+    has.is_ordered_until_crash = false;
+    has.disorder = "replicas divide the messages of input." + input.type;
     const std::string text =
         "there is no order between replicas that divide the messages of input." + input.type + "; set exclusive: true on the route";
     const auto required = std::ranges::find(route.options.require, "ordered", &requirement::what);
@@ -126,7 +130,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     weaken_by_pipes(ends, *route.has);
     weaken_by_overlap(ends, effective, *route.has);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
-    warn_of_divided_order(from, route.definition.input, types, to);
+    weaken_by_replicas(from, route.definition.input, types, *route.has, to);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
     if ((input.dispositions & core::bit(core::disposition::reject)) == 0)
@@ -319,7 +323,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     metric_names metrics;
     const auto add_route = [&](const route_shape& route) {
         planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
-        place_state(planned, route, shared_settings, to);
+        place_state(planned, route, shared_settings, types, to);
         check_replicas(planned, route, notes.forwarders, types, to);
         apply_tracing(tracing, planned.definition);
         if (!planned.is_enabled || !planned.has) return;

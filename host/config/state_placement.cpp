@@ -1,5 +1,7 @@
 #include "host/config/state_placement.hpp"
 
+#include "core/route/parsed_schema.hpp"
+#include "core/route/table_report.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/state/server_store.hpp"
@@ -21,8 +23,28 @@ void add_local_position(const reader_position& reader, std::vector<state_item>& 
         listed->kind = state_kind::position;
 }
 
-file_sharing file_sharing_of(const planned_route& route) {
-    const bool has_position = std::ranges::count(route.inventory, state_kind::position, &state_item::kind) != 0;
+bool locates_its_position(std::string_view schema_text) {
+    namespace fields = core::table_report;
+    if (schema_text.find(R"("local_state")") != std::string_view::npos) return true;
+    const boost::json::value& described = fields::member(core::parsed_schema(schema_text), "x-mqb-surface");
+    return std::ranges::any_of(fields::items(described, "rules"), [](const boost::json::value& one) {
+        return fields::member(one, "position").is_string() || fields::text(one, "fact") == "position_at_source";
+    });
+}
+
+// An input that keeps a position, and does not say where, may have it in its instance directory.
+bool has_undeclared_position(const core::endpoint_definition& input, const known_types& types) {
+    const auto has_one = [&](const core::nested_definition& part) { return !part.store && has_undeclared_position(part.endpoint, types); };
+    if (!input.nested.empty()) return std::ranges::any_of(input.nested, has_one);
+    const auto factory = types.endpoints.find(input.type);
+    if (!factory || (factory->sides() & core::consumer_side) == 0 || locates_its_position(factory->schema())) return false;
+    const auto declared = factory->promise(input.config, core::consumer_side);
+    return declared.has_value() && declared->has(core::promises::keeps_position);
+}
+
+file_sharing file_sharing_of(const planned_route& route, const known_types& types) {
+    const bool has_position = std::ranges::count(route.inventory, state_kind::position, &state_item::kind) != 0 ||
+                              (route.has.has_value() && has_undeclared_position(route.definition.input, types));
     if (route.definition.requires_exactly_once && (has_position || route.has_verifiable_input)) return file_sharing::write_ahead;
     if (has_position) return file_sharing::required;
     if (route.has_verifiable_input) return file_sharing::synchronous;
@@ -60,13 +82,13 @@ void move_store_to_server(core::nested_definition& store, const state_item& item
     }
 }
 
-void place_state(planned_route& route, const route_shape& written, const settings& given, findings& found) {
+void place_state(planned_route& route, const route_shape& written, const settings& given, const known_types& types, findings& found) {
     for (const reader_position& reader : route.positions)
         if (is_local(reader) && !reader.name.empty()) add_local_position(reader, route.inventory);
     if (!given.state.value) return;
 
     // The files of competing replicas describe what each of them has read.
-    if (!written.is_replicated()) route.shared_files = file_sharing_of(route);
+    if (!written.is_replicated()) route.shared_files = file_sharing_of(route, types);
     if (route.isolated) route.isolated->shared_files = route.shared_files;
     for (state_item& item : route.inventory) {
         if (item.kind == state_kind::store) item.is_local = false;

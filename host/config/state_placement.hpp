@@ -12,6 +12,6 @@ void describe_embedded_store(state_item& item, const core::nested_definition& st
 void move_store_to_server(core::nested_definition& store, const state_item& item, const node& options, const known_types& types,
                           findings& found);
 
-void place_state(planned_route& route, const route_shape& written, const settings& given, findings& found);
+void place_state(planned_route& route, const route_shape& written, const settings& given, const known_types& types, findings& found);
 
 }  // namespace mqb::config

@@ -88,6 +88,21 @@ class Fleet(deployment.Case):
         self.assertEqual(self.bridge("resume", "r", "a.json").returncode, 0)
         self.until(lambda: self.lines("a", "b") == numbers(3) * 2)
 
+    def test_O10_a_host_that_restarts_in_an_outage_keeps_the_pauses(self):
+        self.command("pause", "r")
+        self.append(["a"])
+        host = self.add_host("a", {"r": route(file("in"), file("out")), "free": IDLE})
+        self.wait_for_state("paused", host)
+        self.until((self.folder / "a.state/pauses").exists)
+        self.shut_down(host)
+        with self.postgres.down():
+            self.restart(host)
+            self.until(lambda: host.status("free").get("state") == "running")
+            self.wait_for_state("paused", host)
+            self.assertEqual(self.lines(), [])
+        self.command("resume", "r")
+        self.until(lambda: self.lines() == ["a"] and not self.lines("a.state/pauses"))
+
     def test_O10_a_route_that_starts_in_an_outage_is_fenced(self):
         self.use_etcd(lease_seconds=60)
         names = ("r", "isolated")

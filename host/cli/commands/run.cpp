@@ -38,7 +38,8 @@ struct operator_interfaces {
           recovery(all, reloads, on_failure, kept.letters_location(), log),
           requests(all, reloads, kept, clean, log, {::getpid(), MQB_VERSION, std::chrono::system_clock::now()}),
           balancer(all, log, [this] { return !membership || membership->reaches_server(); }) {
-        if (kept.server) requests.share_pauses(membership.emplace(all, kept.server, log, [this] { return requests.status(); }));
+        if (kept.server)
+            requests.share_pauses(membership.emplace(all, kept.server, kept.directory.path(), log, [this] { return requests.status(); }));
         all.on_stopping([this] { systemd.stopping(); });
         boost::asio::post(all.control(), [this] { systemd.ready(); });
         systemd.report_status([this, &all] { return service_status_line(all.briefs(), reloads.was_last_applied()); });

@@ -10,13 +10,15 @@
 
 namespace mqb::host {
 
-deployment_member::deployment_member(supervisor& routes, std::shared_ptr<state::state_server> server, core::logger& log,
-                                     std::function<std::string()> status_text)
+deployment_member::deployment_member(supervisor& routes, std::shared_ptr<state::state_server> server,
+                                     const std::filesystem::path& directory, core::logger& log, std::function<std::string()> status_text)
     : routes_(routes), server_(std::move(server)), log_(log), status_text_(std::move(status_text)), name_(unique_holder()),
-      timer_(routes.control()), calls_(routes.control()) {
+      pause_copy_(directory, server_->deployment()), timer_(routes.control()), calls_(routes.control()) {
     routes_.set_start_gate(
         [this](const deployed_route& route, const std::shared_ptr<const lease_term>& term) { return start_obstacle(route, term); });
-    end_round(visit_server({}, ""));
+    const round_outcome first = visit_server({}, "");
+    if (!first.orders) follow(pause_copy_.orders());
+    end_round(first);
     schedule(std::chrono::milliseconds::zero());
 }
 
@@ -32,6 +34,7 @@ void deployment_member::request_pause(const std::string& route, bool is_pause, c
         const core::result<void> applied = is_pause && !order ? routes_.pause(route) : routes_.set_lasting_pause(route, is_pause);
         if (!order) return done(core::failure{order.error().what, "applied to this host only; try again: " + order.error().text});
         followed_[route] = *order;
+        copy_pauses();
         done(is_pause ? core::result<void>{} : applied);  // a route that has ended here may run elsewhere
     };
     calls_.run([this, route, is_pause] { return write_pause_order(*server_, route, is_pause); }, on_written);
@@ -139,6 +142,15 @@ void deployment_member::follow(const pause_orders& orders) {
         if (order.is_pause()) log_.write_uncollapsed(core::log_level::info, route, "", "is paused on all hosts until `mqbridge resume`");
         (void)routes_.set_lasting_pause(route, order.is_pause());
     }
+    copy_pauses();
+}
+
+void deployment_member::copy_pauses() {
+    const auto on_saved = [this](const core::result<void>& saved) {
+        if (saved) return;
+        log_.write(core::log_level::warning, "", "", saved.error().text + "; a start during an outage would follow outdated pauses");
+    };
+    calls_.run([this, orders = followed_] { return pause_copy_.save(orders); }, on_saved);
 }
 
 }  // namespace mqb::host

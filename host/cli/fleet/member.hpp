@@ -2,6 +2,7 @@
 #pragma once
 
 #include "host/cli/fleet/background_calls.hpp"
+#include "host/cli/fleet/pause_copy.hpp"
 #include "host/cli/fleet/registry.hpp"
 #include "host/cli/routes/supervisor.hpp"
 
@@ -12,9 +13,9 @@ namespace mqb::host {
 // It gets its term's ticket, so it writes nothing until a later round has raised the fence. On the supervisor's thread.
 class deployment_member {
 public:
-    // Before the routes start. It blocks while it reads the pauses.
-    deployment_member(supervisor& routes, std::shared_ptr<state::state_server> server, core::logger& log,
-                      std::function<std::string()> status_text);
+    // Before the routes start. It blocks while it reads the pauses, in an outage from their copy in the state directory.
+    deployment_member(supervisor& routes, std::shared_ptr<state::state_server> server, const std::filesystem::path& directory,
+                      core::logger& log, std::function<std::string()> status_text);
 
     // Pauses or resumes the route on all hosts. `done` is called once.
     void request_pause(const std::string& route, bool is_pause, const std::function<void(const core::result<void>&)>& done);
@@ -44,6 +45,7 @@ private:
     [[nodiscard]] round_outcome visit_server(admissions pending, const std::string& report) const;
     void end_round(const round_outcome& outcome);
     void follow(const pause_orders& orders);
+    void copy_pauses();
 
     supervisor& routes_;
     const std::shared_ptr<state::state_server> server_;
@@ -52,7 +54,8 @@ private:
     const std::string name_;
     admissions admissions_;
     pause_orders followed_;
-    std::string outage_;  // why the last round failed
+    pause_copy pause_copy_;  // after the start, used only through `calls_`
+    std::string outage_;     // why the last round failed
     bool is_in_round_ = false;
     bool has_record_ = false;  // whether the server last had the deployment's state record
     std::chrono::steady_clock::time_point next_report_, next_lag_question_;
