@@ -315,10 +315,13 @@ result<route_promises> promises_of(const route_definition& definition, const Cus
     return route_promises{input->top, output->top};
 }
 
-boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_input_link(chain_parts parts, const endpoint_definition& e) {
+boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_input_link(chain_parts parts, const endpoint_definition& e,
+                                                                                       bool is_lag_probe) {
     const auto factory = parts.endpoints.find(e.type);
     if (!factory) co_return no_such("endpoint", e.type, e.path);
-    auto making = factory->make_consumer(context_for(parts, e.path, e.type, e.nested), e.config);
+    instance_context context = context_for(parts, e.path, e.type, e.nested);
+    if (is_lag_probe) context.instance += "#lag";
+    auto making = factory->make_consumer(std::move(context), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
     auto link =

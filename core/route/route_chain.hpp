@@ -82,7 +82,8 @@ boost::asio::awaitable<made_input> make_input(chain_parts parts);
 boost::asio::awaitable<made_output> make_output(chain_parts parts);
 
 // The leaf of an endpoint, which keeps itself connected.
-boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_input_link(chain_parts parts, const endpoint_definition& e);
+boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_input_link(chain_parts parts, const endpoint_definition& e,
+                                                                                       bool is_lag_probe = false);
 boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_output_link(chain_parts parts, const endpoint_definition& e);
 boost::asio::awaitable<result<std::unique_ptr<reconnecting_store>>> make_store_link(chain_parts parts, const nested_definition& n);
 

@@ -274,7 +274,7 @@ struct running_route::lag_probe {
 boost::asio::awaitable<void> running_route::probe_lag(const awaited& output) {
     const auto held = std::make_shared<lag_probe>(static_cast<event_sink&>(*this));
     held->input = lag_probe_of(definition_, input_->leaf, in_.endpoints).value();
-    auto making = make_input_link(parts(definition_), held->input);
+    auto making = make_input_link(parts(definition_), held->input, /*is_lag_probe=*/true);
     auto instance = co_await std::move(making);
     if (!instance) co_return;
     held->link = std::move(*instance);

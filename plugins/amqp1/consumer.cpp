@@ -1,5 +1,7 @@
 #include "consumer.hpp"
 
+#include "support/lag_probe.hpp"
+
 #include <mqb/sdk/route_settings.hpp>
 
 namespace mqb::amqp1 {
@@ -35,7 +37,7 @@ void explain_rejection(pn_delivery_t* delivery, bool is_azure, std::string_view 
 }  // namespace
 
 consumer::consumer(const sdk::context& context, const config& options)
-    : broker::consumer<receipt>(context), config_(options.in_route(context)),
+    : broker::consumer<receipt>(context), config_(options.in_route(context)), is_lag_probe_(support::is_lag_probe(context)),
       delivers_pending_first_(context.requires_order() && promise(options).has(MQB_ORDERS_ON_REQUEST)), source_(context, config_, client_),
       window_(limits_for(options, context)), max_frames_(max_frames_for(context.byte_budget())),
       max_backlog_bytes_(std::min<std::size_t>(4 << 20, broker::read_ahead_share(context.byte_budget()) / 2)) {}
@@ -56,6 +58,7 @@ sdk::status consumer::control(sdk::control_call& call) {
 
 void consumer::open() {
     client_.open();
+    if (is_lag_probe_) return;
     if (const auto created = source_.open()) report_created(*created);
     window_.reset();
     window_.note_round_trip(source_.input().attach_time());
@@ -97,6 +100,10 @@ void consumer::close() noexcept {
 
 void consumer::serve() {
     client_.serve();
+    if (is_lag_probe_) {
+        client_.transport().write();
+        return;
+    }
     source_.require_attached();
     if (locks_) locks_->renew_due();
     if (is_asked() && !is_reading_) try_starting();

@@ -59,6 +59,7 @@ private:
     void release_excess();
 
     config config_;
+    const bool is_lag_probe_;  // it attaches no link, which could become the only active consumer of the queue
     const bool delivers_pending_first_;
     broker::omissions omissions_{host()};
     message_reader reader_{host(), omissions_};

@@ -202,8 +202,10 @@ bool source::is_releasing_harmless() {
 
 std::optional<std::uint64_t> source::waiting_messages() {
     if (client_.rabbit() == nullptr) return {};
-    const auto queue = client_.rabbit()->describe(link_->address());
-    if (!queue) return {};
+    std::string address = rabbitmq::queue_address(config_.subscription.value_or(config_.queue));
+    if (link_) address = link_->address();
+    const auto queue = client_.rabbit()->describe(address);
+    if (!queue || !queue->exists) return {};
     return static_cast<std::uint64_t>(queue->messages);
 }
 

@@ -25,6 +25,7 @@ void consumer::open() {
     if (!stuck_.empty() && broker::clock::now() < not_before_) throw sdk::retry_later(stuck_);
     broker::reread_secrets(config_);
     connection_.emplace(host(), config_);
+    if (is_lag_probe_) return open_attributes(config_.queue);
     if (config_.topic) {
         queue_ = connection_->subscribe();
         if (!config_.disable_status_inq) attributes_ = queue_;

@@ -6,6 +6,7 @@
 #include "identity.hpp"
 #include "message.hpp"
 #include "support/id_stamper.hpp"
+#include "support/lag_probe.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/request_overlap.hpp>
@@ -23,8 +24,8 @@ struct receipt {
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), exits_(made, config_), stamper_(made, with.id_retention),
-          overlap_(made) {
+        : broker::consumer<receipt>(made), config_(with.in_route(made)), is_lag_probe_(support::is_lag_probe(made)), exits_(made, config_),
+          stamper_(made, with.id_retention), overlap_(made) {
         if (made.requires_order() && promise(with).has(MQB_REDELIVERS_LATE))
             host().info("to keep the order after a crash, set open_exclusive: true; the queue then has one reader at a time");
     }
@@ -57,7 +58,8 @@ private:
     void require_unit_of_work(completion done);
 
     config config_;
-    bool rescans_ = false;  // browsing has reached the end of the queue
+    const bool is_lag_probe_;  // it does not open the queue for input, which could exclude other readers
+    bool rescans_ = false;     // browsing has reached the end of the queue
     user_exit exits_;
     support::id_stamper stamper_;
     broker::request_overlap overlap_;

@@ -76,6 +76,8 @@ void consumer::open() {
 }
 
 void consumer::open_jetstream() {
+    // This throws if the consumer is missing. Creating it would fix the starting point.
+    if (is_lag_probe_ && config_.start_policy() != "all") jetstream{*connection_, config_}.consumer(durable_of(config_));
     const stream_info stream = jetstream_.emplace(*connection_, config_).require_stream(MQB_SIDE_CONSUMER);
     ids_ = broker::position_ids(stream.identity);
     if (stream.is_new) report_created(sdk::join("the stream '", *config_.stream, '\''));

@@ -7,6 +7,7 @@
 #include "open_pulls.hpp"
 #include "pending_recovery.hpp"
 #include "release_batch.hpp"
+#include "support/lag_probe.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -24,7 +25,7 @@ using receipt = std::list<std::string>::const_iterator;
 class consumer final : public broker::log_consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::log_consumer<receipt>(made), config_(with.in_route(made)), guarantee_(made),
+        : broker::log_consumer<receipt>(made), config_(with.in_route(made)), is_lag_probe_(support::is_lag_probe(made)), guarantee_(made),
           requires_order_(made.requires_order() && (with.pending_first || with.subscriber_mode)),
           byte_share_(static_cast<std::int64_t>(broker::read_ahead_share(made.byte_budget()))), send_window_(sdk::send_window_of(made)),
           long_pull_time_(std::clamp<std::chrono::nanoseconds>(made.shutdown_timeout() / 2, pull_time, 5 * pull_time)) {
@@ -88,6 +89,7 @@ private:
     void tell_of_all_held(std::string_view word);
 
     config config_;
+    const bool is_lag_probe_;
     broker::guarantee guarantee_;
     const bool requires_order_;
     const std::int64_t byte_share_;

@@ -317,6 +317,21 @@ void consumer::save_if_due() {
     next_save_ = began + std::min<broker::clock::duration>(10 * (broker::clock::now() - began), std::chrono::seconds(2));
 }
 
+// For an input that does not read yet. Each request lists again, so the pages are limited.
+std::optional<std::uint64_t> consumer::unread_bytes() {
+    constexpr int max_pages = 3;
+    std::uint64_t bytes = 0;
+    selection::page page;
+    for (int number = 0; number < max_pages; ++number) {
+        page = objects_->list("", page.continuation);
+        for (const object_info& object : page.objects)
+            if (!settled_.has_read(object, settled_.keys())) bytes += object.size;
+        if (page.is_complete) return bytes;
+    }
+    if (bytes == 0) return {};
+    return bytes;
+}
+
 // The base class can report a lag only in messages.
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name && config_.cursor_id)
@@ -325,8 +340,12 @@ sdk::status consumer::control(sdk::control_call& call) {
         });
     if (call.name() != "lag") return broker::consumer<std::uint64_t>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
+        const bool is_early = taken->request().find("\"early\"") != std::string_view::npos;
+        std::optional<std::uint64_t> bytes;
+        if (why_closed() == nullptr) guarded([&] { bytes = is_early ? unread_bytes() : std::optional(feed_.value().waiting_bytes()); });
         if (why_closed() != nullptr) return taken.complete(*why_closed());
-        taken->answer(sdk::join("{\"bytes\":", feed_.value().waiting_bytes(), '}'));
+        if (!bytes) return taken.complete(sdk::status::unsupported);
+        taken->answer(sdk::join("{\"bytes\":", *bytes, '}'));
         taken.complete(sdk::status::done);
     });
 }

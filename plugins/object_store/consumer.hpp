@@ -43,6 +43,7 @@ private:
     };
 
     void rewind();
+    std::optional<std::uint64_t> unread_bytes();
     void read_batch(const object_info& object, sdk::batch& to, const sdk::receive_call& call);
     bool read_records(const object_info& object, sdk::batch& to, const sdk::receive_call& call);
     void report_interruption(const object_info& object, const object_changed& change);

@@ -33,7 +33,8 @@ std::string start_description(const std::string& start_id) {
 }  // namespace
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : broker::log_consumer<entry_id>(made), config_(with.in_route(made)), group_(with.group.value_or("mq-bridge-" + config_.stream)),
+    : broker::log_consumer<entry_id>(made), config_(with.in_route(made)),
+      only_observes_(support::is_lag_probe(made) && with.start_id() != "0-0"), group_(with.group.value_or("mq-bridge-" + config_.stream)),
       name_(with.consumer_name.value_or(default_consumer_name(made))),
       claims_in_order_(made.requires_order() && with.pending_first && with.redelivery_timeout_ms > 0),
       max_backlog_bytes_(made.byte_budget() == 0 ? 16 << 20 : made.byte_budget() / 4 + 1), duplicates_(made),
@@ -63,6 +64,7 @@ void consumer::open() {
     broker::reread_secrets(config_);
     commands_ = connection::to_primary(config_, commands_cancellation_);
     reads_ = std::make_unique<connection>(config_, commands_->peer(), reads_cancellation_);
+    if (only_observes_) return;
     if (config_.subscriber_mode) {
         const server_reply newest = commands_->command({"XREVRANGE", config_.stream, "+", "-", "COUNT", last_read_ == "$" ? "1" : "0"});
         if (const std::string_view id = reply_view(newest.get())[0][0].text(); last_read_ == "$") last_read_ = id.empty() ? "0-0" : id;
@@ -135,7 +137,7 @@ void consumer::finish_at_stop() noexcept {
 }
 
 void consumer::close() noexcept {
-    if (why_closed() == nullptr && !config_.subscriber_mode) finish_at_stop();
+    if (why_closed() == nullptr && !config_.subscriber_mode && !only_observes_) finish_at_stop();
     if (commands_) settlements_.complete_confirmed(commands_->posted_items());
     if (why_closed() != nullptr) settlements_.fail(*why_closed());
     commands_.reset();
@@ -204,6 +206,7 @@ void consumer::return_prefetched() {
 
 // Keeps other consumers from reclaiming entries that are still in flight.
 void consumer::serve() {
+    if (only_observes_) return;
     commands_->poll_posted();
     settlements_.complete_confirmed(commands_->posted_items());
     if (!is_asked()) poll_round();

@@ -7,6 +7,7 @@
 #include "settlements.hpp"
 #include "stream_marks.hpp"
 #include "support/duplicate_bound.hpp"
+#include "support/lag_probe.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -85,6 +86,7 @@ private:
     std::vector<entry_id> set_idle_time(std::string_view idle_ms, std::span<const std::string> ids);
 
     config config_;
+    const bool only_observes_;  // a lag probe that would fix the starting point if it created the group
     const std::string group_, name_;
     const bool claims_in_order_;  // the pending entries of all members precede new ones
     const std::size_t max_backlog_bytes_;

@@ -91,6 +91,13 @@ class Case(bridge.Case):
         done = self.bridge("status", "--json", "--state-dir", running.state)
         return json.loads(done.stdout)["routes"].get(name, {}) if done.returncode == 0 else {}
 
+    def until_early_lag(self, source, is_expected):
+        """Runs a route whose output never connects, until its lag is as expected."""
+        running = self.host(r=route(source, {"memory": {"url": f"unix://{self.folder}/nobody.sock"}}))
+        self.until(lambda: (lag := self.status(running).get("lag")) and is_expected(lag))
+        self.assertEqual(self.status(running)["received"], 0)
+        self.stop(running)
+
     def memory_of(self, running):
         """KiB."""
         return int(re.search(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{running.process.pid}/status").read_text())[1])

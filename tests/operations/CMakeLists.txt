@@ -9,7 +9,8 @@ mqb_add_python_test(chaos.reload operations/reload_brokers_test.py PLUGINS admin
 mqb_add_python_test(e2e.slow_routes operations/slow_routes_test.py PLUGINS admin nats COST 30)
 mqb_add_python_test(e2e.checkpoint_lease operations/checkpoint_lease_test.py PLUGINS admin etcd)
 mqb_add_python_test(e2e.disk_buffer operations/disk_buffer_test.py Buffer PLUGINS dir_spool http nats sqlite)
-mqb_add_python_test(e2e.early_lag operations/disk_buffer_test.py Brokers PLUGINS amqp http kafka nats sqlite SHARED amqp kafka)
+mqb_add_python_test(e2e.early_lag operations/disk_buffer_test.py Brokers PLUGINS amqp http kafka nats redis_streams sqlite
+                    SHARED amqp kafka)
 mqb_add_python_test(e2e.fleet operations/fleet_test.py PLUGINS admin etcd sqlx COST 50)
 mqb_add_python_test(e2e.memory_limit operations/memory_limit_test.py PLUGINS admin)
 mqb_add_python_test(e2e.state_placement operations/placement_test.py PLUGINS admin etcd sqlite sqlx timer window COST 30)

@@ -4,6 +4,7 @@ import json
 import pathlib
 
 import bridge
+import databases
 import operations
 import routes
 import servers
@@ -165,6 +166,17 @@ class Brokers(Case):
                 self.assertCountEqual(self.received(source), readings(5))
                 self.wait_for_status(running, lag={"messages": 0})
                 self.stop(running)
+
+    def test_O09_an_input_that_started_at_the_end_reports_its_lag(self):
+        for kind in (servers.Nats, databases.Redis):
+            with self.subTest(kind.type), kind() as server:
+                source = server.input(self.name, start="latest")
+                source[kind.type].pop("read_from_start", None)
+                self.send(["old"], server.output(self.name))
+                self.assertEqual(self.received(source), [])
+                self.send(readings(5), server.output(self.name))
+                self.until_early_lag(source, lambda lag: lag == {"messages": 5})
+                self.assertEqual(self.received(source), readings(5))
 
     def test_the_documented_example_is_valid(self):
         page = pathlib.Path(operations.TREE, "docs/disk-buffer.md").read_text()

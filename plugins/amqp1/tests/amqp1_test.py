@@ -467,6 +467,12 @@ class Rabbit(AnyBroker, Case):
         with self.server.channel() as channel:
             channel.queue_delete(self.name)
 
+    def test_O09_the_lag_is_known_before_the_output_connects(self):
+        source, target = self.prepare()
+        self.send(numbers(5), target)
+        self.until_early_lag(source, lambda lag: lag == {"messages": 5})
+        self.assertEqual(self.received(source), numbers(5))
+
     def test_the_check_reports_the_queue_that_it_declares(self):
         self.assert_reports_creating(self.server.input(self.name, queue=self.name + " ü/1"), None, f'the queue "{self.name} ü/1"')
 

@@ -65,6 +65,12 @@ class Delivery(contract.Queues, Case):
     def subscriber(self, number):
         return self.source
 
+    def test_O09_the_lag_is_known_before_the_output_connects(self):
+        source, target = self.prepare()
+        self.send(numbers(5), target)
+        self.until_early_lag(source, lambda lag: lag == {"messages": 5})
+        self.assertEqual(self.received(source), numbers(5))
+
     def test_a_batch_is_one_unit_of_work_on_one_thread(self):
         self.sql("UPDATE manager SET logs = 1")
         self.send(numbers(25), self.target, batch_size=10)

@@ -44,6 +44,12 @@ class MongoDb(contract.Contract, routes.Case):
     def fail_command(self, command, times=1, **how):
         self.db.client.admin.command("configureFailPoint", "failCommand", mode={"times": times}, data={"failCommands": [command], "appName": "mqbridge"} | how)
 
+    def test_O09_the_lag_is_known_before_the_output_connects(self):
+        source, target = self.prepare()
+        self.send(numbers(5), target)
+        self.until_early_lag(source, lambda lag: lag == {"messages": 5})
+        self.assertEqual(self.received(source), numbers(5))
+
     def test_C043_a_position_that_is_lost_fails_once_or_is_one_warning(self):
         self.own.insert_many({"_id": n} for n in range(3))
         self.assertEqual(len(self.received(self.capture())), 3)

@@ -76,6 +76,12 @@ class Directory(Case):
             path.unlink()
             self.assertEqual(self.received(self.source()), [])
 
+    def test_O09_the_lag_is_known_before_the_output_connects(self):
+        self.put("a\nb\n")
+        source = self.source()
+        del source["object_store"]["checkpoint_store"]
+        self.until_early_lag(source, lambda lag: lag == {"bytes": 4})
+
     def test_many_other_objects_neither_displace_a_growing_one_nor_fill_the_checkpoint(self):
         self.assert_versions(("a\n", ["a"]), ("a\nb\n", ["b"]))
         for number in range(1300):

@@ -2,6 +2,7 @@
 
 #include "catalog_report.hpp"
 #include "session.hpp"
+#include "support/lag_probe.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
@@ -24,8 +25,8 @@ void log_slot_start(sdk::host_ref host, const std::string& name, const replicati
 }  // namespace
 
 change_source::change_source(const sdk::context& made, const capture_config& with)
-    : host_(made.host()), config_(with), records_(support::checkpoint_context(made), with), slot_(made, config_, records_),
-      backlog_(broker::read_ahead_share(made.byte_budget())) {
+    : host_(made.host()), is_lag_probe_(support::is_lag_probe(made)), config_(with), records_(support::checkpoint_context(made), with),
+      slot_(made, config_, records_), backlog_(broker::read_ahead_share(made.byte_budget())) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     if (sdk::must_give_stamps(made)) incarnations_ = std::make_unique<wal_incarnations>(made, config_);
 }
@@ -36,7 +37,7 @@ void change_source::connect() {
         url_ = url;
         database_.reset();
         database_ = open_capture_session(config_, url, postgres::role::reader, database_cancellation_);
-        if (is_finite()) return;
+        if (is_finite() || is_lag_probe_) return;
         require_logical_replication(*database_);
         replication_ = open_capture_session(config_, url, postgres::role::replication, replication_cancellation_);
     });
@@ -52,6 +53,7 @@ void change_source::interrupt() noexcept {
 // The base class retries a failed reconnection for ever, so a slot that was lost in the meantime is reported by take().
 void change_source::open() {
     connect();
+    if (is_lag_probe_) return;
     has_created_publication_ = prepare_publication(config_, *database_);
     selection_.emplace(host_, config_, *database_);
     backlog_.reset();
@@ -375,8 +377,20 @@ void change_source::flush() {
     finish_settled_snapshot();
 }
 
+std::optional<lsn> change_source::confirmed_position() {
+    const text_rows found = database_->rows(database_->sql("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = ")
+                                            << value{type::text, config_.slot_name});
+    if (found.empty()) return {};
+    return parse_lsn(found[0][0]);
+}
+
 std::optional<std::string> change_source::lag() {
     if (is_finite() || has_pending_name_) return {};
+    if (is_lag_probe_) {
+        const std::optional<lsn> confirmed = confirmed_position();
+        if (!confirmed) return {};
+        slot_position_ = *confirmed;
+    }
     const lsn read = stream_ ? stream_->received() : slot_position_;
     return sdk::join("{\"bytes\":", std::max(flushed_position(*database_), read) - read, '}');
 }

@@ -37,6 +37,7 @@ public:
 
 private:
     void connect();
+    std::optional<lsn> confirmed_position();
     replication_slot::state open_slot();
     void check_tables(bool needs_snapshot);
     void start_engine(const replication_slot::state& slot);
@@ -58,6 +59,7 @@ private:
     void save_partial();
 
     sdk::host_ref host_;
+    const bool is_lag_probe_;
     capture_config config_;
     capture_records records_;
     replication_slot slot_;

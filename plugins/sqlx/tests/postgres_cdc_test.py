@@ -79,6 +79,12 @@ class Capture(Case):
         self.drain(self.source(consume="capture_all"), self.mirror())
         self.assert_mirrored()
 
+    def test_O09_the_lag_is_known_before_the_output_connects(self):
+        self.changes()
+        self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')")
+        self.until_early_lag(self.source(), lambda lag: lag["bytes"] > 0)
+        self.assertEqual(len(self.changes()), 2)
+
     def test_nothing_is_confirmed_before_it_is_settled_and_ids_are_stable(self):
         self.changes()
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "SELECT pg_copy_logical_replication_slot('{t}', '{t}_again')")
