@@ -1,0 +1,96 @@
+// The options of the command input, output and step.
+#pragma once
+
+#include <mqb/sdk/option.hpp>
+
+#include <set>
+
+namespace mqb::command {
+
+enum class role { input, output, step };
+
+template <class Struct>
+constexpr auto guarantees_option(std::vector<std::string> Struct::*member) {
+    return sdk::option("guarantees", member)
+        .value("at_least_once")
+        .value("stable_ids")
+        .value("keeps_position")
+        .value("finite")
+        .value("ordered")
+        .value("idempotent");
+}
+
+struct guarantee_rule {
+    sdk::json_value conditions;
+    std::vector<std::string> guarantees;
+
+    static constexpr auto options() {
+        return sdk::options(sdk::option("options", &guarantee_rule::conditions)
+                                .required()
+                                .schema(R"("type":"object","additionalProperties":true)")
+                                .doc("JSON pointers into `options`, with the values that all must have. `*` means set, and null unset."),
+                            guarantees_option(&guarantee_rule::guarantees).required().doc("The guarantees that the rule adds."));
+    }
+};
+
+struct config {
+    std::vector<std::string> run;
+    std::map<std::string, std::string> env;
+    std::string directory;
+    std::optional<std::uint32_t> protocol;
+    std::optional<sdk::json_value> child_options;
+    std::vector<std::string> guarantees;
+    std::vector<guarantee_rule> guarantees_if;
+    std::optional<std::uint32_t> connect_timeout_ms;
+    std::uint32_t request_timeout_ms = 0;
+    std::uint64_t max_message_bytes = 0;
+
+    static constexpr auto options_with(std::string_view protocol_rules) {
+        using sdk::option;
+        return sdk::options(
+            option("run", &config::run).required().doc("The program and its arguments. No shell is involved."),
+            option("env", &config::env).doc("Variables that are added to the program's environment."),
+            option("directory", &config::directory).doc("The program's working directory. By default it is the host's."),
+            option("protocol", &config::protocol)
+                .at_least(1)
+                .at_most(1)
+                .warns(protocol_rules)
+                .doc("The version of the child protocol that the program speaks. If unset, it exchanges plain lines."),
+            option("options", &config::child_options)
+                .schema(R"("type":"object","additionalProperties":true)")
+                .doc("With `protocol`: the program's own options."),
+            guarantees_option(&config::guarantees).doc("With `protocol`: what an input or output guarantees. The program must confirm it."),
+            option("guarantees_if", &config::guarantees_if).doc("With `protocol`: rules for guarantees that depend on `options`."),
+            option("connect_timeout_ms", &config::connect_timeout_ms)
+                .at_least(1)
+                .doc("With `protocol`: how long the program may take to start and connect. If unset, it is one minute."),
+            option("request_timeout_ms", &config::request_timeout_ms)
+                .by_default(60'000)
+                .at_least(1)
+                .doc("How long the program may take for one batch before it is restarted."),
+            option("max_message_bytes", &config::max_message_bytes)
+                .by_default(16 << 20)
+                .size()
+                .at_least(1)
+                .at_most(1 << 30)
+                .doc("The largest line or frame that the program may send."));
+    }
+
+    void check(std::uint32_t side) const;
+    // Those of `guarantees` and of the matching rules that apply to the role.
+    std::set<std::string> guarantees_of(role part) const;
+    std::string child_options_json() const;
+};
+
+struct endpoint_config : config {
+    static constexpr auto options() {
+        return options_with(
+            R"([{"sides":["consumer"],"local_state":true,"text":"the program may save its position in the state directory"}])");
+    }
+};
+
+struct step_config : config {
+    static constexpr auto options() { return options_with({}); }
+};
+
+}  // namespace mqb::command

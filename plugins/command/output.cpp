@@ -1,0 +1,62 @@
+#include "output.hpp"
+
+namespace mqb::command {
+
+output::output(const sdk::context& context, const config& settings)
+    : blocking_publisher(context), supervisor_(launch(context, settings, role::output, [this] { return should_stop(); })) {
+    if (context.requires_ordered_retry() && promise(settings).has(MQB_ORDERED)) keep_order_of_retries();
+}
+
+sdk::promises output::promise(const config& settings) {
+    const std::set<std::string> guarantees = settings.guarantees_of(role::output);
+    sdk::promises promised;
+    if (!guarantees.contains("at_least_once")) promised.unconfirmed();
+    if (guarantees.contains("idempotent")) promised.idempotent();
+    if (guarantees.contains("ordered") || !settings.protocol) promised.ordered();
+    if (promised.has(MQB_ORDERED) || !promised.has(MQB_UNCONFIRMED)) promised.orders_on_request();
+    return promised;
+}
+
+void output::send(sdk::send_call& call) {
+    messages_.resize(call.size());
+    for (std::uint32_t i = 0; i < call.size(); ++i) mqb_message_copy(&call.raw().messages, i, &messages_[i]);
+    for (std::uint32_t next = 0; next < call.size();) {
+        for (const result& one : exchange(call, next)) {
+            if (one.kind == verdict::again) {
+                call.again(next, one.error);
+                if (keeps_order()) return;
+            } else if (one.kind == verdict::refused) {
+                call.refused(next, one.error);
+            } else {
+                call.done(next);
+            }
+            ++next;
+        }
+    }
+}
+
+sdk::status output::control(sdk::control_call& call) {
+    if (call.name() != "input.ended") return sdk::status::unsupported;
+    const std::string fault = supervisor_.finish();
+    if (fault.empty()) return sdk::status::done;
+    std::string reason;
+    sdk::append_as_utf8(fault, reason);
+    std::string response = R"({"failed":)";
+    sdk::append_json_text(response, reason);
+    call.answer(response + '}');
+    return sdk::status::done;
+}
+
+std::vector<result> output::exchange(const sdk::send_call& call, std::uint32_t first) {
+    if (!supervisor_.is_running()) throw sdk::disconnected("the program has to be restarted");
+    if (should_stop()) throw sdk::failure(sdk::status::cancelled, "the send was cancelled");
+    const auto batch = supervisor_.next_batch(std::span<const mqb_message>(messages_).subspan(first));
+    try {
+        return supervisor_.exchange(batch);
+    } catch (...) {
+        for (std::uint32_t i = 0; i < batch.size(); ++i) call.uncertain(first + i);
+        throw;
+    }
+}
+
+}  // namespace mqb::command

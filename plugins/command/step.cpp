@@ -1,0 +1,224 @@
+#include "step.hpp"
+
+#include "payload/markers.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace mqb::command {
+
+namespace {
+
+// A cancelled receive waits this long for the child, because a source without acknowledgements cannot repeat the batch.
+constexpr std::uint64_t cancel_grace_ns = 500'000'000;
+
+// For a result that gives no message.
+std::optional<stateful::settlement> settlement_of(const result& made, std::uint32_t index) {
+    if (made.kind == verdict::again) return stateful::settlement{index, MQB_NACK, made.error};
+    if (made.kind == verdict::refused) return stateful::settlement{index, MQB_REJECT, made.error};
+    if (made.kind == verdict::replaced && made.records.empty()) return stateful::settlement{index, MQB_ACK, "filtered"};
+    for (const record& one : made.records)
+        if (!one.error.empty()) return stateful::settlement{index, MQB_REJECT, one.error};
+    return std::nullopt;
+}
+
+// Declared types do not outlast a changed payload, unless the child has set them.
+void add_step_metadata(sdk::added_message& target, sdk::message_view original, const record& made) {
+    constexpr std::string_view types_key = "mqb.types";
+    const sdk::metadata_view metadata = made.metadata ? made.metadata->view() : original.metadata();
+    for (const sdk::metadata_entry entry : metadata) {
+        if (entry.key() == types_key && (!made.payload || *made.payload != original.text())) {
+            const auto before = original.metadata().get(types_key);
+            if (before && before->value() == entry.value()) continue;
+        }
+        target.entry(entry);
+    }
+}
+
+// Outputs that name records by their id or source position must not take the parts of one message for repeats.
+void number_part(sdk::added_message& target, sdk::message_view original, std::size_t number) {
+    if (original.has_id()) target.id(payload::member_id(original.raw().id, number).data());
+    const sdk::metadata_view metadata = original.metadata();
+    for (const sdk::metadata_entry entry : metadata) {
+        if (!entry.key().starts_with("mqb.src.")) continue;
+        target.number("mqb.src.split_index", static_cast<std::int64_t>(number));
+        return;
+    }
+}
+
+record unchanged_record(sdk::message_view original) {
+    record copy;
+    if (!original.is_null()) copy.payload.emplace(original.text());
+    if (payload::is_marker(original.raw())) copy.metadata = payload::reshaped_metadata(original.raw());
+    return copy;
+}
+
+}  // namespace
+
+step::step(const sdk::context& context, const config& settings)
+    : input_middleware(context, "command"), keeps_order_(context.requires_order()), errand_(context, settings, [this] { wake(); }) {}
+
+void step::promise(const config& settings, sdk::promises& /*inner*/) {
+    if (!settings.guarantees.empty() || !settings.guarantees_if.empty())
+        throw sdk::bad_config("guarantees: has no effect on a step, which keeps those of its input; remove it");
+}
+
+sdk::status step::advance(const sdk::receive_call& call) {
+    if (!is_cancelled()) cancel_deadline_.reset();
+    if (!std::exchange(has_started_, true)) errand_.start({});  // a wrong configuration shows before the first message
+    for (int reads = 0; reads < max_reads_per_turn;) {
+        if (is_reading()) {
+            if (is_cancelled()) cancel_read();
+            return sdk::status::pending;
+        }
+        if (const auto ended = take_read_status(call)) return *ended;
+        if (!errand_.is_idle()) {
+            if (const sdk::status answer = collect(call); answer != sdk::status::done) return answer;
+        } else if (!results_.empty()) {
+            if (give(call)) return sdk::status::done;
+        } else if (current_) {
+            request_results();
+        } else if (is_cancelled()) {
+            return sdk::status::cancelled;
+        } else {
+            start_read(call);
+            ++reads;
+        }
+    }
+    wake_at(0);
+    return sdk::status::pending;
+}
+
+void step::on_batch(void* batch, const mqb_list& messages) {
+    current_ = std::make_shared<payload::expanding_batch>(batch, messages);
+    messages_.resize(messages.count);
+    for (std::uint32_t i = 0; i < messages.count; ++i) mqb_message_copy(&messages, i, &messages_[i]);
+}
+
+// A capture's table markers go around the child.
+void step::request_results() {
+    const auto rest = std::span<const mqb_message>(messages_).subspan(current_->next);
+    const auto count = static_cast<std::size_t>(std::ranges::find_if(rest, payload::is_marker) - rest.begin());
+    if (count == 0)
+        results_.emplace_back();
+    else
+        errand_.start(rest.first(count));
+}
+
+sdk::status step::collect(const sdk::receive_call& call) {
+    if (errand_.await()) {
+        if (!is_cancelled()) return sdk::status::pending;
+        if (!cancel_deadline_) cancel_deadline_ = host().now() + cancel_grace_ns;
+        if (host().now() < *cancel_deadline_) {
+            wake_at(*cancel_deadline_);
+            return sdk::status::pending;
+        }
+        errand_.ignore();
+        return sdk::status::cancelled;
+    }
+    errand::report report = errand_.take();
+    if (report.answer != sdk::status::done) {
+        has_started_ = current_ != nullptr;
+        return call.fail(report.answer, report.error);
+    }
+    if (!current_) return sdk::status::done;
+    for (result& one : report.results) {
+        // Later messages would overtake one that went back to the source, so it is retried here.
+        if (keeps_order_ && one.kind == verdict::again) return call.fail(sdk::status::retry, one.error);
+        results_.push_back(std::move(one));
+    }
+    return sdk::status::done;
+}
+
+// False: the results had no message.
+bool step::give(const sdk::receive_call& call) {
+    auto batch = batches_.open();
+    batch->extra.indexes.clear();
+    std::vector<stateful::settlement> settlements;
+    while (!results_.empty()) {
+        if (auto settled = settlement_of(results_.front(), current_->next))
+            settlements.push_back(std::move(*settled));
+        else if (!add_replacements(call, *batch))
+            break;
+        results_.pop_front();
+        ++current_->next;
+    }
+    settle_messages(current_->batch, settlements);
+    const bool has_messages = batch->size() != 0;
+    if (has_messages) {
+        batch->extra.source = current_;
+        ++current_->parts;
+        batch.give(call);
+    }
+    if (current_->next == current_->messages.count) leave_current();
+    return has_messages;
+}
+
+// False: the target is full before the first result's last record.
+bool step::add_replacements(const sdk::receive_call& call, pool::batch_type& target) {
+    const sdk::message_view original(&messages_[current_->next]);
+    std::vector<record>& records = results_.front().records;
+    if (records.empty()) records.push_back(unchanged_record(original));
+    payload::tally& tally = current_->tallies[current_->next];
+    if (given_ == 0) tally.count = tally.left = records.size();
+    for (; given_ < records.size(); ++given_) {
+        const record& made = records[given_];
+        if (!target.takes(call, made.payload ? made.payload->size() : 0)) return false;
+        sdk::added_message message = made.payload ? target.add(std::string_view(*made.payload)) : target.add_null();
+        message.id(original.raw().id).lane(original.lane()).delivery_count(original.delivery_count());
+        add_step_metadata(message, original, made);
+        if (records.size() > 1) number_part(message, original, given_);
+        target.extra.indexes.push_back(current_->next);
+    }
+    given_ = 0;
+    return true;
+}
+
+void step::leave_current() {
+    const auto source = std::exchange(current_, nullptr);
+    results_.clear();
+    given_ = 0;
+    source->next = source->messages.count;
+    if (source->is_over()) free_inner(source->batch);
+}
+
+// The entry of an only replacement is passed on with its reply. One reply cannot answer for several.
+void step::settle(sdk::settle_call& call) {
+    const origin& from = pool::of(call)->extra;
+    std::vector<mqb_entry> entries;
+    entries.reserve(call.size());
+    for (std::uint32_t i = 0; i < call.size(); ++i) {
+        mqb_entry entry = *mqb_entry_at(&call.raw().entries, i);
+        entry.index = from.indexes.at(entry.index);
+        payload::tally& tally = from.source->tallies[entry.index];
+        if (tally.count > 1) {
+            if (tally.left == 0 || !call[i].is_final()) continue;
+            tally.add(call[i]);
+            if (tally.left != 0) continue;
+            entry.disposition = tally.disposition;
+            entry.delay_ns = tally.delay_ns;
+            entry.reply = nullptr;
+            entry.reason = sdk::text_of(tally.reason);
+        }
+        entries.push_back(entry);
+    }
+    const auto count = static_cast<std::uint32_t>(entries.size());
+    std::vector<mqb_outcome> outcomes(count);
+    if (count != 0)
+        settle_inner(from.source->batch, mqb_list_of(entries.data(), count, sizeof(mqb_entry)),
+                     mqb_list_of(outcomes.data(), count, sizeof(mqb_outcome)));
+    call.all_ok();
+}
+
+void step::free_batch(void* batch) {
+    const auto source = std::exchange(pool::of(batch)->extra.source, nullptr);
+    pool::recycle(batch);
+    --source->parts;
+    if (source->is_over()) free_inner(source->batch);
+}
+
+void step::lanes_ending(std::span<const std::uint64_t> /*lanes*/, std::uint64_t /*deadline_ns*/) {
+    if (current_) leave_current();
+}
+
+}  // namespace mqb::command

@@ -1,0 +1,55 @@
+// The step: replaces each message of an input with those that a child makes of it.
+#pragma once
+
+#include "errand.hpp"
+
+#include "payload/expanding_consumer.hpp"
+#include "stateful/input_middleware.hpp"
+
+#include <mqb/sdk/batch_pool.hpp>
+
+#include <deque>
+
+namespace mqb::command {
+
+// One inner batch, `current_`, is worked on at a time. Its messages before `next` are settled or given, and `results_` belongs to those
+// from `next` on. The child gets more only when all results are given. A failed request fails the receive, and the next one repeats it.
+// An inner message is settled when all of its replacements are. Threads: as a middleware.
+class step : public stateful::input_middleware {
+public:
+    step(const sdk::context& context, const config& settings);
+    ~step() override { lanes_ending({}, 0); }
+    static void promise(const config& settings, sdk::promises& inner);
+
+    void settle(sdk::settle_call& call);
+    void free_batch(void* batch);
+    // What has not been given goes back to the source, of all lanes.
+    void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns);
+
+private:
+    struct origin {
+        std::shared_ptr<payload::expanding_batch> source;
+        std::vector<std::uint32_t> indexes;  // of each message in the source
+    };
+    using pool = sdk::batch_pool<origin>;
+
+    sdk::status advance(const sdk::receive_call& call) override;
+    void on_batch(void* batch, const mqb_list& messages) override;
+    sdk::status collect(const sdk::receive_call& call);
+    void request_results();
+    bool give(const sdk::receive_call& call);
+    bool add_replacements(const sdk::receive_call& call, pool::batch_type& target);
+    void leave_current();
+
+    const bool keeps_order_;
+    pool batches_;
+    std::shared_ptr<payload::expanding_batch> current_;
+    std::vector<mqb_message> messages_;  // of current_
+    std::deque<result> results_;
+    std::size_t given_ = 0;  // of the first result's records
+    bool has_started_ = false;
+    std::optional<std::uint64_t> cancel_deadline_;
+    errand errand_;
+};
+
+}  // namespace mqb::command
