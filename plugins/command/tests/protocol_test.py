@@ -133,7 +133,7 @@ class Protocol(routes.Case):
         ]
         library = json.loads(self.bridge("describe", "command", "--json").stdout)["file"]
         command = [bridge.BINARY, "conformance", library, "--config", self.write("conformance.json", json.dumps(subjects))]
-        done = subprocess.run(command, cwd=self.folder, env=bridge.environment(), capture_output=True, text=True, timeout=900)
+        done = subprocess.run(command, cwd=self.folder, env=bridge.environment(), capture_output=True, text=True, timeout=900, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 
