@@ -1,0 +1,13 @@
+#!/bin/bash
+# Lints and tests the built plugin, in the environment that `./dev ci bento` sets.
+set -euo pipefail
+cd "$(dirname "$0")"
+# shellcheck source=plugins/bento/environment.sh
+. ./environment.sh
+gofmt -d . | diff /dev/null -
+go vet .
+../../tests/brokers/install-openssh.sh
+../../tests/brokers/install-pulsar.sh
+for test in runner routes guarantees; do
+  /usr/bin/python3 -B "tests/${test}_test.py"
+done
