@@ -11,3 +11,4 @@ go vet .
 for test in runner routes guarantees; do
   /usr/bin/python3 -B "tests/${test}_test.py"
 done
+MQB_PLUGIN_PATH=$MQB_TEST_PLUGINS "$MQB_BINARY" conformance "$MQB_TEST_PLUGINS/bento.plugin.json" --config tests/conformance.json

@@ -154,6 +154,9 @@ func encodeReceived(source *service.Message) ([]byte, error) {
 	if key, isKeyed := result.Metadata["pulsar_key"]; isKeyed {
 		result.Metadata["key"] = key
 	}
+	if id, isText := result.Metadata["pulsar_message_id"].(string); isText {
+		result.Metadata["pulsar_message_id"] = []byte(id) // it is binary, and only by chance valid UTF-8
+	}
 	if err := source.GetError(); err != nil {
 		result.Error = err.Error()
 	}

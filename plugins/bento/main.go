@@ -9,6 +9,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"runtime/debug"
 )
 
 // A role answers the requests that follow `open`.
@@ -68,6 +69,7 @@ func serve(host io.ReadWriter) error {
 
 func main() {
 	log.SetFlags(0)
+	debug.SetGCPercent(300) // the live heap is small, so the default collects every few batches
 	var err error
 	switch {
 	case len(os.Args) == 2 && os.Args[1] == "serve":

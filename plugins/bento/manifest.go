@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/warpstreamlabs/bento/public/service"
@@ -48,8 +49,32 @@ func manifest(version string) object {
 	environment.WalkOutputs(describer(endpoints, "publisher"))
 	environment.WalkProcessors(describer(steps, ""))
 	environment.WalkCaches(describer(at(endpoints, "cache_resources", "items", "properties").(object), ""))
+	for _, name := range []string{"sftp", "file", "csv", "sql_select", "sql_raw", "gcp_bigquery_select", "gcp_cloud_storage"} {
+		if endpoints[name] != nil {
+			addRule(result, object{"side": "input", "when": "route.replicated and " + name + " != null",
+				"error": "every replica would read the same data; set `exclusive: true` on the route"})
+		}
+	}
+	for _, owner := range []any{result, result["step"]} {
+		var counts []string
+		properties := at(owner, "schema", "properties").(object)
+		for _, name := range slices.Sorted(maps.Keys(properties)) {
+			if at(properties, name, "description") == descriptionOf(name) {
+				counts = append(counts, "("+name+" == null ? 0 : 1)")
+			}
+		}
+		addRule(owner, object{"when": "sum([" + strings.Join(counts, ", ") + "]) != 1", "error": "name exactly one Bento component"})
+	}
 	return result
 }
+
+func addRule(owner any, rule object) {
+	surface := at(owner, "schema", "x-mqb-surface").(object)
+	rules, _ := surface["rules"].([]any)
+	surface["rules"] = append(rules, rule)
+}
+
+func descriptionOf(name string) string { return "Bento's `" + name + "`, with its own options." }
 
 func describer(properties object, side string) func(string, *service.ConfigView) {
 	return func(name string, view *service.ConfigView) {
@@ -62,7 +87,7 @@ func describer(properties object, side string) func(string, *service.ConfigView)
 		must(json.Unmarshal(text, &spec))
 		spec.Config.Name = name
 		schema := addField(properties, spec.Config, side)
-		schema["description"] = "Bento's `" + name + "`, with its own options."
+		schema["description"] = descriptionOf(name)
 	}
 }
 
@@ -82,9 +107,6 @@ func addField(properties object, field fieldSpec, side string) object {
 	// With a type, the host converts the text of a variable.
 	if name, isKnown := map[string]string{"int": "integer", "float": "number", "bool": "boolean", "string": "string"}[field.Type]; isKnown {
 		schema["type"] = name
-	}
-	if field.Type == "string" {
-		schema["x-mqb-own-tokens"] = true
 	}
 	for _, child := range field.Children {
 		maps.Copy(schema, object{"type": "object", "additionalProperties": false})
