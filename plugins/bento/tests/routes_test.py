@@ -45,6 +45,10 @@ class Routes(bridge.Case):
             self.assertNotEqual(code, 0)
             self.assertIn(text, report)
 
+    def test_an_unescaped_interpolation_is_told_its_escape(self):
+        routes = {"r": promise.unlimited_route("output", {"bento": {"sftp": SFTP}})}
+        self.assertIn('write "$${!"', self.bridge("check", self.write("routes.json", json.dumps(routes))).stderr)
+
     def test_the_routes_of_the_readme_pass_check(self):
         for block in re.findall(r"(?s)```yaml\n(.*?)```", (pathlib.Path(__file__).parents[1] / "README.md").read_text()):
             result = self.bridge("check", self.write("route.yaml", block))
