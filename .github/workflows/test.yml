@@ -62,6 +62,12 @@ jobs:
       - run: ./dev ci release
         if: inputs.release && matrix.job == 'all'
         working-directory: /source
+      - run: ./dev plugin bento
+        if: inputs.release && matrix.job == 'all'
+        working-directory: /source
+      - run: ./dev plugin debezium
+        if: inputs.release && matrix.job == 'all'
+        working-directory: /source
       - uses: actions/upload-artifact@v4
         if: inputs.release && matrix.job == 'all'
         with:

@@ -44,7 +44,8 @@ class Tooling(bridge.Case):
             field, names = re.search("^(Types|Services|Formats): (.*)", manifest.read_text(), re.M).groups()
             is_service = field == "Services" and not offered[manifest.parent.name]
             self.assertEqual(set(names.split()), {manifest.parent.name} if is_service else offered[manifest.parent.name])
-        self.assertEqual([path.name for path in (TREE / "plugins").iterdir() if not (path / "manifest").exists()], [])
+        optional = [path.name for path in (TREE / "plugins").iterdir() if not (path / "manifest").exists()]
+        self.assertCountEqual(optional, ["bento", "debezium"])
 
     def test_a_plugin_without_its_client_library_is_left_out_unless_it_is_requested(self):
         hidden = {"PKG_CONFIG_LIBDIR": str(self.folder), "PKG_CONFIG_PATH": ""}

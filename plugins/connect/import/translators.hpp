@@ -9,6 +9,7 @@ namespace mqb::connect_import {
 void translate_mirror_source(connector& flow);
 void translate_debezium_postgres(connector& source);
 void translate_debezium_mysql(connector& source);
+void translate_debezium_engine(connector& source);
 void translate_jdbc_source(connector& source);
 void translate_jdbc_sink(connector& sink);
 void translate_debezium_jdbc_sink(connector& sink);

@@ -157,7 +157,9 @@ class Editions(Case):
         return set(re.findall(r"warning: (\S+)", done.stderr))
 
     def test_no_class_is_left_out(self):
-        self.assertCountEqual(self.run_import("--help").stdout.partition("Connector classes:")[2].split(), CLASSES)
+        # These need the optional plugin debezium, whose options are the same in both editions.
+        optional = [f"io.debezium.connector.{name.lower()}.{name}Connector" for name in ("SqlServer", "Oracle", "Db2")]
+        self.assertCountEqual(self.run_import("--help").stdout.partition("Connector classes:")[2].split(), [*CLASSES, *optional])
 
     def test_edition_1_is_the_released_output(self):
         self.assertEqual(self.route_file("first.yaml", "--edition=1").read_text(), RELEASED_OUTPUT.read_text())

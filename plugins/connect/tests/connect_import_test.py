@@ -330,5 +330,27 @@ class MirrorMaker(Case):
         self.assertIn("enables no flow", self.refused(properties(FLOW | {"a->b.enabled": "false"})))
 
 
+class DebeziumEngine(Case):
+    """The tests of the optional plugin run `check` on such routes."""
+
+    def test_P11_the_connector_keeps_its_own_properties_and_loses_its_secrets(self):
+        own = {"topic.prefix": "p", "database.port": "9", "column.exclude.list": "a.b.c"}
+        secrets = ("database.password", "driver.keyStorePassword", "schema.history.internal.producer.sasl.jaas.config")
+        config = own | dict.fromkeys(secrets, "hidden") | {"name": "c", "tasks.max": "1", "errors.log.enable": "true"}
+        expected = {
+            "password": "${C_DATABASE_PASSWORD}",
+            "start_offsets": "${C_OFFSETS}",
+            "properties": own,
+            "secret_properties": {"driver.keyStorePassword": "${C_DRIVER_KEYSTOREPASSWORD}"},
+        }
+        for kind, name in (("sqlserver", "SqlServer"), ("oracle", "OracleConnector"), ("db2", "io.debezium.connector.db2.Db2Connector")):
+            done = self.attempt(config | {"connector.class": name})
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(yaml.safe_load(done.stdout)["routes"]["c"]["input"]["debezium"], expected | {"connector": kind})
+            self.assertNotIn("hidden", done.stdout + done.stderr)
+        for key in ("column.blacklist", "event.processing.failure.handling.mode"):
+            self.assertIn(key, self.refused(config | {"connector.class": "Db2", key: "skip"}))
+
+
 if __name__ == "__main__":
     bridge.main()

@@ -1,9 +1,10 @@
-// Debezium's source connectors for PostgreSQL, MySQL and MariaDB.
+// Debezium's source connectors for SQL databases.
 #include <algorithm>
 
 #include "../translators.hpp"
 #include "sql_url.hpp"
 
+#include <mqb/base/credential_names.hpp>
 #include <mqb/base/text.hpp>
 
 namespace mqb::connect_import {
@@ -204,6 +205,43 @@ void take_mysql_tables(properties& config, route& capture, node& endpoint) {
     add_table_filter(capture, databases, tables);
 }
 
+/// Whether Kafka Connect reads the property, and not the connector.
+bool is_read_by_worker(std::string_view key) {
+    const names patterns = {"worker.*",
+                            "producer.*",
+                            "consumer.*",
+                            "admin.*",
+                            "key.converter*",
+                            "value.converter*",
+                            "header.converter*",
+                            "internal.*.converter",
+                            "transforms*",
+                            "predicates*",
+                            "errors.*",
+                            "topic.creation.*",
+                            "tasks.max*",
+                            "config.*",
+                            "confluent.*",
+                            "exactly.once.*",
+                            "transaction.boundary*",
+                            "offsets.storage.topic",
+                            "offset.flush.*",
+                            "*.plugin.version",
+                            "_comment*"};
+    return std::ranges::any_of(patterns, [key](std::string_view pattern) { return matches(key, pattern); });
+}
+
+// Oracle's URL can hold a login.
+void pass_engine_property(connector& source, const std::string& key, node& endpoint) {
+    const bool is_secret = base::is_credential_name(key, base::credential_use::imported) || key.ends_with("jaas.config");
+    if (key.ends_with(".whitelist") || key.ends_with(".blacklist"))
+        source.config.refuse(key, "Debezium 3 would ignore it; rename it to end with include.list or exclude.list");
+    else if (is_secret || key == "database.url")
+        endpoint["secret_properties"][key] = source.secret(key);
+    else
+        endpoint["properties"][key] = literal(source.config.take(key, ""));
+}
+
 }  // namespace
 
 void take_capture_tuning(connector& source) {
@@ -275,6 +313,30 @@ void translate_debezium_mysql(connector& source) {
     config.ignore({"database.server.id*", "database.allowPublicKeyRetrieval", "database.dbname", "connect.timeout.ms",
                    "connect.keep.alive*", "binlog.buffer.size", "binlog.net.*", "use.nongraceful.disconnect",
                    "min.row.count.to.stream.results"});
+}
+
+void translate_debezium_engine(connector& source) {
+    properties& config = source.config;
+    route& capture = source.add_route();
+    const bool has_schemas = source_needs_schemas(source);
+    capture.key = has_schemas ? record_form::json_with_schema : record_form::json;
+    capture.value = capture.key;
+    capture.topic = "${metadata:cdc.topic}";
+    node& endpoint = capture.input["debezium"];
+    endpoint["connector"] = base::lower_case(replace_all(simple_name(source.class_name), "Connector", ""));
+    take_sql_login(source, endpoint, "database.user", "database.password");
+    if (!has_schemas) endpoint["connect_schema"] = false;
+    endpoint["start_offsets"] =
+        source.variable("offsets", "the response of GET /connectors/" + source.name + "/offsets, after the connector has stopped");
+    endpoint["properties"]["topic.prefix"] = literal(take_topic_prefix(source));
+    config.take_only("event.processing.failure.handling.mode", "fail", "the route stops at an event that it cannot read");
+    config.take_only("log.mining.buffer.type", "memory", "the plugin has no other buffer");
+    config.ignore({"database.history*", "schema.history.internal", "schema.history.internal.kafka.*", "schema.history.internal.file.*",
+                   "schema.history.internal.producer.*", "schema.history.internal.consumer.*", "errors.max.retries"});
+    for (const auto& key : config.unread())
+        if (!is_read_by_worker(key)) pass_engine_property(source, key, endpoint);
+    source.note("The route needs the optional plugin debezium, which has never been tested against this database.");
+    source.note("Let the connector finish its snapshot, and alter no table during the switch. For a new capture, remove start_offsets.");
 }
 
 }  // namespace mqb::connect_import
