@@ -48,6 +48,13 @@ TEST_CASE("O02: an input that does not say where it keeps its position waits for
     CHECK(sharing_of(silent, resumes) == file_sharing::required);
     CHECK(sharing_of(silent, promises::acknowledges) == file_sharing::optional);
     CHECK(sharing_of(at_source, resumes) == file_sharing::optional);
+
+    const char* const program = R"({"type":"object","x-mqb-traits":{"uses_state_directory":true},"properties":{
+        "cursor":{"type":"string","x-mqb-warnings":[{"local_state":true,"text":"the position is saved in a file"}]}}})";
+    const char* const stateless_program = R"({"type":"object","x-mqb-traits":{"uses_state_directory":true},
+        "x-mqb-surface":{"rules":[{"side":"input","fact":"position_at_source"}]}})";
+    CHECK(sharing_of(program, promises::acknowledges) == file_sharing::required);
+    CHECK(sharing_of(stateless_program, resumes) == file_sharing::optional);
 }
 
 TEST_CASE("the guarantee names the link that weakens it") {

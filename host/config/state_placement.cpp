@@ -23,12 +23,19 @@ void add_local_position(const reader_position& reader, std::vector<state_item>& 
         listed->kind = state_kind::position;
 }
 
+bool uses_state_directory(std::string_view schema_text) {
+    const boost::json::value& traits = core::table_report::member(core::parsed_schema(schema_text), "x-mqb-traits");
+    const boost::json::value& trait = core::table_report::member(traits, "uses_state_directory");
+    return trait.is_bool() && trait.get_bool();
+}
+
 bool locates_its_position(std::string_view schema_text) {
     namespace fields = core::table_report;
-    if (schema_text.find(R"("local_state")") != std::string_view::npos) return true;
+    const bool has_complete_rules = !uses_state_directory(schema_text);
+    if (has_complete_rules && schema_text.find(R"("local_state")") != std::string_view::npos) return true;
     const boost::json::value& described = fields::member(core::parsed_schema(schema_text), "x-mqb-surface");
-    return std::ranges::any_of(fields::items(described, "rules"), [](const boost::json::value& one) {
-        return fields::member(one, "position").is_string() || fields::text(one, "fact") == "position_at_source";
+    return std::ranges::any_of(fields::items(described, "rules"), [&](const boost::json::value& one) {
+        return (has_complete_rules && fields::member(one, "position").is_string()) || fields::text(one, "fact") == "position_at_source";
     });
 }
 
@@ -38,6 +45,7 @@ bool has_undeclared_position(const core::endpoint_definition& input, const known
     if (!input.nested.empty()) return std::ranges::any_of(input.nested, has_one);
     const auto factory = types.endpoints.find(input.type);
     if (!factory || (factory->sides() & core::consumer_side) == 0 || locates_its_position(factory->schema())) return false;
+    if (uses_state_directory(factory->schema())) return true;
     const auto declared = factory->promise(input.config, core::consumer_side);
     return declared.has_value() && declared->has(core::promises::keeps_position);
 }

@@ -129,9 +129,11 @@ void check_settings(const component& part, const json::object& target_schema) {
 }
 
 // What the host must assume of any program also holds for this one, unless its schema says otherwise.
-std::string schema_with_traits(json::object schema, const json::object& target_schema) {
+std::string schema_with_traits(const component& part, const json::object& target_schema) {
+    json::object schema = part.schema;
     json::object traits = object_under(schema, "x-mqb-traits");
     for (const auto& trait : object_under(target_schema, "x-mqb-traits")) traits.emplace(trait.key(), trait.value());
+    if (part.kind == MQB_ENDPOINT && (part.sides() & MQB_SIDE_CONSUMER) != 0) traits["uses_state_directory"] = true;
     if (!traits.empty()) schema["x-mqb-traits"] = std::move(traits);
     return json::serialize(schema);
 }
@@ -142,7 +144,7 @@ void add_factory(preset& made, const runner& command, const entry_points& entrie
     made.targets.at(index) = target_factory(command, part.kind);
     const json::value target_schema = json::parse(text_view(made.targets[index].schema));
     check_settings(part, target_schema.as_object());
-    made.schemas[index] = schema_with_traits(part.schema, target_schema.as_object());
+    made.schemas[index] = schema_with_traits(part, target_schema.as_object());
     mqb_factory& factory = made.factories[index];
     factory.struct_size = sizeof factory;
     factory.kind = part.kind;

@@ -114,6 +114,10 @@ class DropIn(bridge.Case):
         self.assertIn("line 2 is not valid JSON", self.output_of("check", self.routes(), succeeds=False))
         self.output_of("check", self.routes(output={"null": {}}))
 
+    def test_an_unusable_command_plugin_is_named(self) -> None:
+        self.write("more/libmqb_command.so", "damaged")
+        self.assertRegex(self.output_of("check", self.routes(), succeeds=False), '"notes" cannot be used: .*more/libmqb_command.so: ')
+
     def test_a_missing_optional_plugin_says_how_to_get_it(self) -> None:
         installed = self.output_of("plugins", "--json")
         for name in ("bento", "debezium"):

@@ -14,6 +14,7 @@ mqb_add_python_test(e2e.early_lag operations/disk_buffer_test.py Brokers PLUGINS
 mqb_add_python_test(e2e.fleet operations/fleet_test.py PLUGINS admin etcd sqlx COST 50)
 mqb_add_python_test(e2e.memory_limit operations/memory_limit_test.py PLUGINS admin)
 mqb_add_python_test(e2e.state_placement operations/placement_test.py PLUGINS admin etcd sqlite sqlx timer window COST 30)
+mqb_add_python_test(e2e.drop_in_state operations/drop_in_state_test.py PLUGINS admin command sqlx)
 mqb_add_python_test(e2e.points operations/points_test.py PLUGINS admin pack split)
 mqb_add_python_test(e2e.separate_files operations/separate_files_test.py PLUGINS admin http)
 mqb_add_python_test(e2e.full_disk operations/full_disk_test.py PLUGINS admin)

@@ -48,6 +48,12 @@ class PythonPlugin(bridge.Case):
         for case in ("receive", "free_unsettled", "round_trip"):
             self.assertRegex(report, rf"\bpass\b.*\b{case}\b")
 
+    def test_the_project_has_copies_of_the_files_that_the_template_links_to(self):
+        binding = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent / "bindings/python/mqbridge"
+        self.assertEqual([path for path in self.folder.rglob("*") if path.is_symlink()], [])
+        for name in ("_errors.py", "_json.py", "_message.py"):
+            self.assertEqual((self.folder / "jobs/mqbridge" / name).read_text(), (binding / name).read_text())
+
     def test_acknowledged_messages_are_not_read_again(self):
         self.succeed(COPY)
         self.assertEqual([self.succeed(RUN), self.succeed(RUN)], ["first line\nsecond line\n", ""])
