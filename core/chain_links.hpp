@@ -96,6 +96,7 @@ public:
     enum class reading { on_demand, ahead, paused };
     reading reads = reading::on_demand;
     std::size_t batches_read_ahead = 0;
+    bool phase_redelivers = false;  // the input is a sequence, and what it has in flight would come again after a stop
     departed_senders departed;
     std::shared_ptr<branch_receipts> receipts;  // null until receipts_of is called
     std::shared_ptr<output_distance> distance;  // null if the send window is fixed

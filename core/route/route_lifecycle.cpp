@@ -401,6 +401,7 @@ bool running_route::begins_emptying() {
 }
 
 void running_route::begin_stopping() {
+    if (in_place_ && links_.phase_redelivers && gap_ == order_gap::harmless) gap_ = order_gap::none;
     shutdown_->begin_hurrying();
     end_pauses();
     if (input_) input_->book->stop_presenting();

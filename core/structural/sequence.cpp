@@ -1,5 +1,6 @@
 #include "core/structural/sequence.hpp"
 
+#include "core/chain_links.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/structural/sequence_consumer.hpp"
 
@@ -72,6 +73,17 @@ result<promises> promise_of_phases(const nested_promises& all) {
     if (out.unit != settle_unit::message) out.dispositions &= ~bit(disposition::nack);
     out.holds_messages = out.holds_batches = 0;
     return out;
+}
+
+// Whether a stop may leave messages unsent to keep their order depends on the input that is being read.
+void announce_redelivery(const instance_context& context, sequence_consumer& sequence) {
+    if (context.links == nullptr || context.path != "input" || (context.input_flags & promises::acknowledges) == 0) return;
+    std::vector<bool> redelivers;
+    for (const std::string& where : context.nested->all()) {
+        const auto promised = context.nested->promise(where, consumer_side);
+        redelivers.push_back(promised.has_value() && !promised->has(promises::emptied_at_stop));
+    }
+    sequence.observe_batches([links = context.links, redelivers](std::size_t phase) { links->phase_redelivers = redelivers[phase]; });
 }
 
 }  // namespace
@@ -158,8 +170,9 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> sequence_factory::make
         }
         co_return made.error();
     }
-    co_return std::unique_ptr<consumer>{
-        std::make_unique<sequence_consumer>(std::move(phases), *reached, std::move(cursor), context.box, std::move(kept))};
+    auto sequence = std::make_unique<sequence_consumer>(std::move(phases), *reached, std::move(cursor), context.box, std::move(kept));
+    announce_redelivery(context, *sequence);
+    co_return std::unique_ptr<consumer>{std::move(sequence)};
 }
 
 }  // namespace mqb::core

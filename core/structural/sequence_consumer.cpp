@@ -105,6 +105,7 @@ status sequence_consumer::heard(status answer, bool& goes_on) {
     asked_.texts.each([this](std::uint32_t index, std::string_view text) { upper_->texts.set(index, text); });
     if (answer == status::ok && asked_.batch) {
         ++open_;
+        if (on_batch_) on_batch_(at_);
         upper_->messages = asked_.messages;
         upper_->batch = asked_.batch;
     }

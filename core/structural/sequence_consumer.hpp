@@ -7,7 +7,9 @@
 #include "core/structural/phase_cursor.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <utility>
 #include <vector>
 
 namespace mqb::core {
@@ -31,6 +33,8 @@ public:
     void cancel(call& c) override;
     status close(call& c) override;
     void listen(event_sink* sink) override;
+    // The observer gets the number of the input that each batch is from.
+    void observe_batches(std::function<void(std::size_t)> observer) { on_batch_ = std::move(observer); }
 
 private:
     struct asking : receive_call {
@@ -68,6 +72,7 @@ private:
     bool was_settled_ = false;  // when it was asked, nothing that it had given was unsettled
     std::uint64_t open_ = 0;    // batches that it gave and that are not freed
     call* closing_ = nullptr;
+    std::function<void(std::size_t)> on_batch_;
 };
 
 }  // namespace mqb::core

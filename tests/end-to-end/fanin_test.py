@@ -37,7 +37,12 @@ class Fanin(routes.Case):
         self.assert_delivered(running.ledgers()["r"], 2, "stopped")
 
     def test_Q10_a_stop_sends_nothing_past_a_failed_message_of_a_durable_input(self) -> None:
-        source = fanin(log=self.append(["first", "second"]), live={"memory": {"topic": "t"}})
+        self.assert_stop_keeps_order(fanin(log=self.append(["first", "second"]), live={"memory": {"topic": "t"}}))
+
+    def test_Q10_a_stop_keeps_the_order_of_a_durable_input_in_a_sequence(self) -> None:
+        self.assert_stop_keeps_order({"sequence": {"endpoints": [self.append(["first", "second"]), {"memory": {"topic": "t"}}]}})
+
+    def assert_stop_keeps_order(self, source: dict[str, object]) -> None:
         target = self.scripted({"answer": "again", "not_before_ms": 600_000})
         target["scripted"]["ordered"] = True
         running = self.host(r=route(source, target, batch_size=1, send_window=1, concurrency=1, require=["ordered"]))
