@@ -57,7 +57,7 @@ event_position::event_position(const sdk::context& context, const config& settin
 }
 
 std::string event_position::load() const {
-    const sdk::checkpoint_report report = inspect();
+    const sdk::checkpoint_report report = inspect(file_);
     const bool has_older_form = report.position && !report.source.starts_with(source_label);
     if (report.problem.empty()) {
         if (has_older_form) store(*report.position);
@@ -79,18 +79,19 @@ sdk::checkpoint_reports event_position::handle(const sdk::checkpoint_request& re
             throw sdk::rejected("the position is not valid: expected an event id of 1 to 4096 bytes without control characters");
         store(request.position);
     } else if (request.action == sdk::checkpoint_action::reset) {
-        if (::unlink(file_.c_str()) != 0 && errno != ENOENT) throw_file_error("remove", file_);
+        for (const std::filesystem::path& path : {first_file(), file_})
+            if (::unlink(path.c_str()) != 0 && errno != ENOENT) throw_file_error("remove", path);
     }
-    return {inspect()};
+    return {inspect(file_)};
 }
 
-sdk::checkpoint_report event_position::inspect() const {
-    sdk::checkpoint_report report{"last-event-id", sdk::join("the file '", file_.native(), '\'')};
-    const sdk::unique_fd file(::open(file_.c_str(), O_RDONLY | O_CLOEXEC));
+sdk::checkpoint_report event_position::inspect(const std::filesystem::path& path) const {
+    sdk::checkpoint_report report{"last-event-id", sdk::join("the file '", path.native(), '\'')};
+    const sdk::unique_fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file && errno == ENOENT) return report;
     std::string text(8192, '\0');
     const ssize_t size = file ? ::read(file.get(), text.data(), text.size()) : -1;
-    if (size < 0) throw_file_error("read", file_);
+    if (size < 0) throw_file_error("read", path);
     text.resize(static_cast<std::size_t>(size));
 
     const std::size_t source_size = text.starts_with(source_label) ? source_.size() : whole_url_hash_.size();
@@ -106,13 +107,28 @@ sdk::checkpoint_report event_position::inspect() const {
     return report;
 }
 
-// An old id only causes duplicates, but an empty file would skip events, so the content is synced before the rename.
 void event_position::store(std::string_view id) const {
     if (file_.empty()) return;
+    write_id(file_, id);
+    ::unlink(first_file().c_str());
+}
+
+std::string event_position::load_first() const {
+    if (file_.empty()) return {};
+    const sdk::checkpoint_report report = inspect(first_file());
+    return report.problem.empty() ? report.position.value_or("") : std::string();
+}
+
+void event_position::store_first(std::string_view id) const {
+    if (!file_.empty()) write_id(first_file(), id);
+}
+
+// An old id only causes duplicates, but an empty file would skip events, so the content is synced before the rename.
+void event_position::write_id(const std::filesystem::path& path, std::string_view id) const {
     std::error_code ignored;
-    std::filesystem::create_directories(file_.parent_path(), ignored);
-    errno = base::replace_file(file_, sdk::join(source_, '\n', id, '\n'), {.mode = 0600});
-    if (errno != 0) throw_file_error("write", file_);
+    std::filesystem::create_directories(path.parent_path(), ignored);
+    errno = base::replace_file(path, sdk::join(source_, '\n', id, '\n'), {.mode = 0600});
+    if (errno != 0) throw_file_error("write", path);
 }
 
 }  // namespace mqb::http

@@ -20,10 +20,15 @@ public:
     // Throws sdk::unusable_checkpoint for a file that is damaged or belongs to another URL.
     std::string load() const;
     void store(std::string_view id) const;
+    // Until an id is stored, a second file of the same form has the first id that was received. Empty if there is none for this URL.
+    std::string load_first() const;
+    void store_first(std::string_view id) const;
     sdk::checkpoint_reports handle(const sdk::checkpoint_request& request) const;
 
 private:
-    sdk::checkpoint_report inspect() const;
+    sdk::checkpoint_report inspect(const std::filesystem::path& path) const;
+    void write_id(const std::filesystem::path& path, std::string_view id) const;
+    std::filesystem::path first_file() const { return file_.parent_path() / "first-event-id"; }
 
     sdk::host_ref host_;
     std::string route_, source_, whole_url_hash_;

@@ -12,6 +12,8 @@
 #include "mapping.hpp"
 #include "net/inbox.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 namespace mqb::http {
 
 namespace {
@@ -41,6 +43,8 @@ public:
     void connect() override {
         if (is_connected_) return;
         last_id_ = position_.load();
+        awaits_first_id_ = last_id_.empty();
+        if (awaits_first_id_) earlier_first_id_ = position_.load_first();
         session_.open();
         is_connected_ = true;
     }
@@ -100,6 +104,22 @@ private:
         if (!is_sse_ || !id || *id == last_id_) return;
         last_id_ = *id;
         has_trailing_id_ = true;
+        if (std::exchange(awaits_first_id_, false)) check_first_id();
+    }
+
+    // No id names the place before the first event. So its id is saved before it is queued, and a state server has it before it is
+    // delivered. If a later run without a position begins elsewhere, the server does not repeat its events, and must be asked for them.
+    void check_first_id() {
+        if (earlier_first_id_.empty()) {
+            try {
+                position_.store_first(last_id_);
+            } catch (const sdk::failure& error) { host_.warning(error.what()); }
+        } else if (last_id_ != earlier_first_id_) {
+            sdk::broker::report_gap(host_, "the previous run saved no position, so its first event may be missing; resuming after it");
+            last_id_ = earlier_first_id_;
+            must_reopen_ = true;
+            throw sdk::retry_later("the stream is opened again");  // ends the transfer
+        }
     }
 
     void tick(http_client::clock::time_point now) {
@@ -262,6 +282,7 @@ private:
 
     void on_result() override {
         is_requesting_ = false;
+        if (std::exchange(must_reopen_, false)) return request_again();
         if (session_.was_refused_with_old_secrets(*this)) return request_again();
         if (!coding_error_.empty()) return report_failure(sdk::bad_config(coding_error_));
         examine();
@@ -386,6 +407,8 @@ private:
     http_client::clock::time_point next_request_, last_item_;
     std::string last_id_;           // received, but possibly not settled
     bool has_trailing_id_ = false;  // no queued event carries last_id_
+    std::string earlier_first_id_;  // of a run that saved no position
+    bool awaits_first_id_ = false, must_reopen_ = false;
     std::uint64_t last_queued_ = 0;
     std::atomic<std::uint64_t> last_settled_{0};
     sdk::metadata_block validators_, stream_metadata_;

@@ -114,6 +114,25 @@ class Positions(web.Case):
         self.until(lambda: len(stub.requests) >= 3)
         self.assertEqual((self.ids(stub)[:3], self.lines()), ([None, "7", "8"], ["6"]))
 
+    def kill_before_the_first_settlement(self, stub):
+        backend = self.stub(lambda h: h.hang())
+        running = self.host_with_files(route(source(stub, "sse", interval_ms=600_000), {"http": {"url": backend.url}}))
+        self.until(lambda: backend.requests)
+        running.close()
+
+    def test_O02_a_run_without_a_position_is_resumed_after_its_first_event(self):
+        stub = self.feed(b"id: 1\ndata: 1\n\n", b"id: 3\ndata: 3\n\n", b"id: 2\ndata: 2\n\nid: 3\ndata: 3\n\n")
+        self.kill_before_the_first_settlement(stub)
+        self.assertIn("may be missing", self.read(stub.url + "/feed"))
+        self.assertNotIn("may be missing", self.read(stub.url + "/feed"))
+        self.assertEqual((self.ids(stub), self.lines()), ([None, None, "1", "3"], ["2", "3"]))
+
+    def test_O02_a_server_that_repeats_the_first_event_leaves_no_gap(self):
+        stub = self.feed(b"id: 1\ndata: 1\n\n", b"id: 1\ndata: 1\n\n")
+        self.kill_before_the_first_settlement(stub)
+        self.assertNotIn("may be missing", self.read(stub.url + "/feed"))
+        self.assertEqual((self.ids(stub), self.lines()), ([None, None], ["1"]))
+
     def test_W07_the_position_survives_a_new_token(self):
         stub = self.feed(b"id: 1\ndata: 1\n\n")
         for token in ("old-token", "new-token"):
