@@ -5,8 +5,8 @@ mqb_plugin_needs(command msgpack_include "the C++ headers of msgpack-c (Debian: 
 mqb_add_room(sdk/lib/stateful)
 
 add_library(command_parts OBJECT
-    config.cpp errand.cpp frames.cpp input.cpp lines.cpp output.cpp process.cpp process_log.cpp protocol_child.cpp step.cpp supervisor.cpp
-    ../../sdk/lib/formats/line_splitter.cpp)
+    config.cpp errand.cpp frames.cpp input.cpp lines.cpp output.cpp output_step.cpp process.cpp process_log.cpp protocol_child.cpp
+    step.cpp supervisor.cpp ../../sdk/lib/formats/line_splitter.cpp)
 target_link_libraries(command_parts PUBLIC mqb::sdk mqb::payload mqb::stateful mqb::support)
 target_include_directories(command_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_include_directories(command_parts SYSTEM PUBLIC "${msgpack_include}")

@@ -9,6 +9,7 @@
 #include <mqb/sdk/receive_call.hpp>
 
 #include <algorithm>
+#include <cstdlib>
 #include <functional>
 #include <memory>
 #include <span>
@@ -20,6 +21,9 @@ inline constexpr std::uint32_t max_batch_messages = 4096;
 inline std::uint64_t max_batch_bytes(const config& settings) {
     return std::clamp<std::uint64_t>(settings.max_message_bytes / 4, 1, 1 << 20);
 }
+
+// In `mqbridge test` and `try`, whose clock does not wait for a plugin's threads.
+inline bool is_simulation() { return std::getenv("MQB_SIMULATION") != nullptr; }
 
 // A message from a child.
 struct record {
@@ -48,10 +52,17 @@ struct crash : sdk::failure {
     explicit crash(const std::string& text) : failure(sdk::status::disconnected, text) {}
 };
 
+// The program of a plain step had only the first message, and reported a failure. That needs no backoff if other messages pass.
+struct failed_run : crash {
+    using crash::crash;
+};
+
 struct launch {
     launch(const sdk::context& context, config from, role as, std::function<bool()> cancelled)
         : host(context.host()), settings(std::move(from)), part(as), route(context.route()), state_directory(context.directory()),
-          drains(context.drains()), shutdown_timeout(context.shutdown_timeout()), is_cancelled(std::move(cancelled)) {}
+          drains(context.drains()), is_on_output(context.side() == MQB_SIDE_PUBLISHER),
+          keeps_order(context.requires_order() || context.requires_ordered_retry()), shutdown_timeout(context.shutdown_timeout()),
+          is_cancelled(std::move(cancelled)) {}
 
     sdk::host_ref host;
     config settings;
@@ -59,11 +70,13 @@ struct launch {
     std::string route;
     std::string state_directory;
     bool drains;
+    bool is_on_output;
+    bool keeps_order;
     std::chrono::milliseconds shutdown_timeout;
     std::function<bool()> is_cancelled;  // polled in every wait except that of receive(); the wait then throws status::cancelled
 };
 
-// Every function may block and throw sdk::failure, after which the child is destroyed. The destructor ends the process.
+// Every function may block and throw sdk::failure, after which a child with a process is destroyed, which ends the process.
 // Threads: one at a time. Signals are blocked, except in the destructor.
 class child {
 public:

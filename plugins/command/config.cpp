@@ -59,6 +59,7 @@ void config::check(std::uint32_t /*side*/) const {
     require_protocol(!guarantees.empty(), "guarantees");
     require_protocol(!guarantees_if.empty(), "guarantees_if");
     require_protocol(connect_timeout_ms.has_value(), "connect_timeout");
+    if (is_pure && protocol) throw sdk::bad_config("pure: has no effect with `protocol`; remove it");
     for (const guarantee_rule& rule : guarantees_if)
         for (const sdk::json_member& condition : rule.conditions.members)
             if (!condition.name.starts_with('/'))

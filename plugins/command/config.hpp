@@ -44,6 +44,7 @@ struct config {
     std::optional<std::uint32_t> connect_timeout_ms;
     std::uint32_t request_timeout_ms = 0;
     std::uint64_t max_message_bytes = 0;
+    bool is_pure = false;
 
     static constexpr auto options_with(std::string_view protocol_rules) {
         using sdk::option;
@@ -90,7 +91,13 @@ struct endpoint_config : config {
 };
 
 struct step_config : config {
-    static constexpr auto options() { return options_with({}); }
+    static constexpr auto options() {
+        return options_with({}) +
+               sdk::options(sdk::option("pure", &config::is_pure)
+                                .by_default(false)
+                                .doc("For a step on plain lines: the result depends only on the line, and the program has no side effects. "
+                                     "It then runs once for each batch instead of each message."));
+    }
 };
 
 }  // namespace mqb::command

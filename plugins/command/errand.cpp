@@ -1,5 +1,7 @@
 #include "errand.hpp"
 
+#include "payload/markers.hpp"
+
 #include <mqb/sdk/thread.hpp>
 
 #include <utility>
@@ -7,37 +9,52 @@
 namespace mqb::command {
 
 errand::errand(const sdk::context& context, const config& settings, std::function<void()> on_finished)
-    : host_(context.host()), on_finished_(std::move(on_finished)),
+    : host_(context.host()), on_finished_(std::move(on_finished)), max_bytes_(max_batch_bytes(settings)),
       supervisor_(launch(context, settings, role::step, [this] { return is_stopping_.load(); })) {}
 
 errand::~errand() {
     ignore();
-    if (is_idle()) return;
-    is_stopping_ = true;
-    thread_.join();
+    interrupt();
+    if (thread_.joinable()) thread_.join();
 }
 
 void errand::start(std::span<const mqb_message> messages) {
-    const auto first = supervisor_.next_batch(messages);
-    batch_.assign(first.begin(), first.end());
-    bytes_.clear();
-    for (const mqb_message& message : batch_) bytes_.append(sdk::view(message.payload)).append(sdk::view(message.metadata));
-    const std::uint8_t* copy = sdk::bytes_of(std::string_view(bytes_)).data();
-    for (mqb_message& message : batch_) {
-        for (mqb_buffer* buffer : {&message.payload, &message.metadata}) {
-            if (buffer->data) buffer->data = copy;
-            buffer->owner = nullptr;
-            copy += buffer->size;
-        }
+    std::size_t count = 0;
+    for (std::uint64_t bytes = 0; count < messages.size(); ++count) {
+        bytes += messages[count].payload.size + messages[count].metadata.size;
+        if (count >= 2 && bytes > max_bytes_) break;  // the second can be a witness
     }
+    batch_.assign(messages.first(count));
     is_finished_ = false;
+    is_stopping_ = false;
     thread_ = sdk::start_thread([this] { run(); });
+    is_idle_ = false;
+    if (is_simulated_) thread_.join();
+}
+
+// Short requests are joined, so that the output gets batches. A capture's table markers go around the child.
+void errand::gather_results() {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(100);
+    std::vector<result>& results = report_.results;
+    for (std::uint64_t bytes = 0; results.size() < batch_.all().size() && bytes < max_bytes_;) {
+        const auto rest = batch_.all().subspan(results.size());
+        const auto count = static_cast<std::size_t>(std::ranges::find_if(rest, payload::is_marker) - rest.begin());
+        if (count == 0) {
+            results.emplace_back();
+            continue;
+        }
+        for (result& made : supervisor_.exchange(rest.first(count))) {
+            for (const record& one : made.records) bytes += one.payload ? one.payload->size() : 0;
+            results.push_back(std::move(made));
+        }
+        if (results.back().kind == verdict::again || std::chrono::steady_clock::now() >= deadline) return;
+    }
 }
 
 void errand::run() {
     try {
         supervisor_.start();
-        if (!batch_.empty()) report_.results = supervisor_.exchange(batch_);
+        gather_results();
     } catch (const std::exception& error) {
         const auto* failure = dynamic_cast<const sdk::failure*>(&error);
         report_.answer = failure && failure->answer == sdk::status::bad_config ? sdk::status::bad_config : sdk::status::retry;
@@ -68,7 +85,8 @@ void errand::ignore() {
 }
 
 errand::report errand::take() {
-    thread_.join();
+    if (thread_.joinable()) thread_.join();
+    is_idle_ = true;
     return std::exchange(report_, {});
 }
 

@@ -1,4 +1,4 @@
-// Runs one request to a step's child on a thread, because a middleware may not block.
+// Runs requests to a step's child on a thread, because a middleware may not block.
 #pragma once
 
 #include "supervisor.hpp"
@@ -17,7 +17,7 @@ namespace mqb::command {
 class errand {
 public:
     struct report {
-        std::vector<result> results;
+        std::vector<result> results;  // of the first messages, also beside a failure
         sdk::status answer = sdk::status::done;
         std::string error;
     };
@@ -26,23 +26,28 @@ public:
     errand(const sdk::context& context, const config& settings, std::function<void()> on_finished);
     ~errand();
 
-    bool is_idle() const noexcept { return !thread_.joinable(); }
+    bool is_idle() const noexcept { return is_idle_; }
     // Starts the child if necessary, and sends it the first of the messages, if there are any.
     void start(std::span<const mqb_message> messages);
     // Asks for `on_finished`. False: it has finished already.
     bool await();
     void ignore();
+    // Makes it finish soon, which can cost the child its life.
+    void interrupt() noexcept { is_stopping_ = true; }
     report take();
 
 private:
     void run();
+    void gather_results();
 
     const sdk::host_ref host_;
     const std::function<void()> on_finished_;
+    const std::uint64_t max_bytes_;
+    const bool is_simulated_ = is_simulation();
+    bool is_idle_ = true;
     std::atomic<bool> is_stopping_ = false;
     supervisor supervisor_;
-    std::vector<mqb_message> batch_;
-    std::string bytes_;  // of the batch
+    message_copies batch_;
     report report_;
     std::thread thread_;
 

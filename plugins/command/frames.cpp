@@ -264,9 +264,10 @@ result read_result(const packed& item, const mqb_message& original) {
 std::string open_request(const launch& plan, std::string_view state_directory) {
     constexpr std::array<std::string_view, 3> role_names{"input", "output", "step"};
     const std::set<std::string> guarantees = plan.settings.guarantees_of(plan.part);
-    request_writer request("open", 9);
+    request_writer request("open", 10);
     request.text("protocol").scalar(protocol_version);
     request.text("role").text(role_names.at(static_cast<std::size_t>(plan.part)));
+    request.text("side").text(plan.is_on_output ? "output" : "input");
     request.text("config").text(plan.settings.child_options_json());
     request.text("route").text(plan.route);
     request.text("drain").scalar(plan.drains);

@@ -180,10 +180,9 @@ private:
         }
     }
 
-    // A line of which nothing was written cannot be the cause.
+    // A pipe does not show which line is the cause, so this is always an outage.
     [[noreturn]] void fail(const std::string& cause) {
         process_.kill();
-        if (is_inside_line_) throw crash(cause);
         throw sdk::disconnected(cause);
     }
 
@@ -192,21 +191,28 @@ private:
     bool is_inside_line_ = false, is_finished_ = false;
 };
 
-// Runs the program once for each batch, because only its exit shows that it has nothing more to print. It prints at most one line for
-// each line, so equal counts pair the lines with their messages. Any other batch is halved until the pairs are certain.
+// Only the program's exit shows that it has nothing more to print for a line, so it runs once for each message. Counting the lines of
+// a batch would miss a surplus line beside a missing one.
+// A pure program gets a batch with a fence behind each line: earlier lines whose output is known. If that output appears exactly once
+// for each fence, what is between them belongs to one message. Any other batch is halved.
 class converter final : public one_way_child {
 public:
     // A run without input tells a wrong command from a wrong message.
     explicit converter(const launch& plan) : plan_(plan) {
         const printout trial = run({});
-        if (!trial.fault.empty()) throw sdk::bad_config("the program of a step must succeed without input, but ", trial.fault);
-        if (!trial.text.empty()) throw sdk::bad_config("the program of a step must print nothing without input; log to standard error");
+        if (trial.has_failed) throw sdk::bad_config("the program of a step must succeed without input, but ", trial.ending);
+        if (!trial.text.empty() || trial.is_too_long)
+            throw sdk::bad_config("the program of a step must print nothing without input; log to standard error");
     }
 
     std::vector<result> exchange(std::span<const mqb_message> messages) override {
         for (;;) {
-            const std::size_t count = std::min(messages.size(), batch_limit_);
-            std::vector<result> results = convert(messages.first(count));
+            const std::size_t count = fence_output_.empty() ? 1 : std::min(messages.size(), batch_limit_);
+            std::vector<result> results;
+            if (count == 1)
+                results.push_back(convert_one(messages.front()));
+            else
+                results = convert_batch(messages.first(count));
             if (!results.empty()) {
                 batch_limit_ = std::max(batch_limit_, 2 * count);
                 return results;
@@ -217,43 +223,69 @@ public:
 
 private:
     struct printout {
-        std::string text;   // whole lines
-        std::string fault;  // empty if the program succeeded
-        bool has_logged = false;
+        std::string text;    // whole lines
+        std::string ending;  // with the last line of the log
+        bool has_failed = false, has_logged = false, is_too_long = false;
     };
 
-    // Returns nothing if the messages must be tried in smaller batches.
-    std::vector<result> convert(std::span<const mqb_message> messages) {
-        std::vector<result> results(messages.size());
-        std::vector<result*> awaited;
-        std::string text;
-        for (std::size_t index = 0; index < messages.size(); ++index) {
-            if (!messages[index].payload.data) continue;
-            results[index] = append_line(messages[index], text);
-            if (results[index].kind == verdict::done) awaited.push_back(&results[index]);
-        }
-        if (awaited.empty()) return results;
-
-        printout printed = run(text);
-        const auto line_count = static_cast<std::size_t>(std::count(printed.text.begin(), printed.text.end(), '\n'));
-        if (printed.fault.empty() && line_count > awaited.size())
-            printed.fault = "the program printed several lines for one message; print one, as `jq -c` does, and divide a list with `split`";
-        // jq logs a failed line, but its status can be that of the last one.
-        const bool is_paired = line_count == awaited.size() || (line_count == 0 && !printed.has_logged);
-        if (awaited.size() > 1 && (!printed.fault.empty() || !is_paired)) return {};
-        if (!printed.fault.empty()) {
-            *awaited.front() = refusal(printed.fault);
-            return results;
-        }
+    result convert_one(const mqb_message& message) {
+        if (!message.payload.data) return {};
+        std::string line;
+        result made = append_line(message, line);
+        if (made.kind != verdict::done) return made;
+        const printout printed = run(line);
+        if (printed.is_too_long) return refusal("the program's output exceeds max_message_bytes");
+        if (printed.has_failed) throw failed_run(printed.ending);
+        // The status of a pipeline hides the failures of all but its last program.
+        if (printed.text.empty() && printed.has_logged) throw failed_run("the program printed only to standard error; " + printed.ending);
+        made.kind = verdict::replaced;
         std::string_view rest = printed.text;
-        for (result* outcome : awaited) {
-            outcome->kind = verdict::replaced;
-            if (rest.empty()) continue;
-            const std::size_t end = rest.find('\n');
-            outcome->records.emplace_back().payload.emplace(rest.substr(0, end));
-            rest.remove_prefix(end + 1);
+        if (rest.empty()) return made;
+        take_line(rest, made);
+        if (!rest.empty())
+            return refusal("the program printed several lines for one message; print one, as `jq -c` does, and divide a list with `split`");
+        if (plan_.settings.is_pure && !printed.has_logged) extend_fence(line, printed.text);
+        return made;
+    }
+
+    // No single line of output can be taken for a fence of two different ones.
+    void extend_fence(const std::string& line, const std::string& printed) {
+        if (std::ranges::count(fence_output_, '\n') == 2 || printed == fence_output_) return;
+        fence_input_ += line;
+        fence_output_ += printed;
+    }
+
+    // Returns nothing if the messages must be tried in smaller batches.
+    std::vector<result> convert_batch(std::span<const mqb_message> messages) const {
+        std::vector<result> results;
+        std::string text;
+        for (const mqb_message& message : messages) {
+            if (text.size() >= max_batch_bytes(plan_.settings)) break;
+            result& made = results.emplace_back();
+            if (!message.payload.data) continue;
+            made = append_line(message, text);
+            if (made.kind != verdict::done) continue;
+            made.kind = verdict::replaced;
+            text += fence_input_;
         }
+        const printout printed = run(text);
+        // jq logs a failed line, but its status can be that of the last one.
+        if (printed.is_too_long || printed.has_failed || printed.has_logged) return {};
+        std::string_view rest = printed.text;
+        for (result& made : results) {
+            if (made.kind != verdict::replaced) continue;
+            if (!rest.empty() && !rest.starts_with(fence_output_)) take_line(rest, made);
+            if (!rest.starts_with(fence_output_)) return {};
+            rest.remove_prefix(fence_output_.size());
+        }
+        if (!rest.empty()) return {};
         return results;
+    }
+
+    static void take_line(std::string_view& text, result& made) {
+        const std::size_t end = text.find('\n');
+        made.records.emplace_back().payload.emplace(text.substr(0, end));
+        text.remove_prefix(end + 1);
     }
 
     printout run(std::string_view unwritten) const {
@@ -266,19 +298,22 @@ private:
             if (unwritten.empty()) running.close_input();
             const bool has_ended = running.wait(milliseconds(0));
             const ssize_t size = append_output(running, printed.text);
-            if (printed.text.size() > plan_.settings.max_message_bytes + 1) return {{}, "the program's output exceeds max_message_bytes"};
+            printed.is_too_long = printed.text.size() > plan_.settings.max_message_bytes + 1;
+            if (printed.is_too_long) return printed;
             if (has_ended && size <= 0) break;
             if (!has_ended && clock::now() >= deadline) throw crash("the program did not exit within request_timeout");
             await_pipes(running, size != 0, !unwritten.empty());
         }
         if (!running.has_exit_status()) throw crash(running.ending());
-        if (!running.has_succeeded()) printed.fault = running.ending();
+        printed.has_failed = !running.has_succeeded();
+        printed.ending = running.ending();
         if (!printed.text.empty() && !printed.text.ends_with('\n')) printed.text.push_back('\n');
         printed.has_logged = running.has_logged();
         return printed;
     }
 
     const launch& plan_;
+    std::string fence_input_, fence_output_;
     std::size_t batch_limit_ = SIZE_MAX;
 };
 

@@ -1,5 +1,7 @@
 #include "output.hpp"
 
+#include <mqb/sdk/utf8.hpp>
+
 namespace mqb::command {
 
 output::output(const sdk::context& context, const config& settings)
@@ -50,9 +52,10 @@ sdk::status output::control(sdk::control_call& call) {
 std::vector<result> output::exchange(const sdk::send_call& call, std::uint32_t first) {
     if (!supervisor_.is_running()) throw sdk::disconnected("the program has to be restarted");
     if (should_stop()) throw sdk::failure(sdk::status::cancelled, "the send was cancelled");
-    const auto batch = supervisor_.next_batch(std::span<const mqb_message>(messages_).subspan(first));
+    const auto rest = std::span<const mqb_message>(messages_).subspan(first);
+    const auto batch = supervisor_.next_batch(rest);
     try {
-        return supervisor_.exchange(batch);
+        return supervisor_.exchange(rest);
     } catch (...) {
         for (std::uint32_t i = 0; i < batch.size(); ++i) call.uncertain(first + i);
         throw;

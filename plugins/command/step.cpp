@@ -1,6 +1,6 @@
 #include "step.hpp"
 
-#include "payload/markers.hpp"
+#include "replacement.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -22,19 +22,6 @@ std::optional<stateful::settlement> settlement_of(const result& made, std::uint3
     return std::nullopt;
 }
 
-// Declared types do not outlast a changed payload, unless the child has set them.
-void add_step_metadata(sdk::added_message& target, sdk::message_view original, const record& made) {
-    constexpr std::string_view types_key = "mqb.types";
-    const sdk::metadata_view metadata = made.metadata ? made.metadata->view() : original.metadata();
-    for (const sdk::metadata_entry entry : metadata) {
-        if (entry.key() == types_key && (!made.payload || *made.payload != original.text())) {
-            const auto before = original.metadata().get(types_key);
-            if (before && before->value() == entry.value()) continue;
-        }
-        target.entry(entry);
-    }
-}
-
 // Outputs that name records by their id or source position must not take the parts of one message for repeats.
 void number_part(sdk::added_message& target, sdk::message_view original, std::size_t number) {
     if (original.has_id()) target.id(payload::member_id(original.raw().id, number).data());
@@ -46,13 +33,6 @@ void number_part(sdk::added_message& target, sdk::message_view original, std::si
     }
 }
 
-record unchanged_record(sdk::message_view original) {
-    record copy;
-    if (!original.is_null()) copy.payload.emplace(original.text());
-    if (payload::is_marker(original.raw())) copy.metadata = payload::reshaped_metadata(original.raw());
-    return copy;
-}
-
 }  // namespace
 
 step::step(const sdk::context& context, const config& settings)
@@ -60,7 +40,7 @@ step::step(const sdk::context& context, const config& settings)
 
 void step::promise(const config& settings, sdk::promises& /*inner*/) {
     if (!settings.guarantees.empty() || !settings.guarantees_if.empty())
-        throw sdk::bad_config("guarantees: has no effect on a step, which keeps those of its input; remove it");
+        throw sdk::bad_config("guarantees: has no effect on a step, which keeps those of its route; remove it");
 }
 
 sdk::status step::advance(const sdk::receive_call& call) {
@@ -77,7 +57,7 @@ sdk::status step::advance(const sdk::receive_call& call) {
         } else if (!results_.empty()) {
             if (give(call)) return sdk::status::done;
         } else if (current_) {
-            request_results();
+            errand_.start(std::span<const mqb_message>(messages_).subspan(current_->next));
         } else if (is_cancelled()) {
             return sdk::status::cancelled;
         } else {
@@ -95,16 +75,6 @@ void step::on_batch(void* batch, const mqb_list& messages) {
     for (std::uint32_t i = 0; i < messages.count; ++i) mqb_message_copy(&messages, i, &messages_[i]);
 }
 
-// A capture's table markers go around the child.
-void step::request_results() {
-    const auto rest = std::span<const mqb_message>(messages_).subspan(current_->next);
-    const auto count = static_cast<std::size_t>(std::ranges::find_if(rest, payload::is_marker) - rest.begin());
-    if (count == 0)
-        results_.emplace_back();
-    else
-        errand_.start(rest.first(count));
-}
-
 sdk::status step::collect(const sdk::receive_call& call) {
     if (errand_.await()) {
         if (!is_cancelled()) return sdk::status::pending;
@@ -117,17 +87,15 @@ sdk::status step::collect(const sdk::receive_call& call) {
         return sdk::status::cancelled;
     }
     errand::report report = errand_.take();
-    if (report.answer != sdk::status::done) {
-        has_started_ = current_ != nullptr;
-        return call.fail(report.answer, report.error);
-    }
-    if (!current_) return sdk::status::done;
+    if (!current_) report.results.clear();
     for (result& one : report.results) {
         // Later messages would overtake one that went back to the source, so it is retried here.
         if (keeps_order_ && one.kind == verdict::again) return call.fail(sdk::status::retry, one.error);
         results_.push_back(std::move(one));
     }
-    return sdk::status::done;
+    if (report.answer == sdk::status::done) return sdk::status::done;
+    has_started_ = current_ != nullptr;
+    return call.fail(report.answer, report.error);
 }
 
 // False: the results had no message.

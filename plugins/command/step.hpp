@@ -36,7 +36,6 @@ private:
     sdk::status advance(const sdk::receive_call& call) override;
     void on_batch(void* batch, const mqb_list& messages) override;
     sdk::status collect(const sdk::receive_call& call);
-    void request_results();
     bool give(const sdk::receive_call& call);
     bool add_replacements(const sdk::receive_call& call, pool::batch_type& target);
     void leave_current();

@@ -133,6 +133,7 @@ std::vector<component> parse_components(const json::object& document) {
         component& step = components.emplace_back();
         step.kind = MQB_MIDDLEWARE;
         step.roles[MQB_SIDE_CONSUMER] = parse_role(document, "step");
+        step.roles[MQB_SIDE_PUBLISHER] = step.roles.at(MQB_SIDE_CONSUMER);
         const json::value* const own_schema = document.at("step").get_object().if_contains("schema");
         step.schema = own_schema ? checked_schema(own_schema, "step.schema") : schema;
     }

@@ -134,6 +134,7 @@ std::string schema_with_traits(const component& part, const json::object& target
     json::object traits = object_under(schema, "x-mqb-traits");
     for (const auto& trait : object_under(target_schema, "x-mqb-traits")) traits.emplace(trait.key(), trait.value());
     if (part.kind == MQB_ENDPOINT && (part.sides() & MQB_SIDE_CONSUMER) != 0) traits["uses_state_directory"] = true;
+    if (part.kind == MQB_MIDDLEWARE) traits.emplace("connects", true);
     if (!traits.empty()) schema["x-mqb-traits"] = std::move(traits);
     return json::serialize(schema);
 }

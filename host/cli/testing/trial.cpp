@@ -163,6 +163,7 @@ bool is_about_dead_letters(std::string_view log_line) { return log_line.find("mq
 
 std::shared_ptr<core::store_factory> prepare_trials(const plugin_options& plugins) {
     ::setenv("OTEL_SDK_DISABLED", "true", 1);  // nothing of a test leaves the process
+    ::setenv("MQB_SIMULATION", "1", 1);        // a step must wait for its own threads, because the clock does not
     loading::plugin_catalogue catalogue = open_catalogue(plugins);
     const auto memory = catalogue.find_store("memory");
     return memory ? *memory : nullptr;

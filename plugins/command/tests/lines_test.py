@@ -34,7 +34,7 @@ class Lines(routes.Case):
             self.assertRegex("\n".join(errors), pattern)
 
     def test_lines_pass_three_programs_in_order(self):
-        self.drain(command("seq", "0", "19999"), command("tee", "out"), steps=[command("cat")])
+        self.drain(command("seq", "0", "19999"), command("tee", "out"), steps=[command("cat", pure=True)])
         self.assertEqual(self.lines(), numbers(20000))
 
     def test_LV1_only_a_step_is_at_least_once(self):
@@ -46,14 +46,43 @@ class Lines(routes.Case):
     def test_a_line_keeps_the_metadata_of_its_message_when_jq_drops_others(self):
         steps = [
             {"metadata": {"set": {"n": "${payload:n}"}}},
-            command("jq", "-c", "select(.n % 3 != 0)"),
+            command("jq", "-c", "select(.n % 3 != 0)", pure=True),
             {"transform": {"expression": "[n, meta.n]"}},
         ]
         self.drain(self.append(json.dumps({"n": n}) for n in range(6)), file("out"), steps=steps)
         self.assertEqual(self.lines(), [f'[{n},"{n}"]' for n in (1, 2, 4, 5)])
 
     def test_a_line_on_which_jq_fails_is_not_taken_for_a_filtered_one(self):
-        self.assert_letters(self.through(['"a"', "1"], command("jq", "select(. + 1 > 5)")), "status 5: jq: error")
+        self.assert_letters(self.through(["9", '"a"', "1"], command("jq", "select(. + 1 > 5)", pure=True)), "status 5: jq: error")
+
+    def test_a_failure_inside_a_pipeline_is_not_taken_for_a_filtered_line(self):
+        self.assert_letters(self.through(['"a"', "1"], shell("jq '. + 1' | cat")), "only to standard error")
+
+    def test_a_surplus_line_does_not_hide_a_missing_one(self):
+        lines = ["[1]", "[]", "[1,2]", "[3]", "[4,5]", "[]", "[1]", "[3]"]
+        for is_pure in (False, True):
+            running = self.drain(self.append(lines, f"in{is_pure}"), file(f"out{is_pure}"), steps=[command("jq", ".[]", pure=is_pure)])
+            self.assertEqual(self.lines(f"out{is_pure}"), ["1", "3", "1", "3"])
+            self.assert_letters(running, "several lines", "several lines")
+
+    def test_a_route_test_waits_for_the_program(self):
+        case = {"name": "slow", "input": [{"payload": "a"}], "expect": {"sent": {"output": [{"payload": "b"}]}}}
+        document = {"routes": {"r": route(file("in"), file("out"), steps=[shell("sleep 0.1; tr a b")])}, "tests": [case]}
+        done = self.bridge("test", self.write("r.json", json.dumps(document)))
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_a_step_runs_on_an_output(self):
+        steps = [{"retry": {}}, command("jq", "select(. != 2) + 1")]
+        running = self.drain(self.append(["1", "2", '"a"', "3"]), file("out"), steps=steps)
+        self.assertEqual((self.lines(), running.ledgers()["r"]["filtered"]), (["2", "4"], 1))
+        self.assert_letters(running, "jq: error")
+
+    def test_a_program_that_fails_for_every_line_has_an_outage(self):
+        step = shell('read n || exit 0; echo >> runs; [ -e up ] && echo "$n"')
+        running = self.host("--drain", r=route(self.append(numbers(3)), file("out"), steps=[step]))
+        self.until(lambda: len(self.lines("runs")) > 8)
+        self.write("up", "")
+        self.assertEqual((running.end(), sorted(self.lines())), (0, numbers(3)), running.text)
 
     def test_too_much_output_for_a_message_is_a_dead_letter(self):
         running = self.through(["1", "[2]", f'"{"x" * 200}"', "4"], command("jq", ".", max_message_bytes=100))

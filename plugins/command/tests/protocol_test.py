@@ -78,11 +78,21 @@ class Protocol(routes.Case):
         in_step = self.drain(self.append(lines), file("out"), steps=[child("step")])
         self.assertEqual(self.lines(), numbers(4))
         for running in (in_output, in_step):
-            self.assertRegex(self.errors(running), "^.*ended the program 3 times.*status 3.*$")
+            self.assertRegex(self.errors(running), "^.*status 3.*other messages succeed.*$")
 
     def test_a_hanging_child_is_replaced(self):
-        running = self.send(["hang"], child(request_timeout_ms=100), reconnect_interval_ms=10)
-        self.assertIn("did not answer within 100 ms", self.errors(running))
+        running = self.host(r=route(self.append(["hang"]), child(request_timeout_ms=100), reconnect_interval_ms=10))
+        self.assertTrue(running.wait_for("did not answer within 100 ms"), running.text)
+
+    def test_a_child_that_crashes_on_every_message_has_an_outage(self):
+        running = self.host(r=route(self.append(["0"]), queue(), reconnect_interval_ms=10))
+        self.until(lambda: self.status(running).get("delivered") == 1)
+        broken = self.write("queue/broken", "")
+        self.append(["1", "2"])
+        self.until(lambda: len(self.lines("queue/crashes")) > 6)
+        broken.unlink()
+        self.until(lambda: self.status(running).get("delivered") == 3)
+        self.assertEqual(set(self.payloads()), set(numbers(3)))
 
     def test_an_outage_counts_against_no_message(self):
         self.fill([])
@@ -129,7 +139,7 @@ class Protocol(routes.Case):
         quirks = {"keeps_null": True, "keeps_types": False, "keeps_repeated": False, "patience_ms": 15000}
         subjects = [
             {"endpoint": "command", "config": queue("${SCRATCH}/queue")["command"], "quirks": quirks},
-            {"middleware": "command", "config": child("${SCRATCH}/step")["command"], "quirks": quirks},
+            {"middleware": "command", "config": child("${SCRATCH}/step", {"whole": True})["command"], "quirks": quirks},
         ]
         library = json.loads(self.bridge("describe", "command", "--json").stdout)["file"]
         command = [bridge.BINARY, "conformance", library, "--config", self.write("conformance.json", json.dumps(subjects))]

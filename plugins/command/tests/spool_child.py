@@ -100,6 +100,10 @@ class Child:
         return {"error": "the child is busy"} if fault == b"busy" else None
 
     def send(self, request):
+        if (self.path / "broken").exists():
+            with (self.path / "crashes").open("a") as crashes:
+                crashes.write("\n")
+            os._exit(3)
         if (self.path / "full").exists():
             return {"error": "the queue is full"}
         results = []
@@ -114,7 +118,7 @@ class Child:
         return {"results": [self.failure_of(message) or self.replacements_of(message) for message in request["messages"]]}
 
     def replacements_of(self, message):
-        if message["payload"] is None:
+        if message["payload"] is None or self.options.get("whole"):
             return None
         return [message | {"payload": part} for part in message["payload"].split(b",") if part]
 

@@ -167,6 +167,8 @@ class Step(Role):
     def __init__(self, target: object, opening: Frame) -> None:
         super().__init__(target, opening)
         self._method = "on_receive" if self._has("on_receive") else "on_send"
+        if opening.get("side") == "output" and self._has("on_send"):
+            self._method = "on_send"
         self._require(self._method, " or on_receive")
 
     def answer(self, request: Frame) -> Frame:
