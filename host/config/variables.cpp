@@ -196,7 +196,7 @@ private:
             into.text += as_written;
             return true;
         }
-        if (as_written.starts_with("${!") && path.find(".bento.") != std::string::npos)
+        if (!what.is_valid && as_written.starts_with("${!") && path.find(".bento.") != std::string::npos)
             return fail(into, path, R"(write "$${!" in place of "${!" to pass an interpolation to Bento)");
         if (!what.is_valid)
             return fail(into, path,
