@@ -5,6 +5,7 @@
 #include "plain_config.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
+#include <mqb/sdk/promises.hpp>
 
 #include <variant>
 
