@@ -10,6 +10,7 @@ add_library(connect_import STATIC edition.cpp import.cpp translators.cpp classes
     connectors/file.cpp connectors/ibm_mq.cpp connectors/mirror_maker.cpp
     records/converters.cpp records/records.cpp records/transforms.cpp
 )
+set_source_files_properties(classes/defined.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON) # includes rows within a table
 mqb_add_room(sdk/lib/connect)
 target_link_libraries(connect_import PUBLIC connect_import_base PRIVATE mqb::connect)
 # The program runs once on a small file, so optimising it would only lengthen the build.
