@@ -56,7 +56,9 @@ void process_log::end_line() {
     if (line_.empty()) return;
     if (line_.size() == max_line_bytes) line_ += "…";  // by which the host recognizes the start of a secret
     ++period_lines_;
-    if (period_lines_ <= max_lines) host_.info(name_, ": ", line_);
+    const bool is_warning = line_.starts_with("WARN") || line_.starts_with("ERROR");
+    if (period_lines_ <= max_lines && is_warning) host_.warning(name_, ": ", line_);
+    if (period_lines_ <= max_lines && !is_warning) host_.info(name_, ": ", line_);
     if (period_lines_ == max_lines + 1) host_.warning(name_, " prints too much; its log is skipped for up to ", period.count(), " s");
     last_line_.swap(line_);
     line_.clear();
