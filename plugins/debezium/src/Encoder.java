@@ -19,11 +19,13 @@ final class Encoder {
     private final JsonConverter records;
     private final boolean publishesHeartbeats;
     private final boolean hasTombstones;
+    private final boolean skipsTruncates;
     private Struct lastSource;
 
     Encoder(JsonNode options) {
         records = converter(options.path("connect_schema").asBoolean(true));
         publishesHeartbeats = Settings.publishesHeartbeats(options);
+        skipsTruncates = !options.path("properties").hasNonNull("skipped.operations");
         hasTombstones = options.path("properties").path("tombstones.on.delete").asBoolean(true);
     }
 
@@ -53,6 +55,10 @@ final class Encoder {
     }
 
     boolean isPublished(SourceRecord record) {
+        if (skipsTruncates && "t".equals(field(record.value(), "op"))) {
+            System.err.println("WARN A truncate of " + record.topic() + " is skipped. Set skipped.operations to none to publish it");
+            return false;
+        }
         return publishesHeartbeats || record.valueSchema() == null
                 || !"io.debezium.connector.common.Heartbeat".equals(record.valueSchema().name());
     }

@@ -17,9 +17,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -32,6 +34,8 @@ import org.msgpack.core.MessagePack;
  * <p>A position is first unacknowledged, then acknowledged, then saved, and then confirmed. It is acknowledged when all messages up to it
  * are. The reply after a save has `sync`, so the next request proves that the state server has the file, and confirms the position.
  * The engine and the database learn only of confirmed positions.
+ *
+ * <p>Nothing follows a partition's first position until that is confirmed, because a capture without one restarts at the end of the log.
  */
 public final class Runner {
     private static final long SAVE_INTERVAL_NANOS = 1_000_000_000;
@@ -43,7 +47,9 @@ public final class Runner {
     private final Deque<Map<Object, SourceRecord>> unacknowledged = new ArrayDeque<>();
     private final Map<Object, SourceRecord> acknowledged = new HashMap<>();
     private final List<SourceRecord> saved = new ArrayList<>();
+    private final Set<Object> partitions = new HashSet<>();
     private final Path home;
+    private JsonNode newestPartition;
     private long nextSave = System.nanoTime();
     private long maxBytes;
     private State state;
@@ -91,6 +97,9 @@ public final class Runner {
         reply.clear();
         try {
             confirm();
+            if (request.path("drain").asBoolean()) {
+                throw new Refusal("Debezium cannot tell when it has read all changes. Use `mqbridge run` without --drain");
+            }
             switch (request.path("op").asText()) {
                 case "open" -> open(request);
                 case "receive" -> receive(request);
@@ -109,9 +118,6 @@ public final class Runner {
     private void open(JsonNode request) throws IOException, InterruptedException {
         String directory = request.path("state_dir").asText("");
         if (directory.isEmpty()) throw new Refusal("the capture needs a state directory for its position. Pass --state-dir");
-        if (request.path("drain").asBoolean()) {
-            throw new Refusal("Debezium cannot tell when it has read all changes. Use `mqbridge run` without --drain");
-        }
         JsonNode options = State.JSON.readTree(request.path("config").asText());
         if (options.get("secret_properties") instanceof ObjectNode secrets) options.withObjectProperty("properties").setAll(secrets);
         maxBytes = request.path("max_frame_bytes").asLong() - FRAME_OVERHEAD;
@@ -131,6 +137,7 @@ public final class Runner {
         long room = Math.min(maxBytes, request.path("max_bytes").asLong());
         boolean needsSync = save();
         while (!records.isEmpty() && messages.size() < request.path("max_messages").asLong()) {
+            if (newestPartition != null && !state.confirmed.containsKey(newestPartition)) break;
             SourceRecord record = records.element();
             if (state.lacksHistory && !Encoder.isInSnapshot(record)) finishTakeover();
             if (encoder.isPublished(record)) {
@@ -143,7 +150,10 @@ public final class Runner {
                 messages.add(message);
             }
             if (Encoder.isInSnapshot(record)) needsSync |= state.markSnapshot();
-            if (encoder.isResumable(record)) positions.put(record.sourcePartition(), record);
+            if (encoder.isResumable(record)) {
+                positions.put(record.sourcePartition(), record);
+                if (partitions.add(record.sourcePartition())) newestPartition = State.JSON.valueToTree(record.sourcePartition());
+            }
             records.remove();
         }
         if (!messages.isEmpty()) unacknowledged.add(positions);

@@ -20,6 +20,7 @@ final class Settings {
             "event.converting.failure.handling.mode", "fail",
             "max.queue.size.in.bytes", "33554432",
             "offset.mismatch.strategy", "trust_offset",
+            "skipped.operations", "none", // the encoder then skips truncates, and says so
             "plugin.name", "pgoutput");
 
     private static final Map<String, String> FIXED = Map.of(
@@ -49,7 +50,6 @@ final class Settings {
                     + home.resolve("drivers/" + kind + ".jar"));
         }
         Properties result = new Properties();
-        result.putAll(DEFAULTS);
         for (Map.Entry<String, JsonNode> entry : options.path("properties").properties()) {
             String key = entry.getKey();
             if (FIXED.containsKey(key) || key.matches(REPLACED)) {
@@ -57,8 +57,12 @@ final class Settings {
             }
             if (!entry.getValue().isNull()) result.put(key, entry.getValue().asText());
         }
+        String connectorClass = "io.debezium.connector." + connector.className;
+        String extensions = result.getProperty("converters", "") + "," + result.getProperty("post.processors", "");
+        PropertyNames.check(result.stringPropertyNames(), connectorClass, extensions.split(","));
+        DEFAULTS.forEach(result::putIfAbsent);
         result.putAll(FIXED);
-        result.put("connector.class", "io.debezium.connector." + connector.className);
+        result.put("connector.class", connectorClass);
         if (options.hasNonNull("username")) result.put("database.user", options.get("username").asText());
         if (options.hasNonNull("password")) result.put("database.password", options.get("password").asText());
         // Heartbeats carry the position while no captured table changes.

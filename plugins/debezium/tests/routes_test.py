@@ -6,6 +6,7 @@ import os
 import pathlib
 import re
 import signal
+import socket
 
 import bridge
 import captured
@@ -30,8 +31,9 @@ class Kills:
         target = self.enterContext(databases.Postgres())
         target.sql(captured.TABLE)
         self.server.sql("INSERT INTO items VALUES (-1, 12.34, '2024-01-02')")
+        del self.options["properties"]["include.schema.changes"]
+        self.options["properties"]["no.such.name"] = "hidden"
         route = {
-            "require": ["at_least_once", "ordered"],
             "batch_size": 20,
             "input": {"debezium": self.options | {"connect_schema": True}},
             "output": target.table("items", key="id", format="debezium"),
@@ -57,6 +59,10 @@ class Kills:
         deliver([2 * KILLS * ROWS])
         query = "SELECT * FROM items ORDER BY id"
         self.assertEqual(target.sql(query), self.server.sql(query))
+        self.server.sql("TRUNCATE TABLE items")
+        self.assertTrue(running.wait_for(r"A truncate of \S+items is skipped"), running.text)
+        self.assertEqual(re.findall(r"does not define ([\w.]+)", running.text), ["no.such.name"])
+        self.assertNotIn("dead letter", running.text)
 
 
 class Postgres(captured.Postgres, Kills, bridge.Case):
@@ -79,6 +85,18 @@ class Checks(connect_importing.Case):
         done = self.bridge("check", self.write("routes.yaml", route))
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("never been tested against SQL Server", done.stdout + done.stderr)
+        self.assertRegex(done.stdout, "at least once.*, ordered")
+
+    def test_P11_a_drain_and_a_misspelt_property_fail_the_route(self):
+        listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        options = captured.options("sqlserver", listener.getsockname()[1])
+        options["properties"]["column.exlcude.list"] = "dbo.items.price"
+        route = {"input": {"debezium": options}, "output": {"file": {"path": "out.jsonl"}}}
+        path = self.write("routes.yaml", json.dumps({"edition": 2, "routes": {"items": route}}))
+        for flags, text in ((["--drain"], "without --drain"), ([], "Did you mean column.exclude.list?")):
+            done = self.bridge("run", path, *flags)
+            self.assertNotEqual(done.returncode, 0, done.stderr)
+            self.assertIn(text, done.stderr)
 
 
 if __name__ == "__main__":

@@ -169,7 +169,16 @@ class Postgres(captured.Postgres, Capture, Case):
 
 
 class MySql(captured.MySql, Capture, Case):
-    pass
+    def test_P11_without_a_snapshot_no_change_is_sent_before_the_start_is_saved(self):
+        self.options["properties"] |= {"snapshot.mode": "no_data", "poll.interval.ms": 3000}  # one poll can bring the start and a change
+        self.restart()
+        self.until(lambda: self.server.sql("SELECT 1 FROM information_schema.processlist WHERE LEFT(command, 6) = 'Binlog'"))
+        self.server.sql(insert([1]))
+        self.assertEqual(change(self.message()), ("c", 1))
+        self.child.kill()
+        self.assertTrue((self.folder / "capture.json").exists())
+        self.restart()
+        self.assertEqual(change(self.message()), ("c", 1))
 
 
 class WithoutDatabase(Case):
@@ -195,7 +204,7 @@ class WithoutDatabase(Case):
         self.options = captured.options("sqlserver", self.port)
         self.assert_refused(self.attempt(drain=True), "without --drain")
         self.assert_refused(self.attempt(state_dir=""), "--state-dir")
-        for key in ("offset.storage", "transforms", "snapshot.mode"):
+        for key in ("offset.storage", "transforms", "snapshot.mode", "table.whitelist", "column.mask.with.chars"):
             self.options["secret_properties"] = {key: "wrong"}
             self.assert_refused(self.attempt(), key)
         foreign = json.dumps({"offsets": [{"partition": {"server": "other"}, "offset": {"lsn": 1}}]})
