@@ -59,6 +59,7 @@ private:
             host_.count(formats::refused_records_counter, 1);
             return true;
         }
+        if (config_.format_name == "syslog" && payload.ends_with('\0')) payload.remove_suffix(1);
         if (config_.format_name == "syslog" && payload.ends_with('\n')) payload.remove_suffix(1);
         batch.add(payload);
         return true;

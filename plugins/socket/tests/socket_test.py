@@ -1,5 +1,6 @@
 """The socket endpoint against rsyslog, logger and Python's sockets."""
 
+import logging.handlers
 import os
 import signal
 import socket
@@ -49,6 +50,18 @@ class Sockets(web.Case):
             running = self.collect(listen=address, format="syslog")
             subprocess.run(["logger", *flags, text], check=True)
             self.assertRegex(self.records(count)[-1].decode(), rf"^<13>.* {text}\Z")
+            self.stop(running)
+
+    def test_P04_pythons_syslog_handler_ends_messages_with_nul(self):
+        expected = []
+        for scheme, kind in (("tcp", socket.SOCK_STREAM), ("udp", socket.SOCK_DGRAM)):
+            running = self.collect(listen=f"{scheme}://127.0.0.1:{self.port}", format="syslog", max_message_bytes=100)
+            handler = logging.handlers.SysLogHandler(("127.0.0.1", self.port), socktype=kind)
+            for text in ("one", "x" * 200, "two\n", "three"):
+                handler.emit(logging.makeLogRecord({"msg": text, "levelname": "WARNING"}))
+            expected += [b"<12>one", b"<12>two", b"<12>three"]
+            self.assertEqual(self.records(len(expected)), expected)
+            handler.close()
             self.stop(running)
 
     def test_P04_rsyslog_relays_from_the_output_to_the_input(self):

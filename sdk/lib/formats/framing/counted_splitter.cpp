@@ -11,7 +11,8 @@ look counted_splitter::next(std::string_view unread, bool at_end, bool /*is_idle
     if (remaining_ > 0) return body(unread, 0, remaining_, at_end);
     if (is_in_line_) return next_line(unread, at_end);
     if (!frame_) {
-        const std::size_t blanks = std::min(unread.find_first_not_of("\r\n"), unread.size());
+        constexpr std::string_view trailers("\r\n\0", 3);
+        const std::size_t blanks = std::min(unread.find_first_not_of(trailers), unread.size());
         look record = next_syslog(unread.substr(blanks), at_end);
         record.begin += blanks;
         record.taken += blanks;
@@ -36,8 +37,13 @@ look counted_splitter::next_syslog(std::string_view unread, bool at_end) {
     return body(unread, digits.size() + 1, base::parse_integer<std::size_t>(digits).value_or(0), at_end);
 }
 
+// Python's SysLogHandler ends a message with NUL. That byte is skipped before the next message.
 look counted_splitter::next_line(std::string_view unread, bool at_end) {
-    const look line = lines_.next(unread, at_end);
+    std::size_t end = searched_;
+    while (end < unread.size() && unread[end] != '\n' && unread[end] != '\0') ++end;
+    const bool ends_at_nul = end < unread.size() && unread[end] == '\0';
+    const look line = ends_at_nul ? lines_.next(unread.substr(0, end), true) : lines_.next(unread, at_end);
+    searched_ = line.what == found::more ? unread.size() - line.taken : 0;
     is_in_line_ = line.what == found::more || line.what == found::too_much;
     return line;
 }

@@ -24,6 +24,7 @@ private:
     std::size_t max_size_;
     line_splitter lines_;
     bool is_in_line_ = false;
+    std::size_t searched_ = 0;                 // unread bytes that do not end the line
     std::size_t skipped_ = 0, remaining_ = 0;  // of a record that is too long
 };
 
