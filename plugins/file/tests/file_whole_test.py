@@ -69,6 +69,20 @@ class Whole(Directories):
         self.assertEqual(self.content("outbox"), {"small": b"1"})
         self.assertEqual([path.name for path in (self.folder / "inbox").iterdir()], ["huge"])
 
+    def test_P02_a_name_that_is_not_utf8_is_reported(self):
+        self.put({os.fsdecode(b"l\xe9"): b"1"})
+        running = self.host("--drain", r=route(inbox(), OUTBOX))
+        running.end()
+        self.assertIn("is not UTF-8", running.text)
+        self.assertEqual(self.content("outbox"), {"bOk=": b"1"})
+
+    def test_P02_move_to_must_be_a_directory(self):
+        self.put({"a": b"1"})
+        self.write("done", "")
+        running = self.host("--drain", r=route(inbox(move_to="done"), OUTBOX))
+        running.end()
+        self.assertIn("move_to: 'done' is not a directory", running.text)
+
     def test_P02_a_name_cannot_leave_its_directory(self):
         names = ["../escaped", "..", str(self.folder / "escaped"), "", ".mqbridge-1.tmp", "good"]
         source = self.append(json.dumps({"name": name}) for name in names)

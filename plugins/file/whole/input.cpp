@@ -3,6 +3,7 @@
 #include <fcntl.h>
 
 #include <mqb/sdk/source_metadata.hpp>
+#include <mqb/sdk/utf8.hpp>
 
 #include "formats/whole_format.hpp"
 #include "input/consumer.hpp"
@@ -210,7 +211,13 @@ bool input::label_whole_file(sdk::batch& batch, batch_origin& origin) {
         return false;
     }
     if (batch.size() == 0 || file_->damage) return true;  // a replayed rejection must not be stored under the file's name
-    add_file_name(sdk::added_message(batch, 0), relative_name(settings_, file_->path));
+    const std::string name(relative_name(settings_, file_->path));
+    add_file_name(sdk::added_message(batch, 0), name);
+    if (!sdk::is_utf8(name)) {
+        std::string readable_name;
+        sdk::append_as_utf8(name, readable_name);
+        host().warning("the file name '", readable_name, "' is not UTF-8, so ${metadata:filename} gives it in base64");
+    }
     if (settings_.removes_files()) origin.file_to_remove = listed_file{file_->path, file_->look};
     return true;
 }

@@ -54,6 +54,7 @@ writer_state find_writer_at(const std::string& path) {
 
 void prepare_archive(const std::string& archive, const std::string& pattern) {
     check_write(create_parents(archive + '/', true), archive);
+    if (!std::filesystem::is_directory(archive)) throw sdk::bad_config("move_to: '", archive, "' is not a directory");
     if (::eaccess(archive.c_str(), W_OK) != 0) check_write(errno, archive);
     const std::string inbox = (std::filesystem::canonical(pattern_folder(pattern)) / "").string();
     const std::string resolved = (std::filesystem::canonical(archive) / "").string();
