@@ -43,7 +43,7 @@ func newComponent(opening *request) (*component, error) {
 		if strings.HasSuffix(key, "_resources") {
 			resources[key] = value
 		}
-		if at(template(), "schema", "properties", key) != nil && key != "processors" {
+		if at(template(), "schema", "properties", key, "type") != nil && key != "processors" {
 			delete(config, key)
 		}
 	}
@@ -82,9 +82,12 @@ func (c *component) adjust(opening *request) error {
 	if strings.Contains(topics, "non-persistent://") && slices.Contains(opening.Guarantees, "at_least_once") {
 		return errors.New("a non-persistent topic stores nothing; use a persistent one, or set `at_least_once: false`")
 	}
+	if c.name == "pulsar" && at(options, "auth", "oauth2", "enabled") == true {
+		return errors.New("this version of Bento ignores `auth.oauth2`; use `auth.token`")
+	}
 	switch opening.Role {
 	case "input":
-		if c.name == "sftp" && options["scanner"] == nil && options["codec"] == nil {
+		if c.name == "sftp" && options["scanner"] == nil {
 			options["scanner"] = object{"to_the_end": object{}}
 		}
 		if scanner := options["scanner"]; scanner != nil && slices.Contains(fileInputs, c.name) {
@@ -120,7 +123,7 @@ func (c *component) parse(roleName string, config, resources object) error {
 			c.parsed = parsed
 			return placeholder{}, nil
 		})
-	if err = errors.Join(err, registerGuard(environment, c.health), refusePrograms(environment)); err != nil {
+	if err = errors.Join(err, registerGuard(environment, c.health), refusePrograms(environment), refuseDedupe(environment)); err != nil {
 		return err
 	}
 	resources["processor_resources"] = []any{object{"label": "bento", "mqbridge": object{componentField: config}}}
@@ -167,4 +170,11 @@ func refusePrograms(environment *service.Environment) error {
 		environment.RegisterProcessor("subprocess", spec, newProcessor),
 		environment.RegisterInput("subprocess", spec, newInput),
 		environment.RegisterOutput("subprocess", spec, newOutput))
+}
+
+func refuseDedupe(environment *service.Environment) error {
+	return environment.RegisterProcessor("dedupe", service.NewConfigSpec().Field(service.NewAnyField("")),
+		func(*service.ParsedConfig, *service.Resources) (service.Processor, error) {
+			return nil, errors.New("`dedupe` would drop a message that is repeated after a failure; use the step `deduplication`")
+		})
 }

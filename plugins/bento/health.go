@@ -7,18 +7,16 @@ import (
 	"errors"
 	"log"
 	"log/slog"
-	"os"
 	"reflect"
 	"regexp"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
 )
 
 // These texts are those of the versions in go.mod. Compare them with the sources at each upgrade.
-var failureLine = regexp.MustCompile(`^(Failed to (connect to|read message|acknowledge message|scan files|close written file)` +
-	`|Unable to open previously identified file|Maximum number of \w+ attempt|\[Failed to create \w+ at reconnect)`)
+var failureLine = regexp.MustCompile(`^(Failed to (connect to|read message|acknowledge message)` +
+	`|Maximum number of \w+ attempt|\[Failed to create \w+ at reconnect)`)
 
 const (
 	activeSuffix = " is now active"
@@ -77,7 +75,7 @@ func (l logHandler) Handle(_ context.Context, record slog.Record) error {
 	case failureLine.MatchString(text) && l.health.Err() == nil:
 		l.health.fail(errors.New(text + l.details))
 	default:
-		log.Print(text, l.details)
+		log.Print("WARN ", text, l.details)
 	}
 	return nil
 }
@@ -87,17 +85,4 @@ func isConnected(owned interface{ XUnwrapper() any }) bool {
 	stream := reflect.ValueOf(owned.XUnwrapper()).MethodByName("Unwrap").Call(nil)[0]
 	statuses := stream.MethodByName("ConnectionStatus").Call(nil)[0]
 	return statuses.Interface().(interface{ AllActive() bool }).AllActive()
-}
-
-// hasConnection is false if the process has no socket besides those from the host.
-func hasConnection() bool {
-	entries, err := os.ReadDir("/proc/self/fd")
-	for _, entry := range entries {
-		descriptor, _ := strconv.Atoi(entry.Name())
-		target, _ := os.Readlink("/proc/self/fd/" + entry.Name())
-		if descriptor > 3 && strings.HasPrefix(target, "socket:") {
-			return true
-		}
-	}
-	return err != nil
 }

@@ -45,16 +45,18 @@ type input struct {
 }
 
 func openInput(c *component, opening *request) (role, error) {
+	if c.name == "pulsar" {
+		if err := createSubscription(c.options); err != nil {
+			return nil, err
+		}
+	}
 	source, err := c.parsed.FieldInput(componentField)
 	if err != nil {
 		return nil, permanent(err)
 	}
 	in := &input{component: c, source: source, maxBytes: opening.MaxFrameBytes - frameOverhead}
-	start := time.Now()
 	return in, c.health.await(func() bool {
-		// A watcher counts as connected only once it has found a file.
-		isWaiting := in.isWatcher() && time.Since(start) > time.Second
-		return isWaiting || c.health.wasActive.Load() || c.health.hasReadAll.Load() || isConnected(source)
+		return c.health.wasActive.Load() || c.health.hasReadAll.Load() || isConnected(source)
 	})
 }
 
@@ -75,9 +77,8 @@ func (in *input) answer(next *request) (reply, error) {
 
 func (in *input) receive(next *request) (reply, error) {
 	if len(in.unsent) == 0 {
-		hasEnded, err := in.awaitFirst(next)
-		if err != nil || len(in.unsent) == 0 {
-			return reply{End: hasEnded}, err
+		if hasEnded := in.awaitFirst(next); len(in.unsent) == 0 {
+			return reply{End: hasEnded}, nil
 		}
 	}
 	in.silence = 0
@@ -107,24 +108,21 @@ func (in *input) receive(next *request) (reply, error) {
 	return response, nil
 }
 
-func (in *input) awaitFirst(next *request) (hasEnded bool, err error) {
+func (in *input) awaitFirst(next *request) (hasEnded bool) {
 	if in.health.hasReadAll.Load() && !in.hasProcessors && slices.Contains(endingInputs, in.name) {
-		return true, nil
+		return true
 	}
 	wait := max(time.Duration(next.WaitMs)*time.Millisecond, time.Millisecond)
 	ctx, cancel := context.WithTimeout(in.health, wait)
 	defer cancel()
 	if hasEnded = in.read(ctx); hasEnded || len(in.unsent) > 0 {
-		return hasEnded, nil
-	}
-	if in.isWatcher() && !hasConnection() { // it would take that for an empty directory for ever
-		return false, errors.New("the connection to the SFTP server is lost")
+		return hasEnded
 	}
 	if in.health.openFiles.Load() == 0 {
 		in.silence += wait
 	}
 	isQueue := in.isWatcher() || slices.Contains(queueInputs, in.name)
-	return next.Drain && isQueue && in.silence >= in.idleTimeout, nil
+	return next.Drain && isQueue && in.silence >= in.idleTimeout
 }
 
 // read appends one of Bento's batches to `unsent`, if one comes in time.

@@ -17,7 +17,7 @@ const writeWindow = 4096 // writes that wait for Bento's workers
 
 var (
 	// These send the messages of a batch one after the other, and separate batches in parallel.
-	singleOutputs = []string{"pulsar", "aws_sns", "aws_s3", "gcp_cloud_storage"}
+	singleOutputs = []string{"pulsar", "sftp", "aws_sns", "aws_s3", "gcp_cloud_storage"}
 	// Bento does not classify its errors. Any other is retried.
 	refusalText    = regexp.MustCompile(`interpolation error|exceeds MaxMessageSize|MessageTooBig|failed assignment \(line`)
 	connectionText = regexp.MustCompile(`connection (lost|refused|reset)|failed to send packet|broken pipe`)

@@ -30,6 +30,7 @@ class Routes(bridge.Case):
             ("input", {"pulsar": {"topics_pattern": "t.*"}}, False),
             ("output", {"sftp": SFTP}, True),
             ("output", {"sftp": SFTP | {"codec": "lines"}}, False),
+            ("output", {"sftp": SFTP | {"overwrite": True}}, False),
             ("output", {"sftp": SFTP, "at_least_once": False}, False),
         ):
             self.assertEqual(promise.promise_of(self, promise.unlimited_route(side, {"bento": options})).is_lossless, is_lossless, options)
@@ -44,6 +45,11 @@ class Routes(bridge.Case):
             code, report = self.check("output", {"sftp": options})
             self.assertNotEqual(code, 0)
             self.assertIn(text, report)
+
+    def test_check_names_what_sftp_relies_on(self):
+        _, report = self.check("input", {"sftp": {"paths": ["*"], "delete_on_finish": True}})
+        self.assertIn("upload under another name", report)
+        self.assertIn("any host key", report)
 
     def test_an_unescaped_interpolation_is_told_its_escape(self):
         routes = {"r": promise.unlimited_route("output", {"bento": {"sftp": SFTP}})}

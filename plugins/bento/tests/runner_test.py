@@ -79,6 +79,10 @@ class WithoutServer(bridge.Case):
             ("input", {"generate": {"mapping": "root = 1", "cout": 1}}, "cout"),
             ("step", {"mapping": "root = ("}, "expected"),
             ("step", {"try": [{"command": {"name": "true"}}]}, "starts no programs"),
+            ("step", {"try": [{"dedupe": {"cache": "c", "key": "k"}}]}, "deduplication"),
+            ("input", {"sftp": {"address": "", "paths": ["["]}}, "pattern"),
+            ("input", {"sftp": {"paths": ["a"]}}, "address"),
+            ("output", {"sftp": {"address": "", "path": "a", "codec": "line"}}, "delim:"),
             ("output", {"broker": {"outputs": [{"drop": {}}], "batching": {"count": 5}}}, "batch_size"),
         ):
             reply = Child(self, role, config).opened
@@ -144,6 +148,12 @@ class Pulsar(OnServer, bridge.Case):
     kind = systems.Pulsar
     server_kind = systems.PulsarServer
 
+    def test_a_new_subscription_starts_at_the_oldest_message(self):
+        self.queue.write(["old"])
+        for kind in ("shared", "key_shared", "failover", "exclusive"):
+            options = self.queue.input()["bento"]["pulsar"] | {"subscription_name": kind, "subscription_type": kind}
+            self.assertEqual(Child(self, "input", {"pulsar": options}).receive()["messages"][0]["payload"], b"old")
+
     def test_the_key_is_kept_and_an_oversized_message_is_refused(self):
         results = Child(self, "output", self.queue.output()["bento"]).results("send", b"x" * 60_000, b"small", key="k")
         self.assertEqual((results[0]["permanent"], results[1]), (True, None))
@@ -162,6 +172,51 @@ class Sftp(OnServer, bridge.Case):
         self.assertTrue(os.listdir(self.queue.path))
         child.ask("ack", batch=1)
         self.until(lambda: not os.listdir(self.queue.path))
+
+    def test_a_watcher_reads_a_changed_file_again_and_deletes_it_while_idle(self):
+        self.queue.write(["a"])
+        child = Child(self, "input", self.queue.input()["bento"])
+        child.receive()
+        for batch, text in ((1, "longer"), (2, "still longer")):
+            self.queue.files = 0
+            self.queue.write([text])
+            child.ask("ack", batch=batch)
+            self.assertEqual(child.receive()["messages"][0]["payload"], text.encode())
+        child.ask("ack", batch=3)
+        self.until(lambda: not os.listdir(self.queue.path))
+
+    def test_a_cache_remembers_the_files_that_stay(self):
+        (self.folder / "seen").mkdir()
+        config = self.queue.input()["bento"] | {"cache_resources": [{"label": "seen", "file": {"directory": str(self.folder / "seen")}}]}
+        config["sftp"] |= {"delete_on_finish": False, "paths": [f"{self.queue.path}*/*.jsonl"]}
+        config["sftp"]["watcher"]["cache"] = "seen"
+        for text in "ab":
+            self.queue.write([text])
+            child = Child(self, "input", config)
+            self.assertEqual([message["payload"] for message in child.receive()["messages"]], [text.encode()])
+            child.ask("ack", batch=1)
+            self.until(lambda: sum(path.stat().st_size > 0 for path in self.folder.glob("seen/*")) == self.queue.files)
+            child.kill()
+
+    def test_an_unlistable_directory_and_another_host_key_are_errors(self):
+        self.queue.path.chmod(0o311)
+        self.addCleanup(self.queue.path.chmod, 0o777)
+        for options, text in (
+            ({}, "permission denied"),
+            ({"paths": [f"{self.queue.path}/missing/*"]}, "does not exist"),
+            (self.queue.login("key.pub"), "host key mismatch"),
+        ):
+            self.assertIn(text, Child(self, "input", self.queue.once(**options)).receive()["error"])
+
+    def test_an_output_replaces_or_extends_a_file_only_on_request(self):
+        first, second = b'{"n":1}', b'{"n":1,"other":1}'
+        child = Child(self, "output", self.queue.output()["bento"])
+        self.assertEqual(child.results("send", first, first), [None, None])
+        self.assertTrue(child.results("send", second)[0]["permanent"])
+        self.assertEqual((os.listdir(self.queue.path), self.queue.read()), (["1"], [first]))
+        for options, content in (({"overwrite": True}, second), ({"codec": "lines"}, second + first + b"\n" + second + b"\n")):
+            self.assertEqual(Child(self, "output", self.queue.output(**options)["bento"]).results("send", first, second), [None, None])
+            self.assertEqual(self.queue.read(), [content])
 
     def test_a_cut_gives_neither_half_a_line_nor_the_end(self):
         self.queue.write(["x" * 999] * 1000)

@@ -75,21 +75,25 @@ class Sftp(Endpoint):
         self.path.mkdir()
         self.path.chmod(0o777)
 
-    def login(self):
+    def login(self, host_key="host_key.pub"):
         return {
             "address": f"127.0.0.1:{self.server.front}",
-            "credentials": {"username": "bob", "private_key_file": f"{self.server.home()}/key"},
+            "credentials": {
+                "username": "bob",
+                "private_key_file": f"{self.server.home()}/key",
+                "host_public_key": (self.server.home() / host_key).read_text(),
+            },
         }
 
     def once(self, **options):
         return {"sftp": self.login() | {"paths": [f"{self.path}/*.jsonl"], "scanner": {"lines": {}}, "delete_on_finish": True} | options}
 
     def input(self):
-        watcher = {"enabled": True, "cache": "seen", "minimum_age": "0s", "poll_interval": "100ms"}
-        return {"bento": self.once(watcher=watcher) | {"cache_resources": [{"label": "seen", "memory": {}}], "drain_idle_ms": 1000}}
+        watcher = {"enabled": True, "minimum_age": "0s", "poll_interval": "100ms"}
+        return {"bento": self.once(watcher=watcher) | {"drain_idle_ms": 1000}}
 
-    def output(self):
-        return {"bento": {"sftp": self.login() | {"path": str(self.path) + '/${! json("n") }'}}}
+    def output(self, **options):
+        return {"bento": {"sftp": self.login() | {"path": str(self.path) + '/${! json("n") }'} | options}}
 
     def write(self, payloads):
         self.files += 1
@@ -97,7 +101,7 @@ class Sftp(Endpoint):
         (self.path / "new").rename(self.path / f"{self.files:05}.jsonl")
 
     def read(self):
-        return [content for path in self.path.iterdir() if (content := path.read_bytes())]
+        return [path.read_bytes() for path in self.path.glob("[!.]*")]
 
     def crash_server(self):
         with self.server.down("kill"):
