@@ -3,6 +3,7 @@
 #include "nested.hpp"
 #include "workplace.hpp"
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -12,6 +13,17 @@
 #include <fstream>
 
 namespace mqb::conformance {
+
+namespace {
+
+bool loads_messages(const preparation& prepare) { return prepare.command.find("${MESSAGES}") != std::string::npos; }
+
+void run_preparation(const preparation& prepare, const place& where, const std::string& messages_file) {
+    const std::string command = boost::algorithm::replace_all_copy(prepare.command, "${MESSAGES}", messages_file);
+    if (run_at_start(where.fill(command)) != 0) skip("the `prepare` command failed");
+}
+
+}  // namespace
 
 stage::stage(const library& l, const subject& s, place p) : lib(l), about(s), where(std::move(p)) {}
 
@@ -94,7 +106,7 @@ std::string stage::common_metadata() const { return q().correlation_id.empty() ?
 void stage::prepare_once() {
     if (prepared_ || !about.prepare || about.prepare->command.empty()) return;
     prepared_ = true;
-    if (run_at_start(where.fill(about.prepare->command)) != 0) skip("the `prepare` command failed");
+    run_preparation(*about.prepare, where, "/dev/null");
 }
 
 void stage::write_prepared(std::uint32_t n) {
@@ -103,7 +115,7 @@ void stage::write_prepared(std::uint32_t n) {
     if (p.file.empty()) return;
     const std::string path = as_meant_at_start(where.fill(p.file));
     std::filesystem::create_directories(std::filesystem::path(path).parent_path());
-    std::ofstream out(path, std::ios::app | std::ios::binary);
+    std::ofstream out(path, (loads_messages(p) ? std::ios::trunc : std::ios::app) | std::ios::binary);
     for (std::uint32_t i = 0; i < n; ++i) {
         std::string line = where.fill(p.line);
         const std::size_t at = line.find("${N}");
@@ -111,6 +123,8 @@ void stage::write_prepared(std::uint32_t n) {
         out << line << '\n';
         fed.push_back(line);
     }
+    out.close();
+    if (n != 0 && loads_messages(p)) run_preparation(p, where, path);
 }
 
 void stage::feed(const std::vector<letter>& letters, bool beside) {

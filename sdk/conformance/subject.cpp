@@ -57,6 +57,10 @@ subject read(const json::object& o) {
             const json::object& p = value.as_object();
             s.prepare = preparation{text_of(p, "file"), text_of(p, "line", "message-${N}"), text_of(p, "command"), 0};
             if (const json::value* n = p.if_contains("lines")) s.prepare->lines = n->to_number<std::uint32_t>();
+            if (s.prepare->command.find("${MESSAGES}") != std::string::npos) {
+                if (p.contains("file")) throw std::runtime_error("remove prepare.file, because prepare.command reads ${MESSAGES}");
+                s.prepare->file = "${SCRATCH}/prepared-messages";
+            }
         } else if (key == "provoke") {
             for (const auto& [what, how] : value.as_object())
                 s.provoke[std::string(what)] = read_provocation(std::string(what), how.as_object());

@@ -28,6 +28,7 @@ constexpr std::uintmax_t max_manifest_bytes = 1U << 20;
 }
 
 json::object parse_document(std::string_view text) {
+    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     json::stream_parser parser;
     boost::system::error_code error;
     const std::size_t parsed = parser.write(text.data(), text.size(), error);
@@ -49,7 +50,8 @@ void check_type_name(const std::string& name) {
 
 void check_top_keys(const json::object& document) {
     const json::value* const protocol = document.if_contains("protocol");
-    if (!protocol || !protocol->is_int64() || protocol->get_int64() < 1) refuse_key("protocol", "must be a version, such as 1");
+    if (!protocol || !protocol->is_int64() || protocol->get_int64() < 1)
+        refuse_key("protocol", "must be an integer without quotes or a point, such as 1");
     constexpr std::array<std::string_view, 8> known{"protocol", "version", "licence", "run", "schema", "input", "output", "step"};
     for (const auto& member : document) {
         const std::string_view key = member.key();
@@ -94,6 +96,8 @@ json::array resolve_command(const json::value& run, const fs::path& directory, s
 json::object checked_schema(const json::value* schema, std::string_view key) {
     if (!schema) return parse_document(R"({"type": "object", "properties": {}, "additionalProperties": false})");
     if (!schema->is_object()) refuse_key(key, "must be a JSON Schema object");
+    const json::value* const description = schema->get_object().if_contains("description");
+    if (description && !description->is_string()) refuse_key(key, "has a description that is not a string");
     // The host replaces the values of such options with handles.
     const std::string text = json::serialize(*schema);
     for (const char* const feature : {"template", "expressions", "endpoint", "store", "checkpoint-store", "formats"}) {

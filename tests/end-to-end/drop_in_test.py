@@ -29,6 +29,24 @@ while length := host.read(4):
     host.write(struct.pack(">I", len(frame)) + frame)
     host.flush()
 """
+# An input without an output. With `lossy`, it deletes its jobs before they are acknowledged.
+JOBS = """
+import pathlib, mqbridge
+class Jobs:
+    def __init__(self, route_name, config):
+        self.path, self.lossy, self.pending = pathlib.Path(config["path"]), config["lossy"], 0
+    def receive_batch(self, max_messages):
+        jobs = self.path.read_text().splitlines()[self.pending:][:max_messages]
+        self.pending += len(jobs)
+        if self.lossy:
+            self.commit(["ack"] * len(jobs))
+        return jobs
+    def commit(self, dispositions):
+        if done := dispositions.count("ack"):
+            self.path.write_text("".join(self.path.read_text().splitlines(True)[done:]))
+            self.pending -= done
+mqbridge.serve(input=Jobs)
+"""
 MANIFEST = {
     "protocol": 1, "version": "1.2.3", "licence": "MIT", "run": ["python3", "-B", "./notes"],
     "schema": {"description": "Appends notes.", "type": "object", "additionalProperties": False, "required": ["path"],
@@ -104,6 +122,8 @@ class DropIn(bridge.Case):
             'unknown setting "guarantee"': {"output": {"guarantee": []}},
             "cannot set or forward run": {"output": {"forward": ["run"]}},
             "only a native plugin": {"schema": {"properties": {"path": {"x-mqb-template": True}}}},
+            "without quotes": {"protocol": "1"},
+            "description that is not a string": {"schema": {"description": None}},
             "larger than 1 MiB": {"version": "1" * 2**20},
         }
         for text, changes in faults.items():
@@ -123,6 +143,24 @@ class DropIn(bridge.Case):
         for name in ("bento", "debezium"):
             if f"/{name}.plugin.json" not in installed:
                 self.assertIn(f"./dev plugin {name}", self.output_of("check", self.routes(input={name: {}}), succeeds=False))
+
+    def test_a_manifest_may_start_with_a_byte_order_mark(self) -> None:
+        (self.folder / "more/notes.plugin.json").write_text(json.dumps(MANIFEST), encoding="utf-8-sig")
+        self.assertIn("The notebook.", self.output_of("describe", "notes"))
+
+    def test_the_suite_checks_acknowledgements_of_an_input_that_a_command_feeds(self) -> None:
+        self.assertEqual(self.bridge("new", "plugin", "jobs", "--language", "python").returncode, 0)
+        self.write("jobs/jobs/__main__.py", JOBS)
+        manifest = json.loads((self.folder / "jobs/jobs.plugin.json").read_text())
+        del manifest["output"]
+        manifest["schema"]["properties"]["lossy"] = {"type": "boolean"}
+        self.write("jobs/jobs.plugin.json", json.dumps(manifest))
+        prepare = {"command": "cat ${MESSAGES} >>${SCRATCH}/jobs"}
+        for lossy, result in ((False, r"pass +jobs/free_unsettled"), (True, "was not redelivered")):
+            subject = {"endpoint": "jobs", "config": {"path": "${SCRATCH}/jobs", "lossy": lossy}, "prepare": prepare}
+            config = self.write("conformance.json", json.dumps(subject | {"quirks": {"patience_ms": 10000}}))
+            done = self.bridge("conformance", "jobs/jobs.plugin.json", "--config", config, "--case", "free_unsettled", "--limit", "60000")
+            self.assertRegex(done.stdout, result)
 
     def test_Q14_the_conformance_suite_stops_after_a_failed_connect(self) -> None:
         config = self.write("conformance.json", json.dumps({"endpoint": "notes", "config": {"path": "out.txt", "label": "down"}}))

@@ -12,7 +12,7 @@ void settle_dispositions(stage& s) {
             c.settle_all(b);
             c.free_batch(b);
         }
-        if (!s.can_feed()) skip("only ACK was tried: the suite cannot feed the source");
+        if (!s.can_feed()) skip("only ACK was tried: the suite cannot feed the source; read ${MESSAGES} in prepare.command");
         c.close();
     }
     require(declared != 0, rules::promised, "settle is implemented, but no disposition is declared");
