@@ -3,6 +3,7 @@ import json
 import pathlib
 import re
 import signal
+import textwrap
 
 import bridge
 import dead_letters
@@ -78,7 +79,8 @@ class FileTemplates(dead_letters.Letters):
 
     def test_the_example_of_the_page(self):
         section = README.split("## A file for each value")[1].split("\n## ")[0]
-        self.write("routes.yaml", re.search(r"```yaml\n(.*?)```", section, flags=re.S)[1].replace("by_country:\n", "by_country:\n  exit_on_empty: true\n"))
+        route = re.search(r"```yaml\n(.*?)```", section, flags=re.S)[1]
+        self.write("routes.yaml", "edition: 2\nroutes:\n  by_country:\n    exit_on_empty: true\n" + textwrap.indent(route, "    "))
         (self.folder / "orders.jsonl").write_bytes(b'{"country":"DE","n":1}\n{"country":"FR","n":2}\n')
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
