@@ -6,7 +6,6 @@ import os
 import pathlib
 import re
 import subprocess
-import textwrap
 import uuid
 
 import bridge
@@ -37,7 +36,7 @@ CASES = {
     "Fall back after an error": "T19",
     "Remember the last value for a key": "T20",
 }
-ENDPOINTS = "recipe:\n  input: {file: {path: in}}\n  output: {file: {path: out}}\n"
+ENDPOINTS = "edition: 2\ninput: {file: {path: in, format: envelope}}\noutput: {file: {path: out, format: envelope}}\n"
 
 
 def block(text, language):
@@ -100,7 +99,7 @@ class Cookbook(Page):
 
     def check_steps(self, steps, envelopes):
         self.assertLessEqual(steps.count("\n  - "), 2)
-        (self.folder / "routes.yaml").write_text(ENDPOINTS + textwrap.indent(steps, "  "))
+        (self.folder / "routes.yaml").write_text(ENDPOINTS + steps)
         (self.folder / "in").write_text("".join(json.dumps(envelope) + "\n" for envelope in envelopes["in"]))
         strictness = [] if envelopes["dead"] else ["--strict"]
         self.output_of(bridge.BINARY, "run", "routes.yaml", "--drain", "--state-dir", "state", *strictness)
@@ -115,7 +114,7 @@ class Cookbook(Page):
 def add_recipe_test(title):
     def test(self):
         source = block(RECIPES[title], "yaml")
-        if source.startswith("routes:"):
+        if source.startswith("edition:"):
             self.check_route_file(source)
         else:
             self.check_steps(source, samples(RECIPES[title]))

@@ -10,7 +10,29 @@ ROOT = Path(__file__).resolve().parents[2]
 PAGES = [path.read_text() for path in [ROOT / "docs/expressions.md", *sorted(ROOT.glob("docs/functions/*.md"))]]
 PAYLOAD = re.search(r"```json\n(.*?)\n```", PAGES[0], flags=re.S)[1]
 BLOCKS = re.findall(r"```text\n(.*?)```", "\n".join(PAGES), flags=re.S)
-EXAMPLES = [line.rsplit(" => ", 1) for block in BLOCKS for line in block.splitlines() if " => " in line]
+EDGE_CASES = """
+price + 0 => 1.50
+1e400 > 9e399 => true
+1e400 + 1 => error: the result needs more than 38 digits
+(1 / 3) * (2 / 3) => error: the result needs more than 38 digits; divide last, or shorten an operand with round(x, 10)
+l[0] => 3
+l[1:] => [1,2]
+s[0:0] => "a"
+l[:-2] => [3,1]
+upper(in) => error: "in" is an operator; write $root["in"] for a field of that name
+2 ^ 3 ^ 2 => 512
+-a + b => -5
+s + a => error: "+" does not work with the types string and number; convert with string(x) or number(x)
+a in (1..7) => false
+a not in [7, 8] => false
+not (a == 7) => false
+{k: a, j: [b, s]} => {"k":7,"j":[2,"ab"]}
+`a is ${a}` => "a is 7"
+omit(o, "y") => {"x":1}
+del(o.y) => error: there is no function "del"; use omit($root, "a", "b.c")
+map(l, x => (square = x * x; square + 1)) => [10,2,5]
+"""
+EXAMPLES = [line.rsplit(" => ", 1) for block in [*BLOCKS, EDGE_CASES] for line in block.splitlines() if " => " in line]
 
 
 def existing(names, form):

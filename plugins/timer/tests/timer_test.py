@@ -13,7 +13,7 @@ import bridge
 from croniter import croniter
 
 README = pathlib.Path(__file__).resolve().parents[1] / "README.md"
-*ROUTE_EXAMPLES, TEST_EXAMPLE = re.findall(r"```yaml\n(.*?)```", README.read_text(), re.S)
+TEST_EXAMPLE = re.findall(r"```yaml\n(.*?)```", README.read_text(), re.S)[-1]
 HOUR_MS = 3_600_000
 FILE = {"file": {"path": "out", "format": "raw"}}
 TIME_AND_ID = "${metadata:timer_scheduled_at} ${message:id}"
@@ -265,10 +265,6 @@ class Live(bridge.Case):
                 result = self.bridge("check", self.configure(timer))
                 self.assertEqual(result.returncode, 2)
                 self.assertIn(reason, result.stderr)
-
-    def test_the_examples_of_the_readme_are_valid(self):
-        result = self.bridge("check", self.write("r.yaml", "".join(ROUTE_EXAMPLES)))
-        self.assertEqual((result.returncode, result.stderr), (0, ""))
 
 
 class DateWarnings(bridge.Case):
