@@ -48,7 +48,7 @@ class Queue(Table):
 
 
 class Cursor(Table):
-    input_row = 'sqlx: {url: "postgres://p/d", table: t, cursor_column: id, cursor_id: c}'
+    input_row = 'sqlx: {url: "postgres://p/d", table: t, cursor_column: id}'
     stops_at_gap = "mqbridge checkpoint"
     expire = NotApplicable("a table has no retention, and a deleted row looks like an unused value of the sequence")
 
@@ -59,7 +59,7 @@ class Cursor(Table):
 class UpsertByMessage(Table):
     """Each message has its own row, so that a loss or a duplicate shows."""
 
-    output_row = 'sqlx: {url: "postgres://p/d", table: t, columns: auto, key: id}'
+    output_row = 'sqlx: {url: "postgres://p/d", table: t, key: id}'
     key = "n"
 
     def create(self):

@@ -59,7 +59,7 @@ class Rabbit(Endpoint):
 
 
 class Queue(Rabbit):
-    input_row = output_row = "amqp: {url: a}"
+    input_row = output_row = "amqp: {url: a, queue: q}"
     is_main = True
     long_faults = ("input_server_crash", "input_replaced_secret", "input_pause", "input_recreated_while_stopped")
     expire = NO_SEQUENCE
@@ -89,7 +89,7 @@ class Queue(Rabbit):
 
 
 class Stream(Rabbit):
-    input_row = "amqp: {url: a, queue_type: stream}"
+    input_row = "amqp: {url: a, queue: q, queue_type: stream}"
     output_row = Queue.output_row
     arguments = {"x-queue-type": "stream"}
     full = NotApplicable("a full stream drops its oldest messages, and a resource alarm is a stall")
@@ -138,7 +138,7 @@ class Stream(Rabbit):
 
 
 class Subscriber(Rabbit):
-    input_row = "amqp: {url: a, subscribe_mode: true}"
+    input_row = "amqp: {url: a, queue: q, resume: false}"
     is_durable = False
     expire = recreate = restore = NO_HISTORY
 

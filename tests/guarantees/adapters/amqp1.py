@@ -75,7 +75,7 @@ class Queue(Artemis):
 
 
 class Subscription(Artemis):
-    input_row = "amqp1: {url: a, topic: t, subscription: s}"
+    input_row = "amqp1: {url: a, topic: t}"
     output_row = "amqp1: {url: a, topic: t}"
     node = "topic"
 
@@ -84,7 +84,7 @@ class Subscription(Artemis):
 
 
 class Subscriber(Artemis):
-    input_row = "amqp1: {url: a, topic: t}"
+    input_row = "amqp1: {url: a, topic: t, resume: false}"
     is_durable = False
     expire = recreate = restore = NO_HISTORY
     node = "topic"

@@ -14,7 +14,7 @@ def serve(link):
 
 
 class Container(object_store.Bucket):
-    input_row = 'object_store: {url: "az://c", cursor_id: c}'
+    input_row = 'object_store: {url: "az://c", format: csv}'
     output_row = 'object_store: {url: "az://c"}'
     growth_options = {}
     long_faults = ("server_crash", "replaced_secret")

@@ -15,7 +15,7 @@ def serve(link):
 
 
 class Table(Endpoint):
-    input_row = "clickhouse: {url: c, table: t, cursor_column: id, cursor_id: c, single_writer: true}"
+    input_row = "clickhouse: {url: c, table: t, cursor_column: id, single_writer: true}"
     output_row = "clickhouse: {url: c, table: t}"
     is_main = holds_behind_failure = True
     long_faults = ("server_crash", "refused_login", "replaced_secret", "full_ordered")

@@ -9,7 +9,7 @@ serve = redis_streams.serve
 
 
 class StreamAndFile(redis_streams.Stream):
-    input_row = "fanin: {endpoints: {a: {redis_streams: {url: r}}, b: {file: {path: f, mode: group_subscribe, group_id: g}}}}"
+    input_row = "fanin: {endpoints: {a: {redis_streams: {url: r, stream: s}}, b: {file: {path: f.csv}}}}"
     output_row = None
     has_lane_per_key = True  # the stream has the even keys
 

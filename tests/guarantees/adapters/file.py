@@ -56,20 +56,20 @@ class File(Local):
 
 
 class Group(File):
-    input_row = "file: {path: in.jsonl, mode: group_subscribe, group_id: g}"
+    input_row = "file: {path: in.jsonl}"
     output_row = "file: {path: out.jsonl}"
     is_main = True
     options = {"mode": "group_subscribe", "group_id": "g"}
 
 
 class Consume(File):
-    input_row = "file: {path: in.jsonl}"
+    input_row = "file: {path: in.jsonl, resume: false}"
     can_drain = False  # each run reads the whole file
     extra_repeats = math.inf
 
 
 class Subscribe(File):
-    input_row = "file: {path: in.jsonl, mode: subscribe}"
+    input_row = "file: {path: in.jsonl, start: latest, resume: false}"
     options = {"mode": "subscribe"}
     is_durable = False
     expire = recreate = restore = NO_HISTORY
@@ -82,7 +82,7 @@ class Delete(File):
 
 
 class Parts(Local):
-    output_row = "file: {path: parts, name_by: source_position}"
+    output_row = "file: {path: parts, format: jsonl, name_by: source_position}"
     source_options = {"source_metadata": True}  # a group numbers its records anew in each run
 
     def output(self):

@@ -14,7 +14,7 @@ from grpc_bridge import ACK, NACK, proto
 
 
 class Listener(peers.Caller):
-    input_row = 'grpc: {url: "g:1", server_mode: true}'
+    input_row = 'grpc: {listen: "g:1"}'
 
     def create(self):
         self.client = grpc_bridge.Client(self.link.port)
@@ -32,7 +32,7 @@ class Listener(peers.Caller):
 
 
 class Topic(peers.Caller):
-    output_row = 'grpc: {url: "g:1", server_mode: true}'
+    output_row = 'grpc: {listen: "g:1"}'
     is_full = False
 
     def create(self):
@@ -110,7 +110,7 @@ class Publisher(Service):
 
 
 class Subscriber(Service):
-    input_row = 'grpc: {url: "http://g", consumer_id: c}'
+    input_row = 'grpc: {url: "http://g"}'
 
     def create(self):
         self.messages = []

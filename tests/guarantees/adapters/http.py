@@ -14,7 +14,7 @@ from endpoint import SIZE_LIMIT, NotApplicable, Peer
 
 
 class Listener(peers.Caller):
-    input_row = 'http: {url: "h:1"}'
+    input_row = 'http: {listen: "h:1"}'
     is_main = True
     options = {}
 
@@ -38,7 +38,7 @@ class Listener(peers.Caller):
 
 
 class FireAndForget(Listener):
-    input_row = 'http: {url: "h:1", fire_and_forget: true}'
+    input_row = 'http: {listen: "h:1", fire_and_forget: true}'
     is_main = is_durable = False
     options = {"fire_and_forget": True}
 

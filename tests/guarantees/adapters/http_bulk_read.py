@@ -6,7 +6,7 @@ from endpoint import NotApplicable
 
 
 class Offsets(Service):
-    input_row = 'http_bulk: {url: "http://h", read: {path: "/{cursor}", cursor_id: c}}'
+    input_row = 'http_bulk: {url: "http://h", read: {path: "/{cursor}"}}'
     is_main = can_drain = True
     expire = recreate = restore = NotApplicable("a listing does not report that its offsets have moved")
 

@@ -12,7 +12,8 @@ def serve(_link):
 
 
 class Queue(Endpoint):
-    input_row = output_row = "ibmmq: {queue_manager: Q, bindings: true}"
+    input_row = "ibmmq: {queue_manager: Q, bindings: true, queue: Q}"
+    output_row = "ibmmq: {queue_manager: Q, bindings: true, queue: Q, target: mq}"
     is_main = True
     expire = NO_SEQUENCE
     recreate = restore = NO_POSITION
@@ -68,7 +69,7 @@ class Queue(Endpoint):
 
 
 class ExclusiveQueue(Queue):
-    input_row = "ibmmq: {queue_manager: Q, bindings: true, open_exclusive: true}"
+    input_row = "ibmmq: {queue_manager: Q, bindings: true, queue: Q, open_exclusive: true}"
     output_row = None
     is_main = False
 
@@ -77,7 +78,7 @@ class ExclusiveQueue(Queue):
 
 
 class Topic(Queue):
-    input_row = "ibmmq: {queue_manager: Q, bindings: true, topic: t}"
+    input_row = "ibmmq: {queue_manager: Q, bindings: true, topic: t, resume: false}"
     output_row = None
     is_main = is_durable = False
     expire = recreate = restore = NO_HISTORY

@@ -151,14 +151,14 @@ class Kafka(Endpoint):
 
 
 class Group(Kafka):
-    input_row = "kafka: {url: k, group_id: g}"
-    output_row = "kafka: {url: k}"
+    input_row = "kafka: {url: k, topic: t}"
+    output_row = "kafka: {url: k, topic: t, key: id}"
     is_main = True
     long_faults = ("input_server_crash", "input_pause", "input_replaced_secret", "output_full_ordered", "output_Y03_blocked_destination")
 
 
 class NoGroup(Kafka):
-    input_row = "kafka: {url: k}"
+    input_row = "kafka: {url: k, topic: t, resume: false}"
     is_durable = False
     expire = recreate = restore = NO_HISTORY
 
@@ -169,7 +169,7 @@ class NoGroup(Kafka):
 class ExactlyOnce(Kafka):
     """It is both ends of the route."""
 
-    output_row = "kafka: {url: k}"
+    output_row = "kafka: {url: k, topic: t, key: id}"
     requires = ("exactly_once",)
 
     def create(self):

@@ -79,7 +79,7 @@ class UpsertByKey(Dialect, sql_tables.UpsertByKey):
 
 
 class CursorWithManyWriters(Dialect, sql_tables.Cursor):
-    input_row = 'sqlx: {url: "mysql://m/d", table: t, cursor_column: id, cursor_id: c}'
+    input_row = 'sqlx: {url: "mysql://m/d", table: t, cursor_column: id}'
 
     def input(self):
         return self.table(cursor_column="id", cursor_id="c", cursor_delay_ms=50)

@@ -10,7 +10,7 @@ from routes import file
 
 class Channel(Local):
     input_row = "memory: {topic: t}"
-    output_row = "memory: {topic: out}"
+    output_row = "memory: {topic: out, ack: false}"
     is_main = True
     is_durable = False
     can_drain = False
@@ -48,14 +48,14 @@ class Channel(Local):
 
 class Subscribers(Channel):
     input_row = "memory: {topic: t, subscribe_mode: true}"
-    output_row = "memory: {topic: out, subscribe_mode: true}"
+    output_row = "memory: {topic: out, subscribe_mode: true, ack: false}"
     is_main = False
     options = {"subscribe_mode": True}
 
 
 class Acknowledged(Channel):
     input_row = None
-    output_row = "memory: {topic: out, ack: true}"
+    output_row = "memory: {topic: out}"
     is_main = False
     is_durable = True
 
@@ -78,7 +78,7 @@ class StreamBuffer(Channel):
 
 class Socket(Channel):
     input_row = None
-    output_row = 'memory: {topic: "unix:///run/out.sock"}'
+    output_row = 'memory: {topic: "unix:///run/out.sock", ack: false}'
     is_main = False
     accepts_when_full = True  # the kernel buffers the messages
     client_state = "client-state"
@@ -102,7 +102,7 @@ class Socket(Channel):
 
 
 class AcknowledgedSocket(Socket):
-    output_row = 'memory: {topic: "unix:///run/out.sock", ack: true}'
+    output_row = 'memory: {topic: "unix:///run/out.sock"}'
     is_durable = True
     accepts_when_full = False
     options = {"ack": True}

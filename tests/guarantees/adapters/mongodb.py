@@ -77,8 +77,8 @@ class Collection(Endpoint):
 
 
 class Queue(Collection):
-    input_row = 'mongodb: {url: "mongodb://m", database: d, consume: delete}'
-    output_row = 'mongodb: {url: "mongodb://m", database: d}'
+    input_row = 'mongodb: {url: "mongodb://m", database: d, collection: c, consume: delete}'
+    output_row = 'mongodb: {url: "mongodb://m", database: d, collection: c}'
     is_main = True
     long_faults = ("input_server_crash", "input_replaced_secret", "input_pause", "input_recreated_while_stopped")
     expire = NO_RETENTION
@@ -87,8 +87,8 @@ class Queue(Collection):
 
 
 class Capture(Collection):
-    input_row = 'mongodb: {url: "mongodb://m", database: d, cursor_id: c}'
-    output_row = 'mongodb: {url: "mongodb://m", database: d, id_field: id}'
+    input_row = 'mongodb: {url: "mongodb://m", database: d, collection: c}'
+    output_row = 'mongodb: {url: "mongodb://m", database: d, collection: c, key: id, on_duplicate: ignore}'
     stops_at_gap = "on_history_lost|mqbridge checkpoint"
     options = {"cursor_id": "c"}
 
@@ -101,14 +101,14 @@ class Capture(Collection):
 
 
 class CaptureNew(Collection):
-    input_row = 'mongodb: {url: "mongodb://m", database: d, consume: capture_new}'
+    input_row = 'mongodb: {url: "mongodb://m", database: d, collection: c, start: latest, resume: false}'
     is_durable = False
     expire = recreate = restore = NO_HISTORY
     options = {"consume": "capture_new"}
 
 
 class Mirror(Collection):
-    output_row = 'mongodb: {url: "mongodb://m", database: d, mirror: true}'
+    output_row = 'mongodb: {url: "mongodb://m", database: d, collection: c, mirror: true}'
     oversize = fail_one = apply_in_part = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
 
     def output(self):

@@ -25,7 +25,7 @@ def serve(link):
 
 
 class Session(Endpoint):
-    input_row = output_row = "mqtt: {url: m}"
+    input_row = output_row = "mqtt: {url: m, topic: t}"
     is_main = True
     oversize = SIZE_LIMIT + 1000  # the server does not announce this limit
     expire = NO_SEQUENCE
@@ -82,7 +82,7 @@ class Session(Endpoint):
 
 
 class CleanSession(Session):
-    input_row = "mqtt: {url: m, clean_session: true}"
+    input_row = "mqtt: {url: m, topic: t, resume: false}"
     output_row = None
     is_main = is_durable = False
     expire = recreate = restore = NO_HISTORY
@@ -100,7 +100,7 @@ class Version3(Session):
 
 class Qos0(Session):
     input_row = None
-    output_row = "mqtt: {url: m, qos: 0}"
+    output_row = "mqtt: {url: m, topic: t, qos: 0}"
     is_main = is_durable = False
     oversize = 3 * SIZE_LIMIT
     fail_one = NotApplicable("the broker confirms nothing")

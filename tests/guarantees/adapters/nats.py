@@ -65,8 +65,8 @@ class Nats(Endpoint):
 
 
 class JetStream(Nats):
-    input_row = "nats: {url: n, stream: s}"
-    output_row = "nats: {url: n}"
+    input_row = "nats: {url: n, subject: s, stream: s}"
+    output_row = "nats: {url: n, subject: s}"
     is_main = True
 
     def create(self):
@@ -134,7 +134,7 @@ class Pipelined(JetStream):
 
 
 class Core(Nats):
-    input_row = output_row = "nats: {url: n, no_jetstream: true}"
+    input_row = output_row = "nats: {url: n, subject: s, jetstream: false}"
     is_durable = False
     oversize = 5 * SIZE_LIMIT
     expire = recreate = restore = NO_HISTORY

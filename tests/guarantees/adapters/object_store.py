@@ -22,7 +22,7 @@ def serve(link):
 
 
 class Bucket(Endpoint):
-    input_row = 'object_store: {url: "s3://b", cursor_id: c}'
+    input_row = 'object_store: {url: "s3://b", format: csv}'
     output_row = 'object_store: {url: "s3://b"}'
     is_main = True
     stops_at_gap = "mqbridge checkpoint"

@@ -28,7 +28,7 @@ def serve(link):
 
 
 class Index(Endpoint):
-    output_row = 'elasticsearch: {url: "http://e", index: i}'
+    output_row = 'elasticsearch: {url: "http://e", index: i, concurrency: 1}'
     is_main = True
     long_faults = ("output_server_crash", "output_refused_login")
     options = {}
@@ -68,7 +68,7 @@ class Index(Endpoint):
 
 
 class Mirror(Index):
-    output_row = 'elasticsearch: {url: "http://e", index: i, mirror: true}'
+    output_row = 'elasticsearch: {url: "http://e", index: i, mirror: true, concurrency: 1}'
     is_main = False
     long_faults = ("output_crash",)
     oversize = fail_one = apply_in_part = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")

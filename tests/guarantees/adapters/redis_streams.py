@@ -15,7 +15,7 @@ def serve(link):
 
 
 class Stream(Endpoint):
-    input_row = output_row = "redis_streams: {url: r}"
+    input_row = output_row = "redis_streams: {url: r, stream: s}"
     is_main = True
     oversize = 1_100_000
 

@@ -12,7 +12,7 @@ logging.getLogger("websockets").setLevel(logging.CRITICAL)
 
 
 class Listener(peers.Caller):
-    input_row = 'websocket: {url: "w:1"}'
+    input_row = 'websocket: {listen: "w:1"}'
     is_main = True
     is_durable = False
     connection = None
