@@ -21,7 +21,7 @@ namespace {
 route large_orders(const fs::path& folder) {
     const auto options = [&](const char* file) { return R"({"format": "raw", "path": ")" + (folder / file).string() + "\"}"; };
     return route{"orders"}
-        .input(endpoint{"file", options("orders.jsonl")}.with(middleware{"filter", R"("amount > 100")"}))
+        .input(endpoint{"file", options("orders.jsonl")}.step(middleware{"filter", R"("amount > 100")"}))
         .output(endpoint{"file", options("large.jsonl")})
         .set("batch_size", 100);
 }

@@ -1,4 +1,4 @@
-"""The plugin guides: their code matches its sources, and the UDP endpoint builds, conforms, installs and runs as printed."""
+"""The plugin guides: their code matches its sources, and their examples build and run as printed."""
 import json
 import os
 import pathlib
@@ -15,6 +15,7 @@ import bridge
 
 TREE = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent
 EXAMPLE = TREE / "examples/udp-plugin"
+INBOX = TREE / "examples/inbox-plugin"
 GUIDE = (TREE / "docs/writing-a-plugin.md").read_text()
 GUIDE_PORT = "9514"
 
@@ -39,6 +40,9 @@ class Guides(bridge.Case):
         for file in filter(pathlib.Path.is_file, EXAMPLE.iterdir()):
             parts = [text for name, text in quotations(GUIDE) if TREE / name == file]
             self.assertEqual("\n".join(parts), file.read_text(), file)
+
+    def test_Q14_the_guide_contains_the_whole_input_with_acknowledgements(self):
+        self.assertIn((INBOX / "plugin.cpp").read_text(), GUIDE)
 
     def test_U40_the_guide_lists_every_capability_with_a_default(self):
         header = (TREE / "sdk/include/mqb/sdk/promises.hpp").read_text()
@@ -76,7 +80,7 @@ class Guides(bridge.Case):
 
 
 @unittest.skipIf(os.environ.get("MQB_SANITIZED"), "the example is built without sanitizers")
-class UdpEndpoint(bridge.Case):
+class Examples(bridge.Case):
     """Follows the guide in a copy of the example, with a free port and a scratch home directory."""
 
     @classmethod
@@ -97,10 +101,10 @@ class UdpEndpoint(bridge.Case):
         cls.follow("build")
 
     @classmethod
-    def follow(cls, step):
+    def follow(cls, step, project=None):
         script = block(f"step: {step}").replace(GUIDE_PORT, str(cls.port))
-        done = subprocess.run(["bash", "-e", "-c", script], cwd=cls.project, env=cls.environment, capture_output=True, text=True,
-                              timeout=500, check=False)
+        done = subprocess.run(["bash", "-e", "-c", script], cwd=project or cls.project, env=cls.environment, capture_output=True,
+                              text=True, timeout=500, check=False)
         assert done.returncode == 0, f"{script}\n{done.stdout}\n{done.stderr}"
         return done.stdout
 
@@ -125,6 +129,31 @@ class UdpEndpoint(bridge.Case):
         self.write("in", "")
         self.write("routes.json", json.dumps({"r": route}))
         self.assertIn("at most once", self.bridge("check", "routes.json", "--plugin", self.library).stdout)
+
+    def test_the_route_of_the_guide_has_no_warning(self):
+        done = self.bridge("check", "--strict", self.project / "routes.yaml", "--plugin", self.library)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_Q14_the_inbox_deletes_exactly_the_acknowledged_jobs(self):
+        shutil.copytree(INBOX, self.folder, dirs_exist_ok=True)
+        jobs = self.folder / "jobs"
+        self.assertEqual(self.follow("inbox", self.folder).splitlines()[-1], "hello")
+        self.assertEqual(list(jobs.iterdir()), [])
+
+        route = {"input": {"inbox": {"path": "jobs"}}, "steps": [{"filter": "n >= 0"}], "output": {"stdout": {}},
+                 "batch_size": 7, "on_error": "stop"}
+        self.write("routes.json", json.dumps({"edition": 2, "routes": {"jobs": route}}))
+        command = ["run", "routes.json", "--drain", "--plugin", "build/libmqb_inbox.so"]
+        payloads = [json.dumps({"n": number}) for number in range(500)]
+        for number, payload in enumerate(payloads):
+            self.write(f"jobs/{number}.job", payload)
+        done = self.bridge(*command)
+        self.assertCountEqual(done.stdout.splitlines(), payloads, done.stderr)
+        self.assertEqual(list(jobs.iterdir()), [])
+
+        malformed = self.write("jobs/malformed.job", "not JSON")
+        self.assertEqual(self.bridge(*command).returncode, 1)
+        self.assertTrue(malformed.exists())
 
     def test_an_invalid_address_is_a_configuration_error(self):
         for address in ("127.0.0.1", "9514", "localhost:9514", "127.0.0.1:0", "127.0.0.1:65536"):

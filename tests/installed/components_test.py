@@ -24,11 +24,6 @@ class Components(web.Case):
     def configure(self, *options, code=0):
         return self.cmake("-B", "build", "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={os.environ['MQB_TEST_PREFIX']}", *options, code=code)
 
-    def test_the_guide_contains_the_example(self):
-        guide = (TREE / "docs/writing-a-plugin.md").read_text()
-        for name in ("CMakeLists.txt", "plugin.cpp"):
-            self.assertIn((EXAMPLE / name).read_text(), guide)
-
     def test_the_sink_settles_each_line_by_its_own_status(self):
         shutil.copytree(EXAMPLE, self.folder, dirs_exist_ok=True)
         self.configure()
