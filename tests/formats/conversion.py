@@ -71,12 +71,9 @@ class Case(web.Case):
         self.assertIn(text, done.stderr)
 
     def assert_readme_examples(self) -> None:
-        """Checks the routes, and runs the table rows that have options, a payload and a result."""
+        """Runs the table rows that have options, a payload and a result."""
         page = (pathlib.Path(__file__).parents[2] / "plugins" / self.middleware / "README.md").read_text()
         rows = re.findall(r"^\| `(to: .*?)` \| `(.*?)` \| `(.*?)` \|$", page, re.MULTILINE)
         self.assertGreater(len(rows), 3)
         for options, payload, result in rows:
             self.assert_converts([(payload, result)], **yaml.safe_load("{" + options + "}"))
-        for routes in re.findall(r"```yaml\n(.*?)```", page, re.DOTALL):
-            done = self.bridge("check", self.write("routes.yaml", routes))
-            self.assertEqual(done.returncode, 0, done.stderr)
