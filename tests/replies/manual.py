@@ -40,6 +40,6 @@ def association(requesters, service, name, **options):
 def request_reply(requesters, service, name, **options):
     request_input = row("The requesters' broker", requesters.type, name)[0]
     request_output = row("The service's broker", service.type, name)[0]
-    example = yaml.safe_load(re.search(r"(?s)### Without an association\n.*?```yaml\n(.*?)```", PAGE)[1])["requests"]
+    example = yaml.safe_load(re.search(r"(?s)### Without an association\n.*?```yaml\n(.*?)```", PAGE)[1])["routes"]["requests"]
     output = service.output(request_output | {"request_reply": True} | options)
     return {"requests": example | {"input": requesters.input(request_input), "output": output}}

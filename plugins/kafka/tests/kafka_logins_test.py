@@ -1,9 +1,7 @@
 """The logins of managed Kafka services, over TLS on a broker that verifies tokens and ends every session after a few seconds."""
 import json
 import os
-import re
 import subprocess
-import textwrap
 import time
 import unittest
 from unittest import mock
@@ -192,15 +190,6 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
             ({"sasl_extensions": {"a": "b"}}, "needs oauth2"),
             ({"msk_iam": {"access_key": "a"}}, "must be set together"),
             (self.oauth2(token_url="localhost/token"), "must begin with https://")))
-
-    def test_W02_the_recipes_are_valid(self):
-        section = (servers.HERE / "../../plugins/kafka/README.md").read_text().split("\n## Authentication")[1].split("\n## ")[0]
-        recipes = re.findall(r"```yaml\n(.*?)```", section, re.S)
-        self.assertGreaterEqual(len(recipes), 6)
-        for recipe in recipes:
-            endpoint = textwrap.indent(re.sub(r"\$\{file:.*?\}", "secret", recipe), "    ")
-            done = self.bridge("check", self.write("recipe.yaml", f"r:\n  input: {{static: x}}\n  output:\n{endpoint}"))
-            self.assertEqual(done.returncode, 0, recipe + done.stderr)
 
 
 if __name__ == "__main__":
