@@ -4,8 +4,6 @@ usage: build_site.py MQBRIDGE DIRECTORY      replaces the content of DIRECTORY
 """
 
 import json
-import os
-import re
 import shutil
 import subprocess
 import sys
@@ -13,31 +11,37 @@ import tempfile
 from pathlib import Path
 
 from check_links import broken_links
+from citations import broken_citations
 from component_reference import component_pages, metadata_page
+from page_blocks import ROOT, listed_pages, manual_pages
 from site_pages import Manual, convert
 
-ROOT = Path(__file__).resolve().parents[1]
 CONTENTS = "docs/README.md"
 
 
-def listed_pages(text: str) -> list[dict[str, str]]:
-    """Returns the links that start the table rows of a page in docs/."""
-    return [{title: os.path.normpath(f"docs/{path}")} for title, path in re.findall(r"^\| \[`?(.+?)`?\]\(([^)#]+)", text, re.M)]
+def navigation_entries(text: str) -> list[dict[str, str]]:
+    return [{title: path} for path, title in listed_pages(text).items()]
 
 
 def navigation(pages: dict[str, str]) -> list[object]:
-    sections = {section.partition("\n")[0]: listed_pages(section) for section in pages[CONTENTS].split("\n## ")[1:]}
-    sections["Connect"] += listed_pages(pages["docs/endpoints.md"])
-    sections["Reference"][:0] = [{"All components": "reference/index.md"}, {"Metadata keys": "reference/metadata.md"}]
+    parts = {part.partition("\n")[0]: part for part in pages[CONTENTS].split("\n## ")[1:]}
+    parts["Components"] += "\n" + pages["docs/endpoints.md"]
+    sections = {title: navigation_entries(text) for title, text in parts.items()}
+    sections["Components"] += [{"All components": "reference/index.md"}, {"Metadata keys": "reference/metadata.md"}]
     return [{"Home": "README.md"}, {"Contents": CONTENTS}, *({title: entries} for title, entries in sections.items())]
 
 
-def collect(program: str) -> Manual:
-    manual = Manual(ROOT, component_pages(ROOT, program))
+def linked_manual() -> Manual:
+    """Collects the written pages, with the errors of all links to them."""
+    manual = Manual(ROOT, {})
+    manual.add("README.md")
+    for page in manual_pages():
+        if str(page.relative_to(ROOT)) not in manual.pages:
+            manual.errors.append(f"{page.relative_to(ROOT)}:1: no link leads to this page; list it in {CONTENTS}")
     for pattern in ("*.md", "docs/**/*.md", "plugins/**/README.md"):
         for page in sorted(ROOT.glob(pattern)):
             manual.add(str(page.relative_to(ROOT)))
-    manual.pages["reference/metadata.md"] = metadata_page(manual.pages)
+    manual.errors += broken_citations(ROOT)
     return manual
 
 
@@ -65,9 +69,11 @@ def exclude_sources_from_search(site: Path) -> None:
 def main(program: str, site: Path) -> None:
     if any(site.glob("*")) and not (site / "assets/javascripts").exists():
         sys.exit(f"{site} has other content, which MkDocs would delete; name a new directory")
-    manual = collect(program)
+    manual = linked_manual()
     if manual.errors:
         sys.exit("\n".join(manual.errors))
+    manual.pages |= component_pages(ROOT, program)
+    manual.pages["reference/metadata.md"] = metadata_page(manual.pages)
     run_mkdocs(manual, site)
     exclude_sources_from_search(site)
     if errors := broken_links(site):

@@ -1,18 +1,16 @@
-"""Generates the site's reference of all components from `mqbridge describe --json`, and its index of metadata keys."""
+"""Generates the site's reference of all components from `mqbridge describe`, and its index of metadata keys."""
 
 import json
 import re
-import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
-from option_tables import SIDES, Schema, code_list, table, with_common_names
+from option_tables import SIDES, Options, code_list, described_options, manifest_field, offered_names, query, table
 
 KINDS = {
     "endpoint": "Endpoints",
-    "middleware": "Middlewares",
+    "middleware": "Steps",
     "handler": "Handlers",
     "store": "Stores",
     "format": "Formats",
@@ -26,37 +24,13 @@ class Component:
     kind: str
     plugin: str  # empty if the component is built in
     sides: list[str]
-    schema: Schema
+    summary: str
+    options: Options
     aliases: list[str] = field(default_factory=list)
 
     @property
     def page(self) -> str:
         return f"{self.kind}-{self.name}.md"
-
-
-def query(program: str, *arguments: str) -> Any:
-    return json.loads(subprocess.run([program, *arguments], stdout=subprocess.PIPE, check=True).stdout)
-
-
-def manifest_field(root: Path, plugin: str, name: str) -> str:
-    match = re.search(rf"^{name}: (.*)", (root / "plugins" / plugin / "manifest").read_text(), re.M)
-    return match[1] if match else ""
-
-
-def offered_names(root: Path, program: str) -> Iterator[tuple[str, str]]:
-    """Yields each argument for `describe` with its plugin. Test plugins have no manifest and are left out."""
-    built_in = set(re.findall(r'"(?:input|output)-(?:middleware-)?(\w+)":', json.dumps(query(program, "schema")))) - {"middleware"}
-    for plugin in query(program, "plugins", "--json"):
-        built_in -= {offer["name"] for offer in plugin["offers"]}
-        if not (root / "plugins" / plugin["name"] / "manifest").exists():
-            continue
-        for offer in plugin["offers"]:
-            prefix = offer["kind"] + ":" if offer["kind"] in ("format", "middleware") else ""
-            yield prefix + offer["name"] + ("://" if offer["kind"] == "store" else ""), plugin["name"]
-        for service in manifest_field(root, plugin["name"], "Services").split():
-            yield service, plugin["name"]
-    for name in built_in:
-        yield name, ""
 
 
 def find_components(root: Path, program: str) -> list[Component]:
@@ -66,8 +40,10 @@ def find_components(root: Path, program: str) -> list[Component]:
         description = query(program, "describe", argument, "--json")
         sides = [SIDES[side] for side in description["sides"]]
         name = description["name"].removesuffix("://")
-        component = Component(name, description["kind"], plugin, sides, with_common_names(description))
-        identity = json.dumps([plugin or argument, component.kind, sides, component.schema])
+        schema = description["schema"]
+        options = described_options(program, argument, "--all")
+        component = Component(name, description["kind"], plugin, sides, schema.get("description", ""), options)
+        identity = json.dumps([plugin or argument, component.kind, sides, schema])
         if identity in components:
             components[identity].aliases.append(component.name)
         else:
@@ -89,15 +65,10 @@ def guide(root: Path, component: Component) -> str:
     return f"plugins/{component.plugin}/README.md"
 
 
-def option_sections(schema: Schema, path: str, has_both_sides: bool) -> Iterator[str]:
-    if schema.get("properties"):
-        yield f"## `{path}`" if path else "## Options"
-        yield table(schema, has_both_sides)
-    for name, option in schema.get("properties", {}).items():
-        yield from option_sections(option, f"{path}.{name}".lstrip("."), has_both_sides and "x-mqb-sides" not in option)
-    for keyword, suffix in (("items", "[]"), ("additionalProperties", ".*")):
-        if isinstance(schema.get(keyword), dict):
-            yield from option_sections(schema[keyword], path + suffix, has_both_sides)
+def option_sections(options: Options) -> Iterator[str]:
+    for parent in dict.fromkeys(option.parent for option in options):
+        yield f"## `{parent}`" if parent else "## Options"
+        yield table(options, parent)
 
 
 def package(root: Path, component: Component) -> str:
@@ -111,14 +82,14 @@ def component_page(root: Path, component: Component) -> str:
     if component.aliases:
         facts.append(f"- Names with the same options: {code_list(component.aliases)}")
     facts.append(f"- [Examples, behaviour and limits](../{guide(root, component)})")
-    sections = option_sections(component.schema, "", len(component.sides) == 2)
-    return "\n\n".join([f"# {component.name} ({component.kind})", component.schema.get("description", ""), "\n".join(facts), *sections])
+    sections = option_sections(component.options)
+    return "\n\n".join([f"# {component.name} ({component.kind})", component.summary, "\n".join(facts), *sections])
 
 
 def component_pages(root: Path, program: str) -> dict[str, str]:
     """Returns the index and a page for each component, by their paths in the site."""
     components = find_components(root, program)
-    index = ["# All components", "", "Each page lists all options with their edition 1 defaults; `mqbridge describe NAME` shows edition 2."]
+    index = ["# All components", "", "Each page lists all options of edition 2. `mqbridge describe NAME --edition 1` shows edition 1."]
     for kind, title in KINDS.items():
         rows = [
             f"| [`{component.name}`]({component.page}) | {', '.join(component.sides) or '–'} | {package(root, component)} |"

@@ -4,7 +4,7 @@ import os
 import re
 from pathlib import Path
 
-CODE_OR_LINK = re.compile(r"^ *(`{3,})[^`\n]*\n.*?^ *\1$|(`+)[^`].*?\2|\]\((?P<path>[^)#:\s]+)(?P<anchor>#[^)\s]*)?\)", re.M | re.S)
+CODE_OR_LINK = re.compile(r"^ *(`{3,})[^`\n]*\n.*?^ *\1$|(`+)[^`].*?\2|\]\((?P<path>[^)#:\s]*)(?P<anchor>#[^)\s]*)?\)", re.M | re.S)
 LIST_ITEM = re.compile(r" *(?:[-*]|\d{1,2}\.) ")
 IMAGES = (".png", ".svg")
 LISTED_SOURCES = (".c", ".cpp", ".h", ".hpp", ".json", ".py", ".pyi", ".sh", ".ts", ".txt", ".yaml", ".yml")
@@ -39,6 +39,24 @@ def convert(text: str) -> str:
             in_first_paragraph = False
         lines.append(converted)
     return "\n".join(lines) + "\n"
+
+
+def heading_anchors(text: str) -> set[str]:
+    """The anchors that GitHub and the site agree on. They number repeated headings differently."""
+    prose = re.sub(r"^ *(`{3,}).*?^ *\1$", "", text, flags=re.M | re.S)
+    titles = re.findall(r"^#+ (.*)", prose, re.M)
+    return {"#" + re.sub(r"\]\(.*?\)|[^\w -]", "", title.strip().lower()).replace(" ", "-") for title in titles}
+
+
+def link_error(root: Path, target: str, anchor: str | None) -> str | None:
+    file = root / target
+    if target.startswith(("..", "/")) or not file.exists():
+        return "is not in the repository"
+    if (file / "README.md").exists():
+        file /= "README.md"
+    if anchor and file.suffix == ".md" and anchor not in heading_anchors(file.read_text()):
+        return f"has no heading {anchor}"
+    return None
 
 
 class Manual:
@@ -76,11 +94,12 @@ class Manual:
         return os.path.relpath(self.add(target), Path(page).parent)
 
     def follow(self, page: str, match: re.Match[str]) -> str:
-        if not match["path"]:
+        if not match["path"] and not match["anchor"]:
             return match[0]
-        target = os.path.normpath(Path(page).parent / match["path"])
-        if target.startswith(("..", "/")) or not (self.root / target).exists():
+        path = match["path"] or Path(page).name
+        target = os.path.normpath(Path(page).parent / path)
+        if error := link_error(self.root, target, match["anchor"]):
             line = match.string.count("\n", 0, match.start()) + 1
-            self.errors.append(f"{page}:{line}: {match['path']} is not in the repository")
+            self.errors.append(f"{page}:{line}: {path} {error}")
             return match[0]
         return f"]({self.address(page, target)}{match['anchor'] or ''})"

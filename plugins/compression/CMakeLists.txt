@@ -5,6 +5,6 @@ set_target_properties(compression_parts PROPERTIES POSITION_INDEPENDENT_CODE ON 
 
 mqb_add_plugin(compression SURFACE surface.json SOURCES plugin.cpp LIBS compression_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
-    mqb_add_test(compression_unit LABEL unit TIMEOUT 120 LIBS compression_parts DEFINITIONS MQB_COMPRESSION_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md"
-        SOURCES config_test.cpp consumer_test.cpp publisher_test.cpp unpacker_test.cpp)
+    mqb_add_test(compression_unit LABEL unit TIMEOUT 120 LIBS compression_parts
+        SOURCES consumer_test.cpp publisher_test.cpp unpacker_test.cpp)
 endif()

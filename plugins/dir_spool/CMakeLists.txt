@@ -7,7 +7,7 @@ set_target_properties(dir_spool_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CX
 
 mqb_add_plugin(dir_spool SURFACE surface.json SOURCES plugin.cpp LIBS dir_spool_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
-    mqb_add_test(dir_spool_unit LABEL unit TIMEOUT 300 LIBS dir_spool_parts DEFINITIONS MQB_DIR_SPOOL_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md" SOURCES
+    mqb_add_test(dir_spool_unit LABEL unit TIMEOUT 300 LIBS dir_spool_parts SOURCES
         backlog_test.cpp chunk_writer_test.cpp claim_test.cpp config_test.cpp consumer_test.cpp listing_test.cpp naming_test.cpp publisher_test.cpp
         failing_calls.cpp failure_test.cpp replaced_chunk_test.cpp sidecar_test.cpp survey_test.cpp)
 endif()

@@ -2,9 +2,6 @@
 
 #include <doctest/doctest.h>
 
-#include <fstream>
-#include <iterator>
-
 #include <mqb/plugin.h>
 #include <mqb/sdk/option_docs.hpp>
 #include <mqb/sdk/option_parse.hpp>
@@ -108,10 +105,4 @@ TEST_CASE("a pattern begins with the sequence and something that is no digit") {
     CHECK(long_text(211, R"(,"payload_extension":"bins")").find("up to 256 bytes") != std::string::npos);
     // A pattern is the producer's.
     CHECK(refused(R"("naming_pattern":"x")", MQB_SIDE_CONSUMER) == "");
-}
-
-TEST_CASE("the README has the options as they are") {
-    std::ifstream in(MQB_DIR_SPOOL_README);
-    const std::string page{std::istreambuf_iterator<char>(in), {}};
-    CHECK(page.find(mqb::sdk::docs_table<config>()) != std::string::npos);
 }

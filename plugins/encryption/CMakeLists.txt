@@ -5,6 +5,6 @@ set_target_properties(encryption_parts PROPERTIES POSITION_INDEPENDENT_CODE ON C
 
 mqb_add_plugin(encryption SURFACE surface.json SOURCES plugin.cpp LIBS encryption_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
-    mqb_add_test(encryption_unit LABEL unit TIMEOUT 120 LIBS encryption_parts DEFINITIONS MQB_ENCRYPTION_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md"
+    mqb_add_test(encryption_unit LABEL unit TIMEOUT 120 LIBS encryption_parts
         SOURCES bound_metadata_test.cpp config_test.cpp consumer_test.cpp publisher_test.cpp)
 endif()

@@ -8,9 +8,6 @@
 
 #include <doctest/doctest.h>
 
-#include <fstream>
-#include <iterator>
-
 using namespace mqb::encrypting;
 namespace sdk = mqb::sdk;
 namespace codec = mqb::codec;
@@ -28,14 +25,6 @@ std::string refused(const std::string& text, std::uint32_t side = MQB_SIDE_PUBLI
 }
 
 }  // namespace
-
-TEST_CASE("the README has the options as they are") {
-    std::ifstream in(MQB_ENCRYPTION_README);
-    const std::string page{std::istreambuf_iterator<char>(in), {}};
-    const std::string table = sdk::docs_table<config>();
-    INFO(table);
-    CHECK(page.find(table) != std::string::npos);
-}
 
 TEST_CASE("a key is all that has to be said, and what does not open fails") {
     const auto c = sdk::parse_config<config>(with_key(key_a), MQB_SIDE_CONSUMER);

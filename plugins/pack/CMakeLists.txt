@@ -6,7 +6,7 @@ set_target_properties(pack_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VIS
 
 mqb_add_plugin(pack SURFACE surface.json SOURCES plugin.cpp LIBS pack_parts CONFORMANCE conformance.json)
 if(COMMAND mqb_add_test)
-    mqb_add_test(pack_unit LABEL unit TIMEOUT 120 LIBS pack_parts DEFINITIONS MQB_PACK_README="${CMAKE_CURRENT_SOURCE_DIR}/README.md"
+    mqb_add_test(pack_unit LABEL unit TIMEOUT 120 LIBS pack_parts
         SOURCES config_test.cpp consumer_test.cpp publisher_test.cpp reader_test.cpp)
 endif()
 

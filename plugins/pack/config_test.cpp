@@ -5,20 +5,8 @@
 
 #include <doctest/doctest.h>
 
-#include <fstream>
-#include <iterator>
-
 using namespace mqb::packing;
 namespace sdk = mqb::sdk;
-
-TEST_CASE("the README has the options as they are") {
-    std::ifstream in(MQB_PACK_README);
-    const std::string page{std::istreambuf_iterator<char>(in), {}};
-    for (const std::string& table : {sdk::docs_table<pack_config>(), sdk::docs_table<unpack_config>()}) {
-        INFO(table);
-        CHECK(page.find(table) != std::string::npos);
-    }
-}
 
 TEST_CASE("without a word 1000 messages of 4 MiB are packed as mqb, and as many as there are come apart") {
     const auto pack = sdk::parse_config<pack_config>("{}", MQB_SIDE_PUBLISHER);

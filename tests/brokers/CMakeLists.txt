@@ -30,7 +30,9 @@ endforeach()
 set(brokers amqp kafka mqtt nats zeromq)
 mqb_add_python_test(e2e.broker_access brokers/access_test.py PLUGINS ${brokers})
 mqb_add_python_test(e2e.broker_pairs brokers/pairs_test.py PLUGINS ${brokers} SHARED amqp kafka)
-mqb_add_python_test(e2e.getting_started brokers/getting_started_test.py PLUGINS ${MQB_EVERY_PLUGIN} SHARED amqp kafka)
+mqb_add_python_test(e2e.manual_pages brokers/manual_pages_test.py PLUGINS ${MQB_EVERY_PLUGIN})
+mqb_add_python_test(docs.examples ../docs/examples.py check $<TARGET_FILE:mqbridge> PLUGINS ${MQB_EVERY_PLUGIN})
+mqb_add_python_test(docs.options ../docs/option_tables.py check $<TARGET_FILE:mqbridge> "${PROJECT_SOURCE_DIR}/docs" PLUGINS ${MQB_EVERY_PLUGIN})
 mqb_add_python_test(e2e.gallery brokers/gallery_test.py PLUGINS ${MQB_EVERY_PLUGIN} SHARED amqp amqp1) # it freezes its Kafka
 mqb_add_python_test(e2e.everyday_tasks brokers/everyday_tasks_test.py
     PLUGINS admin amqp http kafka mqtt nats object_store redis_streams sqlx timer SHARED amqp kafka)

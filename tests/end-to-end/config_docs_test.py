@@ -1,5 +1,4 @@
-"""Every example of the pages on configuration: a yaml block loads without a finding, or with those of the text block behind it. The tables
-of middlewares, and of endpoints that are made of others, are those of the schemas."""
+"""The pages on configuration have all their tables and quotations. docs/examples.py checks their routes."""
 import json
 import os
 import pathlib
@@ -10,10 +9,6 @@ import subprocess
 import bridge
 
 DOCS = pathlib.Path(os.environ["MQB_TEST_DOCS"])
-# An optional line of variables, the file, and optionally what is said of it.
-EXAMPLE = re.compile(r"(?:<!-- env: (.*?) -->\n)?```yaml\n(.*?)```\n(?:\n```text\n(.*?)```\n)?", re.S)
-
-
 OPTION_TABLES = runpy.run_path(str(DOCS / "option_tables.py"))
 
 
@@ -23,70 +18,20 @@ def table_of(selector):
 
 
 class Docs(bridge.Case):
-    def check(self, name, least):
-        self.check_text((DOCS / name).read_text(), least)
+    def test_tables_of_stores_and_plugins(self):
+        self.assert_tables("stores.md", "embedded://", "memory://", "mongodb://")
+        for name in ("otel", "split", "json_schema", "compression", "encryption", "pack", "dir_spool", "memory"):
+            self.assert_tables(f"../plugins/{name}/README.md", name)
+        self.assert_tables("../plugins/pack/README.md", "unpack")
 
-    def check_text(self, text, least):
-        examples = EXAMPLE.findall(text)
-        self.assertEqual(len(examples), text.count("```yaml\n"))
-        self.assertEqual(sum(1 for _, _, found in examples if found), text.count("```text\n"))
-        self.assertGreaterEqual(len(examples), least)
-        for variables, routes, found in examples:
-            with self.subTest(routes):
-                self.write("routes.yaml", routes)
-                extra = dict(one.split("=", 1) for one in variables.split())
-                done = subprocess.run([bridge.BINARY, "check", "routes.yaml"], cwd=self.folder, env=bridge.environment() | extra,
-                                      stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=bridge.PATIENCE)
-                self.assertEqual(done.stderr, found)
-                is_wrong = any(": warning: " not in line for line in found.splitlines() if not line.startswith(" "))
-                self.assertEqual(done.returncode, 2 if is_wrong else 0)
-
-    def test_examples_of_route_files(self):
-        self.check("routes.md", 11)
-
-    def test_examples_of_middlewares(self):
-        self.check("middleware.md", 5)
-
-    def test_examples_of_kafka_guides(self):
-        for plugin, page in (("kafka", "exactly-once.md"), ("schema_registry", "../plugins/schema_registry/README.md")):
-            if all((bridge.PLUGINS / f"libmqb_{name}.so").exists() for name in ("kafka", plugin)):
-                self.check(page, 1)
-
-    def test_the_example_of_a_test_passes(self):
-        self.check("testing.md", 1)
-        self.assertIn("1 passed, 0 failed", self.bridge("test", "routes.yaml").stdout)
-
-    def test_examples_and_tables_of_stores_and_otel(self):
-        for page, names in (("stores.md", ("embedded://", "memory://", "mongodb://")), ("../plugins/otel/README.md", ("otel",)),
-                            ("../plugins/split/README.md", ("split",)), ("../plugins/json_schema/README.md", ("json_schema",))):
-            self.check(page, 1)
-            for name in names:
-                self.assertIn("\n".join(table_of(name)), (DOCS / page).read_text())
+    def assert_tables(self, page, *selectors):
+        for selector in selectors:
+            self.assertTrue("\n".join(table_of(selector)) in (DOCS / page).read_text(), f"{page} lacks the current table of {selector}")
 
     def test_the_file_page_has_its_tables(self):
-        for part in ("file", "file.csv", "file.rolling", "file.encryption"):
-            self.assertIn("\n".join(table_of(part)), (DOCS / "../plugins/file/README.md").read_text())
-
-    def test_recipes_for_brokers(self):
-        self.check("brokers.md", 2)
-        for name in ("amqp", "amqp1", "grpc", "http", "ibmmq", "kafka", "mongodb", "mqtt", "nats", "websocket", "zeromq"):
-            # Blocks copied from examples/ have tests of their own.
-            text = re.sub(r"<!-- from .*?\n```\n", "", (DOCS.parent / "plugins" / name / "README.md").read_text(), flags=re.S)
-            # Kafka's login recipes are single endpoints, which kafka_logins_test checks.
-            text = re.sub(r"```yaml\nkafka:\n.*?```\n", "", text, flags=re.S)
-            self.check_text(text, 1)
-
-    def test_examples_of_templates(self):
-        # The blocks of text there are templates and what they give, which templates_test tries.
-        text = re.sub(r"```text\n.*?```", "", (DOCS / "templates.md").read_text(), flags=re.S)
-        self.check_text(text, 1)
-
-    def test_examples_of_endpoints_made_of_endpoints(self):
-        self.check("structural.md", 12)
+        self.assert_tables("../plugins/file/README.md", "file", "file.csv", "file.rolling", "file.encryption")
 
     def test_associations_and_rpc(self):
-        for page in ("associations.md", "ibm-mq-rpc.md", "../plugins/messageq/README.md"):
-            self.check(page, 1)
         for page, example in (("associations.md", "rabbitmq-kafka.yaml"), ("ibm-mq-rpc.md", "rpc.yaml")):
             self.assertIn((DOCS / "../examples/associations" / example).read_text(), (DOCS / page).read_text())
 

@@ -1,30 +1,18 @@
-"""docs/operating.md and docs/dead-letters.md are run as written; the examples of docs/delivery.md are valid."""
+"""docs/operating.md and docs/dead-letters.md are run as written, and the table of variables is complete."""
 import os
 import pathlib
 import re
-import subprocess
 import unittest
 
 import bridge
+import page_runner
+from page_runner import page_blocks
 
 DOCS = pathlib.Path(os.environ["MQB_TEST_DOCS"])
 ROWS = "id,note\n1,short\n2," + "long " * 60 + "\n3,short\n"
 
 
-class Operating(bridge.Case):
-    BLOCK = re.compile(r"(?:<!-- (background|stop) -->\n)?```(yaml|sh)\n(.*?)```\n", re.S)
-
-    def setUp(self):
-        super().setUp()
-        self.write("orders.csv", ROWS)
-        (self.folder / "bin").mkdir()
-        (self.folder / "bin/mqbridge").symlink_to(bridge.BINARY)
-        self.host = None
-
-    def env(self):
-        out = bridge.environment()
-        return out | {"PATH": f"{self.folder / 'bin'}:{out['PATH']}", "host": str(self.host.process.pid) if self.host else ""}
-
+class Operating(page_runner.Case):
     def test_the_page(self):
         self.assertGreater(self.run_page("operating.md"), 15)
 
@@ -33,32 +21,13 @@ class Operating(bridge.Case):
 
     def run_page(self, page):
         """Returns the number of commands."""
-        text = (DOCS / page).read_text()
-        blocks = self.BLOCK.findall(text)
-        self.assertEqual(len(blocks), text.count("```") // 2 - text.count("```cpp"))
-        commands = 0
-        for how, kind, body in blocks:
-            if kind == "yaml":
-                name = body.split(":")[0] + ".yaml"
-                self.write(name, body)
-                self.assertEqual(self.bridge("check", name).returncode, 0, name)
-            elif how == "background":
-                self.host = self.start(*body.split()[1:])
-                self.until(lambda: "refused" in self.bridge("dlq", "list").stdout)
-            else:
-                commands += self.act(body)
-                if how == "stop":
-                    self.assertEqual(self.host.end(), 0, self.host.text)
-        return commands
+        self.write("orders.csv", ROWS)
+        self.follow(page_blocks.parse_page(DOCS / page))
+        return len(self.results)
 
-    def act(self, body):
-        for line in body.splitlines():
-            command, _, code = line.partition("# exit code ")
-            with self.subTest(command):
-                done = subprocess.run(["bash", "-c", command], cwd=self.folder, env=self.env(), capture_output=True, text=True,
-                                      timeout=bridge.PATIENCE)
-                self.assertEqual(done.returncode, int(code or 0), done.stderr + done.stdout)
-        return len(body.splitlines())
+    def start_background(self, command):
+        super().start_background(command)
+        self.until(lambda: "refused" in self.shell("mqbridge dlq list").stdout)
 
 
 class Environment(unittest.TestCase):
@@ -78,14 +47,6 @@ class Environment(unittest.TestCase):
         told |= set(re.findall(r"`(MQB_[A-Z_]+)`", section))
         self.assertGreater(len(read), 8)
         self.assertEqual(told - {"MQB__PATH__TO__KEY"}, read)
-
-
-class Delivery(bridge.Case):
-    def test_examples(self):
-        for example in re.findall(r"```yaml\n(.*?)```", (DOCS / "delivery.md").read_text(), re.S):
-            self.write("routes.yaml", example)
-            done = self.bridge("check", "routes.yaml")
-            self.assertEqual((done.returncode, done.stderr), (0, ""))
 
 
 if __name__ == "__main__":

@@ -4,12 +4,17 @@ import pathlib
 import sys
 
 import bridge
+import page_runner
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "docs"))
 
 from check_links import broken_links  # noqa: E402
+from citations import broken_citations  # noqa: E402
 from component_reference import component_pages  # noqa: E402
+from examples import Checker  # noqa: E402
+from option_tables import block  # noqa: E402
+from page_blocks import PageError, parse_page  # noqa: E402
 from site_pages import Manual, convert  # noqa: E402
 
 
@@ -46,6 +51,68 @@ class Site(bridge.Case):
         self.assertIn("| `separator` | string |", pages["reference/endpoint-file.md"].split("## `csv`")[1])
         self.assertIn("same options: `sled`, `sqlite`", pages["reference/store-embedded.md"])
         self.assertNotIn("reference/endpoint-scripted.md", pages)
+
+    def test_a_missing_heading_is_reported_with_page_and_line(self):
+        self.write("a.md", "# A `b`, c\n[x](#a-b-c)\n[x](#gone)\n[x](b.md#comment)\n")
+        self.write("b.md", "```sh\n# comment\n```\n")
+        manual = Manual(self.folder, {})
+        manual.add("a.md")
+        self.assertEqual(manual.errors, ["a.md:3: a.md has no heading #gone", "a.md:4: b.md has no heading #comment"])
+
+    def test_pages_that_sources_and_releases_cite_must_exist(self):
+        (self.folder / "host").mkdir()
+        self.write("host/a.cpp", "\n// See docs/gone.md.\n")
+        errors = broken_citations(self.folder)
+        self.assertIn("host/a.cpp:2: docs/gone.md is not in the repository", errors)
+        self.assertIn("docs/abi.md must exist, because released programs cite it", errors)
+
+    def test_tables_have_the_names_and_defaults_of_edition_2(self):
+        table = block(bridge.BINARY, "file")
+        self.assertIn("| `fsync_interval` | duration | `1s` | output |", table)
+        self.assertIn("| `format` | string | `jsonl`\\* | both |", table)
+        self.assertNotIn("`fsync_interval`", block(bridge.BINARY, "file output", "common"))
+        self.assertIn("| `max_record_bytes` | `max_message_bytes` |", block(bridge.BINARY, "replaced-names"))
+
+
+class Examples(page_runner.Case):
+    WARNING = "```yaml\nsteps:\n  - types: {id: int64}\n```\n"
+
+    def errors(self, text):
+        checker = Checker(bridge.BINARY)
+        checker.check_page(self.write("a.md", "# A\n" + text))
+        return "\n".join(checker.errors)
+
+    def run_text(self, text):
+        self.follow(parse_page(self.write("a.md", "# A\n" + text)))
+
+    def test_fragments_are_completed(self):
+        for fragment in ("steps: [{filter: a > 1}]", "log: {level: debug}", "file: {path: a.csv}"):
+            self.assertEqual(self.errors(f"```yaml\n{fragment}\n```\n"), "")
+
+    def test_a_bad_example_is_reported_with_page_and_line(self):
+        for text, error in (
+            ("```yaml\ninput: {file: {paht: a}}\n```\n", "2: check .*paht"),
+            (self.WARNING, "2: check .*warning"),
+            (f"<!-- diagnostics -->\n{self.WARNING}```text\nanother\n```\n", "3: check "),
+            ("```yaml\nroutes: {}\n```\n", "2: add `edition: 2`"),
+            ("<!-- skip -->\n", "2: unknown marker"),
+            ("<!-- background -->\nText\n```sh\ntrue\n```\n", "2: this marker must"),
+        ):
+            with self.subTest(text):
+                self.assertRegex(self.errors(text), f"(?s)a.md:{error}")
+
+    def test_commands_share_their_variables_and_directory(self):
+        self.run_text("```sh\nmkdir b; cd b\nn=1\nfalse # exit code 1\ncat <<END\n$n $PWD\nEND\n```\n\n```text\n1 …/b\n```\n")
+
+    def test_a_bad_command_is_reported_with_page_and_line(self):
+        for text, error in (
+            ("```sh\necho 1; echo 2\n```\n\n```text\n1…\n```\n", "prints:\n1\n2"),
+            ("```sh\nfalse | cat\ntrue\n```\n", "exits with 1"),
+            ("```sh\necho 127.0.0.1:5432\n```\n", "no server for port 5432"),
+            ("```yaml\n# b.yaml\nroutes: {}\n```\n", "no command uses b.yaml"),
+        ):
+            with self.subTest(text), self.assertRaisesRegex(PageError, f"(?s)a.md:2: .*{error}"):
+                self.run_text(text)
 
 
 if __name__ == "__main__":

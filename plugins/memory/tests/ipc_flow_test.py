@@ -199,20 +199,6 @@ class Pending(ipc.Case):
         self.until(accounts_for_all)
 
 
-class Page(bridge.Case):
-    def test_the_table_of_options_says_what_the_plugin_says(self):
-        done = self.bridge("describe", "memory", "--json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        options = json.loads(done.stdout)["schema"]["properties"]
-        page = (pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent / "plugins" / "memory" / "README.md").read_text()
-        rows = {row[0]: row for row in re.findall(r"^\| `(\w+)`[^|]*\| (\w+) \| ([^|]*)\| (\w+) \| (.*) \|$", page, re.M)}
-        self.assertEqual(list(rows), list(options))
-        for name, option in options.items():
-            sides = option.get("x-mqb-sides", ["both"])
-            side = {"publisher": "output", "consumer": "input", "both": "both"}[sides[0]]
-            self.assertEqual(rows[name][3:], (side, option["description"]), name)
-
-
 class Unconfirmed(ipc.Case):
     def test_a_writer_without_ack_loses_nothing_at_a_reader_with_ack(self):
         lines = [b"%d" % n for n in range(2000)]
