@@ -38,9 +38,11 @@ def supply_secrets(text: str, directory: Path) -> str:
 
 
 def missing_optional_plugin(diagnostics: str) -> str | None:
-    """An optional plugin has a build script of its own, so a normal build lacks it."""
-    names = re.findall(r'no plugin offers the \w+ "(\w+)"', diagnostics)
-    return next((name for name in names if (ROOT / "plugins" / name / "build.sh").exists()), None)
+    """A normal build lacks the optional plugins and the example plugins, which have builds and tests of their own."""
+    for name in re.findall(r'no plugin offers the \w+ "(\w+)"', diagnostics):
+        if (ROOT / f"plugins/{name}/build.sh").exists() or (ROOT / f"examples/{name}-plugin").exists():
+            return str(name)
+    return None
 
 
 class Checker:

@@ -36,9 +36,11 @@ set_tests_properties(sdk_template_test PROPERTIES LABELS unit)
 
 include(alone.cmake)
 
-# e2e.first_use_sdk builds the guide's example against an installation. This target gives the linter a compile command for it.
+# e2e.first_use_sdk builds the guide's examples against an installation. These targets give the linter their compile commands.
 add_library(sdk_udp_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/udp-plugin/plugin.cpp")
 target_link_libraries(sdk_udp_example PRIVATE mqb::sdk)
+add_library(sdk_inbox_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/inbox-plugin/plugin.cpp")
+target_link_libraries(sdk_inbox_example PRIVATE mqb::sdk)
 
 # The same for the guide's sink, which tests/installed builds.
 if(TARGET mqb::http_sink)
