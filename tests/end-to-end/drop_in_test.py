@@ -82,7 +82,7 @@ class DropIn(bridge.Case):
     def test_listing_describing_and_checking_start_no_program(self) -> None:
         listing = self.output_of("plugins")
         self.assertRegex(listing, r"notes +out +Appends notes\.")
-        self.assertRegex(listing, r"notes +in +Shouts\.")
+        self.assertRegex(listing, r"notes +in out +Shouts\.")
         self.assertIn("The notebook.", self.output_of("describe", "notes"))
         self.assertIn("at least once", self.output_of("check", self.routes()))
         self.assertIn("at most once", self.output_of("check", self.routes(output={"notes": {"path": "x", "label": "other"}})))

@@ -108,7 +108,9 @@ class Protocol(routes.Case):
         self.fill({"payload": number} for number in numbers(50))
         running = self.host(r=route(queue(batch=10, exit_at_ack=2), file("out"), batch_size=3))
         self.until(lambda: not spool_child.files_in(self.folder / "queue"))
-        self.stop(running)
+        running.process.terminate()
+        code = running.end()
+        self.assertEqual(code, int(" returned " in running.text), running.text)  # as for any input that lost its connection
         self.assert_all(self.lines(), numbers(50), 40)
         self.assertEqual((self.lines().count("0"), self.lines().count("10")), (1, 2))
         self.assertTrue(list((self.folder / running.state).rglob("ack")), "the child's state is the route's")
