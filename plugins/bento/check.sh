@@ -11,4 +11,5 @@ go vet .
 for test in runner routes guarantees; do
   /usr/bin/python3 -B "tests/${test}_test.py"
 done
-MQB_PLUGIN_PATH=$MQB_TEST_PLUGINS "$MQB_BINARY" conformance "$MQB_TEST_PLUGINS/bento.plugin.json" --config tests/conformance.json
+# The suite parses the large schema for each of its hundreds of wrong configurations.
+MQB_PLUGIN_PATH=$MQB_TEST_PLUGINS "$MQB_BINARY" conformance "$MQB_TEST_PLUGINS/bento.plugin.json" --config tests/conformance.json --limit 180000

@@ -1,5 +1,6 @@
 """Pulsar and OpenSSH as adapters of the guarantee suite. Apache's client and the server's own files are at the far side."""
 
+import contextlib
 import os
 import shutil
 import sys
@@ -60,8 +61,9 @@ class Pulsar(Endpoint):
         self.producer.flush()
 
     def read(self):
-        while self.reader.has_message_available():
-            self.arrived.append(self.reader.read_next(60_000).data())
+        with contextlib.suppress(pulsar.BrokerMetadataError):  # the broker is recovering, and the caller asks again
+            while self.reader.has_message_available():
+                self.arrived.append(self.reader.read_next(60_000).data())
         return list(self.arrived)
 
 
