@@ -133,6 +133,12 @@ class Binary(Files):
             self.assertEqual(self.drain(content, options, options), content)
             self.assertEqual(self.ledger["delivered"], 3)
 
+    def test_a_plain_length_counts_its_prefix_only_on_request(self):
+        for prefix, layout in {"uint16": ">H", "uint16_le": "<H", "uint32": ">I", "uint32_le": "<I"}.items():
+            plain = RDW | {"length_prefix": prefix}
+            written = self.drain(struct.pack(layout, 3) + b"abc", plain, plain | {"length_includes_rdw": True})
+            self.assertEqual(written, struct.pack(layout, 3 + struct.calcsize(layout)) + b"abc")
+
     def test_an_invalid_rdw_stops_the_route_after_the_records_before_it(self):
         self.assertEqual(self.drain(with_rdw([b"a"]) + b"text", RDW | GROUP), b"a\n")
         self.assertNotEqual(self.code, 0)
