@@ -8,6 +8,8 @@
 #include <cstdio>
 #include <iomanip>
 #include <ostream>
+#include <span>
+#include <string_view>
 
 namespace mqb::conformance {
 namespace {
@@ -33,6 +35,21 @@ std::string claim_lines(const result& r) {
         out += "claim   " + r.factory + " " + c.side + ": " + c.guarantee + " (" + c.reason + ")\n";
     }
     return out;
+}
+// `later` follows the result with a claim. The next claim belongs to another configuration.
+bool passed_after_claim(std::span<const result> later, std::string_view name) {
+    for (const result& one : later) {
+        if (one.name == "promises_pure") break;
+        if (one.name == name) return one.found == verdict::pass;
+    }
+    return false;
+}
+void mark_if_unverified(claim& claimed, std::span<const result> later) {
+    if (claimed.side != "consumer" || claimed.guarantee == "at_most_once") return;
+    if (!passed_after_claim(later, "free_unsettled"))
+        claimed.reason = "not verified, because free_unsettled has not passed; " + claimed.reason;
+    else if (claimed.guarantee == "effectively_once" && !passed_after_claim(later, "stable_identity"))
+        claimed.reason = "not verified, because stable_identity has not passed; " + claimed.reason;
 }
 }  // namespace
 
@@ -95,6 +112,8 @@ void report::write_junit() {
 }
 
 bool report::finish() {
+    for (std::size_t i = 0; i < all_.size(); ++i)
+        for (claim& claimed : all_[i].claims) mark_if_unverified(claimed, std::span<const result>(all_).subspan(i + 1));
     int n[5] = {};
     for (const result& r : all_) ++n[static_cast<int>(r.found)];
     if (options_.output == format::json) write_json();

@@ -67,6 +67,15 @@ class Guides(bridge.Case):
         claims = json.loads(self.bridge(*command, "--json").stdout)["claims"]
         self.assertEqual([(c["factory"], c["side"], c["guarantee"]) for c in claims], [("file", "publisher", "at_least_once")])
 
+    def test_a_claim_says_whether_redelivery_was_verified(self):
+        config = {"path": "${SCRATCH}/in", "format": "raw", "mode": "group_subscribe", "group_id": "g"}
+        subject = {"endpoint": "file", "sides": ["consumer"], "config": config, "prepare": {"file": "${SCRATCH}/in"}}
+        for redelivers in (True, False):
+            self.write("conformance.json", json.dumps(subject | {"quirks": {"redelivers": redelivers}}))
+            report = self.bridge("conformance", bridge.PLUGINS / "libmqb_file.so", "--config", "conformance.json").stdout
+            self.assertRegex(report, ("pass" if redelivers else "skip") + " +file/free_unsettled")
+            self.assertEqual("file consumer: at least once (not verified" in report, not redelivers, report)
+
     def test_the_broker_guide_quotes_its_sources(self):
         page = (TREE / "docs/writing-a-broker-plugin.md").read_text()
         quoted = quotations(page)
