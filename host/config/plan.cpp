@@ -3,6 +3,7 @@
 #include "core/route/parsed_schema.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/config/declared_ids.hpp"
+#include "host/config/editions/vocabulary.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 #include "host/config/load_checks.hpp"
@@ -87,6 +88,14 @@ void weaken_by_replicas(const route_shape& route, const core::endpoint_definitio
         to.warning(route.options.order_by->at, route.options.order_by->path, text);
 }
 
+// A text about another component stays as it is.
+std::string with_input_names(const std::string& text, const core::endpoint_definition& input, const known_types& types) {
+    const auto factory = types.endpoints.find(input.type);
+    if (!factory || !text.starts_with(input.path + '.' + input.type + ' ')) return text;
+    const auto options = read_schema(factory->schema());
+    return options ? with_common_names(text, **options, core::consumer_side) : text;
+}
+
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints, types.middlewares);
@@ -112,6 +121,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     if (route.definition.requires_exactly_once) {
         obstacle = route.has->how == delivery::at_most_once ? route.has->weakness : exactly_once_obstacle(route.definition, types);
         if (obstacle.empty()) obstacle = shared_id_obstacle(route.definition.input, types);
+        if (from.edition >= 2) obstacle = with_input_names(obstacle, route.definition.input, types);
         if (obstacle.empty()) {
             route.has->how = delivery::exactly_once;
             route.has->weakness.clear();

@@ -44,6 +44,11 @@ class Check(routes.Case):
             self.assertIn("needs a cursor_id, a checkpoint_store", self.check(2, r=once({"mysql_cdc": CAPTURE | options})))
         self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | name | store})), "limit: .*another checkpoint_store")
 
+    def test_a_refusal_has_the_names_of_edition_2(self):
+        source = {"mysql_cdc": {"url": CAPTURE["url"], "tables": ["t"], "start": "latest"}}
+        definition = {"input": source, "output": table(), "require": ["exactly_once"]}
+        self.assertRegex(self.check(2, edition=2, routes={"r": definition}), "needs a group, .* start: latest")
+
     def test_an_exclusive_mysql_cdc_route_warns_of_a_local_position(self):
         coordinator = {"etcd": {"url": "http://127.0.0.1:2379"}}
         for options, place in (({}, "the state directory"), ({"checkpoint_store": "./p.json"}, "a file")):
