@@ -324,7 +324,9 @@ consumer_info jetstream::require_consumer(bool from_start) {
         throw sdk::bad_config("subject: a list needs NATS 2.10 or later with JetStream; use a wildcard, or one route for each subject");
     }
     if (at(info, "config.ack_policy").text != "explicit" || !at(info, "config.deliver_subject").text.empty())
-        throw sdk::bad_config("durable: \"", name, "\" has to be a pull consumer with explicit acknowledgements");
+        throw sdk::bad_config("durable: \"", name, "\" has to be a pull consumer with explicit acknowledgements; ",
+                              "to continue after its acknowledged messages, stop its readers and use a new name with start: ",
+                              number_at(info, "ack_floor.stream_seq") + 1);
     if (at(info, "config.headers_only").boolean)
         throw sdk::bad_config("durable: \"", name, "\" has headers_only, which would discard every payload");
     if (!found.filters.empty() && !std::ranges::is_permutation(found.filters, config_.subject.names()))

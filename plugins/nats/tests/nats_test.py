@@ -161,6 +161,11 @@ class Nats(contract.Contract, routes.Case):
         running = self.send(subjects, self.server.output(self.name, subject="${message:payload}"))
         self.assertEqual((len(self.dead_letters(running)), self.received(source)), (3, subjects[3:]))
 
+    def test_P06_the_refusal_of_a_push_consumer_says_how_to_continue(self):
+        self.create_stream()
+        self.create_consumer(deliver_subject="pushed." + self.name)
+        self.assertIn("a new name with start: 1", self.drain(self.server.input(self.name, durable="d"), None, code=1).text)
+
     def test_M06_a_consumer_without_payloads_is_refused(self):
         self.create_stream(retention="workqueue")
         self.create_consumer(headers_only=True)
