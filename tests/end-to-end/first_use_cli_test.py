@@ -223,6 +223,7 @@ class Commands(CliCase):
                          "no messages are lost, provided that the output has stored those that it confirmed"):
             self.assertIn(expected, text)
         self.assertIn("usable as: input and output", self.succeed("describe", "file").stdout)
+        self.assertIn("an option that takes a store", self.succeed("describe", "memory://").stdout)
 
 
 if __name__ == "__main__":

@@ -121,7 +121,8 @@ void print_own_options(const config::schema& schema, std::uint32_t sides) {
 void print_heading(const std::string& name, const subject& of, const std::string& summary) {
     std::cout << name << ": " << of.kind << ", " << (of.kind == "service" ? "a plugin" : of.file.empty() ? "built in" : of.file) << '\n';
     if (!summary.empty()) std::cout << summary << '\n';
-    const char* const place = of.sides == 0                     ? "a route's handler"
+    const char* const place = of.kind == "store"                ? "the value of an option that takes a store"
+                              : of.sides == 0                   ? "a route's handler"
                               : of.sides == 3                   ? "input and output"
                               : of.sides == core::consumer_side ? "input"
                                                                 : "output";
