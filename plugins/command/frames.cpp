@@ -31,6 +31,7 @@ public:
         packer().pack_bin(static_cast<std::uint32_t>(content.size()));
         frame_.bytes += content;
     }
+    void reserve(std::size_t bytes) { frame_.bytes.reserve(frame_.bytes.size() + bytes); }
     void nil() { packer().pack_nil(); }
     // The library would write 1.0 as an integer.
     void real(double content) {
@@ -58,9 +59,9 @@ private:
 };
 
 void write_metadata_entry(request_writer& request, const sdk::metadata_entry& entry) {
-    std::string key;
-    sdk::append_as_utf8(entry.key(), key);
-    request.text(key);
+    std::string repaired_key;
+    if (!sdk::is_utf8(entry.key())) sdk::append_as_utf8(entry.key(), repaired_key);
+    request.text(repaired_key.empty() ? entry.key() : std::string_view(repaired_key));
     if (entry.is_null()) return request.nil();
     if (const auto flag = entry.as_bool()) return request.scalar(*flag);
     if (const auto number = entry.as_int()) return request.scalar(*number);
@@ -297,6 +298,10 @@ std::string ack_request(std::uint64_t batch) {
 std::string batch_request(role part, std::span<const mqb_message> messages) {
     request_writer request(part == role::step ? "process" : "send", 1);
     request.text("messages").list(messages.size());
+    constexpr std::size_t bytes_of_id_and_keys = 64;
+    std::size_t expected_bytes = 0;
+    for (const mqb_message& message : messages) expected_bytes += message.payload.size + message.metadata.size + bytes_of_id_and_keys;
+    request.reserve(expected_bytes);
     for (const mqb_message& message : messages) write_message(request, sdk::message_view(&message));
     return request.finish();
 }

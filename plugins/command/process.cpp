@@ -35,6 +35,9 @@ descriptor_pair open_pair(bool is_socket = false) {
     std::array<int, 2> ends{};
     const int result = is_socket ? ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) : ::pipe2(ends.data(), O_CLOEXEC);
     if (result != 0) throw start_failure(errno);
+    constexpr int buffer_bytes = 1 << 20;  // so that one call writes a usual batch; the kernel may grant less
+    if (is_socket)
+        for (const int end : ends) ::setsockopt(end, SOL_SOCKET, SO_SNDBUF, &buffer_bytes, sizeof buffer_bytes);
     descriptor_pair made{sdk::unique_fd(ends[0]), sdk::unique_fd(ends[1])};
     made.reader = above_wired(std::move(made.reader));
     made.writer = above_wired(std::move(made.writer));
