@@ -109,18 +109,21 @@ export interface _InputAbfsTls {
 export interface _InputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "encoding"?: string;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown> | null;
+  "delete"?: boolean | Variable;
+  "move_to"?: string;
+  "unique_keys"?: boolean | Variable;
   "skip_hidden"?: boolean | Variable | null;
   "prefix_only"?: boolean | Variable;
   "must_exist"?: boolean | Variable | null;
@@ -142,6 +145,7 @@ export interface _InputAbfs {
   "connect_timeout_ms"?: number | bigint | Variable;
   "source_metadata"?: boolean | Variable | null;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
   "footer_bytes"?: number | bigint | string | Variable;
   "on_wrong_size"?: "warn" | "fail" | Variable | null;
@@ -300,6 +304,26 @@ export interface _InputClickHouse {
   "resume"?: boolean | Variable | null;
 }
 
+export interface _InputCommandGuaranteesIf {
+  "options": Record<string, unknown>;
+  "guarantees": ReadonlyArray<"at_least_once" | "stable_ids" | "keeps_position" | "finite" | "ordered" | "idempotent" | Variable>;
+}
+
+export interface _InputCommand {
+  "run": ReadonlyArray<string>;
+  "env"?: Record<string, string>;
+  "directory"?: string;
+  "protocol"?: number | bigint | Variable;
+  "options"?: Record<string, unknown>;
+  "guarantees"?: ReadonlyArray<"at_least_once" | "stable_ids" | "keeps_position" | "finite" | "ordered" | "idempotent" | Variable>;
+  "guarantees_if"?: ReadonlyArray<_InputCommandGuaranteesIf>;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+}
+
 export interface _InputDirSpool {
   "path": string;
   "shard_depth"?: number | bigint | Variable;
@@ -328,22 +352,29 @@ export interface _InputDiskBuffer {
   "max_age"?: string | 0 | Variable;
 }
 
+export interface _InputFanin {
+  "endpoints": Record<string, InputConfig>;
+}
+
 export interface _InputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
   "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
   "start"?: "earliest" | "latest" | Variable;
   "recursive"?: boolean | Variable | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
+  "record_timeout_ms"?: number | bigint | Variable;
   "keep_empty_lines"?: boolean | Variable;
   "encoding"?: string;
   "csv"?: _InputAbfsCsv;
   "max_record_bytes"?: number | bigint | string | Variable;
   "delete"?: boolean | Variable;
+  "move_to"?: string;
+  "stable_for_ms"?: number | bigint | Variable;
   "group_id"?: string | null;
   "position_in_state_dir"?: boolean | Variable | null;
   "read_from_tail"?: boolean | Variable;
@@ -351,11 +382,14 @@ export interface _InputFile {
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
   "footer_bytes"?: number | bigint | string | Variable;
   "on_wrong_size"?: "warn" | "fail" | Variable | null;
   "resume"?: boolean | Variable | null;
+  "record_timeout"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+  "stable_for"?: string | 0 | Variable;
   "group"?: string | null;
   "on_unknown_field"?: "reject" | "warn" | Variable | null;
   "accept_pipe_loss"?: boolean | Variable | null;
@@ -478,6 +512,9 @@ export interface _InputHttp {
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
+  "delimiter"?: string;
+  "record_start"?: string;
+  "stream_format"?: "lines" | "sse" | Variable;
   "encoding"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
@@ -489,6 +526,7 @@ export interface _InputHttp {
   "follow_redirects"?: boolean | Variable;
   "reconnect_after_204"?: boolean | Variable;
   "receive_streamable"?: boolean | Variable;
+  "forward_headers"?: ReadonlyArray<string>;
   "fire_and_forget"?: boolean | Variable;
   "hmac"?: _InputHttpHmac;
   "answer_head_and_options"?: boolean | Variable | null;
@@ -908,6 +946,7 @@ export interface _InputMqtt {
   "queue_capacity"?: number | bigint | Variable;
   "max_inflight"?: number | bigint | Variable;
   "ignore_stored"?: boolean | Variable;
+  "live_only"?: boolean | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "psk_identity"?: string;
   "psk"?: string;
@@ -1106,6 +1145,7 @@ export interface _InputQdrant {
 export interface _InputRedis {
   "url": string | ReadonlyArray<string>;
   "stream"?: string | null;
+  "payload_field"?: string;
   "group"?: string | null;
   "consumer_name"?: string;
   "subscriber_mode"?: boolean | Variable;
@@ -1130,6 +1170,37 @@ export interface _InputRedis {
   "request_timeout"?: string | 0 | Variable;
 }
 
+export interface _InputRedisList {
+  "url": string | ReadonlyArray<string>;
+  "list": string;
+  "push"?: "right" | "left" | Variable;
+  "redelivery_timeout_ms"?: number | bigint | Variable;
+  "pending_first"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls | boolean | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "command_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "redelivery_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+}
+
+export interface _InputRedisPubsub {
+  "url": string | ReadonlyArray<string>;
+  "channel": string | ReadonlyArray<string>;
+  "patterns"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls | boolean | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "command_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+}
+
 export interface _InputSequence {
   "endpoints": ReadonlyArray<InputConfig>;
   "cursor_id"?: string;
@@ -1143,6 +1214,29 @@ export interface _InputSled {
   "read_from_start"?: boolean | Variable;
   "delete_after_read"?: boolean | Variable;
   "start"?: "earliest" | "latest" | Variable | null;
+}
+
+export interface _InputSocket {
+  "url"?: string;
+  "bind"?: boolean | Variable | null;
+  "format"?: "lines" | "raw" | "jsonl" | "syslog" | "fixed" | "rdw" | "datagram" | Variable;
+  "delimiter"?: string;
+  "record_start"?: string;
+  "record_timeout_ms"?: number | bigint | Variable;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "on_partial_record"?: "fail" | "drop" | "pass" | Variable;
+  "max_connections"?: number | bigint | Variable;
+  "idle_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "tls"?: _InputAbfsTls | boolean | Variable;
+  "listen"?: string;
+  "record_timeout"?: string | 0 | Variable;
+  "idle_timeout"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputStatic {
@@ -1245,20 +1339,23 @@ export interface _InputZeromq {
 
 export interface _InputStdin {
   "accept_pipe_loss"?: boolean | Variable | null;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
   "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
   "start"?: "earliest" | "latest" | Variable;
   "recursive"?: boolean | Variable | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
+  "record_timeout_ms"?: number | bigint | Variable;
   "keep_empty_lines"?: boolean | Variable;
   "encoding"?: string;
   "csv"?: _InputAbfsCsv;
   "max_record_bytes"?: number | bigint | string | Variable;
   "delete"?: boolean | Variable;
+  "move_to"?: string;
+  "stable_for_ms"?: number | bigint | Variable;
   "group_id"?: string | null;
   "position_in_state_dir"?: boolean | Variable | null;
   "read_from_tail"?: boolean | Variable;
@@ -1266,11 +1363,14 @@ export interface _InputStdin {
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
   "footer_bytes"?: number | bigint | string | Variable;
   "on_wrong_size"?: "warn" | "fail" | Variable | null;
   "resume"?: boolean | Variable | null;
+  "record_timeout"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+  "stable_for"?: string | 0 | Variable;
   "group"?: string | null;
   "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
@@ -1292,9 +1392,11 @@ export interface InputConfig {
   "click_house"?: _InputClickHouse;
   "clickhouse"?: _InputClickHouse;
   "clickhouses"?: _InputClickHouse;
+  "command"?: _InputCommand;
   "dir_spool"?: _InputDirSpool;
   "dirspool"?: _InputDirSpool;
   "disk_buffer"?: _InputDiskBuffer;
+  "fanin"?: _InputFanin;
   "file"?: _InputFile;
   "gcs"?: _InputAbfs;
   "grpc"?: _InputGrpc;
@@ -1327,12 +1429,15 @@ export interface InputConfig {
   "rabbitmq"?: _InputAmqp;
   "rabbitmqs"?: _InputAmqp;
   "redis"?: _InputRedis;
+  "redis_list"?: _InputRedisList;
+  "redis_pubsub"?: _InputRedisPubsub;
   "redis_streams"?: _InputRedis;
   "rediss"?: _InputRedis;
   "s3"?: _InputAbfs;
   "s3a"?: _InputAbfs;
   "sequence"?: _InputSequence;
   "sled"?: _InputSled;
+  "socket"?: _InputSocket;
   "spool"?: _InputDirSpool;
   "sqlite"?: _InputMariadb;
   "sqlx"?: _InputMariadb;
@@ -1368,16 +1473,17 @@ export interface _OutputAbfsRolling {
 export interface _OutputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "warn_of_dropped_keys"?: boolean | Variable | null;
   "key_prefix"?: string;
+  "object_name"?: string;
   "escape_partitions"?: boolean | Variable | null;
   "rolling"?: _OutputAbfsRolling;
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
@@ -1392,6 +1498,12 @@ export interface _OutputAbfs {
   "part_bytes"?: number | bigint | string | Variable;
   "fsync"?: "off" | "batch" | "periodic" | Variable;
   "fsync_interval_ms"?: number | bigint | Variable;
+  "content_type"?: string;
+  "content_encoding"?: string;
+  "tags"?: Record<string, string>;
+  "storage_class"?: string;
+  "server_side_encryption"?: string;
+  "kms_key_id"?: string;
   "region"?: string;
   "endpoint_url"?: string;
   "access_key"?: string;
@@ -1661,10 +1773,10 @@ export interface _OutputFileRolling {
 
 export interface _OutputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown> | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "csv"?: _OutputAbfsCsv;
   "max_message_bytes"?: number | bigint | string | Variable;
@@ -1744,6 +1856,7 @@ export interface _OutputHttp {
   "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | "xml" | Variable | "lines";
   "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
+  "delimiter"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
   "bearer_token"?: string;
@@ -1983,6 +2096,7 @@ export interface _OutputIbmmqRpc {
   "length_unit"?: "characters" | "bytes" | Variable | null;
   "xml_root"?: string;
   "ccsid"?: number | bigint | Variable;
+  "queue_manager_ccsid"?: boolean | Variable | null;
   "persistent"?: boolean | Variable;
   "max_message_size"?: number | bigint | string | Variable;
   "replies_on_connection"?: boolean | Variable;
@@ -2085,6 +2199,8 @@ export interface _OutputMariadb {
   "on_delete"?: "delete" | "ignore" | Variable | null;
   "on_truncate"?: "reject" | "delete" | "ignore" | Variable;
   "insert_query"?: string;
+  "init_statements"?: ReadonlyArray<string>;
+  "load_mode"?: "append" | "atomic_append" | "replace" | Variable;
   "lookup_query"?: string;
   "auto_create_table"?: boolean | Variable;
   "max_columns"?: number | bigint | Variable;
@@ -2330,6 +2446,7 @@ export interface _OutputQdrant {
 export interface _OutputRedis {
   "url": string | ReadonlyArray<string>;
   "stream"?: string | null;
+  "payload_field"?: string;
   "maxlen"?: number | bigint | Variable;
   "approx_trim"?: boolean | Variable;
   "max_destinations"?: number | bigint | Variable;
@@ -2343,6 +2460,33 @@ export interface _OutputRedis {
   "request_timeout"?: string | 0 | Variable;
 }
 
+export interface _OutputRedisList {
+  "url": string | ReadonlyArray<string>;
+  "list": string;
+  "push"?: "right" | "left" | Variable;
+  "max_destinations"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls | boolean | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "command_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+}
+
+export interface _OutputRedisPubsub {
+  "url": string | ReadonlyArray<string>;
+  "channel": string | ReadonlyArray<string>;
+  "max_destinations"?: number | bigint | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls | boolean | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "command_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
+}
+
 export interface _OutputRequest {
   "to": null | "null" | OutputConfig;
   "forward_to": null | "null" | OutputConfig;
@@ -2352,6 +2496,19 @@ export interface _OutputRequest {
 export interface _OutputSled {
   "path": string;
   "tree"?: string;
+}
+
+export interface _OutputSocket {
+  "url": string;
+  "format"?: "lines" | "raw" | "jsonl" | "syslog" | "fixed" | "rdw" | "datagram" | Variable;
+  "delimiter"?: string;
+  "record_bytes"?: number | bigint | string | Variable;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "tls"?: _InputAbfsTls | boolean | Variable;
+  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputStatic {
@@ -2456,10 +2613,10 @@ export interface _OutputZeromq {
 
 export interface _OutputStdout {
   "accept_pipe_loss"?: boolean | Variable | null;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
   "format_options"?: Record<string, unknown> | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "csv"?: _OutputAbfsCsv;
   "max_message_bytes"?: number | bigint | string | Variable;
@@ -2494,6 +2651,7 @@ export interface OutputConfig {
   "click_house"?: _OutputClickHouse;
   "clickhouse"?: _OutputClickHouse;
   "clickhouses"?: _OutputClickHouse;
+  "command"?: _InputCommand;
   "dir_spool"?: _OutputDirSpool;
   "dirspool"?: _OutputDirSpool;
   "disk_buffer"?: _OutputDiskBuffer;
@@ -2532,6 +2690,8 @@ export interface OutputConfig {
   "rabbitmqs"?: _OutputAmqp;
   "reader"?: InputConfig;
   "redis"?: _OutputRedis;
+  "redis_list"?: _OutputRedisList;
+  "redis_pubsub"?: _OutputRedisPubsub;
   "redis_streams"?: _OutputRedis;
   "rediss"?: _OutputRedis;
   "request"?: _OutputRequest;
@@ -2539,6 +2699,7 @@ export interface OutputConfig {
   "s3"?: _OutputAbfs;
   "s3a"?: _OutputAbfs;
   "sled"?: _OutputSled;
+  "socket"?: _OutputSocket;
   "spool"?: _OutputDirSpool;
   "sqlite"?: _OutputMariadb;
   "sqlx"?: _OutputMariadb;
@@ -2660,6 +2821,22 @@ export interface _InputMiddlewareCache {
   "get"?: _InputMiddlewareCacheGet;
   "set"?: _InputMiddlewareCacheSet;
   "delete"?: _InputMiddlewareCacheDelete;
+}
+
+export interface _InputMiddlewareCommand {
+  "run": ReadonlyArray<string>;
+  "env"?: Record<string, string>;
+  "directory"?: string;
+  "protocol"?: number | bigint | Variable;
+  "options"?: Record<string, unknown>;
+  "guarantees"?: ReadonlyArray<"at_least_once" | "stable_ids" | "keeps_position" | "finite" | "ordered" | "idempotent" | Variable>;
+  "guarantees_if"?: ReadonlyArray<_InputCommandGuaranteesIf>;
+  "connect_timeout_ms"?: number | bigint | Variable;
+  "request_timeout_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "pure"?: boolean | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareConnect {
@@ -2831,6 +3008,10 @@ export interface _OutputMiddlewarePack {
   "drop_message_id"?: boolean | Variable;
 }
 
+export interface _InputMiddlewareParallel {
+  "max_in_flight"?: number | bigint | Variable;
+}
+
 export interface _InputMiddlewareProtobuf {
   "to": "json" | "protobuf" | Variable;
   "schema_file": string;
@@ -2870,11 +3051,12 @@ export interface _InputMiddlewareSplit {
   "csv"?: _InputAbfsCsv;
   "encoding"?: string;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable;
+  "length_includes_rdw"?: boolean | Variable | null;
   "max_decoded_bytes"?: number | bigint | string | Variable;
   "path"?: string;
   "on_error"?: "fail" | "drop" | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
   "footer_bytes"?: number | bigint | string | Variable;
   "on_wrong_size"?: "warn" | "fail" | Variable;
@@ -2981,6 +3163,7 @@ export interface StepConfig {
   "avro"?: _InputMiddlewareAvro;
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
+  "command"?: _InputMiddlewareCommand;
   "connect"?: _InputMiddlewareConnect | null;
   "copybook"?: _InputMiddlewareCopybook;
   "deduplication"?: _InputMiddlewareDeduplication;
@@ -3000,6 +3183,7 @@ export interface StepConfig {
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
+  "parallel"?: _InputMiddlewareParallel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "retry"?: _OutputMiddlewareRetry | null;
@@ -3068,6 +3252,7 @@ export interface InputMiddlewareConfig {
   "avro"?: _InputMiddlewareAvro;
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
+  "command"?: _InputMiddlewareCommand;
   "compression"?: _InputMiddlewareCompression | null;
   "connect"?: _InputMiddlewareConnect | null;
   "cookie_jar"?: _InputMiddlewareCookieJar | null;
@@ -3088,6 +3273,7 @@ export interface InputMiddlewareConfig {
   "metric"?: string | _InputMiddlewareMetric;
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
+  "parallel"?: _InputMiddlewareParallel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "schema_registry"?: _InputMiddlewareSchemaRegistry;
@@ -3147,6 +3333,7 @@ export interface OutputMiddlewareConfig {
   "avro"?: _InputMiddlewareAvro;
   "buffer"?: _InputMiddlewareBuffer;
   "cache"?: _InputMiddlewareCache;
+  "command"?: _InputMiddlewareCommand;
   "compression"?: _InputMiddlewareCompression | null;
   "cookie_jar"?: _InputMiddlewareCookieJar | null;
   "copybook"?: _InputMiddlewareCopybook;
@@ -3166,6 +3353,7 @@ export interface OutputMiddlewareConfig {
   "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
+  "parallel"?: _InputMiddlewareParallel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "retry"?: _OutputMiddlewareRetry | null;
