@@ -119,7 +119,7 @@ private:
 
 using packed = msgpack::object;
 
-const packed& of_type(const packed& value, msgpack::type::object_type type, std::string_view name) {
+packed of_type(const packed& value, msgpack::type::object_type type, std::string_view name) {
     if (value.type != type) throw malformed_frame(sdk::join(name, " has the wrong type"));
     return value;
 }

@@ -36,8 +36,7 @@ void number_part(sdk::added_message& target, sdk::message_view original, std::si
 }  // namespace
 
 step::step(const sdk::context& context, const config& settings)
-    : input_middleware(context, "command"), error_place_(sdk::join(" (step at ", context.path(), ")")),
-      keeps_order_(context.requires_order()), errand_(context, settings, [this] { wake(); }) {}
+    : input_middleware(context, "command"), keeps_order_(context.requires_order()), errand_(context, settings, [this] { wake(); }) {}
 
 void step::promise(const config& settings, sdk::promises& /*inner*/) {
     if (!settings.guarantees.empty() || !settings.guarantees_if.empty())
@@ -91,12 +90,12 @@ sdk::status step::collect(const sdk::receive_call& call) {
     if (!current_) report.results.clear();
     for (result& one : report.results) {
         // Later messages would overtake one that went back to the source, so it is retried here.
-        if (keeps_order_ && one.kind == verdict::again) return call.fail(sdk::status::retry, "command: " + one.error + error_place_);
+        if (keeps_order_ && one.kind == verdict::again) return call.fail(sdk::status::retry, "command: " + one.error);
         results_.push_back(std::move(one));
     }
     if (report.answer == sdk::status::done) return sdk::status::done;
     has_started_ = current_ != nullptr;
-    return call.fail(report.answer, "command: " + report.error + error_place_);
+    return call.fail(report.answer, "command: " + report.error);
 }
 
 // False: the results had no message.

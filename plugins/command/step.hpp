@@ -40,7 +40,6 @@ private:
     bool add_replacements(const sdk::receive_call& call, pool::batch_type& target);
     void leave_current();
 
-    const std::string error_place_;  // the host attributes a failed receive to the input
     const bool keeps_order_;
     pool batches_;
     std::shared_ptr<payload::expanding_batch> current_;

@@ -108,7 +108,7 @@ class Lines(routes.Case):
         ):
             running = self.through(["1"], step, code=1)
             self.assertIn(text, running.text)
-            self.assertIn("(step at steps[0]", running.text)
+            self.assertIn("failed: input: command: ", running.text)
             self.assertEqual(running.ledgers()["r"]["dead_lettered"], 0)
 
     def test_a_failed_input_is_restarted_and_its_broken_lines_are_dead_letters(self):
