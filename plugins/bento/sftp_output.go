@@ -95,6 +95,10 @@ func (out *sftpOutput) append(name string, content []byte) (err error) {
 		if out.appended, err = out.create(name, os.O_APPEND); err != nil {
 			return err
 		}
+		// Some servers ignore O_APPEND, and write at the offset that the client sends.
+		if _, err = out.appended.Seek(0, io.SeekEnd); err != nil {
+			return errors.Join(err, out.Close(context.Background()))
+		}
 	}
 	_, err = out.appended.Write(slices.Concat(bytes.TrimSuffix(content, out.delimiter), out.delimiter))
 	return err
