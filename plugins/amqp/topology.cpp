@@ -84,7 +84,7 @@ void topology::prepare_queue(std::string_view name) try {
     if (config_.queue_type) all.emplace("x-queue-type", text_value(*config_.queue_type));
     auto refused = try_declaring(name, !config_.no_persistence || denies_transient_, all);
     if (config_.no_persistence && mentions(refused, "arg 'durable'")) refused = try_declaring(name, true, all);
-    require(refused, "; no_declare_queue: true uses the existing queue without declaring it");
+    require(refused, "; no_declare_queue: true uses the existing queue without declaring it (edition 2: `create: false`)");
     if (is_new) created_.push_back(sdk::join("the queue '", name, '\''));
     if (!std::exchange(has_named_limits_, true)) warn_of_queue_limits(host_, config_, name);
 } catch (const sdk::failure& failed) {

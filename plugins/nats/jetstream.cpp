@@ -187,7 +187,9 @@ json_value jetstream::request(const std::string& operation, const std::string& b
     if (status == NATS_OK)
         return sdk::parse_json({natsMsg_GetData(made), static_cast<std::size_t>(natsMsg_GetDataLength(made))}, {.values = 1 << 20});
     const std::string why =
-        status == NATS_NO_RESPONDERS ? "JetStream is not enabled on the server: enable it, or set no_jetstream: true" : reason(status);
+        status == NATS_NO_RESPONDERS
+            ? "JetStream is not enabled on the server: enable it, or set no_jetstream: true (edition 2: `jetstream: false`)"
+            : reason(status);
     on_.check();
     if (!config_.stream) throw sdk::failure(status == NATS_NO_RESPONDERS ? sdk::status::rejected : sdk::status::disconnected, why);
     throw sdk::disconnected("stream \"", *config_.stream, "\": ", why);
