@@ -83,7 +83,9 @@ const std::string& publisher::subject_of(sdk::message_view from) {
     };
     if (is_in_stream() || is_for_inbox(from, subject)) return subject;
     if (stream_checked_.is_due(std::chrono::seconds(1))) open_stream();  // subjects may have been added
-    if (!is_in_stream()) subjects_.reject(sdk::join("is not in the stream \"", *config_.stream, '"'));
+    if (!is_in_stream())
+        subjects_.reject(sdk::join("is not in the stream \"", *config_.stream,
+                                   "\"; add it to the stream's subjects on the server, or set stream_subjects for a new stream"));
     return subject;
 }
 

@@ -35,6 +35,13 @@ class Surfaces(bridge.Case):
             ("input", stream | {"resume": False}, {"durable": None, "subscriber_mode": True}),
             ("input", {"subject": "x", "jetstream": False}, {"durable": None, "stream": "a~2Eb", "stream_timestamp": False}),
             ("output", stream, {"stream_retention": "limits"}),
+            ("output", stream | {"subject": "shop.${payload:a.b}"}, {"stream_subjects": ["shop.>"]}),
+            ("output", stream | {"subject": "shop.eu.x-${payload:a}.new"}, {"stream_subjects": ["shop.eu.>"]}),
+            ("output", stream | {"subject": "shop.${payload:a}", "stream_subjects": ["shop.a"]}, {"stream_subjects": ["shop.a"]}),
+            ("output", stream | {"subject": "s.eu.${payload:a}"}, {"stream_subjects": None}),
+            ("output", stream | {"subject": "${payload:a}.new"}, {"stream_subjects": None}),
+            ("output", stream | {"subject": "$KV.s.${payload:a}"}, {"stream_subjects": None}),
+            ("output", {"subject": "shop.${payload:a}"}, {"stream_subjects": None}),
             ("output", {}, "name the subject"),
         )
 

@@ -160,6 +160,7 @@ class Nats(contract.Contract, routes.Case):
         subjects = [f"$JS.API.STREAM.DELETE.{self.name}", "elsewhere", f"{self.name}.*", f"{self.name}.all"]
         running = self.send(subjects, self.server.output(self.name, subject="${message:payload}"))
         self.assertEqual((len(self.dead_letters(running)), self.received(source)), (3, subjects[3:]))
+        self.assertTrue(any("set stream_subjects" in letter["error"] for letter in self.dead_letters(running)))
 
     def test_P06_the_refusal_of_a_push_consumer_says_how_to_continue(self):
         self.create_stream()
