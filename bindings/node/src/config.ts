@@ -2382,7 +2382,7 @@ export interface _OutputNats {
   "deduplicate"?: boolean | Variable;
   "pipeline_ordered"?: boolean | Variable;
   "stream_retention"?: "limits" | "work_queue" | Variable;
-  "stream_subjects"?: ReadonlyArray<string>;
+  "stream_subjects"?: ReadonlyArray<string> | null;
   "stream_replicas"?: number | bigint | Variable;
   "stream_max_messages"?: number | bigint | Variable;
   "stream_max_bytes"?: number | bigint | Variable;

@@ -2387,7 +2387,7 @@ _OutputNats = TypedDict("_OutputNats", {
     "deduplicate": "bool",
     "pipeline_ordered": "bool",
     "stream_retention": "Literal['limits'] | Literal['work_queue']",
-    "stream_subjects": "Sequence[_String]",
+    "stream_subjects": "Sequence[_String] | None",
     "stream_replicas": "int",
     "stream_max_messages": "int",
     "stream_max_bytes": "int",
