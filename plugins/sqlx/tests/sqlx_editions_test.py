@@ -153,6 +153,17 @@ class PostgreSql(OnServer, Case):
         self.until(lambda: not self.server.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
         self.server.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots", "DROP PUBLICATION IF EXISTS mqb_r")
 
+    def test_a_json_column_is_one_csv_column(self):
+        self.server.sql(f"ALTER TABLE {self.name} ADD j jsonb", f"""INSERT INTO {self.name} VALUES (1, NULL), (2, '{{"a":1}}')""")
+        expected = {
+            "whole.csv": ["id,j", "1,", '2,"{""a"":1}"'],
+            "flat.csv?csv.columns=id&csv.columns=j.a&csv.on_mismatch=warn": ["id,j.a", "1,", "2,1"],
+        }
+        for target, lines in expected.items():
+            done = self.bridge("copy", "--edition", "2", f"{self.server.url()}?table={self.name}", target, "--drain")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(self.lines(target.partition("?")[0]), lines)
+
     def test_the_current_time_fits_a_timestamp_column(self):
         self.server.sql(f"ALTER TABLE {self.name} ADD at timestamptz")
         self.store([{"id": 1}, {"id": 2}], self.server.table(self.name) | {"steps": [{"transform": "{id: id, at: now()}"}]})

@@ -146,7 +146,8 @@ bool csv_writer::fill(std::string_view payload) {
         if (column == csv_columns::none) {
             is_lossy_ = is_lossy_ || (!chosen_ && leaves_.value() != "null");
             if (chosen_) continue;
-            if (strict_) return refuse(sdk::join("the key '", leaves_.path(), "' has no column"));
+            if (strict_)
+                return refuse(sdk::join("the key '", leaves_.path(), "' has no column", flatten_ ? nesting_advice(leaves_.path()) : ""));
             if (dropped_keys_.size() < max_named_keys && dropped_keys_.insert(excerpt(leaves_.path())).second)
                 warnings_.push_back(sdk::join("the key '", excerpt(leaves_.path()), "' has no column, so its value is dropped (record ",
                                               row_, "). List all keys in `csv.columns`, or set `csv.on_mismatch: fail`",

@@ -91,6 +91,12 @@ TEST_CASE("nested objects are JSON in one cell when asked") {
     CHECK(s({R"({"id":2,"o":null,"s":"x"})"}) == "2,,x\n");
 }
 
+TEST_CASE("the rejection of a nested key names the option that keeps it") {
+    sheet s({}, true, true);
+    CHECK(s({R"({"a":1,"j":null})", R"({"a":2,"j":{"x":1}})"}) ==
+          "a,j\n1,\n<the key 'j.x' has no column. `csv.nested: json` keeps a nested object whole, in one cell>");
+}
+
 TEST_CASE("with on_mismatch fail every key needs a column and every column a value") {
     sheet s({}, true, true);
     CHECK(s({R"({"a":1,"b":2})", R"({"a":1})", R"({"a":1,"b":2,"c":3})", R"({"a":1,"b":2,"a":3})", R"({"b":null,"a":4})"}) ==
