@@ -66,11 +66,6 @@ def rewrite(file: Path, directory: Path, library_names: dict[str, str], symbol_n
         if library != file.name:
             patch("--clear-symbol-version", function, "--add-needed", library)
             renamed[function] = symbol_names[replacement]
-    if renamed:
-        with tempfile.NamedTemporaryFile("w") as table:
-            table.writelines(f"{old} {new}\n" for old, new in renamed.items())
-            table.flush()
-            patch("--rename-dynamic-symbols", table.name)
 
     # Unlike RUNPATH, RPATH takes precedence over LD_LIBRARY_PATH, which may hold an older libstdc++.
     options = ["--force-rpath", "--set-rpath", f"$ORIGIN/{os.path.relpath(directory, file.parent)}"]
@@ -80,6 +75,14 @@ def rewrite(file: Path, directory: Path, library_names: dict[str, str], symbol_n
     patch(*options)
     if file.name in library_names:
         patch("--set-soname", library_names[file.name])
+
+    # Each patch appends a copy of the string table, so the one that doubles it comes last.
+    if renamed:
+        with tempfile.NamedTemporaryFile("w") as table:
+            table.writelines(f"{old} {new}\n" for old, new in renamed.items())
+            table.flush()
+            patch("--rename-dynamic-symbols", table.name)
+    if file.name in library_names:
         file.rename(directory / library_names[file.name])
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import archives
 import notices
-from common import run
+from common import files_under, run
 
 PACKAGES = ["busybox", "ca-certificates", "libc-bin", "libc6", "netbase", "tzdata"]
 OMITTED = ["usr/share/doc", "usr/share/initramfs-tools", "usr/share/lintian", "usr/share/man", "usr/share/zoneinfo/right", "usr/sbin"]
@@ -41,6 +41,15 @@ def unpack_packages(root: Path) -> None:
     notices.add(root / "usr", libraries)
 
 
+def link_equal_files(directory: Path) -> None:
+    originals: dict[str, Path] = {}
+    for file in files_under(directory):
+        original = originals.setdefault(digest(file.read_bytes()), file)
+        if original != file:
+            file.unlink()
+            file.hardlink_to(original)
+
+
 def stage(tree: Path, root: Path) -> None:
     """Creates the image's file system. With the prefix /usr, the program also finds plugins under /usr/local."""
     shutil.copytree(tree, root / "usr")
@@ -52,6 +61,7 @@ def stage(tree: Path, root: Path) -> None:
     for name in ("dev", "etc/mqbridge", "proc", "root", "run", "sys", "tmp", "usr/local/lib/mqbridge/plugins", "usr/share/doc", STATE):
         (root / name).mkdir(parents=True, exist_ok=True)
     kept.rename(documents)
+    link_equal_files(documents)  # packages of one source repeat its licence, which has 2 MB for Boost
     for name, content in SYSTEM_FILES.items():
         (root / name).write_text(content)
     (root / "etc/localtime").symlink_to("/usr/share/zoneinfo/Etc/UTC")
