@@ -1460,7 +1460,7 @@ export interface _OutputAbfsCsv {
   "quote"?: string;
   "header"?: boolean | Variable;
   "columns"?: ReadonlyArray<string>;
-  "nested"?: "flatten" | "json" | Variable;
+  "nested"?: "flatten" | "json" | Variable | null;
   "escape_formulas"?: boolean | Variable | null;
   "on_mismatch"?: "warn" | "fail" | Variable | null;
 }

@@ -1465,7 +1465,7 @@ _OutputAbfsCsv = TypedDict("_OutputAbfsCsv", {
     "quote": "_String",
     "header": "bool",
     "columns": "Sequence[_String]",
-    "nested": "Literal['flatten'] | Literal['json']",
+    "nested": "Literal['flatten'] | Literal['json'] | None",
     "escape_formulas": "bool | None",
     "on_mismatch": "Literal['warn'] | Literal['fail'] | None",
 }, total=False)
