@@ -88,7 +88,7 @@ class Contents(unittest.TestCase):
             with self.subTest(program):
                 inside(f"rm -f out.jsonl; {program} copy in.csv out.jsonl --drain")
                 self.assertEqual((APP / "out.jsonl").read_text(), '{"name":"Ada"}\n')
-                listing = inside(f"{program} plugins")
+                listing = inside(f"{program} plugins --all")
                 for plugin in ("amqp", "amqp1", "kafka", "mongodb", "mqtt", "nats", "redis_streams", "sqlx"):
                     self.assertIn(f"/libmqb_{plugin}.so\n    ok\n", listing)
 
