@@ -65,6 +65,7 @@ void expect(behaviour kind, const std::string& text) {
         settings.plugin = "linked in";
         settings.only = "middleware_stateless";
         settings.to = &report;
+        settings.limit = std::chrono::minutes(2);  // large payloads take seconds of CPU time under ThreadSanitizer
         mqb::conformance::run_linked(&plugin, settings);
         CHECK_MESSAGE(report.str().find(text) != std::string::npos, report.str());
     }
