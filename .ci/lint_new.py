@@ -111,8 +111,10 @@ def tidy_commands(files: list[str], build: Path, prefixes: tuple[str, ...]) -> l
     while reached := [header for header in alone if any(str(header).endswith("/" + name) for name in covered)]:
         alone = [header for header in alone if header not in reached]
         covered = {name for header in reached for name in included_by(header)}
-    # For these, clang-tidy takes the flags of the nearest file in the database, which may not use sdk/lib.
-    borrowed_flags = ["-p", str(build), f"--extra-arg=-I{ROOT / 'sdk/lib'}"]
+    # For these, clang-tidy takes the flags of the nearest file in the database, which may lack these directories.
+    borrowed_flags = ["-p", str(build)]
+    borrowed_flags += [f"--extra-arg=-I{ROOT / name}" for name in ("sdk/lib", "sdk/include", "plugin-api/include")]
+    borrowed_flags.append(f"--extra-arg=-isystem{ROOT / 'build/libraries/librdkafka/include'}")
     return commands + [[*tidy, *borrowed_flags, str(path)] for path in sorted(unbuilt) + alone if is_selected(path)]
 
 
