@@ -102,7 +102,8 @@ class Simulated(bridge.Case):
             end = start + timedelta(days=35)
             expected = [{"at": time.isoformat()} for time in [start, *(times.get_next(datetime) for _ in range(29))] if time <= end]
             cases.append(({"cron": cron, "count": 30}, expecting(expected, start=start.isoformat(), until_ms=35 * 24 * HOUR_MS)))
-        self.assert_pass(*cases)
+        for first in range(0, len(cases), 40):  # a timer wakes in every simulated minute, and each command has a time limit
+            self.assert_pass(*cases[first : first + 40])
 
     def test_a_slow_route_gets_the_latest_tick_or_all(self):
         def ticks(*rows):
