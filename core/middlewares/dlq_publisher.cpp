@@ -8,14 +8,25 @@ namespace mqb::core {
 
 namespace {
 
+// Bounds the entries of messages that never return, as after max_deliveries.
+constexpr std::size_t max_refusals = 65'536;
+
 bool is_dead(const outcome& o) noexcept {
     return o.sent() == send_result::refused || (o.sent() == send_result::again && (o.flags & exhausted));
 }
 
+bool has_unfinished(const list<outcome>& outcomes) noexcept {
+    for (std::uint32_t i = 0; i < outcomes.count; ++i)
+        if (outcomes[i].sent() != send_result::done && outcomes[i].sent() != send_result::refused) return true;
+    return false;
+}
+
 }  // namespace
 
-dlq_publisher::dlq_publisher(publisher& inner, std::unique_ptr<publisher> endpoint, std::string route, mailbox& box, timers& clock)
-    : inner_(inner), endpoint_(std::move(endpoint)), route_(std::move(route)), box_(box), clock_(clock) {
+dlq_publisher::dlq_publisher(publisher& inner, std::unique_ptr<publisher> endpoint, std::string route, mailbox& box, timers& clock,
+                             bool keeps_retry_order)
+    : inner_(inner), endpoint_(std::move(endpoint)), route_(std::move(route)), box_(box), clock_(clock),
+      keeps_retry_order_(keeps_retry_order), refusals_(clock, max_refusals) {
     burial_.self = this;
     burial_.done = [](call& c, status answer) noexcept {
         auto& b = static_cast<burial&>(c);
@@ -55,11 +66,31 @@ dlq_publisher::one_send& dlq_publisher::take(send_call& c) {
 }
 
 status dlq_publisher::send(send_call& c) {
+    if (hidden_failures_ != 0 && !c.messages.empty()) return status::ok;
     one_send& s = take(c);
-    const status answer = inner_.send(s);
+    const status answer = repeat_refusals(s) ? status::ok : inner_.send(s);
     if (answer == status::pending || !ended(s, answer)) return status::pending;
     recycle(s);
     return s.came;
+}
+
+void dlq_publisher::remember_refusal(const one_send& s, std::uint32_t i) {
+    if (!keeps_retry_order_ || s.outcomes[i].sent() != send_result::refused) return;
+    auto error = std::make_unique<branch_response>();
+    error->what.set_payload(s.upper->texts.best(i));
+    refusals_.put(s.messages[i], {.branches = 1, .response = std::move(error)});
+}
+
+bool dlq_publisher::repeat_refusals(one_send& s) {
+    bool has_refusal = false;
+    for (std::uint32_t i = 0; i < s.messages.count && !refusals_.is_empty(); ++i) {
+        const taken_by refusal = refusals_.take(s.messages[i]);
+        if (!refusal.response) continue;
+        s.outcomes[i].set(send_result::refused);
+        s.texts.set(i, refusal.response->what.get().payload.text());
+        has_refusal = true;
+    }
+    return has_refusal;
 }
 
 bool dlq_publisher::ended(one_send& s, status answer) {
@@ -72,6 +103,8 @@ bool dlq_publisher::ended(one_send& s, status answer) {
     const bool is_flush = s.messages.empty() && has_written_;
     if (s.dead.empty() && !is_flush) return true;
     if (s.cancelled) return give_up(s), true;
+    s.hides_failure = keeps_retry_order_ && has_unfinished(s.outcomes);
+    if (s.hides_failure) ++hidden_failures_;
     if (!burial_.of && !is_working_) return bury(s);
     waiting_.push_back(&s);
     return false;
@@ -146,6 +179,7 @@ void dlq_publisher::taken(one_send& s, std::uint32_t k) {
 }
 
 void dlq_publisher::not_taken(one_send& s, std::uint32_t i, bool for_good, std::string_view why, std::uint64_t not_before) {
+    if (!for_good) remember_refusal(s, i);
     std::string text = error_of(s, i) + (for_good ? "; the dead-letter endpoint refused it" : "; the dead-letter endpoint failed");
     if (!why.empty()) (text += ": ") += why;
     s.upper->texts.set(i, text);
@@ -194,6 +228,7 @@ void dlq_publisher::finish(one_send& s) {
 }
 
 void dlq_publisher::recycle(one_send& s) {
+    if (std::exchange(s.hides_failure, false)) --hidden_failures_;
     s.upper = nullptr;
     sends_.give_back(s);
 }

@@ -4,6 +4,7 @@
 #include "core/call_pool.hpp"
 #include "core/metadata_edit.hpp"
 #include "core/publisher.hpp"
+#include "core/structural/partly_sent.hpp"
 #include "core/timers.hpp"
 
 #include <deque>
@@ -17,9 +18,14 @@ namespace mqb::core {
 // A send is pending until the dead-letter endpoint has answered for each message that goes there. What it took is done and
 // dead-lettered; what it refused keeps the outcome that it had; where it failed for now the message is to be sent again, so that
 // nothing is lost. The dead-letter endpoint gets one send at a time. Used by one route.
+//
+// With keeps_retry_order, it keeps the inner side's promise of ordered_retry:
+// - While a send with a retryable failure waits for the dead-letter endpoint, the caller does not know of it. New sends return unsent.
+// - Later messages pass a refused one. If it returns because its dead letter failed, it goes only to the dead-letter endpoint.
 class dlq_publisher final : public publisher {
 public:
-    dlq_publisher(publisher& inner, std::unique_ptr<publisher> endpoint, std::string route, mailbox& box, timers& clock);
+    dlq_publisher(publisher& inner, std::unique_ptr<publisher> endpoint, std::string route, mailbox& box, timers& clock,
+                  bool keeps_retry_order = false);
 
     // Those of the dead-letter endpoint: the inner side is connected and closed by whoever has made it.
     status connect(call& c) override { return endpoint_->connect(c); }
@@ -35,6 +41,7 @@ private:
         send_call* upper = nullptr;
         status came = status::ok;
         bool cancelled = false;
+        bool hides_failure = false;
         std::vector<std::uint32_t> dead;  // which messages
     };
     // The send to the dead-letter endpoint; for a flush it has no messages.
@@ -50,6 +57,9 @@ private:
         bool posted = false;
     };
     one_send& take(send_call& c);
+    void remember_refusal(const one_send& s, std::uint32_t i);
+    // True: the send has messages that were refused before. Its other messages stay unsent.
+    bool repeat_refusals(one_send& s);
     // True: the caller gets the answer; false: the dead-letter endpoint has to answer first.
     bool ended(one_send& s, status answer);
     [[nodiscard]] bool bury(one_send& s);
@@ -69,6 +79,9 @@ private:
     const std::string route_;
     mailbox& box_;
     timers& clock_;
+    const bool keeps_retry_order_;
+    std::uint32_t hidden_failures_ = 0;
+    partly_sent refusals_;  // the refused messages that will return, each with its error as the response
     burial burial_;
     bool is_working_ = false;   // bury_waiting runs
     bool has_written_ = false;  // since the last flush

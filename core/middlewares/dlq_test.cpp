@@ -39,12 +39,13 @@ struct dead_letters final : publisher {
 };
 
 struct setting {
-    setting() {
+    explicit setting(bool keeps_retry_order = false) {
         auto made = std::make_unique<dead_letters>(clock);
         nested = made.get();
-        dlq.emplace(inner, std::move(made), "orders", box, clock);
+        dlq.emplace(inner, std::move(made), "orders", box, clock, keeps_retry_order);
     }
     void run(named_send& s) {
+        for (message& each : s.messages_) each.id[0] = 1;  // a message without an id is not recognized again
         const status answer = dlq->send(s);
         if (answer != status::pending) s.answers.push_back(answer);
     }
@@ -320,11 +321,56 @@ TEST_CASE("retry, then dlq: what was retried in vain is a dead letter. dlq, then
     CHECK(s.nested->by.log == texts{"a"});
 }
 
-TEST_CASE("a dlq keeps the order of first tries, and as many sends in flight, but not the order of what is sent again") {
+TEST_CASE("H03: no send overtakes a retryable failure whose report waits for a dead letter") {
+    for (const char* failure : {"ra", "r?", "eu", "de"}) {
+        CAPTURE(failure);
+        setting s{true};
+        named_send failing{"ab"}, early{"c"}, flush{""}, repeated{"c"};
+        s.inner.script = {failure};
+        s.run(failing);
+        s.run(early);
+        CHECK(early.results() == "u");
+        CHECK(early.answers == std::vector{status::ok});
+        s.run(flush);
+        s.nested->by.answer("d");
+        s.run(repeated);
+        CHECK(s.inner.log == texts{"ab", "", "c"});
+    }
+}
+
+TEST_CASE("H03: a refused message that others have passed returns only to the dead-letter endpoint") {
+    setting s{true};
+    named_send first{"ab"}, passing{"cd"}, second{"ad"}, third{"ad"}, later{"da"};
+    s.inner.script = {"rd", "da"};
+    s.run(first);
+    s.run(passing);
+    s.nested->by.answer("a");
+    s.nested->by.script = {"a", "d"};
+    s.run(second);
+    s.run(third);
+    s.run(later);
+    CHECK(texts{first.results(), passing.results(), second.results(), third.results()} == texts{"ad", "da", "au", "lu"});
+    CHECK(s.inner.log == texts{"ab", "cd", "da"});
+    CHECK(s.nested->letters.back().error == "non-retryable error: no r");
+}
+
+TEST_CASE("an exhausted message whose dead letter fails is offered to the output again") {
+    setting s{true};
+    named_send first{"a"}, second{"a"};
+    s.inner.script = {"e", "d"};
+    s.nested->by.script = {"a"};
+    s.run(first);
+    s.run(second);
+    CHECK(first.results() + second.results() == "ad");
+}
+
+TEST_CASE("a dlq keeps the order of first tries, and as many sends in flight, but the order of retries only with keep_order") {
     dlq_factory factory;
     promises inner;
     inner.flags = promises::ordered | promises::ordered_retry | promises::idempotent | promises::transactional | promises::responds;
     CHECK(factory.promise("{}", publisher_side, inner)->flags == (promises::ordered | promises::concurrent | promises::responds));
+    CHECK(factory.promise(R"({"keep_order":true})", publisher_side, inner)->flags ==
+          (promises::ordered | promises::ordered_retry | promises::responds));
     inner.flags = promises::ordered;
     CHECK(factory.promise("{}", publisher_side, inner)->flags == promises::ordered);
     CHECK(factory.sides() == publisher_side);

@@ -41,6 +41,8 @@ class Defaults(Case):
         for step, options, name, values in (
             (RETRY, {}, "on_exhausted", ["redeliver", "fail"]),
             (RETRY, {"max_deliveries": 2}, "on_exhausted", ["redeliver"] * 2),
+            ({"dlq": {"endpoint": {"null": {}}}}, {}, "keep_order", [False] * 2),
+            ({"dlq": {"endpoint": {"null": {}}}}, {"require": ["ordered"]}, "keep_order", [False, True]),
             ({"transform": schema}, {}, "validate", [False, True]),
             ({"transform": {"schema": {"type": "object", "required": ["minimum"]}}}, {}, "validate", [False] * 2),
             ({"transform": schema | {"on_error": "pass"}}, {}, "validate", [False] * 2),

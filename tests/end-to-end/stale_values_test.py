@@ -11,6 +11,7 @@ UPSERT = "INSERT INTO t VALUES (${payload:id}, ${payload:v}) ON CONFLICT (id) DO
 KEY = {"key": "id"}
 FAILED = {"endpoint": {"file": {"path": "failed.jsonl"}}}
 DLQ = {"steps": [{"dlq": FAILED}]}
+TIMEOUT = {"steps": [{"timeout": {"timeout_ms": 1000}}]}
 
 
 class StaleValues(bridge.Case):
@@ -20,7 +21,7 @@ class StaleValues(bridge.Case):
         self.assertEqual(result.returncode, 0, result.stderr)
         return "an old value can overwrite a newer one" in result.stderr
 
-    def test_H03_a_dlq_step_before_an_upsert(self):
+    def test_H03_a_timeout_before_an_upsert_loses_order_and_a_dlq_does_not(self):
         for output in (
             {"sqlx": SQL | KEY},
             {"sqlx": SQL | {"format": "debezium"}},
@@ -34,9 +35,9 @@ class StaleValues(bridge.Case):
             {"http_bulk": SEARCH | {"upsert": {"path": "/i/_bulk", "action": '{"index": {"_id": "${payload:id}"}}'}}},
         ):
             with self.subTest(output):
-                self.assertTrue(self.warns(output | DLQ))
-                self.assertFalse(self.warns(output | DLQ, require=["ordered"]))
-                self.assertFalse(self.warns(output | DLQ, ordered=False))
+                self.assertTrue(self.warns(output | TIMEOUT))
+                self.assertFalse(self.warns(output | TIMEOUT, ordered=False))
+                self.assertFalse(self.warns(output | DLQ))
                 self.assertFalse(self.warns(output, dead_letters=FAILED))
 
     def test_a_timeout_undoes_the_order_that_the_route_asks_for(self):
@@ -52,10 +53,10 @@ class StaleValues(bridge.Case):
             {"elasticsearch": SEARCH | KEY | {"index": "i", "version_field": "v"}},
         ):
             with self.subTest(output):
-                self.assertFalse(self.warns(output | DLQ))
+                self.assertFalse(self.warns(output | TIMEOUT))
 
     def test_edition_1_gets_no_new_warning(self):
-        self.assertFalse(self.warns({"sqlx": SQL | KEY, "middlewares": DLQ["steps"]}, edition=1))
+        self.assertFalse(self.warns({"sqlx": SQL | KEY, "middlewares": TIMEOUT["steps"]}, edition=1))
 
 
 if __name__ == "__main__":

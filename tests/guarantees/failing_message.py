@@ -13,8 +13,6 @@ def send_around_failure(cell, middlewares=(), **changes):
         cell.skipTest("does not apply: an exactly-once route has no limit on attempts")
     cell.endpoint.fail_one(FAILING)
     if middlewares:
-        if cell.endpoint.keeps_last_value_only and not cell.endpoint.refuses_failing:
-            cell.skipTest("known limit: behind a dlq step, a retried message can overwrite a newer value; edition 2 warns of it")
         changes["output"] = cell.sink.output() | {"middlewares": middlewares}
     cell.run_route(**changes)
     cell.transfer(20)

@@ -20,7 +20,8 @@ std::uint32_t messages() {
     return given ? static_cast<std::uint32_t>(std::strtoul(given, nullptr, 10)) : 4000;
 }
 
-std::unique_ptr<rig> make(source_shape from, sink_shape to, std::uint64_t seed, std::uint32_t concurrency, graves& letters, graves& dlq) {
+std::unique_ptr<rig> make(source_shape from, sink_shape to, std::uint64_t seed, std::uint32_t concurrency, graves& letters, graves& dlq,
+                          bool keeps_order) {
     from.batch_at_most = 64;
     to.send_window = std::max(to.send_window, 2 * concurrency);
     auto r = std::make_unique<rig>(std::move(from), std::move(to), messages(), seed, 4);
@@ -35,7 +36,7 @@ std::unique_ptr<rig> make(source_shape from, sink_shape to, std::uint64_t seed, 
     d.dead_letters.stop_after = 0;
     core::middleware_definition retry{
         "retry", R"({"max_attempts":2,"initial_interval_ms":1,"max_interval_ms":2})", "output.middlewares[0]", {}};
-    core::middleware_definition buries{"dlq", "{}", "output.middlewares[1]", {}};
+    core::middleware_definition buries{"dlq", keeps_order ? R"({"keep_order":true})" : "{}", "output.middlewares[1]", {}};
     buries.nested.push_back({"/endpoint", {"grave", "{}", "output.middlewares[1].dlq.endpoint", {}, {}}});
     d.output.middlewares = {retry, buries};
     r->source_script.sometimes(0.02, seed);
@@ -52,10 +53,12 @@ TEST_CASE("under random failures of every class, with concurrency 1 and 8, every
         for (const auto& from : all_sources(answers::mixed)) {
             std::vector<std::unique_ptr<rig>> rigs;
             std::vector<std::unique_ptr<graves>> letters;
-            for (const auto& to : all_sinks(answers::mixed)) {
-                for (int k = 0; k < 2; ++k) letters.push_back(std::make_unique<graves>(++seed, 0.05));
-                rigs.push_back(make(from, to, ++seed, concurrency, *letters[letters.size() - 2], *letters.back()));
-            }
+            for (const auto& to : all_sinks(answers::mixed))
+                for (const bool keeps_order : {false, true}) {
+                    if (keeps_order && !to.has(core::promises::ordered_retry)) continue;
+                    for (int k = 0; k < 2; ++k) letters.push_back(std::make_unique<graves>(++seed, 0.05));
+                    rigs.push_back(make(from, to, ++seed, concurrency, *letters[letters.size() - 2], *letters.back(), keeps_order));
+                }
             run_all(rigs);
             for (std::size_t n = 0; n < rigs.size(); ++n) {
                 rig& r = *rigs[n];

@@ -2899,6 +2899,7 @@ export interface _InputMiddlewareDelay {
 
 export interface _OutputMiddlewareDlq {
   "endpoint": null | "null" | OutputConfig;
+  "keep_order"?: boolean | Variable | null;
 }
 
 export interface _InputMiddlewareEchoGuard {

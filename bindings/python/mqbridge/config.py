@@ -2904,6 +2904,7 @@ _InputMiddlewareDelay = TypedDict("_InputMiddlewareDelay", {
 
 _OutputMiddlewareDlq = TypedDict("_OutputMiddlewareDlq", {
     "endpoint": Required["None | Literal['null'] | OutputConfig"],
+    "keep_order": "bool | None",
 }, total=False)
 
 _InputMiddlewareEchoGuard = TypedDict("_InputMiddlewareEchoGuard", {
