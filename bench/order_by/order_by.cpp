@@ -98,7 +98,7 @@ public:
         seen_.count += its.size();
         ++seen_.sends;
         std::ranges::sort(its);
-        its.erase(std::ranges::unique(its).begin(), its.end());
+        its.erase(std::unique(its.begin(), its.end()), its.end());
         for (const std::uint64_t key : its) ++seen_.open[key];
         answer* a = spare_.empty() ? new answer : spare_.back();
         if (!spare_.empty()) spare_.pop_back();

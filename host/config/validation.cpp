@@ -143,8 +143,8 @@ std::string foreign_key_hint(std::string_view key, const schema& against) {
 std::string candidates(std::string_view key, std::vector<std::string> names) {
     constexpr std::size_t most = 5;
     if (names.size() <= most) return listed(names);
-    std::ranges::stable_partition(names,
-                                  [&](const std::string& name) { return name.find(key) != name.npos || key.find(name) != key.npos; });
+    std::stable_partition(names.begin(), names.end(),
+                          [&](const std::string& name) { return name.find(key) != name.npos || key.find(name) != key.npos; });
     names.resize(most);
     return "an option such as " + listed(names);
 }

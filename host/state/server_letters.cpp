@@ -35,7 +35,7 @@ bool meets_filter(const letter& record, const letter_filter& filter) {
     if (filter.error.empty()) return true;
     const std::string part = storable_text(filter.error, SIZE_MAX);
     const auto is_alike = [](char first, char second) { return base::to_lower(first) == base::to_lower(second); };
-    return !std::ranges::search(record.error, part, is_alike).empty();
+    return std::search(record.error.begin(), record.error.end(), part.begin(), part.end(), is_alike) != record.error.end();
 }
 
 template <class Value>

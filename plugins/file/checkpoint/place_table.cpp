@@ -29,7 +29,8 @@ std::string reason(int error) { return std::generic_category().message(error); }
 // A name without blanks and line feeds.
 std::string escaped(const std::string& name) {
     std::string out;
-    base::append_percent_encoded(out, name, [](unsigned char byte) { return byte > 0x20 && byte != 0x7f && byte != '%'; });
+    base::append_percent_encoded(out, name,
+                                 [](char byte) { return static_cast<unsigned char>(byte) > 0x20 && byte != 0x7f && byte != '%'; });
     return out;
 }
 

@@ -70,7 +70,7 @@ call_status status_of_http(std::string_view http_status) {
 std::string encode_status_message(std::string_view message) {
     std::string encoded;
     base::append_percent_encoded(encoded, shortened_status_message(message),
-                                 [](unsigned char byte) { return byte > ' ' && byte <= '~' && byte != '%'; });
+                                 [](char byte) { return byte > ' ' && byte <= '~' && byte != '%'; });
     return encoded;
 }
 

@@ -55,10 +55,10 @@ std::string_view bulk_request::index_of(std::size_t position, std::string_view b
 }
 
 std::optional<std::string> bulk_request::target_of(std::size_t message, std::string_view body) const {
-    const auto own_actions = std::ranges::equal_range(messages_, message);
-    if (own_actions.empty()) return "";
-    if (own_actions.size() > 1 || needs_lookup()) return std::nullopt;
-    const auto position = static_cast<std::size_t>(own_actions.begin() - messages_.begin());
+    const auto [first_action, actions_end] = std::equal_range(messages_.begin(), messages_.end(), message);
+    if (first_action == actions_end) return "";
+    if (actions_end - first_action > 1 || needs_lookup()) return std::nullopt;
+    const auto position = static_cast<std::size_t>(first_action - messages_.begin());
     if (!has_key_[position] && config_.on_truncate != "delete") return "";
     return std::string(body.substr(addresses_[position].first, addresses_[position].second));
 }

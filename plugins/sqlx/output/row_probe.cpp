@@ -72,8 +72,8 @@ bool row_probe::has_witness(const bulk& batch, row_span suspect, row_span later)
     const bulk::row& first = other_table != later.end() ? *other_table : later.front();
     const std::set<std::uint64_t> tickets{first.ticket, later.back().ticket, later[random_() % later.size()].ticket};
     for (const std::uint64_t ticket : tickets) {
-        const auto found = std::ranges::equal_range(later, ticket, {}, &bulk::row::ticket);
-        const row_span witness(found.begin(), found.end());
+        const row_span witness(std::ranges::lower_bound(later, ticket, {}, &bulk::row::ticket),
+                               std::ranges::upper_bound(later, ticket, {}, &bulk::row::ticket));
         const row_shape& other = *witness.front().shape;
         const bool is_comparable = other.table != shape.table || other.head == shape.head;
         if (is_comparable && try_rows(batch, witness).has_passed) return try_rows(batch, suspect).error.has_value();

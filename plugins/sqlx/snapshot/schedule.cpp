@@ -141,7 +141,7 @@ void schedule::plan(const references& keys, const std::set<std::string>& paused)
     queue_ = listed_;
     std::erase_if(queue_, [&](const std::string& table) { return at(table).unread.empty() || paused.contains(table); });
     keys.sort_parents_first(queue_);
-    std::ranges::stable_partition(queue_, [&](const std::string& table) { return !at(table).pass.is_periodic; });
+    std::stable_partition(queue_.begin(), queue_.end(), [&](const std::string& table) { return !at(table).pass.is_periodic; });
     save();
 }
 

@@ -102,7 +102,7 @@ std::string escaped_reference(std::string_view reference) {
     if (std::ranges::any_of(reference, [](unsigned char byte) { return byte < ' '; }))
         throw sdk::rejected("a URL contains a control character");
     std::string escaped;
-    base::append_percent_encoded(escaped, reference, [](unsigned char byte) { return byte != ' ' && byte < 0x7f; });
+    base::append_percent_encoded(escaped, reference, [](char byte) { return byte != ' ' && static_cast<unsigned char>(byte) < 0x7f; });
     return escaped;
 }
 

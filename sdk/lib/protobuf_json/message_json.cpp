@@ -200,12 +200,14 @@ private:
     // The fields are in the order of their declarations, and the late ones in the order of the message.
     void write_declared_members(const Descriptor& type, std::span<field_run> runs) {
         const auto index_of = [](const field_run& run) { return run.field->index(); };
-        const auto late_runs = std::ranges::stable_partition(runs, std::not_fn(follows_other_members));
-        const std::span<field_run> early_runs = runs.first(runs.size() - late_runs.size());
+        const auto boundary = std::stable_partition(runs.begin(), runs.end(), std::not_fn(follows_other_members));
+        const std::span<field_run> early_runs(runs.begin(), boundary);
+        const std::span<field_run> late_runs(boundary, runs.end());
         std::ranges::stable_sort(early_runs, {}, index_of);
         for (int index = 0; index < type.field_count(); ++index) {
             const FieldDescriptor& field = *type.field(index);
-            const auto own_runs = std::ranges::equal_range(early_runs, index, {}, index_of);
+            const std::span<field_run> own_runs(std::ranges::lower_bound(early_runs, index, {}, index_of),
+                                                std::ranges::upper_bound(early_runs, index, {}, index_of));
             if (field.is_repeated() || !own_runs.empty())
                 write_member(field, own_runs);
             else
