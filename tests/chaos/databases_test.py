@@ -166,7 +166,9 @@ class Sqs(Chaos):
             self.assertLess(len(fed), self.messages, "the kill would hit an idle bridge")
             hosts[victim].close()
             hosts[victim] = self.host(r=both[victim])
-        self.until(lambda: has_written(self.messages))
+        while self.written() < self.messages:  # in steps, because moto can need more than one time limit for the rest
+            wanted = self.written() + 1000
+            self.until(lambda count=wanted: has_written(count))
         for host in hosts:
             host.close()
         self.finish(queue, file("out"))
