@@ -11,7 +11,7 @@ UPSERT = "INSERT INTO t VALUES (${payload:id}, ${payload:v}) ON CONFLICT (id) DO
 KEY = {"key": "id"}
 FAILED = {"endpoint": {"file": {"path": "failed.jsonl"}}}
 DLQ = {"steps": [{"dlq": FAILED}]}
-TIMEOUT = {"steps": [{"timeout": {"timeout_ms": 1000}}]}
+TIMEOUT = {"steps": [{"timeout": {"timeout": "1s"}}]}
 
 
 class StaleValues(bridge.Case):
@@ -38,10 +38,11 @@ class StaleValues(bridge.Case):
                 self.assertTrue(self.warns(output | TIMEOUT))
                 self.assertFalse(self.warns(output | TIMEOUT, ordered=False))
                 self.assertFalse(self.warns(output | DLQ))
+                self.assertFalse(self.warns(output | DLQ, require=["ordered"]))
                 self.assertFalse(self.warns(output, dead_letters=FAILED))
 
     def test_a_timeout_undoes_the_order_that_the_route_asks_for(self):
-        self.assertTrue(self.warns({"sqlx": SQL | KEY, "steps": [{"timeout": {"timeout": "1s"}}]}, ordered=True))
+        self.assertTrue(self.warns({"sqlx": SQL | KEY} | TIMEOUT, ordered=True))
 
     def test_an_output_that_overwrites_nothing_newer(self):
         for output in (
