@@ -111,8 +111,11 @@ public:
     std::string message(const pb::Descriptor& type, int depth) {
         switch (type.well_known_type()) {
             case pb::Descriptor::WELLKNOWNTYPE_TIMESTAMP: return time(below(315'537'897'600) - 62'135'596'800, 1);
-            case pb::Descriptor::WELLKNOWNTYPE_DURATION:
-                return time(below(2) * 315'576'000'000, 1) + (below(2) == 0 ? "" : time(0 - 5ULL, -1));
+            case pb::Descriptor::WELLKNOWNTYPE_DURATION: {
+                // Two statements, because compilers evaluate operands in different orders.
+                const std::string replacement = below(2) == 0 ? "" : time(0 - 5ULL, -1);
+                return time(below(2) * 315'576'000'000, 1) + replacement;
+            }
             case pb::Descriptor::WELLKNOWNTYPE_FIELDMASK: return below(2) == 0 ? "" : delimited(1, "a_b.long_name") + delimited(1, "c");
             case pb::Descriptor::WELLKNOWNTYPE_VALUE: return below(9) == 0 ? "" : field(*type.field(static_cast<int>(below(6))), depth);
             case pb::Descriptor::WELLKNOWNTYPE_ANY: return any(depth);
