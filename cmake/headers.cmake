@@ -31,6 +31,9 @@ mqb_check_headers(plugin_api mqb_plugin_api plugin-api/include)
 # tests/sdk/alone.cmake checks the headers of the SDK.
 mqb_check_headers(conformance mqb_conformance sdk/conformance)
 mqb_check_headers(core mqb_core core)
+if(TARGET headers_core)
+    target_link_libraries(headers_core PRIVATE mqb_type_model) # only the private headers of the built-in steps use it
+endif()
 mqb_check_headers(loading mqb_loading host/loading)
 mqb_check_headers(state mqb_state host/state)
 mqb_check_headers(embedding mqb_embedding embedding)
