@@ -30,6 +30,7 @@ std::optional<file_look> look_at(int folder, const char* path, int how) {
 }  // namespace
 
 std::optional<file_look> look_at_path(const std::string& path) { return look_at(AT_FDCWD, path.c_str(), 0); }
+std::optional<file_look> look_at_entry(const std::string& path) { return look_at(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW); }
 std::optional<file_look> look_at_open(int descriptor) { return look_at(descriptor, "", AT_EMPTY_PATH); }
 
 }  // namespace mqb::file

@@ -17,6 +17,7 @@ struct file_look {
 
 // None: it cannot be looked at.
 std::optional<file_look> look_at_path(const std::string& path);
+std::optional<file_look> look_at_entry(const std::string& path);  // does not follow a symbolic link
 std::optional<file_look> look_at_open(int descriptor);
 
 // One of them made after the other, in its place. Both may be unknown.

@@ -122,6 +122,21 @@ TEST_CASE(
     }
 }
 
+TEST_CASE("a file that is copied and cut at any moment while a group restarts that knew it empty is read as a whole") {
+    for (const bool is_killed : {false, true}) {
+        CAPTURE(is_killed);
+        try_each_cut([&](const scratch& dir, auto cut) {
+            write_file(dir / "in.log", "");
+            CHECK(reader(dir / "in.log", group).rest().empty());
+            write_file(dir / "in.log", "line 1\nline 2\n", true);
+            cut();
+            std::optional<reader> input(std::in_place, dir / "in.log", group);
+            if (is_killed) input.emplace(dir / "in.log", group);
+            return std::pair(texts{"line 1", "line 2"}, input->rest());
+        });
+    }
+}
+
 TEST_CASE("a file that is renamed, or copied and cut, is read on when a look at it has failed") {
     for (const std::string& mode : modes) {
         for (const bool is_cut : {false, true}) {

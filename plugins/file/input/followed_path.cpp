@@ -27,28 +27,31 @@ file_start start_of(int opened, const config& chosen) {
 
 }  // namespace
 
-// Looks for one of those beside the path, again if one was renamed meanwhile.
-followed_path::file followed_path::try_each(const std::function<file(const std::vector<rotated_file>&, bool&)>& find) {
+followed_path::file followed_path::open_seen(rotated_file seen) {
+    const auto is_seen = [&](const auto& one) {
+        return one.inode == seen.inode && one.device == seen.device && !is_another(one.born, seen.born);
+    };
     for (int attempt = 0; attempt < most_attempts; ++attempt) {
-        bool has_missed = false;
-        file found = find(rotated_files(config_.path), has_missed);
-        if (found || !has_missed) return found;
+        file opened = make(seen.path);
+        opened->beside = seen.changed;
+        std::string refusal;
+        try {
+            opened->bytes.open(false);
+            if (is_seen(look_at_open(opened->bytes.descriptor()).value_or(file_look{}))) return opened;
+        } catch (const sdk::failure& failed) {
+            if (failed.answer == sdk::status::disconnected) throw;  // it is not up to the file
+            if (failed.answer != sdk::status::retry) refusal = failed.what();
+        }
+        const std::vector<rotated_file> all = rotated_files(config_.path);
+        const auto renamed = std::ranges::find_if(all, is_seen);
+        if (renamed == all.end()) return nullptr;
+        if (renamed->path == seen.path && !refusal.empty()) {
+            if (std::exchange(told_unreadable_, seen.path) != seen.path) host_.warning(refusal, "; its content is not read");
+            return nullptr;
+        }
+        seen.path = renamed->path;
     }
-    return nullptr;
-}
-
-followed_path::file followed_path::open_seen(const rotated_file& seen) {
-    file opened = make(seen.path);
-    try {
-        opened->bytes.open(false);
-    } catch (const sdk::failure& failed) {
-        if (failed.answer == sdk::status::disconnected) throw;  // it is not up to the file
-        if (failed.answer != sdk::status::retry && std::exchange(told_unreadable_, seen.path) != seen.path)
-            host_.warning(failed.what(), "; its content is not read");
-        return nullptr;
-    }
-    opened->beside = seen.changed;
-    return opened->bytes.inode() == seen.inode && opened->bytes.device() == seen.device ? std::move(opened) : nullptr;
+    throw sdk::disconnected("cannot open the rotated file '", seen.path, "', because it keeps being renamed");
 }
 
 followed_path::sight followed_path::look(std::uint64_t unread) {
@@ -59,10 +62,10 @@ followed_path::sight followed_path::look(std::uint64_t unread) {
     if (reading_ + 1 < files_.size()) return files_[reading_ + 1]->is_copy ? sight::moved : sight::ended;
     if (!read.can_change()) return sight::nothing;
     if (read.is_cut()) {
-        const bool is_known = std::exchange(current().lost, true);
+        current().lost = true;
         if (follow_copy(unread)) return sight::moved;
         const std::uint64_t size = read.size();
-        if (!is_known)
+        if (std::exchange(told_truncated_, current().number) != current().number)
             report_gap("was truncated",
                        size < read.position() ? sdk::join(": ", read.position(), " bytes were read and it has ", size)
                                               : std::string(" and written again"),
@@ -110,16 +113,15 @@ void followed_path::warn_of_late_bytes() {
 bool followed_path::follow_copy(std::uint64_t unread) {
     const input_file& cut = current().bytes;
     if (!cut.mark().tells()) return false;
-    file copy = try_each([&](std::vector<rotated_file> all, bool& has_missed) -> file {
-        std::ranges::sort(all, [](const rotated_file& a, const rotated_file& b) { return a.changed > b.changed; });
-        for (const rotated_file& one : all) {
-            if (one.inode == cut.inode() && one.device == cut.device()) continue;
-            file opened = open_seen(one);
-            has_missed = has_missed || !opened;
-            if (opened && cut.mark().holds_in(opened->bytes.descriptor())) return opened;
-        }
-        return nullptr;
-    });
+    std::vector<rotated_file> all = rotated_files(config_.path);
+    std::ranges::sort(all, [](const rotated_file& a, const rotated_file& b) { return a.changed > b.changed; });
+    file copy;
+    for (const rotated_file& one : all) {
+        if (one.inode == cut.inode() && one.device == cut.device()) continue;
+        copy = open_seen(one);
+        if (copy && cut.mark().holds_in(copy->bytes.descriptor())) break;
+        copy.reset();
+    }
     if (!copy) return false;
     host_.info("file source '", config_.path, "' was truncated after it was copied: the rest of it is read from '", copy->bytes.path(),
                "'");
@@ -273,6 +275,7 @@ void followed_path::settle(std::uint64_t number, std::uint64_t end, std::uint32_
 }
 
 void followed_path::rewind() {
+    if (reading_ > 0) left_.reset();
     reading_ = 0;
     for (const file& one : files_) one->unsettled = 0;
     while (files_.size() > 1 && files_.front()->lost) files_.pop_front();
@@ -305,6 +308,7 @@ void followed_path::go_back(std::span<const lost_records> lost) {
     }
     files_.clear();
     files_.push_back(std::move(first));
+    left_.reset();
     reading_ = 0;
 }
 
@@ -428,7 +432,16 @@ void followed_path::open_saved() {
     if (!start.offset) start.offset = 0;
     if (first->bytes.position() != *start.offset) first->bytes.go_to(*start.offset);
     // Written at once: whether it can be is known before anything is read, and the tail is the one of now after a kill too.
-    place_->start_at(first->bytes, *start.offset, first->beside, goes_on);
+    const bool has_first_bytes =
+        goes_on && last && !last->has_content && !first->was_empty && first->bytes.path() == std::string_view(config_.path);
+    if (has_first_bytes) {
+        // It may have been copied and cut since the list, so its bytes identify it only after has_earlier().
+        first->was_empty = true;
+        place_->start_without_file(first->beside);
+        place_->go_over(0, first->beside);
+    } else {
+        place_->start_at(first->bytes, *start.offset, first->beside, goes_on);
+    }
     base::sync_directory_of(config_.is_group() ? config_.position_file() : std::string(config_.path));
     first->settled = *start.offset;
     files_.push_back(std::move(first));
@@ -446,9 +459,13 @@ bool followed_path::open_after(const group_position::identity& last) {
 bool followed_path::open_after(std::int64_t changed, const group_position* place) {
     const std::vector<rotated_file> seen = rotated_after(changed, rotated_files(config_.path), config_.path);
     std::size_t looked_at = 0;
-    for (; looked_at < seen.size() && files_.size() < most_ahead; ++looked_at)
-        if (file opened = open_seen(seen[looked_at]); opened && !(place && place->has_all_of(opened->bytes)))
+    for (; looked_at < seen.size() && files_.size() < most_ahead; ++looked_at) {
+        file opened = open_seen(seen[looked_at]);
+        if (!opened)
+            report_gap("was rotated, but '", seen[looked_at].path, "' was removed meanwhile or is unreadable");
+        else if (!place || !place->has_all_of(opened->bytes))
             files_.push_back(std::move(opened));
+    }
     if (files_.empty()) return false;
     host_.info("file source '", config_.path, "': rotated files are read first, starting with '", current().bytes.path(), "'");
     if (looked_at == seen.size()) follow_after(files_.back()->bytes);  // else the last of these is followed by more
@@ -490,24 +507,22 @@ void followed_path::open_unsaved() {
 // The file that the group has read, under the name that it has now; a copy of it if it was cut.
 followed_path::file followed_path::find_moved(group_position::start& found) {
     const auto last = place_->last_read();
-    return try_each([&](const std::vector<rotated_file>& all, bool& has_missed) -> file {
-        // The oldest that it may be: behind that one all others are found. What was there before it was begun comes last.
-        const std::int64_t before = last->beside.value_or(0);
-        std::vector<rotated_file> in_order = rotated_after(before, all, config_.path);
-        std::ranges::copy_if(all, std::back_inserter(in_order), [&](const rotated_file& one) { return one.changed <= before; });
-        for (const bool by_inode : {true, false}) {
-            if (!by_inode && (!last->has_content || config_.remove)) break;
-            for (const rotated_file& one : in_order) {
-                if (by_inode != (one.device == last->device && one.inode == last->inode)) continue;
-                file opened = open_seen(one);
-                has_missed = has_missed || !opened;
-                if (!opened) continue;
-                found = go_to_saved(opened->bytes);
-                if (!found.is_other && found.offset) return opened;
-            }
+    const std::vector<rotated_file> all = rotated_files(config_.path);
+    // The oldest that it may be: behind that one all others are found. What was there before it was begun comes last.
+    const std::int64_t before = last->beside.value_or(0);
+    std::vector<rotated_file> in_order = rotated_after(before, all, config_.path);
+    std::ranges::copy_if(all, std::back_inserter(in_order), [&](const rotated_file& one) { return one.changed <= before; });
+    for (const bool by_inode : {true, false}) {
+        if (!by_inode && (!last->has_content || config_.remove)) break;
+        for (const rotated_file& one : in_order) {
+            if (by_inode != (one.device == last->device && one.inode == last->inode)) continue;
+            file opened = open_seen(one);
+            if (!opened) continue;
+            found = go_to_saved(opened->bytes);
+            if (!found.is_other && found.offset) return opened;
         }
-        return nullptr;
-    });
+    }
+    return nullptr;
 }
 
 // What a followed path does where settled records are deleted.

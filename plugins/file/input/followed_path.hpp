@@ -3,7 +3,6 @@
 #pragma once
 
 #include <deque>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,9 +55,8 @@ private:
     group_position::start go_to_saved(input_file& of);
     file find_moved(group_position::start& found);
     std::vector<rotated_file> before_current();
-    file try_each(const std::function<file(const std::vector<rotated_file>&, bool&)>& find);
-    // Opens it if it is still the file that was seen under this name.
-    file open_seen(const rotated_file& seen);
+    // Opens it under the name that it has now. Null: it was removed or is unreadable.
+    file open_seen(rotated_file seen);
     bool open_all(const std::vector<rotated_file>& seen, std::deque<file>& to);
     rotations since(std::uint64_t device, std::uint64_t inode) const;
     bool comes_after(std::uint64_t device, std::uint64_t inode, const lost_records& later) const;
@@ -97,6 +95,7 @@ private:
     std::uint64_t quiet_size_ = 0, quiet_since_ = 0;               // of a file that was renamed, when something is in the next one
     std::unique_ptr<input_file> late_;                             // the one before, as it was left
     std::uint64_t listed_ = 0;                                     // when the folder was looked at last
+    std::uint64_t told_truncated_ = 0;                             // the number of the last file that was reported
     bool told_removed_ = false;
     std::string told_unreadable_;         // the last path that was told
     bool was_read_ = false;               // not only opened

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "testing/pread_under_test.hpp"
 #include "testing/test_host.hpp"
 
 using namespace mqb::file::testing;
@@ -256,6 +257,53 @@ TEST_CASE("of a file of which the copy is gone, what had the name since is read 
         }
         CHECK(rest(dir).empty());
     }
+}
+
+TEST_CASE("rotated files that are renumbered at any moment of a start are each read once") {
+    const std::string removed(2000, 'x');  // so long that each rotated file is compared with it
+    bool was_rotated = true;
+    for (std::size_t moment = 0; was_rotated; ++moment) {
+        CAPTURE(moment);
+        const scratch dir;
+        write_file(dir / "in.log", removed + "\n");
+        CHECK(rest(dir) == texts{removed});
+        for (const std::string text : {"1\n", "2\n", "3\n", "4\n"}) {
+            rotate(dir, false);
+            write_file(dir / "in.log", text);
+        }
+        fs::remove(dir / "in.log.4");
+        reader input(dir);
+        {
+            const pread_under_test renumbering(moment, [&dir] {
+                fs::rename(dir / "in.log.3", dir / "in.log.4");
+                fs::rename(dir / "in.log.2", dir / "in.log.3");
+            });
+            CHECK(input.connect() == "");
+            was_rotated = renumbering.is_done();
+        }
+        CHECK(input.rest() == texts{"1", "2", "3", "4"});
+    }
+}
+
+TEST_CASE("rotated files keep their order when all that was read of them is freed unsettled") {
+    const scratch dir;
+    write_file(dir / "in.log", "");
+    CHECK(rest(dir).empty());
+    for (const std::string text : {"1\n", "2\n"}) {
+        write_file(dir / "in.log", text);
+        rotate(dir, true);
+    }
+    reader input(dir);
+    CHECK(input.connect() == "");
+    CHECK(input.receive(1) == MQB_OK);
+    auto* const first = std::exchange(input.batch, nullptr);
+    CHECK(input.receive(1) == MQB_OK);
+    auto* const second = std::exchange(input.batch, first);
+    REQUIRE(second != nullptr);
+    input.free_batch();
+    input.batch = second;
+    input.free_batch();
+    CHECK(input.rest() == texts{"1", "2"});
 }
 
 TEST_CASE("a copy that was made while a file was still read is not read again when the file was cut") {

@@ -62,7 +62,7 @@ bool matched_files::open() {
     if (!has_listed_) log_start();
     if (next_.empty() && (drains_ || !has_listed_ || host_.now() - listed_ >= pause_)) list();
     begin_at_ends();
-    while (!next_.empty() && files_.empty())
+    for (int new_lists = 0; files_.empty() && has_next(new_lists);)
         if (file first = open_next()) files_.push_back(std::move(first));
     if (is_open()) report_repeat(current().bytes);
     set_begun();
@@ -109,6 +109,7 @@ void matched_files::set_begun() {
 void matched_files::list() {
     const bool is_first = !std::exchange(has_listed_, true);
     listed_ = host_.now();
+    outdated_path_.clear();
     const unread_folder warn = [this](const std::string& folder, const std::string& why) { pass_over(folder, why); };
     // A scan may miss a file that is created meanwhile and still return a later one. The second scan is complete up to the last name
     // of the first; files after that name are read in the next round.
@@ -124,6 +125,7 @@ void matched_files::list() {
     next_.clear();
     for (const std::string& path : paths) {
         const std::optional<file_look> is = look_at_path(path);
+        if (!is && !look_at_entry(path) && errno == ENOENT) outdated_path_ = path;
         if (is && !is->is_regular) pass_over(path, "it is not a regular file");
         if (!is || !is->is_regular) continue;
         const file_identity identity{is->device, is->inode};
@@ -140,6 +142,7 @@ void matched_files::list() {
         const bool has_unread = held_.contains(identity) || (!is_done && is->size > 0);
         one.is_waiting = has_unread && !is_ahead(identity);
         if (one.is_waiting && path <= complete_until) next_.push_back(identity);
+        if (one.is_waiting && path > complete_until) outdated_path_ = path;
     }
     queue_departed();
     report_vanished();
@@ -245,6 +248,16 @@ bool matched_files::is_in_files(const file_identity& of) const {
     return std::ranges::any_of(files_, [&](const file& one) { return identity_of(one->bytes) == of; });
 }
 
+// A drain has no later round in which it would find a file that was renamed or replaced since the list.
+bool matched_files::has_next(int& new_lists) {
+    constexpr int max_new_lists = 8;
+    while (next_.empty() && drains_ && !outdated_path_.empty()) {
+        if (++new_lists > max_new_lists) throw sdk::disconnected("file source '", outdated_path_, "' keeps being renamed or replaced");
+        list();
+    }
+    return !next_.empty();
+}
+
 matched_files::file matched_files::open_next() {
     const file_identity identity = next_.front();
     next_.pop_front();
@@ -260,9 +273,13 @@ matched_files::file matched_files::open_next() {
             bytes.open(false);
     } catch (const sdk::failure& failed) {
         host_.warning(failed.what());  // the next list tries again
+        if (failed.answer == sdk::status::retry) outdated_path_ = one.path;
         return nullptr;
     }
-    if (identity_of(bytes) != identity || is_another(one.born, bytes.born())) return nullptr;
+    if (identity_of(bytes) != identity || is_another(one.born, bytes.born())) {
+        outdated_path_ = one.path;
+        return nullptr;
+    }
     one.is_waiting = false;
     const bool is_there = one.is_new ? find_start(one, bytes) : is_in(one.print, bytes);
     // The file may be cut at any time: its mark is taken before it is seen, once more, to be the one of which the place is.
@@ -330,7 +347,7 @@ matched_files::sight matched_files::look(std::uint64_t unread) {
         list();
         if (config_.record_start && next == sight::moved && unread > 0 && has_left()) return sight::again;
     }
-    while (!next_.empty()) {
+    for (int new_lists = 0; has_next(new_lists);) {
         if (files_.size() >= most_open) return sight::full;
         file opened = open_next();
         if (!opened) continue;

@@ -52,6 +52,7 @@ private:
 
     void log_start() const;
     void list();
+    bool has_next(int& new_lists);
     void hold(const input_file& bytes);
     void queue_departed();
     void report_vanished();
@@ -91,6 +92,7 @@ private:
     std::unordered_set<std::uint64_t> read_paths_, passed_over_;  // their checksums
     std::uint64_t left_at_ = 0;                                   // where reading of the current file would end now
     std::uint64_t listed_ = 0, pause_ = 0;
+    std::string outdated_path_;  // a path that changed during or after the last list
     bool has_listed_ = false;
     bool is_new_group_ = false;
 };

@@ -31,3 +31,17 @@ TEST_CASE("a file that a directory scan misses is not overtaken by a later one")
     CHECK(input.all() == std::vector<std::string>{"1", "2", "3", "4"});
     CHECK(input.last == MQB_END);
 }
+
+TEST_CASE("a drain reads its last file although that was renamed after the scan") {
+    for (const bool is_replaced : {false, true}) {
+        CAPTURE(is_replaced);
+        const scratch dir;
+        write_file(dir / "a.log", "1\n");
+        write_file(dir / "b.log", "2\n");
+        reader input(dir, consume, true);
+        std::filesystem::rename(dir / "b.log", dir / "c.log");
+        if (is_replaced) write_file(dir / "b.log", "");
+        CHECK(input.all() == std::vector<std::string>{"1", "2"});
+        CHECK(input.last == MQB_END);
+    }
+}

@@ -1,16 +1,16 @@
 #include "rotation.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
 #include <filesystem>
 #include <optional>
 #include <system_error>
 #include <tuple>
 
-#include <sys/stat.h>
-
 #include <mqb/sdk/status.hpp>
 
+#include "file_look.hpp"
 #include "file_name.hpp"
 #include "shortage.hpp"
 
@@ -55,7 +55,8 @@ std::optional<unsigned> number_of(std::string_view text) {
 
 std::string name_of(const std::string& path) { return fs::path(path).filename().string(); }
 
-std::vector<rotated_file> list(const std::string& path) {
+std::vector<rotated_file> list(const std::string& path, bool& has_vanished_name) {
+    has_vanished_name = false;
     const std::string name = name_of(path);
     const fs::path folder = fs::path(path).parent_path();
     std::vector<rotated_file> all;
@@ -63,11 +64,11 @@ std::vector<rotated_file> list(const std::string& path) {
     fs::directory_iterator each(folder.empty() ? fs::path(".") : folder, failed);
     for (; !failed && each != fs::directory_iterator(); each.increment(failed)) {
         const std::string other = each->path().filename().string();
-        struct stat is {};
         if (!is_rotated_name(other, name)) continue;
         std::string where = (folder / other).string();
-        if (::lstat(where.c_str(), &is) != 0 || !S_ISREG(is.st_mode)) continue;
-        all.push_back({std::move(where), is.st_dev, is.st_ino, is.st_mtim.tv_sec * 1'000'000'000 + is.st_mtim.tv_nsec});
+        const std::optional<file_look> is = look_at_entry(where);
+        if (!is && errno == ENOENT) has_vanished_name = true;
+        if (is && is->is_regular) all.push_back({std::move(where), is->device, is->inode, is->changed, is->born});
     }
     // One that may not be looked at has nothing for us; of one that cannot be for now nothing is known.
     if (failed && is_shortage(failed.value()))
@@ -93,10 +94,11 @@ std::vector<rotated_file> rotated_files(const std::string& path) {
     // A folder that is read while files in it are renamed may show one of them twice or not at all. To rename dozens of numbered files takes
     // longer than to read their names a few times; who renames without an end is not waited for.
     constexpr int most_attempts = 500;
-    std::vector<rotated_file> all = list(path);
+    bool has_vanished_name = false;
+    std::vector<rotated_file> all = list(path, has_vanished_name);
     for (int attempt = 0; attempt < most_attempts; ++attempt) {
-        std::vector<rotated_file> again = list(path);
-        if (again == all) break;
+        std::vector<rotated_file> again = list(path, has_vanished_name);
+        if (again == all && !has_vanished_name) break;
         all = std::move(again);
     }
     return all;

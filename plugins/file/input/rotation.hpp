@@ -12,6 +12,7 @@ struct rotated_file {
     std::string path;
     std::uint64_t device = 0, inode = 0;
     std::int64_t changed = 0;  // ns since 1970
+    std::uint64_t born = 0;    // as in file_look
 
     bool operator==(const rotated_file&) const = default;
 };
