@@ -75,7 +75,6 @@ status dlq_publisher::send(send_call& c) {
 }
 
 void dlq_publisher::remember_refusal(const one_send& s, std::uint32_t i) {
-    if (!keeps_retry_order_ || s.outcomes[i].sent() != send_result::refused) return;
     auto error = std::make_unique<branch_response>();
     error->what.set_payload(s.upper->texts.best(i));
     refusals_.put(s.messages[i], {.branches = 1, .response = std::move(error)});
@@ -179,9 +178,11 @@ void dlq_publisher::taken(one_send& s, std::uint32_t k) {
 }
 
 void dlq_publisher::not_taken(one_send& s, std::uint32_t i, bool for_good, std::string_view why, std::uint64_t not_before) {
-    if (!for_good) remember_refusal(s, i);
+    const bool is_overtaken = keeps_retry_order_ && !for_good && s.outcomes[i].sent() == send_result::refused;
+    if (is_overtaken) remember_refusal(s, i);
     std::string text = error_of(s, i) + (for_good ? "; the dead-letter endpoint refused it" : "; the dead-letter endpoint failed");
     if (!why.empty()) (text += ": ") += why;
+    if (is_overtaken) text += "; later messages may have passed it, so a redelivery can reach the output out of order";
     s.upper->texts.set(i, text);
     if (for_good) return;
     outcome& o = s.outcomes[i];

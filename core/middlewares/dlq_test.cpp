@@ -351,6 +351,7 @@ TEST_CASE("H03: a refused message that others have passed returns only to the de
     s.run(later);
     CHECK(texts{first.results(), passing.results(), second.results(), third.results()} == texts{"ad", "da", "au", "lu"});
     CHECK(s.inner.log == texts{"ab", "cd", "da"});
+    CHECK(first.texts.best(0).ends_with("a redelivery can reach the output out of order"));
     CHECK(s.nested->letters.back().error == "non-retryable error: no r");
 }
 
