@@ -20,6 +20,7 @@ from tables import Refused, Row
 
 FIRST = 10  # every row's number has two digits, so positions do not depend on it
 ROWS = [*JSON_TEXTS, MANY_NUMBERS, JSON_TEXTS[0]]
+SLOW_CALLS = {"shutdown_timeout_ms": 60_000}  # a drain waits this long for one call, which is slow for MANY_NUMBERS if unoptimised
 NUMBER = r'"(?:n|\\u006e)" ?: ?(\d\d)'
 
 
@@ -51,7 +52,7 @@ class Case(web.Case):
             for n, row in enumerate(rows, FIRST):
                 payload = base64.b64encode(row.text.replace("N", str(n)).encode(errors="surrogateescape")).decode()
                 print(json.dumps({"message_id": str(uuid.UUID(int=n)), "payload_base64": payload}), file=source)
-        plan = route(file("in", format="normal", max_record_bytes=32 << 20), output, steps=list(steps), shutdown_timeout_ms=60_000)
+        plan = route(file("in", format="normal", max_record_bytes=32 << 20), output, steps=list(steps), **SLOW_CALLS)
         routes = self.write("routes.json", json.dumps({"r": plan}))
         running = bridge.Running(self.folder, ["run", routes, "--drain", "--state-dir", "state"], preexec_fn=limit_memory)
         self.addCleanup(running.close)
@@ -217,7 +218,7 @@ class SchemaRegistry(Case):
         encoded = file("encoded", format="normal")
         output = encoded | {"steps": [{"schema_registry": {"url": server.url(), "subject": self.name}}]}
         source = encoded | {"steps": [{"schema_registry": {"url": server.url()}}]}
-        self.assert_agrees(reader, output=output, stored=lambda: numbers_in("".join(self.received(source))))
+        self.assert_agrees(reader, output=output, stored=lambda: numbers_in("".join(self.received(source, **SLOW_CALLS))))
 
     def test_y11_avro(self):
         numbers = {"name": "x", "type": {"type": "array", "items": "double"}, "default": []}

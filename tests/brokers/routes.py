@@ -71,9 +71,9 @@ class Case(bridge.Case):
     def send(self, lines, target, **more):
         return self.drain(self.append(lines, "sent"), target, **more)
 
-    def received(self, source, form="raw"):
+    def received(self, source, form="raw", **options):
         self.write("received", "")
-        self.drain(source, file("received", format=form))
+        self.drain(source, file("received", format=form), **options)
         return self.lines("received") if form == "raw" else [json.loads(line) for line in self.lines("received")]
 
     def lines(self, *names):

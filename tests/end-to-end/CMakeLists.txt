@@ -81,6 +81,7 @@ foreach(entry IN ITEMS
     add_test(NAME e2e.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py")
     set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT 600 ENVIRONMENT
         "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_ZOO=${PROJECT_BINARY_DIR}/tests/zoo;MQB_TEST_BUILD=${PROJECT_BINARY_DIR};MQB_SHAPE_BROKER=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/mqb_shape_broker;MQB_TEST_GOLDEN=${PROJECT_SOURCE_DIR}/tests/golden;MQB_TEST_DOCS=${PROJECT_SOURCE_DIR}/docs;PYTHONDONTWRITEBYTECODE=1")
+    set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT "MQB_TEST_BUILD_TYPE=$<CONFIG>")
     mqb_label_with_plugins(e2e.${name} ${plugins})
     if(NOT sanitized EQUAL -1)
         set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT MQB_SANITIZED=1)

@@ -143,7 +143,7 @@ class Files(bridge.Case):
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(len(done.stdout.splitlines()), 201)
         print(f"check of 200 routes: {best * 1000:.0f} ms of CPU time")
-        if "MQB_SANITIZED" not in os.environ:
+        if "MQB_SANITIZED" not in os.environ and os.environ.get("MQB_TEST_BUILD_TYPE") != "Debug":
             self.assertLess(best, 0.5)
 
 
