@@ -260,23 +260,23 @@ TEST_CASE("of a file of which the copy is gone, what had the name since is read 
 }
 
 TEST_CASE("rotated files that are renumbered at any moment of a start are each read once") {
-    const std::string removed(2000, 'x');  // so long that each rotated file is compared with it
+    const std::string delivered(2000, 'x');
     bool was_rotated = true;
     for (std::size_t moment = 0; was_rotated; ++moment) {
         CAPTURE(moment);
         const scratch dir;
-        write_file(dir / "in.log", removed + "\n");
-        CHECK(rest(dir) == texts{removed});
+        write_file(dir / "in.log", delivered + "\n");
+        CHECK(rest(dir) == texts{delivered});
+        fs::resize_file(dir / "in.log", 1500);  // like an early copy, it is compared and then passed over
         for (const std::string text : {"1\n", "2\n", "3\n", "4\n"}) {
             rotate(dir, false);
             write_file(dir / "in.log", text);
         }
-        fs::remove(dir / "in.log.4");
         reader input(dir);
         {
             const pread_under_test renumbering(moment, [&dir] {
+                fs::rename(dir / "in.log.4", dir / "in.log.5");
                 fs::rename(dir / "in.log.3", dir / "in.log.4");
-                fs::rename(dir / "in.log.2", dir / "in.log.3");
             });
             CHECK(input.connect() == "");
             was_rotated = renumbering.is_done();
