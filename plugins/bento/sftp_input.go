@@ -114,7 +114,9 @@ func (in *sftpInput) ReadBatch(ctx context.Context) (service.MessageBatch, servi
 func (in *sftpInput) advance(ctx context.Context) error {
 	if len(in.waiting) > 0 {
 		in.name, in.waiting = in.waiting[0], in.waiting[1:]
-		if err := in.open(in.name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := in.open(in.name); errors.Is(err, fs.ErrNotExist) {
+			in.log.Warnf("%s was renamed or removed after it was listed, so it is skipped", in.name)
+		} else if err != nil {
 			return fmt.Errorf("cannot open %s: %v", in.name, err)
 		}
 		return nil

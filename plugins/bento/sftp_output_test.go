@@ -10,20 +10,23 @@ import (
 	"github.com/warpstreamlabs/bento/public/service"
 )
 
-// Unlike OpenSSH, the server of pkg/sftp ignores O_APPEND.
-func TestAppendKeepsEarlierRecords(t *testing.T) {
+func localSftpSession(t *testing.T) *sftpSession {
 	clientSide, serverSide := net.Pipe()
-	defer clientSide.Close()
+	t.Cleanup(func() { clientSide.Close() })
 	server, err := sftp.NewServer(serverSide)
 	must(err)
 	go server.Serve()
 	client, err := sftp.NewClientPipe(clientSide, clientSide)
 	must(err)
+	return &sftpSession{client: client, log: service.MockResources().Logger()}
+}
+
+// Unlike OpenSSH, the server of pkg/sftp ignores O_APPEND.
+func TestAppendKeepsEarlierRecords(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "records")
 	must(os.WriteFile(name, []byte("first\n"), 0o600))
 
-	session := &sftpSession{client: client, log: service.MockResources().Logger()}
-	out := &sftpOutput{sftpSession: session, delimiter: []byte("\n")}
+	out := &sftpOutput{sftpSession: localSftpSession(t), delimiter: []byte("\n")}
 	must(out.append(name, []byte("second")))
 	must(out.Close(t.Context()))
 
