@@ -130,7 +130,16 @@ bool followed_path::follow_copy(std::uint64_t unread) {
     copy->is_copy = true;
     files_.push_back(std::move(copy));
     follow_after(files_.back()->bytes);
+    save_in_copy();
     return true;
+}
+
+// A copy has the offsets of the file that was cut, so it can hold that file's position.
+void followed_path::save_in_copy() {
+    if (!place_ || config_.remove || files_.size() < 2 || !files_[1]->is_copy) return;
+    const std::uint64_t end = files_[0]->acknowledged;
+    read_file& copy = *files_[1];
+    if (end > copy.settled && place_->save(copy.bytes, end)) copy.settled = end;
 }
 
 // False: not all of them are what they were.
@@ -264,8 +273,10 @@ void followed_path::settle(std::uint64_t number, std::uint64_t end, std::uint32_
     if (at == files_.end()) return;
     was_read_ = true;
     read_file& of = **at;
-    // Of a file that was cut no position is left; where reading goes on is found when it is looked at.
+    // Of a file that was cut no position is left until its copy is found.
     if (!of.lost && (!place_ || place_->save(of.bytes, end - of.removed))) of.settled = end;
+    of.acknowledged = end;
+    save_in_copy();
     if (of.front) {
         of.front->dealt_with(&of, of.settled);
         delete_settled(of, shared_front::when::worth_it);

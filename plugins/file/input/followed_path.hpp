@@ -62,6 +62,7 @@ private:
     bool comes_after(std::uint64_t device, std::uint64_t inode, const lost_records& later) const;
     void follow_after(const input_file& read);
     bool follow_copy(std::uint64_t unread);
+    void save_in_copy();
     void add_at_path();
     void leave_settled() noexcept;
     void go_over() noexcept;

@@ -306,6 +306,30 @@ TEST_CASE("rotated files keep their order when all that was read of them is free
     CHECK(input.rest() == texts{"1", "2"});
 }
 
+TEST_CASE("what is settled after its file was copied and cut does not come again") {
+    for (const bool is_copy_known : {false, true}) {
+        CAPTURE(is_copy_known);
+        const scratch dir;
+        write_file(dir / "in.log", "1\n");
+        {
+            reader input(dir);
+            CHECK(input.connect() == "");
+            CHECK(input.receive(1) == MQB_OK);
+            write_file(dir / "in.log", "2\n", true);
+            rotate(dir, true);
+            if (!is_copy_known) CHECK(input.settle(1) == 1);
+            auto* const first = std::exchange(input.batch, nullptr);
+            CHECK(input.receive(1) == MQB_OK);
+            auto* const second = std::exchange(input.batch, first);
+            if (is_copy_known) CHECK(input.settle(1) == 1);
+            input.free_batch();
+            input.batch = second;
+            input.free_batch();
+        }
+        CHECK(rest(dir) == texts{"2"});
+    }
+}
+
 TEST_CASE("a copy that was made while a file was still read is not read again when the file was cut") {
     scratch dir;
     std::string text;

@@ -22,6 +22,7 @@ struct read_file {
     input_file bytes;
     std::uint64_t number;                 // of the consumer, rising; a file that was cut and is read again has another one
     std::uint64_t settled = 0;            // everything before this place is dealt with, where that is kept
+    std::uint64_t acknowledged = 0;       // beyond `settled` if the file was cut before the place could be saved
     std::uint64_t unsettled = 0;          // messages that were given and are not settled
     bool lost = false;                    // it was cut: what was given of it cannot be read again
     std::uint64_t removed = 0;            // so much was cut before the first byte of it as it is open
