@@ -36,9 +36,8 @@ void lock_keeper::add(pn_delivery_t* delivery, sdk::metadata_view metadata) {
 bool lock_keeper::is_lost(pn_delivery_t* delivery) const { return locks_.at(delivery).is_lost; }
 
 bool lock_keeper::remove(pn_delivery_t* delivery) {
-    const bool was_held = !is_lost(delivery);
-    locks_.erase(delivery);
-    return was_held;
+    const auto entry = locks_.extract(delivery);
+    return entry && !entry.mapped().is_lost;
 }
 
 void lock_keeper::renew_due() {

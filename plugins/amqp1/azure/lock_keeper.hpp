@@ -13,7 +13,7 @@ public:
     lock_keeper(sdk::host_ref host, connection& transport, const receiver& source);
 
     void add(pn_delivery_t* delivery, sdk::metadata_view metadata);
-    // Returns false if the lock was lost.
+    // Returns false if the lock was lost, or was not added because its message arrived during a stop.
     bool remove(pn_delivery_t* delivery);
     bool is_lost(pn_delivery_t* delivery) const;
     // Waits for the server if a lock is due.

@@ -4,6 +4,7 @@ import json
 import math
 import time
 import unittest
+from unittest import mock
 
 import proton
 
@@ -12,7 +13,7 @@ import routes
 import web
 from routes import file, numbers, route
 from service_bus import tokens
-from service_bus.connection import LOCK_LOST, MANAGEMENT, UNAUTHORIZED
+from service_bus.connection import LOCK_LOST, MANAGEMENT, UNAUTHORIZED, Connection
 from service_bus.namespace import SERVER_BUSY, Namespace
 
 
@@ -236,6 +237,22 @@ class Locks(Case):
         self.bus.detach_idle_links(MANAGEMENT)
         self.await_renewal(running)
         self.assertEqual(self.bus.connection_count, 1)
+
+    def test_a_stop_unlocks_a_message_that_is_in_transit(self):
+        self.bus.send("orders", ["first"])
+        running = self.launch(self.orders(), file("out"))
+        self.wait(running, lambda: not self.queue.messages)
+        on_flow = Connection.on_flow
+
+        def send_before_drain(connection, frame):
+            if frame.drain:
+                self.bus.send("orders", ["late"])
+            on_flow(connection, frame)
+
+        with mock.patch.object(Connection, "on_flow", send_before_drain):
+            self.stop(running)
+        self.until(lambda: not any(message.lock_token for message in self.queue.messages))
+        self.assertEqual((self.lines(), self.queue.bodies()), (["first"], ["late"]))
 
     def test_a_stop_unlocks_the_messages_that_were_not_delivered(self):
         self.bus.send("orders", numbers(200))

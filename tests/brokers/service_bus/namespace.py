@@ -41,7 +41,7 @@ class Namespace:
         self.accepted_tokens = []
         self.errors = []  # the conditions that were reported to clients
         self.connection_count = 0
-        self.lock = threading.Lock()
+        self.lock = threading.RLock()
         self._connections = []
         self._violations = []
 
