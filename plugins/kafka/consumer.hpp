@@ -104,7 +104,7 @@ private:
     rewind_plan rewinds_{host(), config_};
     std::optional<mirror::input> mirror_;
     broker::clock::time_point offsets_trusted_until_, commit_started_;
-    bool has_lost_offsets_ = false;  // this connection's positions belong to a deleted topic, and must not be committed
+    bool has_lost_offsets_ = false;  // this connection's positions belong to a deleted or restored topic, and must not be committed
     bool has_logged_start_ = false;
     bool has_reply_error_ = false;
     bool has_seen_spring_headers_ = false;

@@ -165,6 +165,11 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
     int resumed = 0;
     for (rd_kafka_topic_partition_t& entry : std::span(assigned.elems, static_cast<std::size_t>(assigned.cnt))) {
         partition& source = *partitions_.named(entry);
+        if (gaps_.resumes_at_late_commit(source)) {
+            source.resumed_at = -1;
+            entry.offset = RD_KAFKA_OFFSET_BEGINNING;
+            continue;
+        }
         if (source.has_group_offset()) {
             gaps_.note_group_offset(source);
             ++resumed;
@@ -213,7 +218,7 @@ void consumer::warn_of_late_start(const rd_kafka_topic_partition_t& entry) {
                    "; set start to a time to read new partitions whole");
 }
 
-// librdkafka continues at its old offset in a topic that was recreated and refilled, and a commit would erase the evidence. So after any
+// librdkafka continues at its old offset in a topic that was recreated or restored, and a commit would erase the evidence. So after any
 // pause in committing, this checks that the group still has its offsets. False: it has lost some.
 bool consumer::verify_group_offsets() {
     if (has_lost_offsets_) return false;
@@ -230,16 +235,25 @@ bool consumer::verify_group_offsets() {
     }
     offsets_trusted_until_ = broker::clock::now() + offset_trust_period;
     for (const auto& entry : std::span(stored->elems, static_cast<std::size_t>(stored->cnt))) {
-        if (entry.offset >= 0) continue;
+        const partition& source = *partitions_.named(entry);
+        if (entry.offset >= 0 && entry.offset >= source.committed) continue;
         has_lost_offsets_ = true;
+        if (entry.offset >= 0) {
+            host().warning("topic \"", source.topic, "\", partition ", source.number, ": the group's offset went back from ",
+                           source.committed, " to ", entry.offset, "; reading continues there, so records may repeat");
+            continue;
+        }
+        // A restore can look the same, and transactions would not detect the repeats.
+        if (!transaction_) gaps_.note_late_commits(*stored, source.topic, partitions_);
         // While closing, the host takes no counts. The next assignment reports the gap then.
-        if (!is_stopping() && !why_closed()) gaps_.note_no_group_offset(*partitions_.named(entry));
+        if (!is_stopping() && !why_closed()) gaps_.note_no_group_offset(source);
     }
     return !has_lost_offsets_;
 }
 
 void consumer::require_same_topics() {
-    if (!verify_group_offsets()) throw sdk::disconnected("a topic was deleted; reconnecting to read its replacement from the beginning");
+    if (!verify_group_offsets())
+        throw sdk::disconnected("a topic was deleted or the cluster was restored; reconnecting to read what it has now");
 }
 
 void consumer::note_commit(broker::clock::time_point started) {

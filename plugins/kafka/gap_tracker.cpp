@@ -23,6 +23,7 @@ bool gap_tracker::has_marker(const partition& source) const {
 }
 
 void gap_tracker::note_group_offset(const partition& source) {
+    topics_[source.topic].late_commits.erase(source.number);
     const bool is_new = topics_[source.topic].with_offset.insert(source.number).second;
     if (!is_new) return;
     const std::filesystem::path marker = marker_of(source);
@@ -45,6 +46,19 @@ void gap_tracker::note_no_group_offset(const partition& source) {
     std::error_code ignored;
     const std::filesystem::path marker = marker_of(source);
     if (!marker.empty()) std::filesystem::remove_all(marker.parent_path(), ignored);
+}
+
+void gap_tracker::note_late_commits(const rd_kafka_topic_partition_list_t& stored, const std::string& topic, assignment& assigned) {
+    for (const auto& entry : elements(stored)) {
+        const bool is_ours = entry.offset > 0 && entry.offset == assigned.named(entry)->committed;
+        if (is_ours && topic == entry.topic) topics_[topic].late_commits[entry.partition] = entry.offset;
+    }
+}
+
+bool gap_tracker::resumes_at_late_commit(const partition& source) {
+    const auto& commits = topics_[source.topic].late_commits;
+    const auto commit = commits.find(source.number);
+    return commit != commits.end() && commit->second == source.resumed_at;
 }
 
 void gap_tracker::warn_of_new_group(const partition& source) {

@@ -21,6 +21,10 @@ public:
     void note_group_offset(const partition& source);
     // The group has no offset for the partition. That is a gap if it has had one.
     void note_no_group_offset(const partition& source);
+    // The topic was deleted, so the offsets of this input that `stored` still has for it were committed for the old topic.
+    void note_late_commits(const rd_kafka_topic_partition_list_t& stored, const std::string& topic, assignment& assigned);
+    // Until the next note_group_offset().
+    bool resumes_at_late_commit(const partition& source);
     // For a partition without an offset, where only the offsets prevent duplicates. Warns once.
     void warn_of_new_group(const partition& source);
     // Reading has moved from `expected` to `actual`, and the log now begins at `log_start`.
@@ -31,7 +35,7 @@ public:
 private:
     struct topic_history {
         std::set<std::int32_t> with_offset;
-        std::map<std::int32_t, std::int64_t> reported_until;
+        std::map<std::int32_t, std::int64_t> reported_until, late_commits;
         std::set<std::int32_t> restarted;  // the partitions that the last report of a restart covers
         broker::pace restart_age;
         bool was_recreated = false;

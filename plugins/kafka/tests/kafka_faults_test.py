@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import json
 import signal
+import socket
 import struct
 import threading
 import time
@@ -20,6 +21,7 @@ from kafka_exactly_once_test import ONCE
 from routes import LONG, file, numbers, route
 
 ORDERED = {"require": ["ordered"]}
+LONG_SESSION = [["session.timeout.ms", "60000"]]
 SMALL_BATCHES = [["batch.num.messages", "20"], ["compression.type", "none"]]
 
 
@@ -300,6 +302,33 @@ class Faults(exactly_once.Case):
             self.until(lambda lines=lines: set(lines[-2:]) <= set(self.lines()) and self.committed() == len(lines))
             self.assertEqual(sorted(self.lines()[-len(lines) :]), lines)
             self.assertEqual(self.status(running)["counts"], {"source_gaps": gaps})
+
+    def commit_as_member(self, offset):
+        """For partition 0. No client can commit for another member, so this is the request OffsetCommit, version 2."""
+        (group,) = admin.AdminClient(self.client).list_groups(self.name, timeout=bridge.PATIENCE)
+        name, member = (struct.pack(">h", len(text)) + text.encode() for text in (self.name, group.members[0].id))
+        request = struct.pack(">hhih", 8, 2, 1, -1) + name + struct.pack(">i", 1) + member  # the group's first generation
+        request += struct.pack(">qi", -1, 1) + name + struct.pack(">iiqh", 1, 0, offset, 0)
+        with socket.create_connection(("127.0.0.1", self.server.port), bridge.PATIENCE) as link, link.makefile("rb") as response:
+            link.sendall(struct.pack(">i", len(request)) + request)
+            self.assertEqual(response.read(int.from_bytes(response.read(4), "big"))[-2:], b"\0\0", "the error code")
+
+    def test_N01_a_late_commit_into_a_recreated_topic_skips_nothing(self):
+        running = self.reading(2, consumer_options=LONG_SESSION)
+        with self.frozen(running):
+            self.recreate([])
+            self.produce(numbers(30, 100), partition=0)
+            self.commit_as_member(5)
+        self.until(lambda: self.lines()[-1] == "129")
+        self.assertEqual(self.lines()[10:], numbers(30, 100))
+
+    def test_N01_a_group_whose_offset_is_restored_under_a_member_continues_there(self):
+        running = self.reading(1, consumer_options=LONG_SESSION)
+        with self.frozen(running):
+            self.commit_as_member(4)
+            self.produce(["10"])
+        self.until(lambda: self.lines()[-1] == "10")
+        self.assertEqual(self.lines(), numbers(10) + numbers(7, 4))
 
     def test_N01_a_recreated_topic_is_read_although_its_leader_epoch_is_lower(self):
         self.topic()
