@@ -22,6 +22,10 @@ def payment(number, amount=1):
 
 
 class Stamps(kafka_exactly_once_test.Case):
+    def source(self, **more):
+        """With the default session timeout, so that a stall causes no redelivery."""
+        return self.server.input(self.name, **more)
+
     def with_ids(self, lines, retention="1h", name="in"):
         self.append(lines, name)
         return file(name) | {"middlewares": [{"unique_id": {"id": "${payload:id}", "retention": retention}}]}
@@ -39,6 +43,7 @@ class Stamps(kafka_exactly_once_test.Case):
         return running
 
     def delete_topic(self, name):
+        self.until(lambda: self.is_stable(name))
         client = admin.AdminClient(self.client)
         client.delete_topics([name])[name].result(bridge.PATIENCE)
         self.until(lambda: name not in client.list_topics(timeout=10).topics)
@@ -238,7 +243,8 @@ class Stamps(kafka_exactly_once_test.Case):
         running = self.host(r=route(source, self.target(out), **ONCE))
         self.append(numbers(5, 5))
         self.assert_values(out, numbers(10))
-        self.until(lambda: any('"end":"20"' in path.read_text() for path in self.folder.rglob("marks.jsonl")))
+        self.await_mark(20)
+        self.until(lambda: all(self.is_stable(partition.name.removesuffix("-0")) for partition in partitions))
         self.server.stop("kill")
         for segment, content in backup.items():
             segment.write_bytes(content)
@@ -251,6 +257,7 @@ class Stamps(kafka_exactly_once_test.Case):
         self.append(numbers(20))
         running = self.host(r=route(file("in", mode="group_subscribe", group_id="g"), self.target(out), **ONCE))
         self.assert_values(out, numbers(20))
+        self.await_mark(50)
         self.server.stop("kill")
         (segment,) = self.server.folder.glob(f"*/{out}-0/*.log")
         segment.write_bytes(b"")
@@ -266,6 +273,7 @@ class Stamps(kafka_exactly_once_test.Case):
         topics = {name: self.topic(name) for name in sources}
         first = self.host("--drain", **{name: route(source, self.target(topics[name]), **ONCE) for name, source in sources.items()})
         self.assertEqual(first.end(), 0, first.text)
+        self.until(lambda: all(map(self.is_stable, topics.values())))
         self.server.stop("kill")
         for name in ("cut", "refilled", "within"):
             (segment,) = self.server.folder.glob(f"*/{topics[name]}-0/*.log")
@@ -289,6 +297,10 @@ class Stamps(kafka_exactly_once_test.Case):
         for topic, is_kept in keeps_time.items():
             self.reader.assign(self.partitions[topic])
             self.assertEqual(self.reader.poll(bridge.PATIENCE).timestamp()[1] == two_hours_ago, is_kept, topic)
+
+    def await_mark(self, size):
+        """The host knows that this many bytes of its file are committed."""
+        self.until(lambda: any(f'"end":"{size}"' in path.read_text() for path in self.folder.rglob("marks.jsonl")))
 
     def is_stable(self, topic):
         """No transaction is waiting for its marker."""
