@@ -236,8 +236,14 @@ bool jetstream::has_messages_of(const std::string& subject) {
 stream_info jetstream::require_stream(std::uint32_t side) {
     const std::string& name = *config_.stream;
     json_value info = request("STREAM.INFO." + name);
-    const bool is_new = number_at(info, "error.err_code") == JSStreamNotFoundErr;
-    if (is_new && !config_.browse) info = request("STREAM.CREATE." + name, stream_config());
+    bool is_new = number_at(info, "error.err_code") == JSStreamNotFoundErr;
+    if (is_new && !config_.browse) {
+        info = request("STREAM.CREATE." + name, stream_config());
+        is_new = !info.find("error");
+        // If another client creates it at the same time, the server can report that it overlaps with itself.
+        json_value existing = is_new ? json_value{} : request("STREAM.INFO." + name);
+        if (existing.find("config")) info = std::move(existing);
+    }
     require(info, "stream");
     stream_info stream = read_stream(info);
     stream.is_new = is_new;

@@ -269,6 +269,24 @@ class JetStream(broker_faults.Case):
         self.until(lambda: self.status(running)["delivered"] == 1)
         self.assertEqual(self.received(self.source()), ["x"])
 
+    def test_an_output_uses_a_stream_that_another_client_creates_at_the_same_time(self):
+        def lose_the_race(piece):
+            if b"PUB $JS.API.STREAM.CREATE." in piece:
+                self.create(max_msgs=10)
+            # The server reports an overlap instead of a used name only within a moment that a test cannot choose.
+            return piece.replace(b'"err_code":10058', b'"err_code":10065')
+
+        link = self.enterContext(Proxy())
+        link.target, link.rewrite = self.server.port, lose_the_race
+        self.send(["x"], self.server.output(self.name, url=self.server.url(port=link.port)))
+        stream = self.ask(lambda api: api.stream_info(self.name))
+        self.assertEqual((stream.config.max_msgs, stream.state.messages), (10, 1))
+
+    def test_an_output_stops_if_another_stream_has_its_subjects(self):
+        self.create()
+        running = self.send(["x"], self.server.output(self.name, stream=self.name + "-other"), code=1)
+        self.assertIn("subjects overlap with an existing stream", running.text)
+
 
 if __name__ == "__main__":
     bridge.main()
