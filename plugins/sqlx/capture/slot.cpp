@@ -23,6 +23,10 @@ std::vector<std::string> replication_command(postgres& replication, const std::s
     return cells;
 }
 
+bool has_publication(postgres& database, const std::string& name) {
+    return !database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << value{type::text, name}).empty();
+}
+
 // Decoding looks a publication up as of each change, so an older slot would fail on the changes from before it existed.
 void create_publication(const capture_config& with, postgres& database) {
     if (!with.create_publication)
@@ -66,10 +70,14 @@ std::shared_ptr<const std::string> claim_slot(const std::string& place, const ca
 }  // namespace
 
 bool prepare_publication(const capture_config& with, postgres& database) {
-    const bool is_missing =
-        database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << value{type::text, with.publication}).empty();
-    if (is_missing) create_publication(with, database);
-    return is_missing;
+    if (has_publication(database, with.publication)) return false;
+    try {
+        create_publication(with, database);
+    } catch (const sdk::failure& failed) {
+        if (failed.answer == sdk::status::disconnected || !has_publication(database, with.publication)) throw;
+        return false;  // another capture was faster
+    }
+    return true;
 }
 
 replication_slot::replication_slot(const sdk::context& made, const capture_config& with, capture_records& records)

@@ -20,13 +20,13 @@ void run_discarding_results(connection& database, const std::string& text) {
     if (mysql_errno(handle) != 0) throw sql_error(sdk::status::bad_config, mysql_error(handle));
 }
 
-// On PostgreSQL, IF NOT EXISTS fails once if another host creates the same object at that moment.
+// On PostgreSQL, IF NOT EXISTS and OR REPLACE fail once if another host creates the same object at that moment.
 void run_init_statement(connection& database, const std::string& text) {
     try {
         run_discarding_results(database, text);
     } catch (const sql_error& error) {
-        const bool exists = error.is_duplicate || has_any_part(error.what(), {"42P07", "42710"});
-        if (!exists || !has_any_part(lower_case(text), {"if not exists"})) throw;
+        const bool exists = error.is_duplicate || has_any_part(error.what(), {"42P06", "42P07", "42710"});
+        if (!exists || !has_any_part(lower_case(text), {"if not exists", "or replace"})) throw;
         run_discarding_results(database, text);
     }
 }

@@ -1,5 +1,6 @@
 """Change capture when the server stops or is replaced, and when the publication differs from what the route asks for."""
 
+import contextlib
 import glob
 import os
 import shutil
@@ -104,6 +105,18 @@ class Capture(Faults, Case):
         self.until(lambda: 3 in self.delivered())
         self.stop(running)
         self.assertEqual(self.gaps(running), 1)
+
+    def test_a_capture_uses_the_publication_that_another_creates_at_the_same_time(self):
+        self.sql("DROP PUBLICATION {t}")
+        with contextlib.closing(self.server.session()) as other:
+            other.cursor().execute(f"BEGIN; LOCK pg_publication IN SHARE MODE; CREATE PUBLICATION {self.name} FOR TABLE {self.name}")
+            running = self.host(r=route(self.source(create_publication=True, publication_tables=[self.name]), file("out")))
+            self.until(lambda: self.server.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query ~ '^CREATE PUB'"))
+            other.cursor().execute("COMMIT")
+        self.until_state(running)
+        self.sql("INSERT INTO {t} VALUES (1)")
+        self.until(lambda: self.delivered() == [1])
+        self.stop(running)
 
     def test_D06_a_table_that_a_migration_replaces_is_one_gap(self):
         running = self.capture_first_row(create_publication=True, publication_tables=[self.name])

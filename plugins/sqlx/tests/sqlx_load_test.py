@@ -1,5 +1,6 @@
 """Set-up statements (P08) and load_mode."""
 
+import contextlib
 import json
 import os
 
@@ -93,6 +94,15 @@ class Loads:
 
 class PostgreSql(Loads, Case):
     kind = databases.Postgres
+
+    def test_p08_a_function_that_another_host_creates_at_the_same_time_is_replaced(self):
+        statement = f"CREATE OR REPLACE FUNCTION {self.name}() RETURNS int LANGUAGE sql AS 'SELECT 1'"
+        with contextlib.closing(self.server.session()) as other:
+            other.cursor().execute(f"BEGIN; {statement}")
+            running = self.host("--drain", r=route(self.rows(2), self.target("append", init_statements=[statement])))
+            self.until(lambda: self.server.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"))
+            other.cursor().execute("COMMIT")
+        self.assertEqual((running.end(), self.stored()), (0, [1, 2]), running.text)
 
     def test_copy_is_a_part_of_the_load(self):
         self.assert_unchanged(self.rows(2, 3, 2), self.target(bulk_copy=True), "nothing was committed")
