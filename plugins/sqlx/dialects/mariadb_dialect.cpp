@@ -111,6 +111,30 @@ std::optional<std::string_view> overlong_json_number(std::string_view json) {
     return {};
 }
 
+// False: the server refuses named locks, as some cluster servers do.
+bool take_named_lock(connection& database, const std::string& name_sql) {
+    text_rows result;
+    try {
+        result = database.rows(database.sql(sdk::join("SELECT GET_LOCK(", name_sql, ", @@lock_wait_timeout)")));
+    } catch (const sql_error& failed) {
+        if (failed.answer == sdk::status::retry || failed.is_excessive) throw;
+        database.execute("DO 0");  // throws if the connection has failed
+        return false;
+    }
+    if (result.at(0).at(0) != "1") throw sdk::retry_later("another writer is still altering the table");
+    return true;
+}
+
+void run_and_restore(connection& database, const std::function<void()>& work, const std::string& restoration) {
+    try {
+        work();
+    } catch (const sdk::failure& failed) {
+        if (failed.answer != sdk::status::disconnected) database.execute(restoration);
+        throw;
+    }
+    database.execute(restoration);
+}
+
 class mariadb_rules final : public dialect {
 public:
     constexpr mariadb_rules() noexcept : dialect(mariadb_traits, mariadb_sql) {}
@@ -326,16 +350,23 @@ public:
         database.query(attributed);
     }
 
-    void without_foreign_key_checks(connection& database, const std::function<void()>& work) const override {
-        const std::string restoration = "SET foreign_key_checks = @mqb_checks";
-        database.execute("SET @mqb_checks = @@foreign_key_checks, foreign_key_checks = 0");
-        try {
+    // LOCK TABLES would need another privilege and block readers, so this takes a named lock, which only other bridges respect.
+    void run_checked_ddl(connection& database, const table_description& table, const std::function<void()>& check,
+                         const std::string& ddl) const override {
+        const auto work = [&] {
+            check();
+            run_ddl(database, ddl);
+        };
+        const std::string name = sdk::join("'mqb_alter_", broker::hex_of(sdk::id_from_text(table.location.text()).data()), '\'');
+        if (take_named_lock(database, name))
+            run_and_restore(database, work, sdk::join("DO RELEASE_LOCK(", name, ')'));
+        else
             work();
-        } catch (const sdk::failure& failed) {
-            if (failed.answer != sdk::status::disconnected) database.execute(restoration);
-            throw;
-        }
-        database.execute(restoration);
+    }
+
+    void without_foreign_key_checks(connection& database, const std::function<void()>& work) const override {
+        database.execute("SET @mqb_checks = @@foreign_key_checks, foreign_key_checks = 0");
+        run_and_restore(database, work, "SET foreign_key_checks = @mqb_checks");
     }
 
     ddl_error_cause cause_of_ddl_error(std::string_view message) const override {

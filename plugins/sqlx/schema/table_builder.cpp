@@ -348,7 +348,7 @@ void table_builder::apply(const table_description& table, const plan& steps, con
     }
 }
 
-// Another writer can add the same columns at the same time, so a refusal counts only if the table has gained none.
+// Another writer can add or widen the same columns at the same time, so a refusal counts only if the columns are as they were.
 table_description table_builder::alter(const sample& row) {
     for (;;) {
         const table_description table = database_.require_table(name_);
@@ -356,7 +356,7 @@ table_description table_builder::alter(const sample& row) {
             apply(table, plan_for(table, row.fields), row);
             return database_.require_table(name_);
         } catch (const sdk::failure& failed) {
-            if (failed.answer != sdk::status::rejected || database_.require_table(name_).columns.size() <= table.columns.size()) throw;
+            if (failed.answer != sdk::status::rejected || database_.require_table(name_).columns == table.columns) throw;
         }
     }
 }

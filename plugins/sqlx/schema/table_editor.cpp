@@ -49,7 +49,18 @@ void table_editor::add_column(const table_description& table, const new_column& 
 }
 
 void table_editor::widen_column(const table_description& table, const column& current, const sql_type& wider, const dialect& source) {
-    run(language_.widening_ddl(database_, table, current, wider, source));
+    const std::string ddl = language_.widening_ddl(database_, table, current, wider, source);
+    const auto check = [&] { require_same_type(table, current); };
+    report(ddl, [&] { language_.run_checked_ddl(database_, table, check, ddl); });
+}
+
+// The type that was wider than the described one can be narrower than a newer one, and the server would round the stored values.
+void table_editor::require_same_type(const table_description& table, const column& described) {
+    const std::optional<table_description> latest = database_.describe(table.location.text());
+    if (!latest) throw sdk::retry_later("the table ", table.sql_name, " is being altered");
+    const column* const found = latest->find(described.name);
+    if (found == nullptr || found->declared_type != described.declared_type)
+        throw sdk::rejected("another session has just altered the column ", broker::quoted(described.name), " of ", table.sql_name);
 }
 
 void table_editor::add_primary_key(const table_description& table, std::span<const std::string> names) {
@@ -97,8 +108,12 @@ void table_editor::run_unchecked(const std::string& ddl) {
 }
 
 void table_editor::run(const std::string& ddl) {
+    report(ddl, [&] { language_.run_ddl(database_, ddl); });
+}
+
+void table_editor::report(const std::string& ddl, const std::function<void()>& execution) {
     try {
-        language_.run_ddl(database_, ddl);
+        execution();
     } catch (const sql_error& failed) {
         if (failed.answer == sdk::status::disconnected || failed.answer == sdk::status::retry) throw;
         const std::string_view reason = failed.what();

@@ -58,6 +58,15 @@ void dialect::run_ddl(connection& database, const std::string& ddl) const {
     database.transaction([&] { database.execute(ddl); });
 }
 
+void dialect::run_checked_ddl(connection& database, const table_description& table, const std::function<void()>& check,
+                              const std::string& ddl) const {
+    database.transaction([&] {
+        database.execute("LOCK TABLE " + table.sql_name);
+        check();
+        database.execute(ddl);
+    });
+}
+
 void dialect::append_expiry_condition(statement& removal, std::string_view /*table*/, value now) const {
     removal << "expires_at <= " << now << " LIMIT 100000";
 }

@@ -216,6 +216,9 @@ public:
     // Adds the index that a foreign key needs in its parent.
     virtual std::string parent_index_ddl(const table_description& table, std::span<const std::string> names) const = 0;
     virtual void run_ddl(connection& database, const std::string& ddl) const;
+    // Calls `check` first, under a lock that keeps other writers from altering the table in between.
+    virtual void run_checked_ddl(connection& database, const table_description& table, const std::function<void()>& check,
+                                 const std::string& ddl) const;
     // The statements of `work` do not check the existing rows against foreign keys, if a setting of the session can prevent that.
     virtual void without_foreign_key_checks(connection& /*database*/, const std::function<void()>& work) const { work(); }
     virtual ddl_error_cause cause_of_ddl_error(std::string_view message) const = 0;

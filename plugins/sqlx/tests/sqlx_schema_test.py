@@ -1,12 +1,13 @@
 """Tables that the sqlx output creates and extends, and the values that it converts."""
 
+import contextlib
 import json
 import uuid
 from decimal import Decimal
 
 import bridge
 import databases
-from routes import Case, file
+from routes import Case, file, route
 
 
 def change(row, types, dialect="postgres", table="t", operation="insert", **definition):
@@ -170,6 +171,23 @@ class Servers(Tables):
         self.assert_rejected(self.write_rows([exact, *rounded], on_rounding="reject"), *[f'"{name}".*would round' for name in exact])
         self.assertEqual(len(self.rows()), 6)
 
+    def start_blocked_writer(self, row):
+        [(waiting,)] = self.server.sql(self.count_of_waiting_sessions)
+        target = self.server.table(self.name, columns="auto", auto_create_table=True)
+        running = self.host("--drain", r=route(self.append([json.dumps(row)], f"in{row['id']}"), target))
+        self.until(lambda: self.server.sql(self.count_of_waiting_sessions) == [(waiting + 1,)])
+        return running
+
+    def test_a_writer_does_not_narrow_the_column_that_another_has_just_widened(self):
+        self.create("id INT PRIMARY KEY, n INT")
+        with contextlib.closing(self.server.session()) as application:
+            application.cursor().execute("BEGIN")
+            application.cursor().execute(f"DELETE FROM {self.name}")
+            writers = [self.start_blocked_writer(row) for row in ({"id": 1, "n": 1.5}, {"id": 2, "n": 2**40})]
+        self.assertEqual([writer.end() for writer in writers], [0, 0])
+        self.assertEqual(self.rows(), [(1, 1.5), (2, 2**40)])
+        self.assertEqual([writer.text.count("ALTER TABLE") for writer in writers], [1, 0])
+
     def test_widening_keeps_the_other_attributes_of_a_column(self):
         self.create("id INT, n SMALLINT NOT NULL DEFAULT 7")
         running = self.write_rows([{"id": 1, "n": 0.1}, {"id": 2}, {"id": 3, "n": None}, {"id": 4, "n": "x"}], auto_create_table=True)
@@ -214,6 +232,16 @@ class Servers(Tables):
 class PostgreSql(Servers, Case):
     kind = databases.Postgres
     datetime = "TIMESTAMP"
+    count_of_waiting_sessions = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+
+    def test_widening_does_not_round_the_values_of_a_migration_that_it_waited_for(self):
+        self.create("id INT PRIMARY KEY, n INT")
+        self.server.sql(f"INSERT INTO {self.name} VALUES (1, 150)")
+        with contextlib.closing(self.server.session()) as migration:
+            migration.cursor().execute(f"BEGIN; ALTER TABLE {self.name} ALTER n TYPE numeric USING n / 100.0")
+            writer = self.start_blocked_writer({"id": 2, "n": 2**40})
+            migration.cursor().execute("COMMIT")
+        self.assertEqual((writer.end(), self.rows()), (0, [(1, 1.5), (2, 2**40)]))
 
     def test_migration_to_another_kind_of_type_gives_a_warning(self):
         self.assertIn("is boolean, but integer in the source", self.migrate(("boolean", True), ("integer", 1)).text)
@@ -275,6 +303,7 @@ class PostgreSql(Servers, Case):
 
 class MariaDb(Servers, Case):
     kind = databases.MariaDb
+    count_of_waiting_sessions = "SELECT count(*) FROM information_schema.processlist WHERE state RLIKE '(metadata|User) lock'"
 
     def test_migration_of_a_collation_keeps_keys_apart(self):
         keys = {"A": "utf8mb4_general_ci", "a": "utf8mb4_bin"}
