@@ -23,10 +23,6 @@ std::vector<std::string> replication_command(postgres& replication, const std::s
     return cells;
 }
 
-bool has_publication(postgres& database, const std::string& name) {
-    return !database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << value{type::text, name}).empty();
-}
-
 // Decoding looks a publication up as of each change, so an older slot would fail on the changes from before it existed.
 void create_publication(const capture_config& with, postgres& database) {
     if (!with.create_publication)
@@ -68,6 +64,10 @@ std::shared_ptr<const std::string> claim_slot(const std::string& place, const ca
 }
 
 }  // namespace
+
+bool has_publication(postgres& database, const std::string& name) {
+    return !database.rows(database.sql("SELECT 1 FROM pg_publication WHERE pubname = ") << value{type::text, name}).empty();
+}
 
 bool prepare_publication(const capture_config& with, postgres& database) {
     if (has_publication(database, with.publication)) return false;

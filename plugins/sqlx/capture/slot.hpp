@@ -10,6 +10,7 @@
 
 namespace mqb::sqlx {
 
+bool has_publication(postgres& database, const std::string& name);
 // Creates the publication if the configuration says so, and returns whether it did. Throws bad_config if it is missing.
 bool prepare_publication(const capture_config& with, postgres& database);
 

@@ -4,6 +4,7 @@
 #include "capture/access.hpp"
 #include "capture/replication_stream.hpp"
 #include "capture/session.hpp"
+#include "capture/slot.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 #include <mqb/sdk/source_metadata.hpp>
@@ -37,8 +38,7 @@ public:
             database_ = open_capture_session(settings_, url, postgres::role::reader, query_cancellation_);
         });
         settings_.status_interval_ms = static_cast<int>(status_interval(*database_, settings_).count());
-        statement publication = database_->sql("SELECT 1 FROM pg_publication WHERE pubname = ");
-        if (database_->rows(publication << value{type::text, settings_.publication}).empty())
+        if (!has_publication(*database_, settings_.publication))
             throw sdk::bad_config("the publication ", broker::quoted(settings_.publication), " does not exist; run the route first");
         selection_.emplace(host_, settings_, *database_);
         load_tables();

@@ -50,16 +50,16 @@ void table_editor::add_column(const table_description& table, const new_column& 
 
 void table_editor::widen_column(const table_description& table, const column& current, const sql_type& wider, const dialect& source) {
     const std::string ddl = language_.widening_ddl(database_, table, current, wider, source);
-    const auto check = [&] { require_same_type(table, current); };
+    const auto check = [&] { require_unchanged(table, current); };
     report(ddl, [&] { language_.run_checked_ddl(database_, table, check, ddl); });
 }
 
 // The type that was wider than the described one can be narrower than a newer one, and the server would round the stored values.
-void table_editor::require_same_type(const table_description& table, const column& described) {
+void table_editor::require_unchanged(const table_description& table, const column& described) {
     const std::optional<table_description> latest = database_.describe(table.location.text());
     if (!latest) throw sdk::retry_later("the table ", table.sql_name, " is being altered");
     const column* const found = latest->find(described.name);
-    if (found == nullptr || found->declared_type != described.declared_type)
+    if (found == nullptr || *found != described)
         throw sdk::rejected("another session has just altered the column ", broker::quoted(described.name), " of ", table.sql_name);
 }
 

@@ -27,7 +27,7 @@ public:
     table_description create(const std::string& name, std::span<const new_column> definitions, std::span<const std::string> key,
                              std::span<const foreign_key> references = {});
     void add_column(const table_description& table, const new_column& added);
-    // `source` is the dialect that the column's values come from. Refuses a column whose type is no longer that of `current`.
+    // `source` is the dialect that the column's values come from. Refuses a column that has changed since `current` described it.
     void widen_column(const table_description& table, const column& current, const sql_type& wider, const dialect& source);
     void add_primary_key(const table_description& table, std::span<const std::string> names);
     // Adds the index that a foreign key needs in its parent, unless a unique key serves.
@@ -44,7 +44,7 @@ public:
 private:
     std::string column_sql(const new_column& added);
     void create_schema(const std::string& name);
-    void require_same_type(const table_description& table, const column& described);
+    void require_unchanged(const table_description& table, const column& described);
     // Logs the statement that `execution` runs, or explains its error.
     void report(const std::string& ddl, const std::function<void()>& execution);
 

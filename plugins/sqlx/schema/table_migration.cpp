@@ -123,7 +123,12 @@ void table_migration::allow_null(const column& current) {
 }
 
 void table_migration::widen(const column& current, const sql_type& wider, const dialect& source) {
-    editor_.widen_column(table_, current, wider, source);
+    try {
+        editor_.widen_column(table_, current, wider, source);
+    } catch (const sdk::failure& failed) {
+        if (failed.answer != sdk::status::rejected || database_.require_table(table_.location.text()).columns == table_.columns) throw;
+        throw sdk::retry_later(failed.what());
+    }
     refresh();
 }
 

@@ -61,7 +61,8 @@ void dialect::run_ddl(connection& database, const std::string& ddl) const {
 void dialect::run_checked_ddl(connection& database, const table_description& table, const std::function<void()>& check,
                               const std::string& ddl) const {
     database.transaction([&] {
-        database.execute("LOCK TABLE " + table.sql_name);
+        // This only takes the lock. LOCK TABLE needs other privileges than the statement, and refuses a foreign table.
+        database.execute(sdk::join("ALTER TABLE ", table.sql_name, " DROP CONSTRAINT IF EXISTS mqb_none"));
         check();
         database.execute(ddl);
     });

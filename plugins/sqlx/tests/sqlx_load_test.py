@@ -104,6 +104,10 @@ class PostgreSql(Loads, Case):
             other.cursor().execute("COMMIT")
         self.assertEqual((running.end(), self.stored()), (0, [1, 2]), running.text)
 
+    def test_p08_an_error_within_a_transaction_is_named(self):
+        statement = f"BEGIN; CREATE OR REPLACE VIEW {self.name}_v AS SELECT 1; CREATE TABLE {self.name} (id INT); COMMIT"
+        self.assert_unchanged(self.rows(2), self.target("append", init_statements=[statement]), "already exists")
+
     def test_copy_is_a_part_of_the_load(self):
         self.assert_unchanged(self.rows(2, 3, 2), self.target(bulk_copy=True), "nothing was committed")
 
