@@ -297,9 +297,9 @@ class PostgreSql(Servers, Case):
 
     def test_the_owner_of_an_append_only_table_widens_it(self):
         self.create("id INT, n INT")
-        self.server.sql(f"CREATE USER {self.name}", f"ALTER TABLE {self.name} OWNER TO {self.name}")
+        self.server.sql(f"CREATE ROLE {self.name}", f"ALTER TABLE {self.name} OWNER TO {self.name}")
         self.server.sql(f"REVOKE UPDATE, DELETE, TRUNCATE ON {self.name} FROM {self.name}")
-        self.write_rows([{"id": 1, "n": 1.5}], auto_create_table=True, url=self.server.url(user=self.name))
+        self.write_rows([{"id": 1, "n": 1.5}], auto_create_table=True, url=self.server.url() + f"?options=-crole%3D{self.name}")
         self.assertEqual(self.rows(), [(1, 1.5)])
 
     def test_a_missing_privilege_fails_the_route(self):
