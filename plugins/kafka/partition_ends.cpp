@@ -137,8 +137,10 @@ void partition_ends::verify_contents(const record_map& overtaken, const config& 
 
 void partition_ends::report_loss(const mirror::partition_id& partition, std::optional<std::int64_t> first_offset) {
     const std::string start = first_offset ? std::to_string(*first_offset) : "up";
+    const std::string_view doubt =
+        first_offset.value_or(0) > 0 ? ", and perhaps earlier ones" : "";  // later writes may have filled lost offsets
     host_.warning("exactly_once: the target has lost confirmed records, as after a restore, an unclean election or a deletion: topic \"",
-                  partition.first, "\", partition ", partition.second, ", offsets ", start, " to ", committed_.at(partition).offset,
+                  partition.first, "\", partition ", partition.second, ", offsets ", start, " to ", committed_.at(partition).offset, doubt,
                   ". Unless the route reads them again by itself, rewind the input and set a new exactly_once_scope, ",
                   "which also repeats the other messages since then");
     committed_.erase(partition);

@@ -11,6 +11,15 @@ namespace {
 
 constexpr std::string_view unknown_topic_id = "AAAAAAAAAAAAAAAAAAAAAA";  // as from brokers without ids
 
+bool is_known(std::string_view topic_id) { return !topic_id.empty() && topic_id != unknown_topic_id; }
+
+bool is_recreated(const topic_extents& extents, const std::string& topic, std::string_view former_id) {
+    const auto found = extents.find(topic);
+    if (found == extents.end()) return false;
+    const std::string& id = found->second.full_id;
+    return is_known(id) && is_known(former_id) && id != former_id;
+}
+
 }  // namespace
 
 copy_witness::history copy_witness::history::of(const sdk::commit_mark& mark) {
@@ -89,7 +98,8 @@ void copy_witness::save(const std::string& source_topic, std::int32_t partition,
     mark.log = partition_log{source_topic, partition}.name();
     mark.incarnation = target_.mirror->target_of(source_topic);
     mark.end = static_cast<std::uint64_t>(copies.offsets.last_run().source_end());
-    if (copies.reused_offset < 0 || copies.topic_id.empty()) copies.topic_id = topic_ids_[mark.incarnation];
+    const bool can_learn_id = copies.topic_id == unknown_topic_id && copies.reused_offset < 0;
+    if (copies.topic_id.empty() || can_learn_id) copies.topic_id = topic_ids_[mark.incarnation];
     const std::string runs = copies.offsets.encode(max_map_bytes);
     copies.offsets = offset_map::decode(runs).value_or(offset_map());  // frees the runs that were left out
     mark.note = sdk::join(copies.topic_id, ' ', copies.reused_offset, ' ', runs);
@@ -124,6 +134,7 @@ std::vector<std::optional<sdk::mark_loss>> copy_witness::find_losses(std::span<c
         const std::int64_t confirmed_end = copies.offsets.last_run().target_end();
         std::int64_t kept_end = extents ? end_of_partition(*extents, topic, source->number) : confirmed_end;
         if (copies.reused_offset >= 0) kept_end = std::min(kept_end, copies.reused_offset);
+        if (extents && is_recreated(*extents, topic, copies.topic_id)) kept_end = 0;
         if (kept_end >= confirmed_end) continue;
         const std::int64_t resume = copies.offsets.source_end_at(kept_end);
         host_.warning("the target has lost confirmed records, as after a restore, an unclean election or a deletion: topic \"", topic,

@@ -8,7 +8,8 @@
 
 namespace mqb::kafka::mirror {
 
-// The evidence is a partition that ends before a confirmed copy, or gives out its offset again. Retention and compaction do neither.
+// The evidence is a topic with a new id, or a partition that ends before a confirmed copy or gives out its offset again.
+// Retention and compaction cause none of these.
 // A loss stops the route if the topic has kept its id. Otherwise it is only reported, because topics are also deleted on purpose.
 // The input is never moved back: the target cannot skip repeats, and another instance may have written behind the loss. Threads: one.
 class copy_witness {

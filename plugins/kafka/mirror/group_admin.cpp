@@ -149,8 +149,9 @@ topic_extents group_admin::find_topics(const std::set<std::string>& names) {
         std::size_t partitions = 0;
         rd_kafka_TopicDescription_partitions(description, &partitions);
         const std::vector<std::int64_t> zeros(partitions);
-        const auto id = rd_kafka_Uuid_least_significant_bits(rd_kafka_TopicDescription_topic_id(description));
-        topics[rd_kafka_TopicDescription_name(description)] = {std::to_string(id), zeros, zeros};
+        const rd_kafka_Uuid_t* const uuid = rd_kafka_TopicDescription_topic_id(description);
+        const auto id = rd_kafka_Uuid_least_significant_bits(uuid);
+        topics[rd_kafka_TopicDescription_name(description)] = {std::to_string(id), zeros, zeros, rd_kafka_Uuid_base64str(uuid)};
     }
 #else
     for (const std::string& name : names) {

@@ -20,6 +20,7 @@ using group_offsets = std::map<partition_id, group_offset>;
 struct topic_extent {
     std::string id;                          // changes when the topic is recreated, if the broker and librdkafka have topic ids
     std::vector<std::int64_t> starts, ends;  // by partition
+    std::string full_id = {};                // as from fetch_topic_id(); empty if librdkafka has none
 };
 using topic_extents = std::map<std::string, topic_extent>;
 

@@ -242,6 +242,22 @@ class Mirror(Clusters):
         self.until(is_reported)
         running.wait_for('"lossy", partition 0, offsets 0 to')
 
+    def test_X01_a_recreated_target_has_lost_every_copy_although_it_has_records(self):
+        counts = {"refilled.partly": 2, "refilled.beyond": 5}
+        for topic in (*counts, "refilled.never"):
+            self.fill(topic, b"1", b"2", b"3")
+        route = self.route(r"^refilled\..*")
+        self.drain(route)
+        for topic, count in counts.items():
+            self.b.admin.delete_topics([topic])[topic].result()
+            self.until(lambda topic=topic: topic not in self.b.topics())
+            self.b.create(topic)
+            self.b.produce(topic, *[{"value": b"other"}] * count)
+            self.a.produce(topic, {"value": b"4"})
+        losses = re.findall(r'lost confirmed records.*"(.+)", partition 0, (offsets \d+ to \d+).* (offset \d+)', self.drain(route).text)
+        self.assertCountEqual(losses, [(topic, "offsets 0 to 2", "offset 0") for topic in counts])
+        self.assertNotIn("has lost", self.drain(route).text)
+
     def test_X01_a_truncated_target_stops_the_mirror_until_the_loss_is_accepted(self):
         """One restart of the broker serves three routes. In `cut`, the source's offsets are one above the target's."""
         for topic in ("cut", "live", "expired"):
