@@ -350,10 +350,12 @@ public:
         database.query(attributed);
     }
 
-    // LOCK TABLES would need another privilege and block readers, so this takes a named lock, which only other bridges respect.
+    // LOCK TABLES would need another privilege and block readers. So this takes a named lock, which only other bridges respect, and
+    // waits for a running migration with an empty ALTER TABLE. One that starts during the check is not noticed.
     void run_checked_ddl(connection& database, const table_description& table, const std::function<void()>& check,
                          const std::string& ddl) const override {
         const auto work = [&] {
+            database.execute("ALTER TABLE " + table.sql_name);
             check();
             run_ddl(database, ddl);
         };

@@ -49,8 +49,16 @@ void table_editor::add_column(const table_description& table, const new_column& 
 }
 
 void table_editor::widen_column(const table_description& table, const column& current, const sql_type& wider, const dialect& source) {
-    const std::string ddl = language_.widening_ddl(database_, table, current, wider, source);
-    const auto check = [&] { require_unchanged(table, current); };
+    redefine_column(table, current, [&] { return language_.widening_ddl(database_, table, current, wider, source); });
+}
+
+void table_editor::redefine_column(const table_description& table, const column& current, const std::function<std::string()>& make_ddl) {
+    const std::string ddl = make_ddl();
+    const auto check = [&] {
+        require_unchanged(table, current);
+        // MySQL's statement also repeats attributes that the description lacks, such as the comment.
+        if (make_ddl() != ddl) throw sdk::retry_later("the table ", table.sql_name, " is being altered");
+    };
     report(ddl, [&] { language_.run_checked_ddl(database_, table, check, ddl); });
 }
 

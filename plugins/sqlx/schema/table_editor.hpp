@@ -27,8 +27,10 @@ public:
     table_description create(const std::string& name, std::span<const new_column> definitions, std::span<const std::string> key,
                              std::span<const foreign_key> references = {});
     void add_column(const table_description& table, const new_column& added);
-    // `source` is the dialect that the column's values come from. Refuses a column that has changed since `current` described it.
+    // `source` is the dialect that the column's values come from.
     void widen_column(const table_description& table, const column& current, const sql_type& wider, const dialect& source);
+    // For a statement that names the column's type. Like widen_column(), it refuses a column that has changed since `current` described it.
+    void redefine_column(const table_description& table, const column& current, const std::function<std::string()>& make_ddl);
     void add_primary_key(const table_description& table, std::span<const std::string> names);
     // Adds the index that a foreign key needs in its parent, unless a unique key serves.
     void index_referenced_columns(const table_description& table, std::span<const std::string> names);

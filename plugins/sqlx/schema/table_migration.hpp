@@ -42,6 +42,8 @@ public:
 
 private:
     void alter(std::string_view clause);
+    void redefine(const column& current, const std::function<std::string()>& make_ddl);
+    void edit_column(const std::function<void()>& edit);
     void rebuild(const table_description& wanted);
     void rebuild_with(const column& changed);
     bool has_referrers() const;

@@ -1,10 +1,12 @@
 """A mirror's tables follow the source's catalog, and `check` and the cut-over compare them with it."""
 
+import concurrent.futures
 import json
 import unittest
 
 import bridge
 import databases
+import mysql_migration
 import routes
 import servers
 from mirror_test import MySql, Postgres
@@ -161,6 +163,15 @@ class ToMySql(EachTarget, Mirror):
     @classmethod
     def setUpClass(cls):
         cls.source, cls.target = cls.postgres, cls.mysql
+
+    def test_allowing_null_does_not_round_the_values_of_a_migration_that_it_waited_for(self):
+        self.copy("CREATE TABLE @t (id int PRIMARY KEY, n int NOT NULL, exact decimal(20,2) NOT NULL DEFAULT 1.5)")
+        self.migrate("CREATE TABLE t (id int PRIMARY KEY, n int NOT NULL)", "INSERT INTO t VALUES (1, 1)")
+        clauses = "DROP n, CHANGE exact n decimal(20,2) NOT NULL"
+        with concurrent.futures.ThreadPoolExecutor() as pool, mysql_migration.running(self, self.target, f"{self.name}_t", clauses):
+            run = pool.submit(self.migrate, "ALTER TABLE t DROP n", "INSERT INTO t VALUES (2)")
+        run.result()
+        self.assert_rows("SELECT id, n FROM @t", (1, 1.5), (2, None))
 
 
 class ToSqlite(EachTarget, Mirror):

@@ -7,6 +7,7 @@ from decimal import Decimal
 
 import bridge
 import databases
+import mysql_migration
 from routes import Case, file, route
 
 
@@ -310,7 +311,24 @@ class PostgreSql(Servers, Case):
 
 class MariaDb(Servers, Case):
     kind = databases.MariaDb
-    count_of_waiting_sessions = "SELECT count(*) FROM information_schema.processlist WHERE state RLIKE '(metadata|User) lock'"
+    count_of_waiting_sessions = mysql_migration.WAITING_SESSIONS
+
+    def widen_during(self, clauses):
+        self.create("id INT PRIMARY KEY, n INT, exact DECIMAL(20,2) DEFAULT 1.5")
+        target = self.server.table(self.name, columns="auto", auto_create_table=True)
+        self.host(r=route(self.append([json.dumps({"id": 1, "n": 1})]), target))
+        self.until(self.rows)
+        with mysql_migration.running(self, self.server, self.name, clauses):
+            self.append([json.dumps({"id": 2, "n": 2**40})])
+        self.until(lambda: len(self.rows()) == 2)
+
+    def test_widening_does_not_round_the_values_of_a_migration_that_it_waited_for(self):
+        self.widen_during("DROP n, CHANGE exact n DECIMAL(20,2)")
+        self.assertEqual(self.rows(), [(1, 1.5), (2, 2**40)])
+
+    def test_widening_keeps_the_comment_of_a_migration_that_it_waited_for(self):
+        self.widen_during("MODIFY n INT COMMENT 'cents'")
+        self.assertRegex(self.server.sql(f"SHOW CREATE TABLE {self.name}")[0][1], "bigint.* COMMENT 'cents'")
 
     def test_migration_of_a_collation_keeps_keys_apart(self):
         keys = {"A": "utf8mb4_general_ci", "a": "utf8mb4_bin"}
