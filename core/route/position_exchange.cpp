@@ -20,7 +20,7 @@ bool is_destination_of(const endpoint_definition& root, const endpoint_definitio
 }
 
 boost::json::object position_report_in(std::string_view json) {
-    boost::json::error_code invalid;
+    boost::system::error_code invalid;
     boost::json::value parsed = boost::json::parse(json, invalid);
     return parsed.is_object() ? std::move(parsed.get_object()) : boost::json::object{};
 }
