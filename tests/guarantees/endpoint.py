@@ -46,6 +46,7 @@ class Endpoint:
     keeps_last_value_only = False
     accepts_when_full = False  # it slows the writer down instead
     extra_repeats = 0  # messages that the input may redeliver besides those in flight
+    request_factor = 1  # on the limit of requests during an outage, if an attempt takes several calls
     oversize = 3 * SIZE_LIMIT  # bytes of a message that the output cannot deliver
     stops_at_gap = None  # a pattern for the error, if the input stops the route instead of counting a gap
     requires = ()  # of the route

@@ -195,7 +195,8 @@ def endure_outage(cell):
     seconds = time.monotonic() - started
     cell.assertFalse(cell.has_ended(), "the host has ended")
     cell.assertLess(cell.link.connections - connections, 30 + 30 * seconds, "connections during the outage")
-    cell.assertLess(cell.link.requests - requests, 200 + 200 * seconds, "requests during the outage")
+    limit = cell.endpoint.request_factor * (200 + 200 * seconds)
+    cell.assertLess(cell.link.requests - requests, limit, "requests during the outage")
 
 
 def is_troubled(status):

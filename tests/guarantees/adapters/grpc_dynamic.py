@@ -71,6 +71,7 @@ class Unary(Method):
 class ClientStream(Unary):
     method = "Load"
     shape = "stream_unary"
+    request_factor = 2  # a failed batch of 10 is halved down to one message, which takes four calls
     is_atomic = True
 
     def apply_in_part(self):
