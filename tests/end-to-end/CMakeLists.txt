@@ -87,6 +87,9 @@ foreach(entry IN ITEMS
         set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT MQB_SANITIZED=1)
     endif()
 endforeach()
+if(TEST e2e.shape_faults)
+    set_tests_properties(e2e.shape_faults PROPERTIES TIMEOUT 3600) # its long form takes over five minutes
+endif()
 
 mqb_add_python_test(e2e.edition_commands end-to-end/edition_commands_test.py Reference Copy)
 mqb_add_python_test(e2e.stale_values end-to-end/stale_values_test.py PLUGINS clickhouse http_bulk mongodb sqlx)
