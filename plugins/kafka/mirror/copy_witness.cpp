@@ -3,6 +3,7 @@
 #include "../partition_log.hpp"
 #include "../topic_id.hpp"
 
+#include <algorithm>
 #include <sstream>
 
 namespace mqb::kafka::mirror {
@@ -10,6 +11,7 @@ namespace mqb::kafka::mirror {
 namespace {
 
 constexpr std::string_view unknown_topic_id = "AAAAAAAAAAAAAAAAAAAAAA";  // as from brokers without ids
+constexpr std::string_view refill_caveat = ", or further back if another producer has written to the partition since the loss";
 
 bool is_known(std::string_view topic_id) { return !topic_id.empty() && topic_id != unknown_topic_id; }
 
@@ -43,8 +45,11 @@ void copy_witness::open(const client& producer) {
     witness_.verify(check);
     const std::optional<sdk::position_report> report = sdk::decode_report(witness_.serve("{}", check));
     if (!report || report->gaps.empty()) return;
+    const bool is_partial =
+        std::ranges::any_of(report->gaps, [](const sdk::position_gap& gap) { return gap.begin != sdk::log_position{}; });
     throw sdk::bad_config(report->loss, ". ", report->remedy,
-                          ". To copy them again, also move the input's group back to the first position of each range");
+                          ". To copy them again, also move the input's group back to the first position of each range",
+                          is_partial ? refill_caveat : "");
 }
 
 void copy_witness::serve(const client& producer) {
@@ -137,9 +142,10 @@ std::vector<std::optional<sdk::mark_loss>> copy_witness::find_losses(std::span<c
         if (extents && is_recreated(*extents, topic, copies.topic_id)) kept_end = 0;
         if (kept_end >= confirmed_end) continue;
         const std::int64_t resume = copies.offsets.source_end_at(kept_end);
+        const std::string_view caveat = resume > 0 ? refill_caveat : "";
         host_.warning("the target has lost confirmed records, as after a restore, an unclean election or a deletion: topic \"", topic,
                       "\", partition ", source->number, ", offsets ", kept_end, " to ", confirmed_end - 1,
-                      ". To copy them again, move the stopped route's group back to offset ", resume);
+                      ". To copy them again, move the stopped route's group back to offset ", resume, caveat);
         identify(topic, producer);
         if (copies.topic_id != unknown_topic_id && copies.topic_id == topic_ids_[topic])
             loss.emplace().resume = static_cast<std::uint64_t>(resume);

@@ -287,7 +287,10 @@ class Mirror(Clusters):
         self.assertEqual(self.b.values("cut"), [b"1", b"2"])
 
         self.a.produce("cut", {"value": b"5"})
-        self.assertIn("kafka:cut/0 after position 3 up to 5", drain("cut", code=1))
+        report = drain("cut", code=1)
+        self.assertIn("kafka:cut/0 after position 3 up to 5", report)
+        self.assertIn("back to offset 3, or further back if another producer has written", report)
+        self.assertIn("of each range, or further back if another producer has written", report)
         (time,) = set(re.findall('accept_loss_until: "(.+?)"', drain("cut", code=1)))
         routes["cut"]["output"]["kafka"]["accept_loss_until"] = time
         drain("cut")
