@@ -70,7 +70,7 @@ capture::stream capture::watch(value token) const {
 
 // A query uses the collation of its collection, and a change stream does not.
 void capture::read_collation() try {
-    const document listed = client_->read({{"listCollections", 1}, {"filter", document{{"name", config_.collection}}}});
+    const document listed = client_->list_collection(config_.collection);
     collation_ = document{{"collation", listed["cursor.firstBatch.0.options.collation"]}};
 } catch (const server_error& failed) {
     if (failed.code != codes::unauthorized) throw;

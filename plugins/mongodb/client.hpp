@@ -53,6 +53,8 @@ public:
     // How many have matched.
     std::int64_t update_all(const std::string& in, const document& filter, const document& change) const;
     void delete_all(const std::string& in, const document& filter) const;
+    // The reply to listCollections: `cursor.firstBatch.0` describes the collection, if it exists.
+    document list_collection(const std::string& name) const { return read({{"listCollections", 1}, {"filter", document{{"name", name}}}}); }
     void create_index(const std::string& in, const document& keys, value expires_after = {}) const;
     // Throws bad_config where a user is logged in and has not all of these actions.
     void require_actions(const std::string& in, std::initializer_list<std::string_view> actions) const;

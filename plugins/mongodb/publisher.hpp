@@ -37,6 +37,7 @@ private:
     client& server() { return client_ ? *client_ : client_.emplace(pool_, config_.database); }
     void end_turn() noexcept;
     void prepare_collection(const std::string& name);
+    void warn_if_uncapped(const std::string& name);
     const std::string& collection_of(sdk::message_view message);
     void add_to(bulk& documents, const std::string& collection, broker::ticket number, value stored);
     void write_remainder(const std::string& collection, std::span<const broker::ticket> tickets);
@@ -60,7 +61,7 @@ private:
     config config_;
     const bool keeps_order_;
     changes::placeholder_watch placeholders_;  // for the writes that `mapper_` does not see
-    bool has_warned_of_changes_ = false, has_warned_of_wrapping_ = false;
+    bool has_warned_of_changes_ = false, has_warned_of_wrapping_ = false, has_warned_of_cap_ = false;
     broker::destination collections_{host(), "collection", config_.collection};
     broker::destination_cache<bool> prepared_{config_.max_destinations};
     const std::string replies_ = config_.collection + "_replies";

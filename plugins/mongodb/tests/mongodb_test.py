@@ -164,6 +164,15 @@ class MongoDb(contract.Contract, routes.Case):
         self.drain(file("in", format="text"), self.raw("-capped", capped_size_bytes=4096, id_field="${metadata:k}-${payload:a}"))
         self.assertEqual((self.db[self.name + "-capped"].options()["capped"], self.db[self.name + "-capped"].find_one()), (True, {"_id": "v-1", "a": 1}))
 
+    def test_a_cap_that_an_existing_collection_lacks_is_reported(self):
+        self.append(['{"a":1}'])
+        self.db.create_collection(self.name + "-plain")
+        self.db.create_collection(self.name + "-capped", capped=True, size=8192)
+        for suffix, warnings in (("-plain", 1), ("-capped", 0), ("-new", 0)):
+            log = self.drain(file("in"), self.raw(suffix, capped_size_bytes=4096)).text
+            self.assertEqual(log.count("capped_size_bytes has no effect"), warnings, log)
+            self.assertEqual(self.db[self.name + suffix].count_documents({}), 1)
+
     def answers(self, lines, key, **fields):
         self.write("out", "")
         self.send(lines, {"request": {"to": self.raw(**fields), "forward_to": file("out", format="text")}})
