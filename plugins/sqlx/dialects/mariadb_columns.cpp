@@ -28,7 +28,7 @@ std::string column_attributes(connection& database, const table_description& tab
     const std::size_t found = definition.find(start);
     if (found == std::string::npos)
         throw sdk::rejected("cannot read the definition of the column ", broker::quoted(current.name), " of ", table.sql_name,
-                            "; widen it with ALTER TABLE");
+                            "; change it with ALTER TABLE");
     const std::size_t begin = found + start.size();
     std::string attributes = definition.substr(begin, definition.find('\n', begin) - begin);
     if (attributes.ends_with(',')) attributes.pop_back();
@@ -53,13 +53,17 @@ std::string attributes_for_type(std::string_view attributes, const sql_type& wid
     return result;
 }
 
+std::string modifying_ddl(const connection& database, const table_description& table, const column& current, std::string_view definition) {
+    return sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", database.language.quote(current.name), ' ', definition);
+}
+
 }  // namespace
 
 std::string mariadb_widening_ddl(connection& database, const table_description& table, const column& current, const sql_type& wider) {
     require_no_foreign_key(database, table, current, wider);
     const sql_type collated = current.collation.empty() ? database.language.with_exact_collation(database, wider) : wider;
     const std::string attributes = attributes_for_type(column_attributes(database, table, current), collated);
-    return sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", database.language.quote(current.name), ' ', collated.sql(), attributes);
+    return modifying_ddl(database, table, current, collated.sql() + attributes);
 }
 
 std::string mariadb_nullable_ddl(connection& database, const table_description& table, const column& current) {
@@ -67,8 +71,20 @@ std::string mariadb_nullable_ddl(connection& database, const table_description& 
     std::string attributes = column_attributes(database, table, current);
     if (const std::size_t start = attributes.find(constraint); start != std::string::npos)
         attributes.replace(start, constraint.size(), " NULL");
-    return sdk::join("ALTER TABLE ", table.sql_name, " MODIFY ", database.language.quote(current.name), ' ', current.declared_type,
-                     attributes);
+    return modifying_ddl(database, table, current, current.declared_type + attributes);
+}
+
+std::string mariadb_numbering_ddl(connection& database, const table_description& table, const column& current) {
+    const std::string attributes = column_attributes(database, table, current);
+    return modifying_ddl(database, table, current, sdk::join(current.declared_type, " AUTO_INCREMENT", attributes));
+}
+
+std::string mariadb_column_comment(connection& database, const table_description& table, const column& current) {
+    statement search = database.sql("SELECT column_comment FROM information_schema.columns WHERE table_schema = ");
+    search << value{type::text, table.location.schema} << " AND table_name = " << value{type::text, table.location.name}
+           << " AND column_name = " << value{type::text, current.name};
+    const text_rows comments = database.rows(search);
+    return comments.empty() ? "" : comments[0][0];
 }
 
 }  // namespace mqb::sqlx

@@ -54,8 +54,9 @@ struct table_handover {
         const bool is_within_mariadb = model.source.server == changes::origin::mysql && database.language == mariadb_dialect();
         if (is_within_mariadb && facts != nullptr && facts->default_sql.starts_with("nextval(")) return;  // it is a standalone sequence
         const bool is_numbered = facts != nullptr && facts->next_value.has_value();
+        std::optional<std::string> refusal;
         if (is_numbered && !target.has_default && target.kind == type::integer && model.policy.widens_columns)
-            refusal_of([&] { migration.add_numbering(target); });
+            refusal = refusal_of([&] { migration.add_numbering(target); });
         const column* const current = migration.table().find(target.name);
         if (current == nullptr) throw outdated_table_error();
         const std::string source_next = is_numbered ? *facts->next_value : "";
@@ -67,6 +68,8 @@ struct table_handover {
             findings.push_back({finding_level::note, std::move(text)});
         } else if (is_numbered) {
             missing.push_back("a sequence for " + broker::quoted(target.name));
+            if (refusal)
+                findings.push_back({finding_level::note, sdk::join("cannot number ", broker::quoted(target.name), ": ", *refusal)});
         }
     }
 

@@ -173,6 +173,23 @@ class ToMySql(EachTarget, Mirror):
         run.result()
         self.assert_rows("SELECT id, n FROM @t", (1, 1.5), (2, None))
 
+    def test_the_cut_over_keeps_the_comment_of_a_key_that_it_numbers(self):
+        self.copy("CREATE TABLE @t (id int PRIMARY KEY COMMENT 'order number')")
+        self.migrate("CREATE TABLE t (id serial PRIMARY KEY)", "INSERT INTO t DEFAULT VALUES")
+        self.command("verify", "--cut-over")
+        self.assertIn("AUTO_INCREMENT COMMENT 'order number'", self.copy("SHOW CREATE TABLE @t")[0][1])
+
+    def test_a_column_of_a_new_type_keeps_its_comment(self):
+        self.copy(r"CREATE TABLE @t (id int PRIMARY KEY, n text COMMENT 'it''s a \ b')")
+        self.migrate("CREATE TABLE t (id int PRIMARY KEY, n text)", "INSERT INTO t VALUES (1, '1')")
+        self.migrate("ALTER TABLE t ALTER n TYPE int USING n::int", "INSERT INTO t VALUES (2, 2)")
+        search = "SELECT data_type, column_comment FROM information_schema.columns WHERE table_name = '@t' AND column_name = 'n'"
+        self.assert_rows(search, ("int", r"it's a \ b"))
+
+    def test_the_cut_over_says_why_it_cannot_number_a_column(self):
+        self.migrate("CREATE TABLE t (id int PRIMARY KEY, n serial)", "INSERT INTO t VALUES (1)")
+        self.assertIn('cannot number "n": it is not the whole primary key', self.command("verify", "--cut-over"))
+
 
 class ToSqlite(EachTarget, Mirror):
     numbered_key = "INTEGER PRIMARY KEY AUTOINCREMENT"
