@@ -55,7 +55,7 @@ void publisher::prepare_collection(const std::string& name) {
         if (config_.capped_size_bytes) server().write({{"create", name}, {"capped", true}, {"size", *config_.capped_size_bytes}});
     } catch (const server_error& failed) {
         if (failed.code != codes::namespace_exists) throw;
-        warn_if_uncapped(name);
+        check_existing_cap(name);
     }
     if (config_.ttl_seconds) server().create_index(name, {{"created_at", 1}}, *config_.ttl_seconds);
     if (!config_.request_reply) return;
@@ -63,14 +63,18 @@ void publisher::prepare_collection(const std::string& name) {
     server().create_index(replies_, {{"created_at", 1}}, config_.ttl_seconds.value_or(life_of_replies));
 }
 
-void publisher::warn_if_uncapped(const std::string& name) try {
+void publisher::check_existing_cap(const std::string& name) try {
     if (has_warned_of_cap_ || config_.looks_up()) return;
     const document listed = server().list_collection(name);
     const value collection = listed["cursor.firstBatch.0"];
-    if (!collection.exists() || collection["options.capped"].exists()) return;
+    if (!collection.exists()) return;
+    const std::int64_t size = collection["options.size"].number();
+    const bool is_capped = collection["options.capped"].exists();
+    if (is_capped && size >= *config_.capped_size_bytes) return;  // a larger cap loses nothing, and servers round sizes up
     has_warned_of_cap_ = true;
-    host().warning("capped_size_bytes has no effect, because the collection ", broker::quoted(name),
-                   " exists without a cap; remove the option, or write to a collection that does not exist yet");
+    const std::string cap = is_capped ? sdk::join("with a cap of only ", size, " bytes") : "without a cap";
+    host().warning("capped_size_bytes has no effect, because the collection ", broker::quoted(name), " exists ", cap,
+                   "; remove the option, or write to a collection that does not exist yet");
 } catch (const server_error&) {
     // Writing needs no right to list collections, and the next write reports an outage.
 }

@@ -37,7 +37,7 @@ private:
     client& server() { return client_ ? *client_ : client_.emplace(pool_, config_.database); }
     void end_turn() noexcept;
     void prepare_collection(const std::string& name);
-    void warn_if_uncapped(const std::string& name);
+    void check_existing_cap(const std::string& name);
     const std::string& collection_of(sdk::message_view message);
     void add_to(bulk& documents, const std::string& collection, broker::ticket number, value stored);
     void write_remainder(const std::string& collection, std::span<const broker::ticket> tickets);

@@ -168,8 +168,10 @@ class MongoDb(contract.Contract, routes.Case):
         self.append(['{"a":1}'])
         self.db.create_collection(self.name + "-plain")
         self.db.create_collection(self.name + "-capped", capped=True, size=8192)
-        for suffix, warnings in (("-plain", 1), ("-capped", 0), ("-new", 0)):
-            log = self.drain(file("in"), self.raw(suffix, capped_size_bytes=4096)).text
+        self.db.create_collection(self.name + "-smaller", capped=True, size=4096.0)
+        self.db.create_collection(self.name + "-rounded", capped=True, size=5000)
+        for suffix, warnings in (("-plain", 1), ("-smaller", 1), ("-rounded", 0), ("-capped", 0), ("-new", 0)):
+            log = self.drain(file("in"), self.raw(suffix, capped_size_bytes=5000)).text
             self.assertEqual(log.count("capped_size_bytes has no effect"), warnings, log)
             self.assertEqual(self.db[self.name + suffix].count_documents({}), 1)
 
