@@ -146,7 +146,8 @@ pinned_default rule_runner::pin_of(const std::string& name, const node& former) 
     const property* const option = find_dotted(against_, name);
     if (!option) return pin;
     const std::size_t start = name.rfind('.') + 1;
-    const schema& map = start == 0 ? against_ : find_dotted(against_, name.substr(0, start - 1))->what;
+    const property* const parent = start == 0 ? nullptr : find_dotted(against_, name.substr(0, start - 1));
+    const schema& map = parent ? parent->what : against_;
     const std::optional<respelled_option> spelling = common_spelling(map, *option, former, context_.side);
     if (!spelling) return pin;
     pin.option = name.substr(0, start) + spelling->key;
