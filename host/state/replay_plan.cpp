@@ -5,6 +5,7 @@
 #include "core/route/dead_letter_expiry.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/state/letter_stamp.hpp"
+#include "host/state/state_server.hpp"
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
