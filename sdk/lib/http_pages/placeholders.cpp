@@ -8,6 +8,9 @@
 
 #include <curl/curl.h>
 
+#include <memory>
+#include <utility>
+
 namespace mqb::http_pages {
 
 namespace {
