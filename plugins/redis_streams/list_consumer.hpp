@@ -6,6 +6,7 @@
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
+#include <mqb/sdk/promises.hpp>
 
 #include <set>
 

@@ -5,6 +5,7 @@
 #include "sql/scanner.hpp"
 
 #include <numeric>
+#include <utility>
 
 namespace mqb::sqlx {
 
