@@ -79,10 +79,15 @@ MQB_BINARY=$host MQB_TEST_PLUGINS=$installed MQB_TEST_BUILD=$build PYTHONPATH=$t
   python3 -B "$tree/tests/format-plugin/format_plugin_test.py" >"$work/framed.log" 2>&1 || fail "the example format" "$work/framed.log"
 ok "the example format builds, and works in file, object_store and http"
 
-# The examples of the first release, unchanged, and one source that includes every header which that release installed.
+# The examples of the first release, unchanged, and sources that include every header which it and 4fd0147c installed.
 cp -r "$tree/tests/old-plugins/v1/examples" "$work/embed"
 sed 's/.*/#include <&>/' "$tree/tests/old-plugins/v1/installed-headers.txt" >"$work/embed/headers.cpp"
 (cd "$tree/tests/old-plugins/v1/include" && find mqb -type f | sed 's/.*/#include <&>/') >"$work/embed/sdk_headers.cpp"
+released_sdk=$tree/tests/old-data/4fd0147c-sdk.tar.gz
+{
+  tar -xOf "$released_sdk" cmake/installed-headers.txt | grep -o '^[a-z][^ ]*'
+  tar -tf "$released_sdk" | grep -oP '/include/\K.*\.h(pp)?$'
+} | sed 's/.*/#include <&>/' >"$work/embed/headers_of_4fd0147c.cpp"
 cat >"$work/embed/CMakeLists.txt" <<'EOT'
 cmake_minimum_required(VERSION 3.25)
 project(released LANGUAGES C CXX)
@@ -90,7 +95,7 @@ add_subdirectory(embed-direct)
 add_subdirectory(embed-endpoint)
 add_subdirectory(embed-route)
 find_package(mqbridge 0.1 REQUIRED)
-add_library(headers OBJECT headers.cpp sdk_headers.cpp)
+add_library(headers OBJECT headers.cpp sdk_headers.cpp headers_of_4fd0147c.cpp)
 target_link_libraries(headers PRIVATE mqb::embedding)
 EOT
 cmake -S "$work/embed" -B "$work/embed/build" -G Ninja -DCMAKE_PREFIX_PATH="$work/prefix" >"$work/embed.log" 2>&1 &&

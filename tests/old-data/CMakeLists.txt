@@ -5,10 +5,15 @@ foreach(plugin IN ITEMS file mongodb object_store)
 endforeach()
 mqb_add_python_test(e2e.old_checkpoints_sqlx old-data/old_checkpoints_test.py -k test_sqlx -k test_postgres_cdc PLUGINS sqlx)
 
-# write_samples.py made the samples of 02685801. Each class of a suite has those of one plugin.
+# write_samples.py made the samples. Each class of a suite has those of one plugin, and runs once for each of `releases`.
 function(mqb_add_sample_test name suite classes)
-    mqb_add_python_test(e2e.old_samples_${name} old-data/old_${suite}_test.py ${classes} ${ARGN})
+    foreach(release IN LISTS releases)
+        mqb_add_python_test(e2e.old_samples_${name}_${release} old-data/old_${suite}_test.py ${classes} ${ARGN}
+            ENVIRONMENT MQB_RELEASE=${release})
+    endforeach()
 endfunction()
+
+set(releases 02685801 4fd0147c)
 mqb_add_sample_test(host files Host)
 mqb_add_sample_test(file files File PLUGINS file)
 mqb_add_sample_test(sqlite files Sqlite PLUGINS sqlite)
@@ -34,9 +39,21 @@ mqb_add_sample_test(mongodb_tokens sources MongoDb PLUGINS mongodb)
 mqb_add_sample_test(nats_stamps sources Nats PLUGINS nats sqlx)
 mqb_add_sample_test(redis_stamps sources Redis PLUGINS redis_streams sqlx)
 
+list(REMOVE_ITEM releases 02685801)
+mqb_add_sample_test(journal state Journal)
+mqb_add_sample_test(disk_buffer state DiskBuffer PLUGINS sqlite)
+mqb_add_sample_test(backup state Backup PLUGINS window)
+mqb_add_sample_test(state_server state Server PLUGINS sqlx window)
+mqb_add_sample_test(sqlx_tables mirrors "SqliteTarget;PostgresTarget" PLUGINS sqlx)
+mqb_add_sample_test(clickhouse_tables mirrors ClickHouseTarget PLUGINS clickhouse sqlx)
+mqb_add_sample_test(file_parts parts FileParts PLUGINS file)
+mqb_add_sample_test(object_parts parts "ObjectRanges;ObjectIndex" PLUGINS object_store)
+mqb_add_sample_test(command children Children PLUGINS command)
+mqb_add_sample_test(examples examples Examples PLUGINS ${MQB_EVERY_PLUGIN})
+
 mqb_add_python_test(e2e.old_options_host old-data/old_options_test.py ENVIRONMENT MQB_DESCRIBED=host)
-foreach(plugin IN ITEMS admin amqp amqp1 association avro aws cache clickhouse compression connect copybook dir_spool encryption etcd file grpc
-        http http_bulk ibmmq json_schema kafka kubernetes line_protocol memory messageq mongodb mqtt nats object_store otel pack parquet
-        redis_streams schema_registry split sqlite sqlx timer unique_id websocket window xml zeromq)
+foreach(plugin IN ITEMS admin amqp amqp1 association avro aws cache clickhouse command compression connect copybook dir_spool encryption etcd file
+        grpc http http_bulk ibmmq json_schema kafka kubernetes line_protocol memory messageq mongodb mqtt nats object_store otel pack parquet
+        protobuf redis_streams schema_registry socket split sqlite sqlx timer unique_id websocket window xml zeromq)
     mqb_add_python_test(e2e.old_options_${plugin} old-data/old_options_test.py PLUGINS ${plugin} ENVIRONMENT MQB_DESCRIBED=${plugin})
 endforeach()

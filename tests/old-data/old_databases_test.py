@@ -17,6 +17,19 @@ from samples import BY_ID, HERE, ONCE, through
 KEEP_IDS = "UPDATE mqb_exactly_once_ids SET expires_ms = expires_ms + 2000000000000"  # by 63 years
 
 
+def dump_postgres(server):
+    """The statements that create all tables and rows."""
+    statements = []
+    for (table,) in server.sql("SELECT tablename::text FROM pg_tables WHERE schemaname = 'public'"):
+        parts = server.sql(f"""SELECT quote_ident(attname) || ' ' || format_type(atttypid, atttypmod) FROM pg_attribute
+            WHERE attrelid = '{table}'::regclass AND attnum > 0 ORDER BY attnum""")
+        parts += server.sql(f"SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = '{table}'::regclass")
+        statements.append(f"CREATE TABLE {table} ({', '.join(part for (part,) in parts)})")
+        rows = server.sql(f"SELECT quote_literal(r::text) FROM {table} r")
+        statements += [f"INSERT INTO {table} SELECT ({row}::{table}).*" for (row,) in rows]
+    return statements
+
+
 class Sqlite(samples.Case):
     target = {"sqlx": {"url": "sqlite://data.db", "table": "t", "columns": "auto"}}  # noqa: RUF012
 
@@ -116,15 +129,7 @@ class Postgres(SqlServer, samples.Case):
         self.server.sql("DROP SCHEMA public CASCADE", "CREATE SCHEMA public")
 
     def dump(self):
-        statements = []
-        for (table,) in self.server.sql("SELECT tablename::text FROM pg_tables WHERE schemaname = 'public'"):
-            parts = self.server.sql(f"""SELECT quote_ident(attname) || ' ' || format_type(atttypid, atttypmod) FROM pg_attribute
-                WHERE attrelid = '{table}'::regclass AND attnum > 0 ORDER BY attnum""")
-            parts += self.server.sql(f"SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = '{table}'::regclass")
-            statements.append(f"CREATE TABLE {table} ({', '.join(part for (part,) in parts)})")
-            rows = self.server.sql(f"SELECT quote_literal(r::text) FROM {table} r")
-            statements += [f"INSERT INTO {table} SELECT ({row}::{table}).*" for (row,) in rows]
-        return statements
+        return dump_postgres(self.server)
 
     def capture(self):
         self.server.sql("CREATE PUBLICATION p FOR TABLE t")

@@ -1,4 +1,4 @@
-"""`describe --json` still has every option, type, default and enum value of the release 02685801, for the plugin in MQB_DESCRIBED."""
+"""`describe --json` still has every option, type, default and enum value of each release, for the plugin in MQB_DESCRIBED."""
 
 import gzip
 import json
@@ -7,7 +7,7 @@ import pathlib
 
 import bridge
 
-DESCRIPTIONS = pathlib.Path(__file__).with_name("describe-02685801.json.gz")
+DESCRIPTIONS = sorted(pathlib.Path(__file__).parent.glob("describe-*.json.gz"))
 EQUAL = ("kind", "default", "const", "media_type")
 MAY_GROW = ("sides", "type", "enum", "x-mqb-aliases")
 NESTED = ("schema", "items", "additionalProperties")
@@ -43,9 +43,10 @@ def losses(old, new, path):
 
 class Options(bridge.Case):
     def test_nothing_was_removed_or_redefined(self):
-        released = json.loads(gzip.decompress(DESCRIPTIONS.read_bytes()))[os.environ["MQB_DESCRIBED"]]
+        releases = [json.loads(gzip.decompress(path.read_bytes())) for path in DESCRIPTIONS]
+        released = [entry for release in releases for entry in release.get(os.environ["MQB_DESCRIBED"], {}).items()]
         self.assertTrue(released)
-        for name, description in released.items():
+        for name, description in released:
             done = self.bridge("describe", name, "--json")
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(list(losses(description, json.loads(done.stdout), name)), [])

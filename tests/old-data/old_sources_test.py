@@ -16,7 +16,8 @@ TABLE = {"sqlx": {"url": "sqlite://data.db", "table": "t", "columns": "auto"}}
 
 
 class Case(samples.Case):
-    archive = samples.Case.archive.with_name("02685801-sources.tar.gz")
+    if samples.RELEASE == "02685801":
+        archive = samples.Case.archive.with_name("02685801-sources.tar.gz")
 
 
 class Amqp1(Case):

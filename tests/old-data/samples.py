@@ -1,4 +1,4 @@
-"""The base of tests that open what the release 02685801 stored. Each test has one sample: a directory in the archive.
+"""The base of tests that open what the release in MQB_RELEASE stored. Each test has one sample: a directory in its archive.
 
 A test passes the function that writes its sample to `restore`. That function runs only for write_samples.py, with the release's program."""
 
@@ -14,8 +14,10 @@ from unittest import mock
 import bridge
 import routes
 
+RELEASE = os.environ["MQB_RELEASE"]
 # The scratch directory as the program sees it, under a name that is the same on every machine.
 HERE = "/proc/self/cwd"
+SCRATCH = "@SCRATCH@"  # stands for its real path in a sample
 BY_ID = {"unique_id": {"id": "${payload:id}"}}
 ONCE = {"require": ["exactly_once"]}
 
@@ -40,7 +42,8 @@ def fnv1a_64(data):
 
 
 class Case(routes.Case):
-    archive = pathlib.Path(__file__).with_name("02685801.tar.gz")
+    archive = pathlib.Path(__file__).with_name(f"{RELEASE}.tar.gz")
+    settings = {}  # noqa: RUF012  # the top-level keys of the route file
 
     def restore(self, write, sample=None):
         """Unpacks the files that `write` left in the scratch directory, and returns its result. `sample` borrows another test's."""
@@ -49,13 +52,21 @@ class Case(routes.Case):
             if sample:
                 self.skipTest("has no sample of its own")
             self.write("result.json", json.dumps(write()))
+            self.replace_in_host_records(str(self.folder), SCRATCH)
             transient = shutil.ignore_patterns("route.json", "summary.json", "out", "admin.sock", "*-shm")
             shutil.copytree(self.folder, pathlib.Path(staging, name), ignore=transient)
             self.skipTest("wrote the sample")
         subprocess.run(
             ["tar", "--extract", "--no-same-owner", "--strip-components=1", "--file", self.archive, name], cwd=self.folder, check=True
         )
+        self.replace_in_host_records(SCRATCH, str(self.folder))
         return json.loads((self.folder / "result.json").read_text())
+
+    def replace_in_host_records(self, old, new):
+        """The host records route files and buffers by their absolute paths."""
+        for path in (self.folder / "state/readers.json", self.folder / "state/buffers"):
+            if path.exists():
+                path.write_text(path.read_text().replace(old, new))
 
     @contextlib.contextmanager
     def in_sixty_years(self):
@@ -69,6 +80,8 @@ class Case(routes.Case):
         """Runs one route with the state directory `state`. The default output is the file `out`, which starts empty."""
         self.write("out", "")
         definition = {name: routes.route(source, target or routes.file("out"), **more)}
+        if self.settings:
+            definition = self.settings | {"routes": definition}
         running = self.start("run", self.write("route.json", json.dumps(definition)), *options)
         running.state = "state"
         return running

@@ -2,7 +2,12 @@
 
 /usr/bin/python3 tests/old-data/write_samples.py BUILD COMMIT [SUITE]
 
-An archive is never rewritten. With SUITE, the script writes only COMMIT-SUITE.tar.gz, with the samples of old_SUITE_test.py."""
+An archive is never rewritten. With SUITE, the script writes only COMMIT-SUITE.tar.gz, with the samples of old_SUITE_test.py.
+Two more archives come from `git archive --format=tar.gz COMMIT PATH…`. Write them first:
+
+COMMIT-examples.tar.gz  'examples/*.yaml'
+COMMIT-sdk.tar.gz       plugin-api/include sdk/include sdk/template cmake/installed-headers.txt
+"""
 
 import gzip
 import json
@@ -15,7 +20,7 @@ import tarfile
 import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
-SUITES = ("files", "databases", "brokers", "kafka", "sources")
+SUITES = ("files", "databases", "brokers", "kafka", "sources", "state", "mirrors", "parts", "children", "examples")
 
 
 def descriptions(build):
@@ -34,11 +39,12 @@ def descriptions(build):
     return {plugin: {name: query("describe", name, "--json") | {"file": None} for name in sorted(types)} for plugin, types in names.items()}
 
 
-def run_suites(build, suites, staging):
+def run_suites(build, commit, suites, staging):
     environment = os.environ | {
         "MQB_BINARY": str(build / "bin/mqbridge"),
         "MQB_TEST_PLUGINS": str(build / "plugins"),
         "MQB_TEST_BUILD": str(build),
+        "MQB_RELEASE": commit,
         "MQB_WRITE_SAMPLES": str(staging),
         "PYTHONPATH": ":".join(str(HERE.parent / name) for name in ("end-to-end", "brokers", "web")),
     }
@@ -48,7 +54,7 @@ def run_suites(build, suites, staging):
 
 def pack(staging, target):
     def anonymous(entry):
-        if entry.isfile():
+        if entry.isfile() and not entry.name.endswith("/backup"):  # a checksum covers the path of its route file
             content = (staging / entry.name).read_bytes()
             assert b"mqb-e2e-" not in content, f"{entry.name} contains the path of its scratch directory"
         entry.uid = entry.gid = 0
@@ -60,17 +66,17 @@ def pack(staging, target):
             archive.add(sample, sample.name, filter=anonymous)
 
 
-def write_archive(build, suites, name):
+def write_archive(build, commit, suites, name):
     with tempfile.TemporaryDirectory() as scratch:
-        run_suites(build, suites, pathlib.Path(scratch))
+        run_suites(build, commit, suites, pathlib.Path(scratch))
         pack(pathlib.Path(scratch), HERE / f"{name}.tar.gz")
 
 
 def main(build, commit, suite=None):
     if suite:
-        write_archive(build, [suite], f"{commit}-{suite}")
+        write_archive(build, commit, [suite], f"{commit}-{suite}")
         return
-    write_archive(build, SUITES, commit)
+    write_archive(build, commit, SUITES, commit)
     with gzip.open(HERE / f"describe-{commit}.json.gz", "xt") as target:
         json.dump(descriptions(build), target)
 

@@ -43,6 +43,20 @@ class OldPlugins(bridge.Case):
         once = {"deduplication": {"store": {"mortal": {"real": {"old": {}}}}, "key": "${payload:n}", "ttl_seconds": 600}}
         self.assert_copies(file("in") | {"middlewares": [once]}, file("out"), duplicates=300)
 
+    def test_the_template_of_4fd0147c_as_input_and_output(self):
+        self.assert_copies({"starter": {"path": "in"}}, {"starter": {"path": "out"}})
+
+    def test_the_template_of_4fd0147c_runs_its_route_and_keeps_its_position(self):
+        for name in ("routes.yaml", "in.txt"):
+            shutil.copy(OLD.parent / "starter" / name, self.folder)
+        for expected in ((self.folder / "in.txt").read_text(), ""):
+            done = self.bridge("run", "routes.yaml", "--strict", "--plugin", OLD / "libmqb_starter.so")
+            self.assertEqual((done.returncode, done.stdout), (0, expected), done.stderr)
+
+    def test_the_surface_of_the_template_of_4fd0147c_is_read(self):
+        described = self.bridge("describe", "starter", "--plugin", OLD / "libmqb_starter.so")
+        self.assertIn("Reads and writes the lines of a file.", described.stdout)
+
     def test_the_table_of_needs_is_read(self):
         # A copy of the program finds no other plugins. Hashing them all takes minutes under a sanitizer.
         command = [shutil.copy(bridge.BINARY, self.folder), "plugins", "--plugin", OLD / "libmqb_old.so"]

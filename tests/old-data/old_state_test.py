@@ -1,0 +1,143 @@
+"""Samples of the journal, disk buffers, backups and the state server's table."""
+
+import base64
+import json
+import shutil
+
+import bridge
+import databases
+import samples
+from old_databases_test import dump_postgres
+from routes import file
+from samples import HERE
+
+MESSAGES = [
+    {"message_id": "01900000-0000-7000-8000-000000000001", "payload": '{"name":"Zoë"}', "metadata": {"tenant": "€"}},
+    {"message_id": "01900000-0000-7000-8000-000000000002", "payload_base64": "AP/+gA==", "metadata": {"tenant": "b"}},
+    {"message_id": "01900000-0000-7000-8000-000000000003", "payload": "x" * 100_000, "metadata": {"tenant": "c"}},
+]
+
+
+class Journal(samples.Case):
+    settings = {"journal": {}}  # noqa: RUF012
+
+    def test_entries(self):
+        steps = [{"name": "paid", "filter": "total != 0"}, {"transform": {"expression": "{total: number(total)}"}}]
+        totals = {"é": 1, "unpaid": 0, "broken": "x"}
+
+        def entries(key):
+            return self.query("trace", key)["entries"]
+
+        def write():
+            with self.in_sixty_years():
+                self.finish(self.feed(*({"id": key, "total": total} for key, total in totals.items())), steps=steps, trace_key="id")
+            return [entries(key)[0] for key in totals]
+
+        released = self.restore(write)
+        self.finish(self.feed({"id": "é", "total": 2}, name="new"), steps=steps, trace_key="id")
+        self.assertEqual([entry["outcome"] for entry in released], ["delivered", "filtered", "dead_lettered"])
+        for before in released:
+            (now,) = (entry for entry in entries(before["key"]) if entry["time"] == before["time"])
+            self.assertEqual({name: now[name] for name in before}, before)
+        self.assertEqual(len(entries("é")), 2)
+
+
+def envelope_of(message):
+    """Without the metadata that readers add."""
+    return message | {"metadata": message["metadata"]["tenant"]}
+
+
+class DiskBuffer(samples.Case):
+    def test_backlog(self):
+        """The buffer has delivered one message, and holds the others."""
+        buffer = {"path": "buffer", "max_age": "36500d"}
+        forwarding = {"disk_buffer": buffer | {"to": file("out", format="normal")}}
+
+        def write():
+            self.assertEqual(len(self.finish(self.feed("delivered", name="first"), forwarding)), 1)
+            self.finish(self.feed(*MESSAGES) | file("in", format="normal"), {"disk_buffer": buffer})
+
+        self.restore(write)
+        *backlog, new = map(json.loads, self.finish(self.feed(4, name="new"), forwarding))
+        self.assertEqual(list(map(envelope_of, backlog)), list(map(envelope_of, MESSAGES)))
+        self.assertEqual((new["payload"], self.gaps), ("4", 0))
+        self.assert_continues({"disk_buffer": buffer})
+
+
+class WindowRoute(samples.Case):
+    """A route with a checkpoint, a store and a dead letter."""
+
+    def count_events(self, *times):
+        window = {"size": "1m", "time": "at", "fields": {"n": "count"}, "partitions": 1, "idle_timeout": "0s", "on_drain": "keep"}
+        source = file(f"{HERE}/in", mode="group_subscribe", group_id="g", position_in_state_dir=True)
+        self.feed(*({"at": time and f"2020-03-01T{time}Z"} for time in times))
+        lines = self.finish(source, steps=[{"window": window | {"store": "windows"}}])
+        return [json.loads(line)["n"] for line in lines]
+
+    def open_window(self):
+        self.assertEqual(self.count_events("10:00:01", "10:00:02", None), [])
+
+    def assert_window_continues(self):
+        self.assertEqual(self.count_events("10:00:03", "10:05:00", "10:05:00"), [3])
+        self.assertNotRegex(self.log, "vanished|abandon")
+        (letter,) = self.query("dlq", "list", "route.json")
+        shown = self.query("dlq", "show", letter["id"], "route.json")
+        self.assertEqual(base64.b64decode(shown["payload_base64"]), b'{"at":null}')
+
+    def run_state_command(self, action, *options):
+        done = self.bridge("state", action, "route.json", *options)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+
+class Backup(WindowRoute):
+    def test_directory(self):
+        def write():
+            self.open_window()
+            self.run_state_command("backup", "--to", "backup")
+            for name in ("state", "windows"):
+                shutil.rmtree(self.folder / name)
+            return (self.folder / "route.json").read_text()
+
+        self.write("route.json", self.restore(write))
+        self.run_state_command("restore", "--from", "backup")
+        self.assert_window_continues()
+
+
+class Server(WindowRoute):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(databases.Postgres())
+        cls.settings = {"state": {"url": cls.server.url(), "deployment": "shop"}}
+
+    def setUp(self):
+        super().setUp()
+        self.server.sql("DROP TABLE IF EXISTS mqb_state")
+
+    def open_window(self):
+        """The host does not wait long for the removal of its registration."""
+        super().open_window()
+        self.server.sql("DELETE FROM mqb_state WHERE table_name = 'hosts'")
+
+    def test_table(self):
+        def write():
+            self.open_window()
+            shutil.rmtree(self.folder / "state")
+            return dump_postgres(self.server)
+
+        self.server.sql(*self.restore(write))
+        self.assert_window_continues()
+
+    def test_backup(self):
+        def write():
+            self.open_window()
+            self.run_state_command("backup", "--to", "backup")
+            shutil.rmtree(self.folder / "state")
+            return json.loads((self.folder / "route.json").read_text())["routes"]
+
+        self.write("route.json", json.dumps(self.settings | {"routes": self.restore(write)}))
+        self.run_state_command("restore", "--from", "backup")
+        self.assert_window_continues()
+
+
+if __name__ == "__main__":
+    bridge.main()
