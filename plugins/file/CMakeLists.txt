@@ -1,6 +1,7 @@
 # file: one file as a source or a target of messages.
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 find_package(ZLIB REQUIRED)
+mqb_add_room(sdk/lib/files)
 mqb_add_room(sdk/lib/formats)
 add_library(file_parts OBJECT
     checkpoint/group_position.cpp checkpoint/place_table.cpp checkpoint/position_command.cpp checkpoint/read_mark.cpp
@@ -13,8 +14,8 @@ add_library(file_parts OBJECT
     whole/output.cpp whole/part_series.cpp whole/progress_command.cpp whole/progress_table.cpp whole/single_file.cpp
     input/path_tree.cpp whole/timed_series.cpp checkpoint/incarnation.cpp checkpoint/incarnation_table.cpp input/record_stamps.cpp
     input/gap_finder.cpp input/change_watcher.cpp input/idle_wait.cpp whole/arrivals.cpp whole/message_output.cpp whole/removal.cpp
-    whole/late_writes.cpp)
-target_link_libraries(file_parts PUBLIC mqb::formats Boost::json ZLIB::ZLIB)
+    whole/late_writes.cpp checkpoint/content_epochs.cpp)
+target_link_libraries(file_parts PUBLIC mqb::files mqb::formats Boost::json ZLIB::ZLIB)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 

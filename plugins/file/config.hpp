@@ -51,6 +51,7 @@ struct config : format_options {
     std::optional<std::uint64_t> max_message_bytes;
     std::optional<std::uint32_t> stable_for_ms;
     bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false, keep_empty_lines = false;
+    bool detect_replacement = false;
     std::string checkpoint_directory;    // not an option: the consumer sets it
     bool lacks_state_directory = false;  // likewise
     std::uint64_t fsync_interval_ms = 1000, max_open_files = 64;
@@ -201,6 +202,11 @@ struct config : format_options {
                 .consumer_only()
                 .uri_query()
                 .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message."),
+            sdk::option("detect_replacement", &config::detect_replacement)
+                .by_default(false)
+                .consumer_only()
+                .doc("Keeps a checksum of each file in the state directory, so that another file at the same path gets its own "
+                     "`mqb.src.file_epoch`. It is on by default if the output has `name_by: source_position`."),
             sdk::option("compression", &config::compression)
                 .value("none")
                 .value("gzip")

@@ -23,3 +23,4 @@ mqb_add_python_test(chaos.kill_packed_file kill_packed_file_test.py PLUGINS file
 mqb_add_python_test(chaos.kill_rotation kill_rotation_test.py PLUGINS file)
 mqb_add_python_test(e2e.file_whole file_whole_test.py Whole PLUGINS file)
 mqb_add_python_test(chaos.kill_whole_files file_whole_test.py Kills PLUGINS file amqp)
+mqb_add_python_test(e2e.file_written_positions brokers/written_positions_test.py LocalToFiles PLUGINS file)

@@ -66,7 +66,7 @@ mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws SQLite::SQL
             login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp record_stamper.cpp
             stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp
             stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp topic_id.cpp offset_marks.cpp rewind_plan.cpp
-            partition_ends.cpp fetch_limits.cpp)
+            partition_ends.cpp fetch_limits.cpp replaced_topics.cpp)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(offset_map)

@@ -41,6 +41,7 @@ struct config : broker::settings, broker::header_settings {
     std::uint32_t max_destinations, max_uncommitted;
     std::optional<std::uint32_t> uncommitted_ceiling;
     bool create_topic, shared;
+    bool detect_replacement = false;
 
     static constexpr auto options() {
         using sdk::option;
@@ -83,6 +84,11 @@ struct config : broker::settings, broker::header_settings {
                               R"({"limit":true,"crash":true,"with":{"group_id":"*"},"text":"the delivered records that wait for a commit )"
                               R"(grow from max_uncommitted to at most {} with the round trip"}])")
                        .doc("The size to which `max_uncommitted` grows with the round trip of a commit."),
+                   option("detect_replacement", &config::detect_replacement)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("Keeps each topic's id in the state directory, so that the records of another topic of the same name get "
+                            "`mqb.src.kafka_topic_id`. It is on by default if the output names files or objects by source position."),
                    option("transactional_id", &config::transactional_id)
                        .not_empty()
                        .consumer_only()

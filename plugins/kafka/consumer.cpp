@@ -21,6 +21,7 @@ consumer::consumer(const sdk::context& made, config with)
                        "or patch the library (see docs/installing.md)");
     if (config_.mirror) mirror_.emplace(made, config_);
     if (sdk::must_give_stamps(made)) stamper_.emplace(config_);
+    if (config_.detect_replacement && names_source_) replaced_.emplace(made, config_.connect_timeout_ms);
     if (made.transaction() != 0)
         transaction_.emplace(made, config_);
     else if (config_.transactional_id || config_.transaction_interval_ms || config_.transaction_timeout_ms)
@@ -191,6 +192,8 @@ sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, 
         arrival_.text("mqb.src.kafka_topic", of.topic)
             .number("mqb.src.kafka_partition", of.number)
             .number("mqb.src.kafka_offset", from.offset);
+    if (const std::string_view id = replaced_ ? replaced_->replacement_id(of.topic) : ""; !id.empty())
+        arrival_.text("mqb.src.kafka_topic_id", id);
     if (names_source_ && !mirror_) arrival_.text(broker::keys::origin, of.topic);
     if (mirror_) arrival_.text("mqb.src.kafka_cluster", mirror_->cluster_id());
     const sdk::added_message message = arrival_.add_to(to, payload).lane(of.lane);
@@ -206,6 +209,7 @@ void consumer::note_gap(const partition& of, std::int64_t next_offset) {
     if (next_offset < expected) {
         offsets_trusted_until_ = {};
         require_same_topics();
+        if (replaced_) replaced_->refresh(*client_, of.topic);
     }
     std::int64_t low = -1, high = -1;
     rd_kafka_get_watermark_offsets(client_->get(), of.topic.c_str(), of.number, &low, &high);

@@ -8,6 +8,7 @@
 #include "offset_marks.hpp"
 #include "record.hpp"
 #include "record_stamper.hpp"
+#include "replaced_topics.hpp"
 #include "rewind_plan.hpp"
 #include "transaction_cycle.hpp"
 
@@ -99,6 +100,7 @@ private:
     assignment partitions_;
     std::optional<transaction_cycle> transaction_;  // with exactly_once it commits the offsets
     std::optional<record_stamper> stamper_;
+    std::optional<replaced_topics> replaced_;
     gap_tracker gaps_;
     offset_marks marks_{host()};
     rewind_plan rewinds_{host(), config_};

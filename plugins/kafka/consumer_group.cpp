@@ -125,6 +125,7 @@ void consumer::rebalance(event change) {
         partitions_.add(*client_, list, records_.get());
         try {
             if (stamper_) stamper_->assign(*client_, list);
+            if (replaced_) replaced_->assign(*client_, list);
             if (list.cnt != 0 && (config_.group_id || config_.start)) position(list);
             if (list.cnt != 0 && !config_.group_id) log_start(0, list.cnt);
             rewinds_.apply(*client_, list, partitions_);

@@ -43,8 +43,7 @@ void record_stamper::assign(const client& consumer, const rd_kafka_topic_partiti
 
 std::string record_stamper::incarnation_of(const client& consumer, const std::string& topic_name) {
     const std::string& topic_id = verify_topic(consumer, topic_name, topic_id_trust_period);
-    const bool has_id = topic_id.find_first_not_of('A') != std::string::npos;
-    return has_id ? topic_id : consumer.cluster_id();
+    return is_topic_id(topic_id) ? topic_id : consumer.cluster_id();
 }
 
 const std::string& record_stamper::verify_topic(const client& consumer, const std::string& name, broker::clock::duration max_age) {

@@ -5,12 +5,13 @@ find_package(pugixml QUIET)
 mqb_plugin_needs(object_store pugixml_FOUND "pugixml (Debian: libpugixml-dev)")
 find_package(ZLIB REQUIRED)
 mqb_add_room(sdk/lib/aws)
+mqb_add_room(sdk/lib/files)
 mqb_add_room(sdk/lib/formats)
 
-mqb_add_plugin(object_store SURFACE surface.json LIBS mqb::formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
+mqb_add_plugin(object_store SURFACE surface.json LIBS mqb::files mqb::formats mqb::aws ZLIB::ZLIB CONFORMANCE conformance.json SOURCES
     azure/account.cpp azure/container.cpp azure/service.cpp azure/token_client.cpp key_pattern.cpp location.cpp selection.cpp
     bucket.cpp config.cpp consumer.cpp local_bucket.cpp object_feed.cpp object_writer.cpp plugin.cpp progress.cpp
-    publisher.cpp s3_bucket.cpp saved_position.cpp written_ranges.cpp
+    publisher.cpp s3_bucket.cpp saved_position.cpp range_listing.cpp
     digested_source.cpp object_marks.cpp object_properties.cpp object_reader.cpp
     date_partition.cpp hive.cpp late_uploads.cpp position_index.cpp position_set.cpp saved_schema.cpp uploader.cpp)
 

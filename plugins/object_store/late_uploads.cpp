@@ -1,6 +1,6 @@
 #include "late_uploads.hpp"
 
-#include "written_ranges.hpp"
+#include "files/written_positions.hpp"
 
 namespace mqb::object_store {
 
@@ -48,7 +48,9 @@ bool late_uploads::report_overlap(const watched_object& object) {
     const listing page = store.list(object.key_start, "", "");
     if (std::ranges::count(page.objects, object.key, &object_info::key) == 0) return false;
     for (const object_info& other : page.objects) {
-        if (other.key == object.key || written_ranges::predates(other.modified_ms, object.created_ms)) continue;
+        const std::string_view name = std::string_view(other.key).substr(object.key_start.size() - files::position_digits);
+        const auto range = files::written_range::parse(name, other.modified_ms);
+        if (other.key == object.key || !range || !range->holds(range->first, object.created_ms)) continue;
         host_.warning(store.url_of(object.key), " and ", store.url_of(other.key),
                       " begin with the same messages, because an upload of another run completed late; remove the duplicates");
         host_.count("objects_overlapping", 1);

@@ -20,9 +20,9 @@ position_index::position_index(sdk::host_ref host, std::string_view partition, s
 bool position_index::contains(bucket& store, std::string_view stem, std::uint64_t position, std::int64_t created_ms) {
     is_takeover_ = false;
     if (goes_back_to(position)) stored_pages_.clear();
-    for (const written_ranges::range& range : ranges_.seek(store, position)) {
+    for (const range_listing::range& range : ranges_.seek(store, position)) {
         if (range.first > position) break;
-        if (!range.covers(position, created_ms)) continue;
+        if (!range.holds(position, created_ms)) continue;
         auto& entries = load(store, range, position).entries;
         for (auto found = entries.lower_bound(stem); found != entries.end() && found->first.starts_with(stem); ++found) {
             auto& [key, object] = *found;
@@ -35,14 +35,14 @@ bool position_index::contains(bucket& store, std::string_view stem, std::uint64_
     return false;
 }
 
-position_index::stored_page& position_index::load(bucket& store, const written_ranges::range& range, std::uint64_t position) {
+position_index::stored_page& position_index::load(bucket& store, const range_listing::range& range, std::uint64_t position) {
     const auto known = stored_pages_.find(range.key);
-    if (known != stored_pages_.end() && known->second.written_ms == range.written_ms) return known->second;
+    if (known != stored_pages_.end() && known->second.newest_ms == range.newest_ms) return known->second;
     std::erase_if(stored_pages_, [&](const auto& cached) { return cached.second.last < position; });
 
     const std::string text = store.get(range.key).value_or("");
     stored_page& page = stored_pages_[range.key];
-    page = {range.last, range.written_ms};
+    page = {range.last, range.newest_ms};
     if (ranges_.key_for(range.first, range.last, text, "") != range.key) {
         host_.warn(sdk::join(store.url_of(range.key), " is damaged, so the messages that it lists are written again"));
         return page;
@@ -57,11 +57,11 @@ position_index::stored_page& position_index::load(bucket& store, const written_r
     return page;
 }
 
-// The key differs for other positions or content. Its "at-" keeps written_ranges from taking it for a range without gaps.
+// The key differs for other positions or content. Its "at-" keeps range_listing from taking it for a range without gaps.
 std::string position_index::add(std::string_view stem, const position_set& positions, std::string_view content) {
     const std::string list = positions.text();
     const std::string suffix = sdk::join('-', aws::sha256_hex(list).substr(0, 8), extension_);
-    std::string key = written_ranges(sdk::join(stem, "at-")).key_for(positions.first(), positions.last(), content, suffix);
+    std::string key = range_listing(sdk::join(stem, "at-")).key_for(positions.first(), positions.last(), content, suffix);
     page_for(positions).text += sdk::join(list, ' ', key, '\n');
     return key;
 }
@@ -70,7 +70,7 @@ position_index::new_page& position_index::page_for(const position_set& positions
     for (new_page& page : new_pages_) {
         const std::uint64_t first = std::min(page.first, positions.first());
         const std::uint64_t last = std::max(page.last, positions.last());
-        if (last - first >= written_ranges::max_records) continue;
+        if (last - first >= range_listing::max_records) continue;
         page.first = first;
         page.last = last;
         return page;

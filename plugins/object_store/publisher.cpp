@@ -135,7 +135,7 @@ std::optional<formats::source_position> publisher::position_of(sdk::message_view
 }
 
 // Extends `stem_` to that of the partition, unless `auto` gives up naming by position.
-bool publisher::is_stored(const formats::source_position& at, sdk::message_view message) {
+bool publisher::is_stored(const formats::source_position& at) {
     constexpr std::size_t max_partitions = 10'000, partition_digits = 10;
     const std::size_t prefix_size = stem_.size();
     const std::string partition = std::to_string(at.partition);
@@ -152,13 +152,22 @@ bool publisher::is_stored(const formats::source_position& at, sdk::message_view 
         partitions_.clear();
         indexes_.clear();
     }
-    const auto stamp = message.metadata().get(broker::keys::timestamp);
-    const auto created = stamp ? broker::time_of(*stamp) : std::nullopt;
-    const std::int64_t created_ms = created ? created->ms() : 0;
     late_uploads_.repeat_uncertain();
     takeover_ms_.reset();
-    if (config_.has_position_index()) return is_in_index(prefix_size, at.number, created_ms);
-    return is_in_ranges(prefix_size, at.number, created_ms);
+    if (config_.has_position_index()) return is_in_index(prefix_size, at.number, at.created_ms);
+    return is_in_ranges(prefix_size, at.number, at.created_ms);
+}
+
+// An object that was open when its log went back is stored after the log's new records were created, so its own time would hide them.
+bool publisher::is_reused(std::uint64_t position, std::int64_t created_ms) const {
+    const auto own = own_ranges_.find(stem_);
+    return own != own_ranges_.end() && own->second.is_reused(position, created_ms);
+}
+
+void publisher::remember_range(const std::string& stem, const open_object& object) {
+    constexpr std::size_t max_stems = 10'000;
+    if (own_ranges_.size() >= max_stems && !own_ranges_.contains(stem)) own_ranges_.clear();
+    own_ranges_[stem].add({object.positions.first(), object.positions.last(), object.newest_ms});
 }
 
 bool publisher::is_in_index(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms) {
@@ -168,21 +177,21 @@ bool publisher::is_in_index(std::size_t prefix_size, std::uint64_t position, std
     index_ = &found->second;
     if (index_->goes_back_to(position)) write_all();
     const auto open = objects_.find(stem_);
-    if (open != objects_.end() && position - open->second.positions.first() >= written_ranges::max_records) finish(open);
-    if (index_->contains(uploader_.store(), stem_, position, created_ms)) return true;
+    if (open != objects_.end() && position - open->second.positions.first() >= range_listing::max_records) finish(open);
+    if (index_->contains(uploader_.store(), stem_, position, created_ms)) return !is_reused(position, created_ms);
     if (index_->is_takeover()) takeover_ms_ = created_ms;
     return false;
 }
 
 bool publisher::is_in_ranges(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms) {
-    written_ranges& ranges = partitions_.try_emplace(stem_, stem_).first->second;
+    range_listing& ranges = partitions_.try_emplace(stem_, stem_).first->second;
     const bool has_gap = ranges.skips_to(position);
     if (has_gap) count_gap();
     if (!ranges.is_next(position)) finish_current();
     if (ranges.goes_back_to(position)) store_finished();
     bool is_known = false, may_list = true;
     try {
-        is_known = ranges.contains(uploader_.store(), position, created_ms);
+        is_known = ranges.contains(uploader_.store(), position, created_ms) && !is_reused(position, created_ms);
     } catch (const aws::service_error& error) {
         if (!error.is_access_denied() || config_.names_by_position()) throw;
         may_list = false;
@@ -245,7 +254,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
         return true;
     }
     const std::optional<formats::source_position> at = position_of(message);
-    if (at && is_stored(*at, message)) {
+    if (at && is_stored(*at)) {
         if (!std::exchange(has_reported_duplicate_, true))
             host().warn(sdk::join("messages whose positions are already in ", uploader_.store().url_of(stem_),
                                   "… are counted as duplicates and not written again"));
@@ -254,7 +263,10 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     }
     const auto open = append(message);
     open_object& object = open->second;
-    if (at && uses_positions_) object.positions.add(at->number);
+    if (at && uses_positions_) {
+        object.positions.add(at->number);
+        object.newest_ms = std::max(object.newest_ms, at->created_ms);
+    }
     if (object.tickets.empty() && !object.positions.empty()) object.takeover_ms = takeover_ms_;
     if (config_.warn_of_dropped_keys) report_dropped_key(message);
     if (object.tickets.empty()) report_date_fields(message.text());
@@ -263,7 +275,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const std::size_t bytes = message.payload().size() + message.metadata().raw().size + bytes_per_message;
     object.held_bytes += bytes;
     held_bytes_ += bytes;
-    const bool is_full = object.text.size() >= max_bytes_ || object.tickets.size() >= written_ranges::max_records;
+    const bool is_full = object.text.size() >= max_bytes_ || object.tickets.size() >= range_listing::max_records;
     if (is_full) finish(open);
     if (held_bytes_ >= max_held_bytes_) write_all();
     return true;
@@ -304,7 +316,7 @@ void publisher::write_all() {
 std::string publisher::key_of(const std::string& stem, const open_object& object, std::string_view content) {
     const position_set& positions = object.positions;
     if (object.index != nullptr) return object.index->add(stem, positions, content);
-    if (!positions.empty()) return written_ranges(stem).key_for(positions.first(), positions.last(), content, writer_.extension());
+    if (!positions.empty()) return range_listing(stem).key_for(positions.first(), positions.last(), content, writer_.extension());
     const auto now = static_cast<std::int64_t>(host().wall() / 1'000'000'000);
     std::string key = stem;
     if (config_.date_partition && !config_.date_partition_time) key += dates_.directory_of(now);
@@ -323,6 +335,7 @@ void publisher::finish(object_map::iterator object) {
     finished_.uploads.push_back({key_of(taken.key(), done, *content), content});
     upload& added = finished_.uploads.back();
     added.has_positions = !done.positions.empty();
+    if (added.has_positions) remember_range(taken.key(), done);
     if (done.takeover_ms) late_uploads_.watch(added.key, taken.key().size(), *done.takeover_ms);
     finished_.tickets.push_back(std::move(done.tickets));
     finished_.stems.insert(taken.key());

@@ -6,9 +6,9 @@
 #include "late_uploads.hpp"
 #include "object_writer.hpp"
 #include "position_index.hpp"
+#include "range_listing.hpp"
 #include "saved_schema.hpp"
 #include "support/ordered_publisher.hpp"
-#include "written_ranges.hpp"
 
 #include <mqb/sdk/broker/publisher.hpp>
 
@@ -42,6 +42,7 @@ private:
         std::vector<broker::ticket> tickets;
         std::size_t held_bytes = 0;  // that the route counts for its messages
         position_set positions;      // empty if it is named by time
+        std::int64_t newest_ms = 0;  // the latest creation time at those positions
         position_index* index = nullptr;
         std::optional<std::int64_t> takeover_ms;  // of its first message
         broker::clock::time_point opened_at = broker::clock::now();
@@ -60,13 +61,15 @@ private:
     void report_date_fields(std::string_view record);
     std::int64_t event_time_of(sdk::message_view message);
     std::optional<formats::source_position> position_of(sdk::message_view message);
-    bool is_stored(const formats::source_position& at, sdk::message_view message);
+    bool is_stored(const formats::source_position& at);
+    bool is_reused(std::uint64_t position, std::int64_t created_ms) const;
     bool is_in_index(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms);
     bool is_in_ranges(std::size_t prefix_size, std::uint64_t position, std::int64_t created_ms);
     void count_gap();
     void make_room();
     object_map::iterator append(sdk::message_view message);
     std::string key_of(const std::string& stem, const open_object& object, std::string_view content);
+    void remember_range(const std::string& stem, const open_object& object);
     void finish(object_map::iterator object);
     void finish_whole(broker::ticket number, sdk::message_view message);
     void store_if_due();
@@ -92,8 +95,9 @@ private:
     broker::destination prefix_{host(), "key_prefix", config_.key_prefix};
     broker::destination object_name_{host(), "object_name", config_.object_name};
     formats::position_reader positions_;
-    std::map<std::string, written_ranges, std::less<>> partitions_;  // by stem
-    std::map<std::string, position_index, std::less<>> indexes_;     // by source partition
+    std::map<std::string, range_listing, std::less<>> partitions_;  // by stem
+    std::map<std::string, position_index, std::less<>> indexes_;    // by source partition
+    std::map<std::string, files::written_positions> own_ranges_;    // by stem: the objects that this process has finished
     object_map objects_;
     finished_objects finished_;
     broker::clock::time_point oldest_opened_at_;  // no open object is older

@@ -1,36 +1,25 @@
-// The source positions of one partition that are in the store already, according to the names of its objects:
+// Lists the ranges of one source partition that are in the store already, according to the names of its objects:
 // STEM FIRST-LAST-CHECKSUM.EXTENSION, with 20 digits for each position.
 #pragma once
 
 #include "bucket.hpp"
+#include "files/written_positions.hpp"
 
 #include <deque>
 
 namespace mqb::object_store {
 
 // Lists only the objects near the position that it is asked about. Threads: one. Errors: as for bucket.
-class written_ranges {
+class range_listing {
 public:
     // Bounds how far before a position the object that holds it can begin.
     static constexpr std::uint64_t max_records = 1'000'000;
 
-    // An object that was written before a record was created cannot hold it: its log has been recreated since.
-    static bool predates(std::int64_t written_ms, std::int64_t created_ms) noexcept {
-        constexpr std::int64_t time_resolution_ms = 1000;
-        return written_ms + time_resolution_ms < created_ms;
-    }
-
-    struct range {
-        bool covers(std::uint64_t position, std::int64_t created_ms) const noexcept {
-            return first <= position && position <= last && !predates(written_ms, created_ms);
-        }
-
-        std::uint64_t first, last;
-        std::int64_t written_ms;
+    struct range : files::written_range {
         std::string key;
     };
 
-    explicit written_ranges(std::string stem) : stem_(std::move(stem)) {}
+    explicit range_listing(std::string stem) : stem_(std::move(stem)) {}
 
     // The checksum keeps an object from replacing one with other content.
     std::string key_for(std::uint64_t first, std::uint64_t last, std::string_view content, std::string_view extension) const;

@@ -18,3 +18,5 @@ mqb_add_python_test(e2e.object_properties object_properties_test.py PLUGINS obje
 mqb_add_python_test(e2e.object_growth object_growth_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_store_peek brokers/peek_test.py Objects PLUGINS object_store)
 mqb_add_python_test(e2e.object_whole object_whole_test.py PLUGINS object_store)
+mqb_add_python_test(e2e.object_written_positions brokers/written_positions_test.py LocalToObjects PLUGINS object_store)
+mqb_add_python_test(e2e.kafka_to_objects brokers/written_positions_test.py KafkaToObjects PLUGINS object_store kafka SHARED kafka)

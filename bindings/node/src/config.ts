@@ -379,6 +379,7 @@ export interface _InputFile {
   "position_in_state_dir"?: boolean | Variable | null;
   "read_from_tail"?: boolean | Variable;
   "source_metadata"?: boolean | Variable | null;
+  "detect_replacement"?: boolean | Variable | null;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
@@ -749,6 +750,7 @@ export interface _InputKafka {
   "start"?: string | null;
   "max_uncommitted"?: number | bigint | Variable;
   "uncommitted_ceiling"?: number | bigint | Variable | null;
+  "detect_replacement"?: boolean | Variable | null;
   "transactional_id"?: string;
   "transaction_interval_ms"?: number | bigint | Variable;
   "transaction_timeout_ms"?: number | bigint | Variable;
@@ -1360,6 +1362,7 @@ export interface _InputStdin {
   "position_in_state_dir"?: boolean | Variable | null;
   "read_from_tail"?: boolean | Variable;
   "source_metadata"?: boolean | Variable | null;
+  "detect_replacement"?: boolean | Variable | null;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;

@@ -56,6 +56,8 @@ consumer::consumer(const sdk::context& made, config chosen)
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
     if (sdk::must_give_stamps(made) && record_stamps::are_possible(config_)) stamps_ = std::make_unique<record_stamps>(made, config_);
     if (stamps_ && config_.is_group()) marks_.emplace(config_, stamps_->directory());
+    const bool rereads_files = config_.mode == read_mode::consume && !config_.remove;
+    if (config_.detect_replacement && rereads_files && !made.directory().empty()) contents_.emplace(made);
     for (const std::string& text : config_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", config_.path, "': ", text);
 }
 
@@ -98,16 +100,27 @@ void consumer::begin_file() {
     begin_ = position;
     records_ = lines_ = undecoded_size_ = 0;
     decoder_ = text_decoder();
-    epoch_ = std::max(host().wall() / 1'000'000, epoch_ + 1);
-    // A record has the same number in each run only where reading begins with the first byte of what the path has named at the start.
-    const bool is_first = readings_ == 0 || files_->current().is_first_of_path;
-    has_epoch_ = config_.mode != read_mode::consume || config_.remove || position > 0 || !is_first;
+    choose_epoch(position);
     start_known_ = position > 0;
     asks_for_earlier_ = position == 0;
     if (position > 0) resume(position);
     if (stamps_) stamps_->begin_file(begin_);
     ++readings_;
     has_begun_ = true;
+}
+
+// A record has the same number in each run only where reading begins with the first byte of the same content.
+void consumer::choose_epoch(std::uint64_t position) {
+    began_ = std::max({host().wall() / 1'000'000, began_ + 1, epoch_ + 1});
+    const bool is_first = readings_ == 0 || files_->current().is_first_of_path;
+    const bool is_new_stream = config_.detect_replacement && !input().can_change();
+    if (contents_) contents_->end_file();
+    if (config_.mode != read_mode::consume || config_.remove || position > 0 || is_new_stream)
+        epoch_ = began_;
+    else if (contents_)
+        epoch_ = contents_->begin_file(input(), !is_first, began_);
+    else
+        epoch_ = is_first ? content_epochs::no_epoch : began_;
 }
 
 // Behind what the file begins with.
@@ -170,6 +183,7 @@ sdk::status consumer::receive(sdk::receive_call& call) {
         if (batch->size() > 0) {
             note.file = files_->current().number;
             if (stamps_) note.stamped = stamps_->stamp(*batch, note.ends, input());
+            if (contents_) contents_->note_read(input(), packed_ ? input().position() : note.ends.back());
             files_->gave(batch->size());
             idle_.note_activity();
             return batches_.give(batch, call);
@@ -396,7 +410,7 @@ void consumer::name_source(sdk::batch& to, std::uint32_t from) {
 // The number begins anew with each reading, of which an epoch tells.
 void consumer::name_source(sdk::added_message message, std::uint64_t number) const {
     message.text("mqb.src.file_path", files_->current().bytes.path()).number("mqb.src.file_record", static_cast<std::int64_t>(number));
-    if (has_epoch_) message.number("mqb.src.file_epoch", static_cast<std::int64_t>(epoch_));
+    if (epoch_ != content_epochs::no_epoch) message.number("mqb.src.file_epoch", static_cast<std::int64_t>(epoch_));
 }
 
 // Whether what the file begins with has been seen and passed.

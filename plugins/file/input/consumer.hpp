@@ -14,6 +14,7 @@
 #include <mqb/sdk/promises.hpp>
 #include <mqb/sdk/trimmed_batch_pool.hpp>
 
+#include "checkpoint/content_epochs.hpp"
 #include "checkpoint/group_marks.hpp"
 #include "config.hpp"
 #include "file_order.hpp"
@@ -80,7 +81,7 @@ private:
     std::size_t read(std::span<char> to) { return packed_ ? packed_->read(to) : input().read(to); }
     std::uint64_t position() noexcept { return packed_ ? packed_->position() : input().position(); }
 
-    bool needs_ends() const noexcept { return files_->keeps_place() || stamps_; }
+    bool needs_ends() const noexcept { return files_->keeps_place() || stamps_ || contents_; }
     void exchange_positions(sdk::control_call& call);
     void go_back(std::span<const sdk::position_gap> gaps);
     void begin_file();
@@ -104,6 +105,7 @@ private:
     void keep(const look& record);
     void set_aside(const look& record);
     bool put_aside(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
+    void choose_epoch(std::uint64_t position);
     void name_source(sdk::batch& to, std::uint32_t from);
     void name_source(sdk::added_message message, std::uint64_t number) const;
     void pass_on_warnings();
@@ -125,17 +127,18 @@ private:
     block block_;                       // always UTF-8 once the start of the file is known
     std::uint64_t undecoded_size_ = 0;  // if the decoder converts: the size in the file of the block and of what is held back
     std::unique_ptr<intake> intake_;
-    std::unique_ptr<record_stamps> stamps_;  // null unless the route requires exactly_once
-    std::optional<group_marks> marks_;       // with stamps and a group
+    std::unique_ptr<record_stamps> stamps_;   // null unless the route requires exactly_once
+    std::optional<group_marks> marks_;        // with stamps and a group
+    std::optional<content_epochs> contents_;  // with detect_replacement, if a run reads each file from its first byte
     sdk::trimmed_batch_pool<given> batches_;
     std::uint64_t lane_ = 0;     // another one after a batch was freed unsettled
     std::uint64_t begin_ = 0;    // where reading of this file began
     std::uint64_t records_ = 0;  // of it so far
     std::uint64_t lines_ = 0;    // line ends of it before the block
-    std::uint64_t epoch_ = 0;    // when that began, ms since 1970; another one each time
+    std::uint64_t began_ = 0;    // when that began, ms since 1970; another one each time
+    std::uint64_t epoch_ = 0;    // not 0: the numbers of this reading may be those of other records in another one
     std::uint64_t readings_ = 0;
     bool has_begun_ = false;   // the current file: all that begin_file() does is done
-    bool has_epoch_ = false;   // the numbers of this reading may be those of other records in another one
     bool rewinds_ = false;     // what was freed unsettled comes again
     bool file_ended_ = false;  // the current file is over, and another one follows
     bool told_end_ = false;

@@ -1,5 +1,6 @@
 #include "part_directory.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <charconv>
@@ -9,13 +10,14 @@
 #include <vector>
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <mqb/base/files.hpp>
 #include <mqb/sdk/status.hpp>
 
+#include "file_look.hpp"
 #include "rolled_files.hpp"
-#include "small_file.hpp"
 
 namespace mqb::file {
 namespace {
@@ -33,10 +35,11 @@ void put_key(std::string& to, std::string_view source, std::uint64_t partition) 
     to.assign(source).append("-").append(size < 10 ? 10 - size : 0, '0').append(digits.data(), size);
 }
 
-std::optional<std::uint64_t> digits_of(std::string_view text) {
-    std::uint64_t value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    return error == std::errc{} && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
+// `numbers` is the FIRST-LAST of its name. No value if the part has vanished.
+std::optional<files::written_range> range_of_part(const std::string& path, std::string_view numbers) {
+    const std::optional<file_look> part = look_at_path(path);
+    if (!part) return std::nullopt;
+    return files::written_range::parse(numbers, part->changed / 1'000'000);
 }
 
 // Those that have to be made for this one.
@@ -92,57 +95,46 @@ void part_directory::look() {
             continue;
         }
         // A part of another format or packing holds the same messages.
-        constexpr std::size_t positions = 1 + 20 + 1 + 20;
+        constexpr std::size_t positions = 1 + files::range_text_size;
         const std::size_t dot = name.find('.', name.rfind('-'));
         name = name.substr(prefix.size(), dot == std::string_view::npos ? dot : dot - prefix.size());
         if (name.size() < positions + 11) continue;
-        const std::string_view numbers = name.substr(name.size() - positions);
-        const auto first = digits_of(numbers.substr(1, 20)), last = digits_of(numbers.substr(22));
-        if (numbers[0] != '-' || numbers[21] != '-' || !first || !last || *first > *last) continue;
-        add(parts_[std::string(name.substr(0, name.size() - positions))], *first, *last);
+        const std::string_view key = name.substr(0, name.size() - positions);
+        if (name[key.size()] != '-') continue;
+        if (const auto range = range_of_part(at->path(), name.substr(key.size() + 1))) parts_[std::string(key)].add(*range);
     }
     if (failed) throw sdk::retry_later("cannot read the directory of parts '", path_, "': ", failed.message());
 }
 
-// Those that touch become one, so that a source that was read from its beginning takes one place, however many parts it has.
-void part_directory::add(ranges& to, std::uint64_t first, std::uint64_t last) {
-    auto at = to.upper_bound(first);
-    if (at != to.begin()) {
-        const auto before = std::prev(at);
-        if (before->second >= first || before->second + 1 == first) {
-            first = before->first;
-            last = std::max(last, before->second);
-            at = to.erase(before);
-        }
-    }
-    while (at != to.end() && (at->first <= last || at->first == last + 1)) {
-        last = std::max(last, at->second);
-        at = to.erase(at);
-    }
-    to.emplace(first, last);
-}
-
 bool part_directory::has(const source_position& at) const {
-    if (is_begun() && at.partition == partition_ && at.source == source_ && at.number >= first_ && at.number <= last_) return true;
+    if (is_begun() && at.partition == partition_ && at.source == source_ && range_.holds(at.number, at.created_ms)) return true;
     put_key(key_, at.source, at.partition);
     const auto of = parts_.find(key_);
-    if (of == parts_.end()) return false;
-    const auto behind = of->second.upper_bound(at.number);
-    return behind != of->second.begin() && std::prev(behind)->second >= at.number;
+    return of != parts_.end() && of->second.holds(at.number, at.created_ms);
+}
+
+void part_directory::report_repeat(sdk::host_ref host) {
+    if (!std::exchange(has_reported_repeat_, true))
+        host.info("file target '", path_, "': messages whose positions are already in its parts are not written again");
 }
 
 int part_directory::begin(const source_position& at) {
     source_ = at.source;
     partition_ = at.partition;
-    first_ = last_ = at.number;
+    range_ = {at.number, at.number, at.created_ms};
     put_key(key_, source_, partition_);
-    begun_ = (fs::path(path_) / sdk::join(prefix, key_, "-", position_text(first_), unfinished)).string();
+    begun_ = (fs::path(path_) / sdk::join(prefix, key_, "-", files::padded_position(at.number), unfinished)).string();
     descriptor_ = ::open(begun_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
     return descriptor_ >= 0 ? 0 : errno;
 }
 
 bool part_directory::continues(const source_position& at) const noexcept {
-    return is_begun() && at.number == last_ + 1 && at.partition == partition_ && at.source == source_;
+    return is_begun() && at.number == range_.last + 1 && at.partition == partition_ && at.source == source_;
+}
+
+void part_directory::extend(const source_position& at) noexcept {
+    range_.last = at.number;
+    range_.newest_ms = std::max(range_.newest_ms, at.created_ms);
 }
 
 int part_directory::write(std::string_view text) {
@@ -156,16 +148,40 @@ int part_directory::write(std::string_view text) {
 }
 
 int part_directory::finish() {
+    cover_record_times();
     // A name that is there says that all of it is: after a power cut, too.
     int error = ::fdatasync(descriptor_) == 0 ? 0 : errno;
     if (::close(std::exchange(descriptor_, -1)) != 0 && error == 0) error = errno;
     put_key(key_, source_, partition_);
-    const std::string name = sdk::join(prefix, key_, "-", position_text(first_), "-", position_text(last_), ".", extension_);
-    if (error == 0) error = rename_to_new(begun_, (fs::path(path_) / name).string());
-    if (error != 0) ::unlink(begun_.c_str());
-    if (error == EEXIST) error = 0;
-    if (error == 0) add(parts_[key_], first_, last_);
+    files::written_positions& known = parts_[key_];
+    if (error == 0) error = give_name(known);
+    if (error == 0)
+        known.add(range_);
+    else
+        ::unlink(begun_.c_str());
     return error;
+}
+
+// If a producer's clock is ahead, the part would look older than its records, and a restart would write them again.
+void part_directory::cover_record_times() const {
+    const std::optional<file_look> part = look_at_open(descriptor_);
+    const auto listed = files::written_range::parse(files::range_text(range_.first, range_.last), part ? part->changed / 1'000'000 : 0);
+    if (listed && listed->holds(range_.first, range_.newest_ms)) return;
+    const std::array<timespec, 2> times{timespec{0, UTIME_OMIT}, timespec{range_.newest_ms / 1000, 0}};
+    ::futimens(descriptor_, times.data());
+}
+
+// A taken name is that of an older log, unless another machine has written the same records since the directory was read.
+int part_directory::give_name(const files::written_positions& known) const {
+    const std::string numbers = files::range_text(range_.first, range_.last);
+    const std::string stem = fs::path(path_) / sdk::join(prefix, key_, "-", numbers, ".");
+    for (unsigned generation = 1;; ++generation) {
+        const std::string name = generation == 1 ? stem + extension_ : sdk::join(stem, generation, ".", extension_);
+        const int error = rename_to_new(begun_, name);
+        if (error != EEXIST) return error;
+        const auto other = known.covers(range_.first) ? std::nullopt : range_of_part(name, numbers);
+        if (other && other->holds(range_.first, range_.newest_ms)) return ::unlink(begun_.c_str()) == 0 ? 0 : errno;
+    }
 }
 
 void part_directory::drop() noexcept {

@@ -19,7 +19,7 @@ source_position at(std::uint64_t number, std::string_view source = "s", std::uin
 
 int write_part(part_directory& parts, std::uint64_t first, std::uint64_t last, std::string_view text = "x\n") {
     if (const int error = parts.begin(at(first)); error != 0) return error;
-    for (std::uint64_t n = first; n < last; ++n) parts.extend();
+    for (std::uint64_t n = first; n < last; ++n) parts.extend(at(n + 1));
     if (const int error = parts.write(text); error != 0) return error;
     return parts.finish();
 }
@@ -38,7 +38,7 @@ TEST_CASE("a part is named by what it holds, and known from then on") {
     CHECK_FALSE(parts.continues(at(2)));
     CHECK_FALSE(parts.continues(at(1, "t")));
     CHECK_FALSE(parts.continues(at(1, "s", 1)));
-    parts.extend();
+    parts.extend(at(1));
     CHECK(parts.has(at(1)));
     CHECK_FALSE(parts.has(at(2)));
     parts.write("a\nb\n");

@@ -21,8 +21,8 @@ std::string_view extension_of(record_format format) {
 
 }  // namespace
 
-part_sender::part_sender(const config& chosen, record_writer& records)
-    : max_message_bytes_(chosen.max_message_bytes), durable_(chosen.syncs()), records_(records),
+part_sender::part_sender(sdk::host_ref host, const config& chosen, record_writer& records)
+    : host_(host), max_message_bytes_(chosen.max_message_bytes), durable_(chosen.syncs()), records_(records),
       parts_(chosen.path, std::string(extension_of(chosen.format))) {}
 
 std::string part_sender::text(std::string_view what) const { return sdk::join("file target '", parts_.path(), "': ", what); }
@@ -59,6 +59,7 @@ int part_sender::take(const sdk::message_view& message, const source_position& a
     if (is_there || is_too_long || !parts_.continues(at))
         if (const int error = finish(); error != 0) return error;
     if (is_there) {
+        parts_.report_repeat(host_);
         dealt_with_.push_back({index, {}});
         return 0;
     }
@@ -74,7 +75,7 @@ int part_sender::take(const sdk::message_view& message, const source_position& a
         return 0;
     }
     if (parts_.is_begun()) {
-        parts_.extend();
+        parts_.extend(at);
     } else {
         begin_ = index;
         if (const int error = parts_.begin(at); error != 0) return error;

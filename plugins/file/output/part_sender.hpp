@@ -21,7 +21,7 @@ namespace mqb::file {
 class part_sender {
 public:
     // `records` outlives it.
-    part_sender(const config& chosen, record_writer& records);
+    part_sender(sdk::host_ref host, const config& chosen, record_writer& records);
 
     // Throws sdk::failure.
     void open() { parts_.open(durable_); }
@@ -46,6 +46,7 @@ private:
     std::string text(std::string_view what) const;
     sdk::status fail(const sdk::send_call& call, int error);
 
+    sdk::host_ref host_;
     std::optional<std::uint64_t> max_message_bytes_;
     bool durable_;
     record_writer& records_;

@@ -63,7 +63,7 @@ bool starts_with_envelope(std::string_view text) {
 publisher::publisher(const sdk::context& made, config chosen)
     : sdk::publisher(made), config_(normalized(std::move(chosen), MQB_SIDE_PUBLISHER)),
       output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_text()), records_(config_, config_.path) {
-    if (config_.is_parts()) parts_.emplace(config_, records_);
+    if (config_.is_parts()) parts_.emplace(host(), config_, records_);
     if (config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_)
         periodic_.emplace(std::chrono::milliseconds(config_.fsync_interval_ms));
     if (config_.rolls()) rolling_.emplace(config_.rolling, config_.path);

@@ -61,7 +61,10 @@ bool part_series::find_key(const record& entry, std::string& key) {
 std::size_t part_series::write_file(const std::string&, std::span<const record> records) {
     std::size_t count = 0;
     while (count < records.size() && parts_.has(position_of(records[count]))) ++count;
-    if (count == 0) count = write_part(records);
+    if (count == 0)
+        count = write_part(records);
+    else
+        parts_.report_repeat(context_.host);
     if (context_.syncs) check_write(parts_.sync(), parts_.path());
     for (const record& entry : records.first(count)) entry.confirm();
     return count;
@@ -81,7 +84,7 @@ std::size_t part_series::write_part(std::span<const record> records) {
         const source_position position = position_of(entry);
         if (!parts_.continues(position) || parts_.has(position)) break;
         if (encoder.append(entry.message()).outcome != append_outcome::accepted) break;
-        parts_.extend();
+        parts_.extend(position);
         ++count;
     }
     encoder.finish();

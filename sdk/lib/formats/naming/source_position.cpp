@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include <mqb/base/hex.hpp>
+#include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include "checksum.hpp"
@@ -21,7 +22,7 @@ struct keys {
 };
 constexpr std::array known{
     keys{"file", "mqb.src.file_path", "mqb.src.file_epoch", {}, "mqb.src.file_record"},
-    keys{"kafka", "mqb.src.kafka_topic", {}, "mqb.src.kafka_partition", "mqb.src.kafka_offset"},
+    keys{"kafka", "mqb.src.kafka_topic", "mqb.src.kafka_topic_id", "mqb.src.kafka_partition", "mqb.src.kafka_offset"},
 };
 
 std::optional<std::uint64_t> number_of(const std::optional<metadata_entry>& entry) {
@@ -32,6 +33,23 @@ std::optional<std::uint64_t> number_of(const std::optional<metadata_entry>& entr
     if (!text || text->empty()) return std::nullopt;
     const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), value);
     return error == std::errc{} && end == text->data() + text->size() ? std::optional(value) : std::nullopt;
+}
+
+// Starts with a NUL, which no path has. Empty if there is no epoch.
+void assign_epoch(std::string& text, const std::optional<metadata_entry>& entry) {
+    text.clear();
+    if (const auto number = number_of(entry)) {
+        std::array<char, 20> digits{};
+        text.append(1, '\0').append(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), *number).ptr);
+    } else if (const auto id = entry ? entry->as_text() : std::nullopt; id && !id->empty()) {
+        text.append(1, '\0').append(*id);
+    }
+}
+
+std::int64_t created_ms_of(sdk::metadata_view metadata) {
+    const auto entry = metadata.get(sdk::broker::keys::timestamp);
+    const auto time = entry ? sdk::broker::time_of(*entry) : std::nullopt;
+    return time ? time->ms() : 0;
 }
 
 // <kind>-<last part of the place>-<16 hex of all of it>, at most so long that a file's name has room for the rest.
@@ -56,11 +74,9 @@ std::optional<source_position> position_reader::look(sdk::metadata_view metadata
         const auto partition = of.partition.empty() ? std::optional<std::uint64_t>(0) : number_of(metadata.get(of.partition));
         if (!number || !partition) return std::nullopt;
         // Numbers begin anew with each epoch: another one is another source.
-        const auto epoch = of.epoch.empty() ? std::nullopt : number_of(metadata.get(of.epoch));
+        assign_epoch(epoch_, metadata.get(of.epoch));
+        const std::string_view epoch_text = epoch_;
         const std::string_view said = *place->as_text();
-        std::array<char, 21> tail{};  // a NUL, which no path has, and the digits
-        const char* const end = epoch ? std::to_chars(tail.data() + 1, tail.data() + tail.size(), *epoch).ptr : tail.data();
-        const std::string_view epoch_text(tail.data(), static_cast<std::size_t>(end - tail.data()));
         const std::string_view before = place_;
         const bool is_same = kind_ == of.kind && before.size() == said.size() + epoch_text.size() && before.starts_with(said) &&
                              before.ends_with(epoch_text);
@@ -72,7 +88,7 @@ std::optional<source_position> position_reader::look(sdk::metadata_view metadata
             source_ = name_for_files(of.kind, said,
                                      is_path ? std::filesystem::absolute(said).lexically_normal().string().append(epoch_text) : place_);
         }
-        return source_position{source_, *partition, *number};
+        return source_position{source_, *partition, *number, created_ms_of(metadata)};
     }
     return std::nullopt;
 }
