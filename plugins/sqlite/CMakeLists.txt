@@ -6,4 +6,10 @@ if(NOT TARGET mqb::sdk)
 endif()
 find_package(SQLite3 3.35 REQUIRED)
 
-mqb_add_plugin(sqlite SURFACE surface.json SOURCES buffer.cpp buffer_file.cpp connection.cpp entries.cpp plugin.cpp queue.cpp store_file.cpp LIBS SQLite::SQLite3 CONFORMANCE conformance.json)
+mqb_add_plugin(sqlite SURFACE surface.json LIBS SQLite::SQLite3 CONFORMANCE conformance.json
+    SOURCES buffer.cpp buffer_file.cpp connection.cpp disk_space.cpp entries.cpp page_scanner.cpp plugin.cpp progress_file.cpp queue.cpp
+    queue_file.cpp rebuild.cpp store_file.cpp)
+
+if(COMMAND mqb_add_fuzz)
+    mqb_add_fuzz(queue_pages RUNS 10000 SOURCES page_scanner.cpp LIBS mqb::sdk)
+endif()

@@ -16,12 +16,16 @@ public:
     void disconnect() { file_.reset(); }
 
 private:
-    // Returns how many leading messages it has stored, dropped or skipped as too large.
-    std::uint32_t write(const sdk::send_call& call);
+    // Returns the end of the leading messages that it has stored, dropped or skipped as too large.
+    std::uint32_t write(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end);
+    void warn_of_small_disk();
     [[nodiscard]] bool is_too_large(sdk::message_view message) const;
 
     const buffer_config settings_;
-    std::unique_ptr<connection> file_;
+    std::unique_ptr<queue_file> file_;
+    transaction_sizer writes_;
+    transaction_sizer expiries_;
+    bool has_checked_disk_ = false;
 };
 
 class buffer_consumer final : public queue_consumer {
@@ -33,19 +37,22 @@ public:
     sdk::status control(sdk::control_call& call);
 
 private:
-    std::unique_ptr<connection> open_file() override;
+    std::unique_ptr<queue_file> open_file() override;
     void remove_through(std::uint64_t number) override;
-    void serve() override;
-    void take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) override;
+    void maintain() override;
+    void read(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) override;
+    void add_metadata(sdk::added_message message, std::uint64_t number) override;
     void give_up_taken();
     void close() noexcept override;
     bool is_drained() override { return !awaits_writer_; }
-    std::optional<std::uint64_t> lag() override { return buffer_rows(open_connection()).count_after(last_read()); }
+    std::uint64_t count_unread() override { return buffer_rows(file()).count_after(last_read()); }
 
     const buffer_config settings_;
     bool awaits_writer_;
     std::uint64_t taken_ = 0;  // as in the file; the largest number if that is unknown
     sdk::broker::pace backlog_checked_;
+    transaction_sizer expiries_;
+    std::optional<buffer_rows::write_record> write_;  // of the last message in the batch that is being read
 };
 
 }  // namespace mqb::sqlite

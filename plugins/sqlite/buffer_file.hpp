@@ -7,25 +7,12 @@
 namespace mqb::sqlite {
 
 [[nodiscard]] queue_config queue_of_buffer(const buffer_config& settings);
-[[nodiscard]] std::unique_ptr<connection> open_buffer(const buffer_config& settings);
-
-// A write transaction, which is rolled back unless it is committed. The writer and the reader of a buffer take turns.
-class buffer_transaction {
-public:
-    buffer_transaction(const connection& file, const buffer_config& settings);
-    buffer_transaction(const buffer_transaction&) = delete;
-    buffer_transaction& operator=(const buffer_transaction&) = delete;
-    ~buffer_transaction();
-
-    void commit() const { file_.run("COMMIT"); }
-
-private:
-    const connection& file_;
-};
+[[nodiscard]] std::unique_ptr<queue_file> open_buffer(const buffer_config& settings, sdk::host_ref host);
+[[nodiscard]] inline std::uint64_t buffer_time_ms(sdk::host_ref host) { return host.wall() / 1'000'000; }
 
 // Says, for the host, whether the buffer may hold messages. It needs a transaction, and failures are ignored.
-void mark_backlog(const buffer_config& settings, bool has_messages);
-[[nodiscard]] bool has_backlog_mark(const buffer_config& settings);
+void mark_backlog(const queue_file& file, bool has_messages);
+[[nodiscard]] inline bool has_backlog_mark(const queue_file& file) { return file_exists(file.paths().backlog_mark); }
 
 enum class drop_cause : std::uint8_t { size, age };
 
@@ -36,13 +23,18 @@ enum class drop_cause : std::uint8_t { size, age };
 //     It is listed in mqb_doubtful, and is lost only if the reader lets go of it unsettled.
 class buffer_rows {
 public:
-    explicit buffer_rows(const connection& file) : file_(file) {}
+    explicit buffer_rows(queue_file& file) : file_(file) {}
 
     [[nodiscard]] std::uint64_t used_bytes() const;
-    [[nodiscard]] std::uint64_t first() const;  // 0 if the buffer is empty
     [[nodiscard]] std::uint64_t count_after(std::uint64_t number) const;
     // The last of the leading messages that are older, or 0.
     [[nodiscard]] std::uint64_t last_before(std::uint64_t time_ms) const;
+    // The write that has stored a message.
+    struct write_record {
+        std::uint64_t last_number = 0;
+        std::uint64_t time_ms = 0;
+    };
+    [[nodiscard]] std::optional<write_record> write_of(std::uint64_t number) const;
 
     // These need a transaction. The last two return the number of lost messages.
     void note_write(std::uint64_t time_ms) const;
@@ -54,7 +46,7 @@ public:
 private:
     void remove_through(std::uint64_t number) const;
 
-    const connection& file_;
+    queue_file& file_;
 };
 
 }  // namespace mqb::sqlite

@@ -44,7 +44,9 @@ struct config {
 struct queue_config {
     std::string path, tree;
     bool read_from_start = false, delete_after_read = false;
-    std::string file_name = "queues.sqlite";  // not an option
+    // These are not options.
+    bool is_buffer = false;
+    std::uint64_t max_bytes = UINT64_MAX;
 
     static constexpr auto options() {
         using sdk::option;

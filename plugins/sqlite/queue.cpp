@@ -5,35 +5,9 @@
 
 namespace mqb::sqlite {
 
-std::unique_ptr<connection> open_queues(const queue_config& with) {
-    constexpr std::uint64_t queue_format = 1;
-    const std::filesystem::path directory = std::filesystem::absolute(with.path);
-    if (std::error_code unknown; std::filesystem::exists(directory / "conf", unknown) && std::filesystem::exists(directory / "db", unknown))
-        throw sdk::bad_config("path: '", with.path,
-                              "' holds a sled database, which mqbridge cannot read; empty it with mq-bridge, and use a new directory");
-    auto file = std::make_unique<connection>(directory / with.file_name);
-    const std::uint64_t format = statement(*file, "PRAGMA user_version")().number(0);
-    if (format > queue_format)
-        throw sdk::bad_config(file->name(), " has the format ", format, ", and this plugin reads ", queue_format,
-                              ": use the version that wrote it");
-    file->run("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 16777216");
-    if (format == 0)
-        file->run(sdk::join(
-            "BEGIN IMMEDIATE; CREATE TABLE IF NOT EXISTS mqb_messages(number INTEGER PRIMARY KEY AUTOINCREMENT, tree BLOB, id BLOB, "
-            "metadata BLOB, is_null INTEGER, payload BLOB); CREATE INDEX IF NOT EXISTS mqb_trees ON mqb_messages(tree); "
-            "PRAGMA user_version = ",
-            queue_format, "; COMMIT"));
-    return file;
-}
-
-// SQLite keeps using a file that has lost its name, where nobody else reads or writes.
-bool was_replaced(const connection& file) {
-    int has_moved = 0;
-    sqlite3_file_control(file.get(), "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
-    return has_moved != 0;
-}
-
 namespace {
+
+constexpr std::size_t max_queue_payload = 900'000'000;  // SQLite's limit for a row is 1 GB
 
 std::string_view start_description(const queue_config& settings) {
     if (settings.delete_after_read) return "its oldest message, because `delete_after_read` leaves only unacknowledged ones";
@@ -45,35 +19,37 @@ std::string_view start_description(const queue_config& settings) {
 
 void queue_publisher::connect() {
     file_.reset();
-    file_ = open_queues(config_);
+    file_ = std::make_unique<queue_file>(config_, host());
 }
 
 void queue_publisher::send(sdk::send_call& call) {
-    constexpr std::size_t max_payload = 900'000'000;  // SQLite's limit for a row is 1 GB
     if (call.flushes()) return;
     if (!file_) throw sdk::disconnected("the queue is not open");
-    if (was_replaced(*file_)) throw sdk::disconnected(file_->name(), " was removed or replaced");
-    try {
-        const statement insert(*file_, insert_into_queue);
-        sdk::metadata_block metadata;
-        file_->run("BEGIN IMMEDIATE");
-        for (const sdk::message_view message : call) {
-            metadata.clear();
-            metadata.append_without(message.metadata(),
-                                    [](std::string_view key) { return key.starts_with(sdk::broker::keys::source_prefix); });
-            if (message.payload().size() <= max_payload)
-                insert(config_.tree, sdk::view(message.id()), sdk::view(metadata.buffer()), std::uint64_t{message.is_null()},
-                       message.text());
-        }
-        file_->run("COMMIT");
-    } catch (const sdk::failure&) {
-        sqlite3_exec(file_->get(), "ROLLBACK", nullptr, nullptr, nullptr);
-        throw;
+    for (std::uint32_t next = 0; next < call.size();) {
+        sizer_.add(*file_, call.size() - next, [&](std::uint64_t count) {
+            const auto end = static_cast<std::uint32_t>(next + count);
+            write(call, next, end);
+            for (; next < end; ++next)
+                call[next].payload().size() <= max_queue_payload ? call.done(next)
+                                                                 : call.refused(next, "the payload is larger than 900 MB");
+        });
     }
-    for (const sdk::message_view message : call)
-        message.payload().size() <= max_payload ? call.done(message.index())
-                                                : call.refused(message.index(), "the payload is larger than 900 MB");
 }
+
+void queue_publisher::write(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end) {
+    queue_transaction transaction(*file_);
+    sdk::metadata_block metadata;
+    for (std::uint32_t index = begin; index < end; ++index) {
+        const sdk::message_view message = call[index];
+        metadata.clear();
+        metadata.append_without(message.metadata(), [](std::string_view key) { return key.starts_with(sdk::broker::keys::source_prefix); });
+        if (message.payload().size() <= max_queue_payload) transaction.append(message, sdk::view(metadata.buffer()));
+    }
+    transaction.commit();
+}
+
+queue_consumer::queue_consumer(const sdk::context& made, const queue_config& with)
+    : consumer(made), config_(with), is_main_reader_(with.delete_after_read || !made.directory().empty()) {}
 
 sdk::promises queue_consumer::promise(const queue_config& with) {
     sdk::promises all;
@@ -82,47 +58,84 @@ sdk::promises queue_consumer::promise(const queue_config& with) {
     return with.read_from_start ? all : all.clear(MQB_ACKNOWLEDGES);
 }
 
-std::unique_ptr<connection> queue_consumer::open_file() {
-    std::unique_ptr<connection> file = open_queues(config_);
+std::unique_ptr<queue_file> queue_consumer::open_file() {
+    auto file = std::make_unique<queue_file>(config_, host());
     if (!settled_) host().info("the queue '", config_.tree, "' is read from ", start_description(config_));
     return file;
 }
 
 void queue_consumer::open() {
-    file_ = open_file();
+    reopen_file();
     const bool starts_at_end = !config_.read_from_start && !config_.delete_after_read;
-    if (!settled_) settled_ = starts_at_end ? statement(*file_, "SELECT max(number) FROM mqb_messages")().number(0) : 0;
+    if (!settled_) settled_ = starts_at_end ? file_->last_number() : 0;
+    if (*settled_ > file_->last_number()) start_over();
     read_ = *settled_;
     flush();
 }
 
-// The next file numbers its messages independently, so it is read from its start.
+void queue_consumer::reopen_file() {
+    file_.reset();
+    file_ = open_file();
+    has_reported_losses_ = false;
+    deleted_ = 0;  // a rebuild can bring deleted messages back
+}
+
+// Receipts stay valid in a rebuilt file, so the route keeps its connection and the messages that it has.
+void queue_consumer::despite_damage(const std::function<void()>& work) {
+    try {
+        return work();
+    } catch (const sdk::failure&) {
+        if (!file_ || !(file_->is_damaged() || file_->was_rebuilt())) throw;
+    }
+    reopen_file();
+    if (read_ > file_->last_number()) throw sdk::disconnected(file_->name(), " has been rebuilt");
+    work();
+}
+
+// For a file that numbers its messages independently of the previous one.
+void queue_consumer::start_over() {
+    settled_ = 0;
+    read_ = 0;
+    deleted_ = 0;
+}
+
+// While the progress file remains, the next open finds out what was lost.
 void queue_consumer::leave_replaced_file() {
+    if (file_->was_rebuilt()) throw sdk::disconnected(file_->name(), " has been rebuilt");
     read_ = settled_.value_or(0);
-    const auto unsettled = static_cast<std::int64_t>(lag().value_or(0));
+    const auto unsettled = static_cast<std::int64_t>(file_->was_removed_with_progress() ? count_unread() : 0);
     if (unsettled > 0)
         sdk::broker::report_gap(host(), sdk::join(file_->name(), " was removed or replaced with ", unsettled, " unsettled messages in it"),
                                 unsettled);
-    settled_ = 0;
-    deleted_ = 0;
+    start_over();
     throw sdk::disconnected(file_->name(), " was removed or replaced");
 }
 
+void queue_consumer::serve() {
+    flush();  // repeats a deletion that has found the disk full
+    despite_damage([this] { maintain(); });
+}
+
 void queue_consumer::take(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) {
-    if (was_replaced(*file_)) leave_replaced_file();
-    const statement select(*file_,
-                           "SELECT number, id, metadata, is_null, payload FROM mqb_messages WHERE tree = ? AND number > ? ORDER BY number");
-    for (auto rows = select(config_.tree, read_); rows && to.takes(call, rows.bytes(4).size()); rows.next()) {
-        const sdk::metadata_view metadata(sdk::borrowed(rows.bytes(2)));
-        if (rows.bytes(1).size() != sizeof(sdk::message_id) || !metadata.is_valid())
-            to.add_broken(rows.bytes(4), sdk::join("the message ", rows.number(0), " in ", file_->name(), " is damaged"));
-        else
-            (rows.number(3) != 0 ? to.add_null() : to.add(rows.bytes(4))).id(sdk::bytes_of(rows.bytes(1)).data()).metadata(metadata);
-        sdk::added_message(to, to.size() - 1).lane(rewinds_);
-        read_ = rows.number(0);
-        receipts.push_back({read_, rewinds_});
-    }
+    despite_damage([&] {
+        if (file_->was_replaced()) leave_replaced_file();
+        if (!has_reported_losses_) file_->report_losses(host(), is_main_reader_);
+        has_reported_losses_ = true;
+        read(to, receipts, call);
+    });
     hurry(queue_poll_interval);
+}
+
+void queue_consumer::read(sdk::batch& to, std::vector<queue_receipt>& receipts, const sdk::receive_call& call) {
+    file_->read_after(read_, [&](const stored_message& stored) {
+        if (!to.takes(call, stored.payload.size())) return false;
+        sdk::added_message message = stored.is_null ? to.add_null() : to.add(stored.payload);
+        message.id(sdk::bytes_of(stored.id).data()).metadata(sdk::metadata_view(sdk::borrowed(stored.metadata))).lane(rewinds_);
+        add_metadata(message, stored.number);
+        read_ = stored.number;
+        receipts.push_back({read_, rewinds_});
+        return true;
+    });
 }
 
 bool queue_consumer::record(const queue_receipt& of, const sdk::settle_entry& /*entry*/) {
@@ -138,17 +151,49 @@ void queue_consumer::give_back(const queue_receipt& of) {
 
 void queue_consumer::flush() {
     const std::uint64_t settled = settled_.value_or(0);
-    if (!config_.delete_after_read || settled <= deleted_) return;
-    remove_through(settled);
+    if (config_.delete_after_read && settled > deleted_) despite_damage([&] { delete_or_defer(settled); });
+}
+
+// If not even a deletion fits on the disk, the position stays in memory until the whole file can go.
+void queue_consumer::delete_or_defer(std::uint64_t settled) {
+    if (file_->was_replaced()) leave_replaced_file();
+    try {
+        delete_settled(settled);
+    } catch (const store_full&) {
+        if (!remove_if_settled(*file_, settled)) return;
+        start_over();
+        reopen_file();
+    }
+}
+
+// It also runs if the writer has dropped these messages, because they then count as delivered.
+void queue_consumer::delete_settled(std::uint64_t settled) {
+    const std::uint64_t first = file_->first_number();
+    for (std::uint64_t next = first == 0 ? settled : std::min(first, settled); next <= settled;) {
+        sizer_.remove(*file_, settled - next + 1, [&](std::uint64_t count) {
+            queue_transaction transaction(*file_);
+            file_->note_progress(settled, 0);
+            remove_through(next + count - 1);
+            transaction.commit();
+            next += count;
+        });
+    }
     deleted_ = settled;
+    if (file_->first_number_after_deleting(settled) == 0) shrink_if_empty(*file_);
 }
 
 void queue_consumer::remove_through(std::uint64_t number) {
-    statement(*file_, "DELETE FROM mqb_messages WHERE tree = ? AND number <= ?")(config_.tree, number);
+    file_->query("DELETE FROM mqb_messages WHERE tree = ? AND number <= ?")(config_.tree, number);
 }
 
 std::optional<std::uint64_t> queue_consumer::lag() {
-    return statement(*file_, "SELECT count(*) FROM mqb_messages WHERE tree = ? AND number > ?")(config_.tree, read_).number(0);
+    std::uint64_t count = 0;
+    despite_damage([&] { count = count_unread(); });
+    return count;
+}
+
+std::uint64_t queue_consumer::count_unread() {
+    return file_->query("SELECT count(*) FROM mqb_messages WHERE tree = ? AND number > ?")(config_.tree, read_).number(0);
 }
 
 }  // namespace mqb::sqlite

@@ -1,0 +1,107 @@
+"""Disk buffers and sled queues on a small file system that is full."""
+
+import contextlib
+import ctypes
+import shutil
+import subprocess
+
+import bridge
+import local_queues
+from local_queues import readings
+from routes import file, route
+
+CLONE_NEWNS = 0x20000
+DISK = 24 << 20
+LARGE = 100_000
+
+
+class FullDisk:
+    def setUp(self):
+        super().setUp()
+        if ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0 or subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode != 0:
+            self.skipTest("this user cannot mount a file system")
+        self.disk = self.folder / "disk"
+        subprocess.run(["mount", "--mkdir", "-t", "tmpfs", "-o", f"size={DISK},mode=700", "tmpfs", self.disk], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", self.disk], check=True)
+        self.queue = self.disk / "queue"
+
+    def free(self):
+        return shutil.disk_usage(self.disk).free
+
+    def take_the_rest(self):
+        with contextlib.suppress(OSError):
+            (self.disk / "other").write_bytes(bytes(DISK))
+        self.assertEqual(self.free(), 0)
+
+    def test_a_queue_that_has_filled_its_disk_passes_everything_on(self):
+        sent = readings(400, size=LARGE)
+        writer = self.host(r=route(self.append(sent), self.writer()))
+        self.assertTrue(writer.wait_for("is full"))
+        reader = self.host(r=route(self.reader(), file("out")))
+        self.until(lambda: self.status(reader).get("delivered") == len(sent))
+        self.assertTrue(self.lines() == sent)
+
+    def test_it_leaves_room_for_dead_letters_and_returns_its_space(self):
+        writer = self.host(r=route(self.append(readings(400, size=LARGE)), self.writer(), batch_size=5))
+        self.assertTrue(writer.wait_for("is full"))
+        self.assertGreater(self.free(), DISK // 20)
+        self.stop(writer, code=1)
+        self.take_the_rest()
+        received = self.empty()[0]
+        self.assertTrue(received == readings(writer.ledgers()["r"]["delivered"], size=LARGE))
+        self.assertGreater(self.free(), DISK // 2)
+
+    def test_acknowledgements_are_stored_on_a_disk_that_others_have_filled(self):
+        self.send(readings(5000), self.writer())
+        self.take_the_rest()
+        slow = file("out") | {"steps": [{"limiter": {"messages_per_second": 1000}}]}
+        reader = self.host(r=route(self.reader(), slow, batch_size=100, send_window=1))
+        self.until(lambda: len(self.lines()) >= 500)
+        self.stop(reader)
+        first = self.lines()
+        self.assertEqual(first + self.empty()[0], readings(5000))
+
+    def test_a_file_of_release_0_4_whose_log_fits_nowhere_is_emptied(self):
+        sent = readings(150, size=LARGE)
+        source = self.folder / "released" / self.database_name
+        with contextlib.closing(local_queues.write_released_queue(source, self.tree, [])) as connection:
+            connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+            connection.execute("PRAGMA wal_autocheckpoint = 0")
+            local_queues.insert_released_rows(connection, self.tree, sent)
+            shutil.copytree(source.parent, self.queue)
+        self.take_the_rest()
+        received, counts, _ = self.empty()
+        self.assertEqual((received == sent, counts), (True, {}))
+        self.assertGreater(self.free(), DISK // 2)
+        self.send(["new"], self.writer())
+        self.assertEqual(self.empty()[:2], (["new"], {}))
+
+    def test_a_rebuild_waits_for_space_and_says_so(self):
+        sent = readings(50, size=LARGE)
+        self.send(sent, self.writer())
+        with self.database.open("r+b") as database:
+            database.write(bytes(4096))
+        self.take_the_rest()
+        reader = self.host(r=route(self.reader(), file("out"), reconnect_interval_ms=50))
+        self.assertTrue(reader.wait_for("cannot be rebuilt yet: .* MiB; free space"))
+        (self.disk / "other").unlink()
+        self.until(lambda: self.status(reader).get("delivered") == len(sent))
+        self.assertTrue(self.lines() == sent)
+
+
+class Buffer(FullDisk, local_queues.Buffer, local_queues.Case):
+    def test_a_start_warns_only_if_max_bytes_exceeds_the_disk(self):
+        self.assertIn("max_bytes exceeds the 2", self.send(["a"], self.writer()).text)
+        self.assertNotIn("max_bytes", self.send(["b"], self.writer(max_bytes=DISK // 2)).text)
+
+    def test_a_limit_that_just_fits_is_reached(self):
+        target = self.writer(max_bytes=DISK - (6 << 20), when_full="drop_oldest")
+        self.assertIn("buffer_dropped", self.counts(self.send(readings(400, size=LARGE), target, batch_size=5)))
+
+
+class Sled(FullDisk, local_queues.Sled, local_queues.Case):
+    pass
+
+
+if __name__ == "__main__":
+    bridge.main()
