@@ -140,4 +140,19 @@ component_traits store_traits(const endpoint_definition& store, const store_fact
     return read_traits(declared_traits(store.type, factory.schema(), released_stores), store.config);
 }
 
+std::optional<std::uint64_t> declared_duration_ms(const endpoint_definition& endpoint, const CustomEndpointFactory& types,
+                                                  const std::string& key) {
+    std::optional<std::uint64_t> longest;
+    for (const nested_definition& part : endpoint.nested)
+        if (!part.store) longest = std::max(longest, declared_duration_ms(part.endpoint, types, key));
+    const auto factory = types.find(endpoint.type);
+    boost::system::error_code absent;
+    const boost::json::value* const name = parsed_schema(factory ? factory->schema() : "").find_pointer("/x-mqb-surface/" + key, absent);
+    if (name == nullptr || !name->is_string()) return longest;
+    const boost::json::object options = object_in(endpoint.config);
+    const boost::json::value* const value = options.if_contains(name->get_string());
+    if (value == nullptr || !value->is_int64()) return longest;
+    return value->get_int64() * (name->get_string().ends_with("_seconds") ? 1000 : 1);
+}
+
 }  // namespace mqb::core

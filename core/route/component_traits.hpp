@@ -49,4 +49,8 @@ struct component_traits {
 [[nodiscard]] component_traits endpoint_traits(const endpoint_definition& endpoint, const CustomEndpointFactory& types);
 [[nodiscard]] component_traits store_traits(const endpoint_definition& store, const store_factory& factory);
 
+// The value of the duration option that this key of the endpoint's surface names. Of nested endpoints, the longest.
+[[nodiscard]] std::optional<std::uint64_t> declared_duration_ms(const endpoint_definition& endpoint, const CustomEndpointFactory& types,
+                                                                const std::string& key);
+
 }  // namespace mqb::core

@@ -5,6 +5,7 @@
 #include "core/reconnect/isolating_publisher.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/dead_letter_expiry.hpp"
+#include "core/route/message_expiry.hpp"
 #include "core/route/nested_chain.hpp"
 #include "core/route/position_exchange.hpp"
 #include "core/route/request_deadlines.hpp"
@@ -349,6 +350,9 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
     else if (parts.definition.sends_requests && e.nested.empty() && promised->has(promises::responds))
         *leaf = std::make_unique<request_deadlines>(std::move(*leaf), parts.clock);
     if (e.nested.empty()) *leaf = with_isolation(std::move(*leaf), *promised, parts);
+    if (&e == &parts.definition.output)
+        if (const auto max_age_ms = declared_duration_ms(parts.definition.input, parts.endpoints, "max_age_option"))
+            *leaf = std::make_unique<message_expiry>(std::move(*leaf), *max_age_ms, parts.clock);
     auto link = std::make_unique<reconnecting_publisher>(
         std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval), promised->has(promises::ordered_retry));
     link->set_name(e.path + '.' + e.type);

@@ -33,6 +33,11 @@ status screening_publisher::send(send_call& request) {
             request.texts.set(index, decision.refusal);
             continue;
         }
+        if (decision.is_discarded) {
+            request.outcomes[index].set(send_result::done);
+            request.outcomes[index].number = static_cast<std::uint64_t>(became::discarded);
+            continue;
+        }
         if (!decision.metadata.get().is_null()) {
             outgoing.metadata = decision.metadata.get();
             inner.blocks.push_back(std::move(decision.metadata));
@@ -66,6 +71,12 @@ void screening_publisher::finish(screened_send& inner) {
 void screening_publisher::cancel(call& request) {
     call* const inner = sends_.find([&](const screened_send& pending) { return pending.upper == &request; });
     output_->cancel(inner != nullptr ? *inner : request);
+}
+
+void screening_publisher::cancel_sends_with(const std::function<bool(const message&)>& is_named) {
+    sends_.each([&](screened_send& inner) {
+        if (std::ranges::any_of(inner.passed, is_named)) output_->cancel(inner);
+    });
 }
 
 }  // namespace mqb::core

@@ -5,6 +5,7 @@
 #include "core/metadata_edit.hpp"
 #include "core/publisher.hpp"
 
+#include <functional>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -21,16 +22,21 @@ public:
     status send(send_call& request) final;
     status control(control_call& request) final { return output_->control(request); }
     void cancel(call& request) final;
-    status close(call& request) final { return output_->close(request); }
-    void listen(event_sink* sink) final { output_->listen(sink); }
+    status close(call& request) override { return output_->close(request); }
+    void listen(event_sink* sink) override { output_->listen(sink); }
 
 protected:
     struct verdict {
         counted_block metadata = {};    // replaces that of the message, unless it is null
         std::string_view refusal = {};  // the reason, if the message is not passed on
+        bool is_discarded = false;      // it is not passed on, and is settled
     };
     [[nodiscard]] virtual verdict screen(const message& outgoing) = 0;
     virtual void on_outcome(const message& /*sent*/, const outcome& /*result*/) {}
+    [[nodiscard]] bool has_pending_sends() const {
+        return sends_.any([](const screened_send& inner) { return inner.upper != nullptr; });
+    }
+    void cancel_sends_with(const std::function<bool(const message&)>& is_named);
 
 private:
     struct screened_send : send_call {

@@ -1,7 +1,9 @@
 """Disk buffers, and the lag of a route whose output is down."""
 
+import http.server
 import json
 import pathlib
+import threading
 
 import bridge
 import databases
@@ -112,6 +114,47 @@ class Buffer(Case):
         running = self.fill(10, max_age="1ms")
         self.until(lambda: self.status(running).get("counts", {}).get("buffer_expired") == 10)
         self.assertEqual(self.rest(), [])
+
+    def test_messages_that_wait_for_the_output_expire(self):
+        bodies = []
+
+        class Destination(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                bodies.append(self.rfile.read(int(self.headers["Content-Length"])).decode())
+                self.send_response(204)
+                self.end_headers()
+
+            def log_message(self, *arguments):
+                pass
+
+        for nested in (False, True):
+            with self.subTest(nested=nested):
+                bodies.clear()
+                port = servers.free_port()
+                target = {"http": {"url": f"http://127.0.0.1:{port}/"}}
+                source = self.append(readings(200), f"in-{nested}")
+                running = self.host(r=route(source, buffered({"fanout": [target]} if nested else target, max_age="2s")))
+                self.wait_for_status(running, "r_buffer", received=200, discarded=200)
+                with http.server.ThreadingHTTPServer(("127.0.0.1", port), Destination) as server:
+                    threading.Thread(target=server.serve_forever, daemon=True).start()
+                    self.until(lambda name=f"in-{nested}": self.append(["young"], name) and bodies)
+                    self.stop(running)
+                    server.shutdown()
+                self.assertEqual(set(bodies), {"young"})
+
+    def test_messages_that_wait_for_a_connection_expire_and_are_counted_once(self):
+        nats = self.enterContext(servers.Nats())
+        source, target = self.prepare(server=nats)
+        running = self.host(r=route(self.append([]), buffered(target, max_age="2s")))
+        self.until_state(running, name="r_buffer")
+        with nats.down():
+            self.append(readings(200))
+            self.wait_for_status(running, "r_buffer", received=200)
+            self.until(lambda: not (self.folder / "buffer/backlog").exists())
+        self.wait_for_status(running, "r_buffer", discarded=200)
+        self.stop(running)
+        expired = sum(ledger.get("counts", {}).get("buffer_expired", 0) for ledger in running.ledgers().values())
+        self.assertEqual((expired, self.received(source)), (200, []))
 
     def test_young_messages_stay_and_an_oversized_one_is_a_dead_letter(self):
         running = self.host(r=route(self.append(["a", "x" * SMALL, "b"]), buffered(file("out"), max_bytes=SMALL, max_age="1h")))

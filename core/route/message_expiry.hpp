@@ -1,0 +1,80 @@
+// Discards the messages of a disk buffer that reach its max_age while they wait for the output.
+#pragma once
+
+#include "core/event_relay.hpp"
+#include "core/metadata_time.hpp"
+#include "core/route/screening_publisher.hpp"
+#include "core/timers.hpp"
+
+namespace mqb::core {
+
+// Stands next to the output, so it sees every attempt. An output can also hold sends during an outage. Those with an expired message
+// are cancelled now and then, and come here again. A working output is never interrupted, because a slow one would finish nothing.
+class message_expiry final : private event_relay, public screening_publisher {
+public:
+    message_expiry(std::unique_ptr<publisher> output, std::uint64_t max_age_ms, timers& clock)
+        : screening_publisher(std::move(output)), period_ns_(std::clamp<std::uint64_t>(max_age_ms, 1000, 30'000) * 1'000'000),
+          clock_(clock) {
+        screening_publisher::listen(this);
+        sweep_.self = this;
+        sweep_.deliver = [](mail& due) noexcept { static_cast<sweep_timer&>(due).self->sweep(); };
+    }
+
+    void listen(event_sink* sink) override { above_ = sink; }
+    status close(call& request) override {
+        if (!sweep_.is_pending) return screening_publisher::close(request);
+        closing_ = &request;
+        clock_.cancel(sweep_);
+        return status::pending;
+    }
+
+private:
+    struct sweep_timer : timer {
+        message_expiry* self = nullptr;
+        bool is_pending = false;
+    };
+
+    [[nodiscard]] bool has_expired(const message& waiting) const {
+        const auto expiry_ms = metadata_time_ms(last_entry(waiting.metadata, "mqb.src.expires_at"));
+        return expiry_ms && *expiry_ms < clock_.now_wall() / 1'000'000;
+    }
+
+    verdict screen(const message& outgoing) override {
+        schedule_sweep();
+        if (!has_expired(outgoing)) return {};
+        on_count("buffer_expired", 1);
+        return {.is_discarded = true};
+    }
+
+    void schedule_sweep() {
+        if (!std::exchange(sweep_.is_pending, true)) clock_.wait_until(later(clock_.now_steady(), period_ns_), sweep_);
+    }
+
+    void sweep() {
+        sweep_.is_pending = false;
+        if (call* const request = std::exchange(closing_, nullptr)) {
+            if (const status answer = close(*request); answer != status::pending) request->done(*request, answer);
+            return;
+        }
+        if (is_down_) cancel_sends_with([this](const message& waiting) { return has_expired(waiting); });
+        if (has_pending_sends()) schedule_sweep();
+    }
+
+    void on_outcome(const message& /*sent*/, const outcome& result) override { is_down_ = is_down_ && !result.delivered(); }
+    void on_state(bool connected, std::string_view cause) override {
+        is_down_ = !connected;
+        event_relay::on_state(connected, cause);
+    }
+    void on_link_state(std::string_view endpoint, link_state state, std::string_view cause) override {
+        is_down_ = state != link_state::up;
+        event_relay::on_link_state(endpoint, state, cause);
+    }
+
+    const std::uint64_t period_ns_;
+    timers& clock_;
+    sweep_timer sweep_;
+    call* closing_ = nullptr;
+    bool is_down_ = false;
+};
+
+}  // namespace mqb::core
