@@ -1,8 +1,12 @@
 #include "host/config/plan.hpp"
 
+#include "core/expressions/date_precision.hpp"
+#include "core/route/component_traits.hpp"
 #include "core/route/parsed_schema.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "core/route/table_report.hpp"
 #include "host/config/declared_ids.hpp"
+#include "host/config/editions/name_translator.hpp"
 #include "host/config/editions/vocabulary.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
@@ -62,6 +66,27 @@ void warn_of_loss(const route_shape& route, const planned_ends& ends, const guar
     if (!is_durable || is_decided || ends.facts.output.contains("terminal")) return;
     to.warning(route.at, route.path,
                "can lose messages of a durable source: " + has.weakness + ". Write require: [at_most_once] to accept that");
+}
+
+// Only the first window gets the source's events. A source that names no delay redelivers once it notices the lost connection.
+void warn_of_late_events(const route_shape& route, const core::endpoint_definition& input, const chain_link& source,
+                         const known_types& types, findings& to) {
+    const auto is_window = [&](const core::middleware_definition& step) {
+        return core::step_traits(step, types.middlewares).holds_windows;
+    };
+    const auto window = std::find_if(input.middlewares.rbegin(), input.middlewares.rend(), is_window);
+    if (!source.has.has(core::promises::redelivers_late) || window == input.middlewares.rend()) return;
+    const boost::json::value options = boost::json::parse(window->config);
+    const boost::json::string* const lateness = core::table_report::member(options, "allowed_lateness").if_string();
+    const bool has_event_time = core::table_report::member(options, "time").is_string();
+    if (lateness == nullptr || !has_event_time || core::step_traits(*window, types.middlewares).in_memory) return;
+    const auto delay_ms =
+        static_cast<std::int64_t>(core::declared_duration_ms(input, types.endpoints, "redelivery_option").value_or(60'000));
+    if (core::expressions::read_duration(*lateness).value_or(0) / 1'000'000 > delay_ms) return;
+    const char* const order = source.has.has(core::promises::orders_on_request) ? "add require: [ordered], or " : "";
+    to.warning(route.at, joined(route.path, window->path),
+               "can give results that are too low: after a crash, " + source.name + " redelivers events when their window has closed; " +
+                   order + "set allowed_lateness well above " + duration_spelling(delay_ms));
 }
 
 // A pipe keeps its endpoint's promises only within the process. The endpoint's rules decide whether that satisfies `require`.
@@ -150,6 +175,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
         to.warning(from.at, from.path, text);
     warn_of_loss(from, ends, *route.has, to);
     warn_of_stale_values(from, ends, *route.has, to);
+    warn_of_late_events(from, route.definition.input, ends.input_chain.front(), types, to);
     weaken_by_pipes(ends, *route.has);
     weaken_by_overlap(ends, effective, *route.has);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
