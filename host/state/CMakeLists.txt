@@ -14,6 +14,7 @@ add_library(mqb_state STATIC
     letter_archive.cpp
     letter_edits.cpp
     letter_json.cpp
+    letter_recovery.cpp
     letter_stamp.cpp
     letter_tables.cpp
     letter_transaction.cpp

@@ -54,10 +54,12 @@ core::result<std::unique_ptr<database>> database::open(const std::filesystem::pa
 
 core::result<void> database::check() {
     const auto wrong = number("SELECT count(*) FROM pragma_quick_check WHERE quick_check <> 'ok'");
-    if (!wrong) return fault();
-    if (*wrong != 0) return core::failure{core::status::retry, file_.string() + ": " + corrupt};
-    return {};
+    if (wrong == 0) return {};
+    if (wrong) code_ = SQLITE_CORRUPT;
+    return fault();
 }
+
+void database::keep_log() noexcept { ::sqlite3_db_config(handle_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr); }
 
 database::~database() { ::sqlite3_close_v2(handle_); }
 

@@ -28,6 +28,8 @@ public:
 
     // Whether every page and index is sound; reads the whole file.
     [[nodiscard]] core::result<void> check();
+    // Closing then leaves the write-ahead log as it is, with the frames that SQLite has not accepted.
+    void keep_log() noexcept;
     // Statements without an answer, separated by semicolons.
     [[nodiscard]] bool run(const char* sql);
     // The first column of the first row as a number, 0 if there is none; empty: a fault.

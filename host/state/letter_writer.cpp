@@ -3,6 +3,7 @@
 #include "host/state/disk_reserve.hpp"
 #include "host/state/letter.hpp"
 #include "host/state/letter_edits.hpp"
+#include "host/state/letter_recovery.hpp"
 #include "host/state/letter_stamp.hpp"
 #include "host/state/letter_tables.hpp"
 #include "host/state/server_letters.hpp"
@@ -69,14 +70,12 @@ std::optional<bool> is_stored(database& store, const std::string& route, const c
     return outcome == statement::step::row;
 }
 
-constexpr std::uintmax_t most_checked = 256 << 20;  // bytes of a store that is looked through when it is opened
-
 core::result<std::unique_ptr<database>> make_checked_letters(const std::filesystem::path& file, std::chrono::milliseconds patience) {
     auto opened = make_letters(file, patience);
     if (!opened) return opened.error();
     // Letters that go into a damaged file may never come out again.
     std::error_code ignored;
-    if (std::filesystem::file_size(file, ignored) <= most_checked) {
+    if (std::filesystem::file_size(file, ignored) <= max_checked_letters_size) {
         auto looking = database::open(file, patience);  // what it has read is not kept
         if (!looking) return looking.error();
         if (auto sound = (*looking)->check(); !sound) return sound.error();
@@ -177,6 +176,7 @@ core::result<void> letter_writer::write(std::span<burial* const> all) {
     }
     if (in_->is_gone())
         return core::failure{core::status::retry, file_.string() + ": was moved or deleted while dead letters were being written"};
+    record_last_letter(*in_);
     return {};
 }
 

@@ -15,6 +15,7 @@ namespace mqb::state {
 //   lock         held by the host that runs on it; its process id
 //   format       "mqbridge-state N"
 //   letters.db   dead letters; with SQLite's letters.db-wal and letters.db-shm beside it
+//   letters.last the id of the last dead letter
 //   journal/     the optional journal of outcomes
 //   admin.sock   of the host that runs on it
 //   readers.json the names of the positions from which the routes have read

@@ -110,10 +110,11 @@ class State(bridge.Case):
         for path in self.state.glob("letters.db*"):
             path.unlink()
         (self.state / "letters.db").write_bytes(b"not a database at all" * 500)
-        self.refused("dead letters: .*letters.db.* is damaged or is not a database")
         done = self.bridge("dlq", "list")
         self.assertEqual(done.returncode, 1)
         self.assertIn("is damaged or is not a database", done.stderr)
+        self.assert_runs()
+        self.assertEqual((self.state / "letters.db.damaged-1").read_bytes(), b"not a database at all" * 500)
 
     @unittest.skipIf(os.geteuid() == 0, "root's default is /var/lib/mqbridge, which is not for a test to make")
     def test_no_home_and_no_option(self):

@@ -150,8 +150,9 @@ int run(const run_options& options) {
     const scrubber clean{loaded.secrets};
     state::set_process_server(loaded.helpers.server);
     core::result<host_state> kept = core::failure{};
+    std::string recovery;
     if (const auto place = find_state_directory(options.state_dir, loaded.set.state_dir))
-        kept = open_host_state(*place, clean);
+        kept = open_host_state(*place, clean, &recovery);
     else
         kept = place.error();
     if (!kept) {
@@ -161,6 +162,7 @@ int run(const run_options& options) {
     line_logger log{STDERR_FILENO, log_level_of(options.log_level, loaded.set.log_level),
                     log_format_of(options.log_format, loaded.set.log_format)};
     log.set_scrubber(clean);
+    if (!recovery.empty()) log.write(core::log_level::warning, "", "", recovery);
     prepare_state_disk(kept->directory.path(), log);
     const auto guard = std::make_shared<position_guard>(kept->directory, log);
     if (!guard->watch().refusal().empty()) {

@@ -1,6 +1,7 @@
 #include "host/cli/routes/host_state.hpp"
 
 #include "host/cli/routes/letter_hint.hpp"
+#include "host/state/letter_recovery.hpp"
 
 #include <linux/magic.h>
 #include <sys/vfs.h>
@@ -24,8 +25,10 @@ core::result<host_state> state_in(core::result<state::state_directory> directory
 
 }  // namespace
 
-core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean) {
-    auto kept = state_in(state::state_directory::open(path), clean);
+core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean, std::string* recovery) {
+    auto directory = state::state_directory::open(path);
+    if (directory && recovery != nullptr && !state::process_server()) *recovery = state::recover_letters(directory->letters_file());
+    auto kept = state_in(std::move(directory), clean);
     if (kept) write_letter_hint(path, kept->server.get());
     return kept;
 }

@@ -32,7 +32,9 @@ struct host_state {
 };
 
 // `clean` takes secrets out of the errors of dead letters. Fails with a text for people.
-[[nodiscard]] core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean);
+// With `recovery`, it rebuilds a damaged store of dead letters, and leaves a warning about that there.
+[[nodiscard]] core::result<host_state> open_host_state(const std::filesystem::path& path, const scrubber& clean,
+                                                       std::string* recovery = nullptr);
 // The same in a child of the host that has the lock.
 [[nodiscard]] core::result<host_state> join_host_state(const std::filesystem::path& path, const scrubber& clean);
 

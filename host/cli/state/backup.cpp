@@ -41,7 +41,7 @@ std::string section_root(const workspace& site, const std::string& path) { retur
 std::vector<std::filesystem::path> section_files(const workspace& site, const std::string& path) {
     if (!path.empty()) return files_of_option(path);
     std::vector<std::filesystem::path> files = files_below(site.local.directory / "instances");
-    for (const char* const name : {"letters.db", "letters.db-wal", "readers.json", state_record_note})
+    for (const char* const name : {"letters.db", "letters.db-wal", "letters.last", "readers.json", state_record_note})
         if (std::filesystem::exists(site.local.directory / name)) files.push_back(site.local.directory / name);
     return files;
 }
