@@ -52,7 +52,7 @@ function(mqb_add_python_test test script)
     if(script MATCHES "/")
         set(directory "${tests}")
     endif()
-    set(helpers end-to-end brokers web formats operations stateful)
+    set(helpers support end-to-end brokers web formats) # some tests extend the classes of a suite
     list(TRANSFORM helpers PREPEND "${tests}/")
     list(JOIN helpers ":" python_path)
     add_test(NAME ${test} COMMAND "${MQB_BROKER_PYTHON}" "${directory}/${script}" ${arg_UNPARSED_ARGUMENTS} CONFIGURATIONS ${arg_CONFIGURATIONS})
@@ -62,7 +62,7 @@ function(mqb_add_python_test test script)
     set_property(TEST ${test} PROPERTY ENVIRONMENT
         "MQB_BINARY=$<TARGET_FILE:mqbridge>" "MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR}" "MQB_TEST_BUILD=${PROJECT_BINARY_DIR}"
         "MQB_TEST_BUILD_TYPE=$<CONFIG>" "MQB_SHAPE_BROKER=${PROJECT_BINARY_DIR}/bin/mqb_shape_broker"
-        "MQB_TEST_GOLDEN=${tests}/golden" "MQB_TEST_DOCS=${PROJECT_SOURCE_DIR}/docs"
+        "MQB_TEST_ZOO=${PROJECT_BINARY_DIR}/tests/zoo" "MQB_TEST_GOLDEN=${tests}/golden" "MQB_TEST_DOCS=${PROJECT_SOURCE_DIR}/docs"
         "PYTHONPATH=${python_path}" PYTHONDONTWRITEBYTECODE=1 ${arg_ENVIRONMENT})
     if("${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_DEBUG}" MATCHES "-fsanitize")
         set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT MQB_SANITIZED=1)
@@ -82,7 +82,7 @@ endfunction()
 # One server of this type runs from before the first test that names it in SHARED until after the last.
 function(mqb_add_shared_server type)
     foreach(step IN ITEMS start stop)
-        add_test(NAME server.${type}.${step} COMMAND "${MQB_BROKER_PYTHON}" -B "${PROJECT_SOURCE_DIR}/tests/brokers/shared_server.py"
+        add_test(NAME server.${type}.${step} COMMAND "${MQB_BROKER_PYTHON}" -B "${PROJECT_SOURCE_DIR}/tests/support/shared_server.py"
             ${step} ${type} "${PROJECT_BINARY_DIR}/shared-${type}.json")
     endforeach()
     set_tests_properties(server.${type}.start PROPERTIES FIXTURES_SETUP ${type} TIMEOUT 400)

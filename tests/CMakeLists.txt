@@ -1,9 +1,9 @@
 # Tests that need more than one module. Their helper programs and plugins take longer to optimise than to run.
 add_compile_options(${MQB_TEST_COMPILE_OPTIONS})
 
-# What tests/end-to-end/bridge.py needs.
+# What tests/support/bridge.py needs.
 set(MQB_TEST_ENVIRONMENT "MQB_BINARY=$<TARGET_FILE:mqbridge>" "MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR}" "MQB_TEST_BUILD=${PROJECT_BINARY_DIR}"
-    "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/end-to-end" PYTHONDONTWRITEBYTECODE=1)
+    "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support" PYTHONDONTWRITEBYTECODE=1)
 
 foreach(name IN ITEMS sdk c-plugin format-plugin boundary shapes scripted handlers bad-plugins old-plugins end-to-end compatibility chaos fuzz mqi pams
         brokers replies guarantees exactly-once operations bindings stateful old-data expressions agreement conversions tooling)

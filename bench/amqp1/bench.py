@@ -2,7 +2,7 @@
 
 usage: bench.py MQBRIDGE [artemis] [rabbitmq]
 MQB_BENCH_PEERS names a directory with the program bento. MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size.
-The servers come from install-artemis.sh and install-current.sh in tests/brokers.
+The servers come from install-artemis.sh and install-current.sh in tests/support.
 
 A program's output is measured only on a server where its messages survive a kill of that server. Bento 1.20 cannot mark a message as
 durable, so that leaves RabbitMQ's quorum queues, which store every message. The clock starts at the first message that arrives.
@@ -24,7 +24,7 @@ from collections.abc import Callable, Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 os.environ.update(MQB_SERVERS="current", MQB_ARTEMIS_HEAP="1g")
-sys.path += [str(ROOT / "tests/brokers"), str(ROOT / "bench/peers")]
+sys.path += [str(ROOT / "tests/support"), str(ROOT / "bench/peers")]
 amqp1_servers = importlib.import_module("amqp1_servers")
 measuring = importlib.import_module("measuring")
 
@@ -223,7 +223,7 @@ def main() -> None:
     for name in sys.argv[2:] or brokers:
         kind = brokers[name]
         if not pathlib.Path(amqp1_servers.servers.CACHE, f"{kind.installation}.done").exists():
-            print(f"skipped {name}: run tests/brokers/install-{kind.installation}.sh", file=sys.stderr)
+            print(f"skipped {name}: run tests/support/install-{kind.installation}.sh", file=sys.stderr)
             continue
         broker = kind()
         with broker.server, tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):

@@ -19,7 +19,7 @@ from collections.abc import Iterator
 
 MESSAGES, ROUNDS = int(os.environ.get("MQB_BENCH_MESSAGES", "100000")), int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
 REQUESTERS = 100
-SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"
+SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/support"
 
 Config = dict[str, object]
 

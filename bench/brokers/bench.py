@@ -19,7 +19,7 @@ import time
 import urllib.parse
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(TOP / "tests/brokers"))
+sys.path.append(str(TOP / "tests/support"))
 import servers  # noqa: E402
 
 BIN = pathlib.Path(sys.argv[1]).resolve()

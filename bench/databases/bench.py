@@ -24,7 +24,7 @@ import time
 from collections.abc import Callable, Iterator
 
 MESSAGES, ROUNDS = int(os.environ.get("MQB_BENCH_MESSAGES", "500000")), int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
-SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"
+SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/support"
 SOURCE, TARGET = "file://in?format=raw", "file://out?format=raw"
 COLUMNS = ["id", "name", "amount", "note"]
 

@@ -19,7 +19,7 @@ import time
 import uuid
 from collections.abc import Callable
 
-sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/brokers", "bench")]
+sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/support", "bench")]
 results = importlib.import_module("results")
 confluent_kafka, admin, databases, debezium, servers = map(
     importlib.import_module, ("confluent_kafka", "confluent_kafka.admin", "databases", "debezium", "servers")

@@ -18,7 +18,7 @@ import time
 import uuid
 from typing import Any
 
-sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/brokers", "bench")]
+sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/support", "bench")]
 confluent_kafka, databases, results, servers = map(importlib.import_module, ("confluent_kafka", "databases", "results", "servers"))
 
 Config = dict[str, Any]

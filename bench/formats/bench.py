@@ -25,7 +25,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 if len(sys.argv) < 2 or set(sys.argv[2:]) - {"parquet", "large", "text"}:
     sys.exit(__doc__)
 MQBRIDGE = pathlib.Path(sys.argv[1]).resolve()
-sys.path += [str(ROOT / name) for name in ("tests/brokers", "bench/peers", "bench")]
+sys.path += [str(ROOT / name) for name in ("tests/support", "bench/peers", "bench")]
 measuring = importlib.import_module("measuring")
 results = importlib.import_module("results")
 
@@ -138,7 +138,7 @@ def main() -> None:
     print("| Work | Rows | Program | Rows per second | Per CPU second | Peak MiB |\n" + "|---" * 6 + "|")
     with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
         if "parquet" in parts or "large" in parts:
-            subprocess.run([ROOT / "tests/formats/install-parquet-oracles.sh"], check=True)
+            subprocess.run([ROOT / "tests/support/install-parquet-oracles.sh"], check=True)
         if "parquet" in parts:
             compare_parquet(MESSAGES)
         if "large" in parts:

@@ -22,7 +22,7 @@ from collections.abc import Callable, Iterator
 ROUNDS = int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
 SECONDS, CONNECTIONS, FILE_LINES, IDLE_CONNECTIONS = 3, 64, 100_000, 10_000
 BODY = json.dumps({"id": 1, "note": "x" * 180})
-BROKER_SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"
+BROKER_SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/support"
 
 Config = dict[str, object]
 

@@ -57,7 +57,7 @@ def write_orders(file: pathlib.Path) -> None:
 def measure_rate(folder: pathlib.Path) -> None:
     deadline = time.monotonic() + RATE_SECONDS
     os.environ.update(MQB_KAFKA_HEAP="1g", MQB_TEST_BUILD=str(PROGRAM.parents[1]))
-    sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"))
+    sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
     servers = importlib.import_module("servers")
     write_orders(folder / "orders")
     runs: dict[bool, list[tuple[float, float]]] = {False: [], True: []}

@@ -73,7 +73,7 @@ def main() -> None:
     parser.add_argument("--seconds", type=float, default=5, help="of a measurement; an idle mqbridge gets four times as many")
     parser.add_argument("--memory-limit", default="512MiB", help="of mqbridge's blocked routes; empty omits the key")
     parser.add_argument("--cap-mib", type=int, default=4096, help="the resident memory at which a program is stopped")
-    parser.add_argument("--keep-servers", type=absolute, metavar="DIR", help="reuses them, until tests/brokers/stop.sh DIR/NAME clean")
+    parser.add_argument("--keep-servers", type=absolute, metavar="DIR", help="reuses them, until tests/support/stop.sh DIR/NAME clean")
     options = parser.parse_args()
     if any(number is not None and number <= 0 for number in (options.routes, options.seconds, options.cap_mib)):
         parser.error("--routes, --seconds and --cap-mib must be positive")

@@ -17,7 +17,7 @@ import subprocess
 import sys
 import time
 
-sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/brokers", "bench")]
+sys.path += [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests/support", "bench")]
 results = importlib.import_module("results")
 confluent_kafka, mirroring = map(importlib.import_module, ("confluent_kafka", "mirroring"))
 

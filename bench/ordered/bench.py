@@ -24,7 +24,7 @@ Config = dict[str, object]
 
 
 class Server(Protocol):
-    """The part of tests/brokers/servers.py that is used here."""
+    """The part of tests/support/servers.py that is used here."""
 
     folder: pathlib.Path
 
@@ -33,7 +33,7 @@ class Server(Protocol):
 
 @dataclasses.dataclass
 class Work:
-    server: str  # MODULE.CLASS in tests/brokers
+    server: str  # MODULE.CLASS in tests/support
     messages: int
     server_settings: str = ""
     output_options: Config = dataclasses.field(default_factory=dict)
@@ -98,7 +98,7 @@ def compare(program: pathlib.Path, server: Server, work: Work) -> None:
 
 
 def main(program: pathlib.Path, outputs: list[str]) -> None:
-    sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"))
+    sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
     os.environ.update(MQB_KAFKA_HEAP="1g", MQB_TEST_BUILD=str(program.parents[1]))
     for output in outputs:
         work = WORKS[output]

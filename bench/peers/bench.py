@@ -125,7 +125,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--skip", action="append", choices=PROGRAMS, default=[])
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--scale", type=float, default=1, help="multiplies the time limits and the servers' backlogs")
-    parser.add_argument("--keep-servers", type=absolute, metavar="DIR", help="reuses them, until tests/brokers/stop.sh DIR/WORK clean")
+    parser.add_argument("--keep-servers", type=absolute, metavar="DIR", help="reuses them, until tests/support/stop.sh DIR/WORK clean")
     options = parser.parse_args()
     options.rows = options.rows or ROWS
     options.payload = options.payload or list(PAYLOADS)
@@ -146,7 +146,7 @@ def main() -> None:
     failures: list[str] = []
     for work in options.work or WORKS:
         if not brokers.is_installed(work):
-            print(f"skipped {work}: run tests/brokers/install-current.sh", file=sys.stderr)
+            print(f"skipped {work}: run tests/support/install-current.sh", file=sys.stderr)
             continue
         try:
             failures += run_work(options, setting, work)

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 from network import free_port
 
-SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"
+SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/support"
 USER_CACHE = os.environ.get("XDG_CACHE_HOME", os.path.expanduser("~/.cache"))
 INSTALLATIONS = pathlib.Path(os.environ.get("MQB_BROKER_CACHE") or f"{USER_CACHE}/mqbridge-brokers")
 

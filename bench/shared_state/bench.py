@@ -36,7 +36,7 @@ def rate(url: str, settings: dict[str, object]) -> float:
 
 def main() -> None:
     os.environ.update(MQB_TEST_BUILD=str(PROGRAM.parents[1]))
-    sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"))
+    sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
     rates: dict[bool, list[float]] = {False: [], True: []}
     with importlib.import_module("databases").Postgres() as server:
         server.sql(

@@ -29,7 +29,7 @@ if len(sys.argv) < 2:
 MQBRIDGE = pathlib.Path(sys.argv[1]).resolve()
 BUILD = MQBRIDGE.parents[1]
 os.environ.update(MQB_SEARCH_HEAP="1g", MQB_BINARY=str(MQBRIDGE), MQB_TEST_BUILD=str(BUILD), MQB_TEST_PLUGINS=str(BUILD / "plugins"))
-sys.path += [str(ROOT / name) for name in ("tests/brokers", "tests/end-to-end", "bench/peers", "bench")]
+sys.path += [str(ROOT / name) for name in ("tests/support", "bench/peers", "bench")]
 measuring = importlib.import_module("measuring")
 results = importlib.import_module("results")
 

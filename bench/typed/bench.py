@@ -28,7 +28,7 @@ if len(sys.argv) < 2 or set(sys.argv[2:]) - {"avro", "xml", "instructions"}:
 MQBRIDGE = pathlib.Path(sys.argv[1]).resolve()
 BUILD = MQBRIDGE.parents[1]
 os.environ.update(MQB_BINARY=str(MQBRIDGE), MQB_TEST_BUILD=str(BUILD), MQB_TEST_PLUGINS=str(BUILD / "plugins"))
-sys.path += [str(ROOT / name) for name in ("tests/brokers", "tests/end-to-end", "bench/peers")]
+sys.path += [str(ROOT / name) for name in ("tests/support", "tests/brokers", "bench/peers")]
 measuring = importlib.import_module("measuring")
 oracles = importlib.import_module("parquet_oracles")
 registries = importlib.import_module("schema_registry_test")

@@ -14,7 +14,7 @@ import subprocess
 import sys
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/brokers"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
 databases = importlib.import_module("databases")
 
 ROUNDS = 3

@@ -3,7 +3,7 @@
 #   examples/brokers/run.sh kafka|nats|amqp|mqtt|mongodb|ibmmq|zeromq [mqbridge]
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-brokers=$here/../../tests/brokers
+brokers=$here/../../tests/support
 . "$brokers/common.sh"
 declare -A servers=([kafka]=kafka [nats]=nats [amqp]=rabbitmq [mqtt]=mosquitto [mongodb]=mongodb [ibmmq]=mqi [zeromq]=none)
 [[ -n ${servers[${1-none}]-} ]] || die "name one of: ${!servers[*]}"

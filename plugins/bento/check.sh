@@ -7,8 +7,8 @@ cd "$(dirname "$0")"
 gofmt -d . | diff /dev/null -
 go vet .
 go test -vet=off -ldflags="-s -w" . # its own vet would analyse every dependency again
-../../tests/brokers/install-openssh.sh
-../../tests/brokers/install-pulsar.sh
+../../tests/support/install-openssh.sh
+../../tests/support/install-pulsar.sh
 for test in runner routes guarantees; do
   /usr/bin/python3 -B "tests/${test}_test.py"
 done

@@ -12,5 +12,5 @@ fetch_driver() { # NAME GROUP ARTIFACT VERSION
 fetch_driver mysql com.mysql mysql-connector-j 9.1.0
 fetch_driver oracle com.oracle.database.jdbc ojdbc11 23.26.1.0.0
 fetch_driver db2 com.ibm.db2 jcc 11.5.0.0
-../../tests/brokers/install-current-databases.sh
+../../tests/support/install-current-databases.sh
 for test in tests/*_test.py; do MQB_SERVERS=current /usr/bin/python3 -B "$test"; done

@@ -33,7 +33,7 @@ test -s /tmp/installed/lib/mqbridge/plugins/libmqb_file.json
 export MQB_BINARY=/usr/local/bin/mqbridge MQB_TEST_BUILD=/source/build/quick MQB_TEST_PLUGINS=/source/build/quick/plugins
 printf '#!/bin/sh\nexec qemu-aarch64-static %s "$@"\n' "$MQB_TEST_BUILD/bin/mqbridge" >"$MQB_BINARY"
 chmod +x "$MQB_BINARY"
-MQB_TEST_DOCS=/source/docs PYTHONPATH=tests/bare:tests/end-to-end:plugins/file/tests python3 -B -m unittest --verbose arm64_test \
+MQB_TEST_DOCS=/source/docs PYTHONPATH=tests/bare:tests/support:tests/end-to-end:plugins/file/tests python3 -B -m unittest --verbose arm64_test \
   eval_test.Eval.test_decimals_agree_with_those_of_python \
   file_csv_output_test.CsvOutput.test_{observed_records,python_reads_what_was_sent}
 EOT

@@ -10,7 +10,7 @@ create_system nats-server
 mkdir -p "$system/packages"
 cp "$packages"/*.deb "$packages"/*.tar.gz "$system/packages/"
 cp -r examples/brokers/nats "$system/routes"
-port=$(. tests/brokers/common.sh && free_port)
+port=$(. tests/support/common.sh && free_port)
 
 inside / "PORT=$port; $(
   cat <<'EOT'

@@ -1,4 +1,4 @@
-"""First use of the broker plugins: familiar option names, and the reason that is reported when a broker is not listening."""
+"""Broker outputs before they connect: familiar option names, the send window, and the reason reported when no broker listens."""
 
 import json
 import socket

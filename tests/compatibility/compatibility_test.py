@@ -18,6 +18,7 @@ os.environ["MQB_BINARY"] = os.path.abspath(os.environ.get("MQB_BINARY", f"{BUILD
 os.environ["MQB_TEST_PLUGINS"] = os.path.abspath(os.environ.get("MQB_TEST_PLUGINS", f"{BUILD}/plugins"))
 os.environ["MQB_TEST_GOLDEN"] = str(ROOT / "tests/golden")
 sys.path.append(str(ROOT / "tests/end-to-end"))
+sys.path.append(str(ROOT / "tests/support"))
 sys.dont_write_bytecode = True
 
 import observations

@@ -2,8 +2,6 @@
 if(NOT TARGET mqbridge OR NOT TARGET plugin_file)
     return()
 endif()
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-string(FIND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${CMAKE_BUILD_TYPE}} ${CMAKE_CXX_FLAGS_DEBUG}" "-fsanitize" sanitized)
 # NAME, or NAME:PLUGIN,… for a test of these plugins.
 foreach(entry IN ITEMS
         admin_requests
@@ -11,38 +9,35 @@ foreach(entry IN ITEMS
         broken_plugins
         buffer
         builtin_surface:json_schema
+        command_forms:all
         command_line
         command_line_check
         command_line_manual:all
-        cookie_jar
         config_docs:all
         config_files
         config_golden:all
+        config_mistakes:all
+        cookie_jar
         copy
+        copy_paths:all
         dead_letters_branches
         dead_letters_broken
+        dead_letters_commands
         dead_letters_replay
         dead_letters_store
         eval
         expression_places
         fanout
-        filter_transform
+        field_diagnostics
         filter_absent_fields
-        whole_message
-        first_use_abi:all
-        first_use_cli:all
-        first_use_config:all
-        first_use_dlq
-        first_use_files:file
-        first_use_manual
-        first_use_middleware:json_schema
-        first_use_sdk
-        first_use_plugins:all
+        filter_transform
+        getting_started
         handler
         nested_endpoint
         new_plugin
         order_by
         pace
+        position_guard
         random_panic
         reader
         request
@@ -50,11 +45,11 @@ foreach(entry IN ITEMS
         route_variables
         route_warnings:all
         schema:all
+        security_page:all
         sequence
         shape_faults
         shape_routes
         shape_scripted
-        position_guard
         shutdown
         signals
         stage_backlog
@@ -67,6 +62,7 @@ foreach(entry IN ITEMS
         try
         try_plugins:split,otel,schema_registry,memory
         upgrade_corpus:all
+        whole_message
         zoo
     )
     string(REGEX REPLACE "[:,]" ";" plugins ${entry})
@@ -74,22 +70,8 @@ foreach(entry IN ITEMS
     if(plugins STREQUAL "all")
         set(plugins ${MQB_EVERY_PLUGIN})
     endif()
-    mqb_has_plugins(is_possible ${plugins})
-    if(NOT is_possible)
-        continue()
-    endif()
-    add_test(NAME e2e.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py")
-    set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT 600 ENVIRONMENT
-        "MQB_BINARY=$<TARGET_FILE:mqbridge>;MQB_TEST_PLUGINS=${MQB_PLUGIN_OUTPUT_DIR};MQB_TEST_ZOO=${PROJECT_BINARY_DIR}/tests/zoo;MQB_TEST_BUILD=${PROJECT_BINARY_DIR};MQB_SHAPE_BROKER=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/mqb_shape_broker;MQB_TEST_GOLDEN=${PROJECT_SOURCE_DIR}/tests/golden;MQB_TEST_DOCS=${PROJECT_SOURCE_DIR}/docs;PYTHONDONTWRITEBYTECODE=1")
-    set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT "MQB_TEST_BUILD_TYPE=$<CONFIG>")
-    mqb_label_with_plugins(e2e.${name} ${plugins})
-    if(NOT sanitized EQUAL -1)
-        set_property(TEST e2e.${name} APPEND PROPERTY ENVIRONMENT MQB_SANITIZED=1)
-    endif()
+    mqb_add_python_test(e2e.${name} end-to-end/${name}_test.py PLUGINS ${plugins})
 endforeach()
-if(TEST e2e.shape_faults)
-    set_tests_properties(e2e.shape_faults PROPERTIES TIMEOUT 3600) # its long form takes over five minutes
-endif()
 
 mqb_add_python_test(e2e.edition_commands end-to-end/edition_commands_test.py Reference Copy)
 mqb_add_python_test(e2e.stale_values end-to-end/stale_values_test.py PLUGINS clickhouse http_bulk mongodb sqlx)

@@ -25,7 +25,7 @@ bridge.main()
 class Skips(bridge.Case):
     def ended(self, passes=True, skips=True, reason="needs root", **variables):
         self.write("some.py", SCRIPT % (passes, skips, reason))
-        env = {name: value for name, value in os.environ.items() if name != "CI"} | {"PYTHONPATH": str(pathlib.Path(__file__).parent)} | variables
+        env = {name: value for name, value in os.environ.items() if name != "CI"} | {"PYTHONPATH": str(pathlib.Path(bridge.__file__).parent)} | variables
         done = subprocess.run([sys.executable, "some.py"], cwd=self.folder, env=env, capture_output=True, text=True, timeout=bridge.PATIENCE)
         return done.returncode, done.stdout
 

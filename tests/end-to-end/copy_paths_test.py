@@ -1,39 +1,13 @@
-"""The commands that a new user tries first: copy with plain paths, aliases, and generated routes."""
+"""`mqbridge copy` with plain paths, and with the URIs of brokers."""
 import gzip
 import json
 import os
-import subprocess
 
 import bridge
+from cli_case import CliCase
 
 CSV = "id,name\n1,bolt\n2,nut\n"
 JSONL = '{"id":"1","name":"bolt"}\n{"id":"2","name":"nut"}\n'
-ROUTE = "r: {input: {file: {path: in, format: raw}}, output: {file: {path: out, format: raw}}}\n"
-
-
-class CliCase(bridge.Case):
-    def succeed(self, *arguments):
-        done = self.bridge(*arguments)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done
-
-    def refuse(self, expected, *arguments):
-        done = self.bridge(*arguments)
-        self.assertEqual(done.returncode, 2, done.stderr)
-        self.assertIn(expected, done.stderr)
-
-    def text(self, name):
-        return (self.folder / name).read_text()
-
-    def pipe(self, data, *arguments):
-        done = subprocess.run([bridge.BINARY, "copy", *arguments], cwd=self.folder, env=bridge.environment(), input=data, text=True,
-                              capture_output=True, timeout=bridge.PATIENCE, check=False)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stdout
-
-    def require_plugin(self, name):
-        if not (bridge.PLUGINS / f"libmqb_{name}.so").exists():
-            self.skipTest(f"the {name} plugin is not built")
 
 
 class PlainPaths(CliCase):
@@ -157,73 +131,6 @@ class BrokerUris(CliCase):
                 self.require_plugin(plugin)
                 self.assertIn(f"add ?{option}=NAME", "".join(self.diagnostics(uri)))
                 self.assertEqual(self.diagnostics(f"{uri}{option}=orders"), [])
-
-
-class GeneratedRoutes(CliCase):
-    def generate(self, source, target):
-        done = self.succeed("new", "route", "r", "-", "--from", source, "--to", target, "--edition", "1")
-        return self.write("r.yaml", done.stdout).read_text()
-
-    def test_U31_a_generated_route_is_at_least_once_or_says_that_it_is_not(self):
-        for kind in ("amqp", "amqp1", "dir_spool", "file", "ibmmq", "kafka", "memory", "mongodb", "mqtt", "nats", "zeromq"):
-            with self.subTest(kind):
-                self.require_plugin(kind)
-                text = self.generate(kind, kind)
-                report = json.loads(self.succeed("check", "r.yaml", "--json").stdout)
-                # A ZeroMQ socket has no destination name, so both ends get the same suggested address.
-                self.assertEqual(["feeds its own input" in one["text"] for one in report["findings"]], [True] * (kind == "zeromq"))
-                self.assertEqual(report["routes"][0]["delivery"], "at most once" if kind == "zeromq" else "at least once")
-                self.assertEqual("# at most once with these options" in text, kind == "zeromq")
-                self.assertEqual('\n        group_id: "r_in"' in text, kind == "kafka")
-
-    def test_U18_a_generated_file_output_escapes_formulas_as_csv(self):
-        self.write("r_in", '{"a":"=1+1"}\n')
-        text = self.generate("file", "file")
-        self.assertNotIn("`csv`", self.succeed("run", "r.yaml", "--drain").stderr)
-        (self.folder / "r_out").unlink()
-        self.write("r.yaml", text.replace('# format: "normal"', "format: jsonl", 1).replace('# format: "normal"', "format: csv"))
-        self.succeed("run", "r.yaml", "--drain")
-        self.assertEqual(self.text("r_out"), "a\n'=1+1\n")
-
-    def test_U36_comments_list_allowed_values_and_nested_options(self):
-        text = self.generate("file", "file")
-        self.assertRegex(text, r"# mode: .*One of: consume, subscribe, group_subscribe\.")
-        self.assertRegex(text, r"#   separator:")
-        self.assertNotIn("README", text)
-
-
-class Commands(CliCase):
-    def test_U36_help_version_and_validate(self):
-        self.write("r.yaml", ROUTE)
-        for alias, command in (("help", "--help"), ("help dlq list", "dlq list --help"), ("help conformance", "conformance --help"),
-                               ("version", "--version"), ("validate r.yaml", "check r.yaml")):
-            self.assertEqual(self.succeed(*alias.split()).stdout, self.succeed(*command.split()).stdout)
-
-    def test_U36_graph_refuses_image_types_that_it_cannot_write(self):
-        self.write("r.yaml", ROUTE)
-        for name in ("g.png", "g.PDF"):
-            self.refuse("the formats are svg (.svg), mermaid (.mmd) and dot (.dot)", "graph", "r.yaml", "--output", name)
-            self.assertFalse((self.folder / name).exists())
-        for name, options, start in (("g.SVG", [], "<svg"), ("g.gv", [], "digraph"), ("g.png", ["--format", "dot"], "digraph")):
-            self.succeed("graph", "r.yaml", "--output", name, *options)
-            self.assertTrue(self.text(name).startswith(start), name)
-
-    def test_U39_shared_options_may_precede_the_command(self):
-        self.write("in", "a\n")
-        library = bridge.PLUGINS / "libmqb_file.so"
-        for options in (["--plugin", library], [f"--plugin={library}"], ["--log-level", "error", "--plugin-dir", bridge.PLUGINS]):
-            self.assertEqual(self.succeed(*options, "copy", "in", "-").stdout, "a\n")
-        self.succeed("--state-dir", "elsewhere", "copy", "in", "-")
-        self.assertTrue((self.folder / "elsewhere").is_dir())
-
-    def test_U37_U40_explain_uses_standard_terms_and_states_its_assumption(self):
-        self.write("r.yaml", ROUTE)
-        text = " ".join(self.succeed("explain", "r.yaml").stdout.split())
-        for expected in ("pipeline 1. file in", "transient errors are retried indefinitely",
-                         "no messages are lost, provided that the output has stored those that it confirmed"):
-            self.assertIn(expected, text)
-        self.assertIn("usable as: input and output", self.succeed("describe", "file").stdout)
-        self.assertIn("an option that takes a store", self.succeed("describe", "memory://").stdout)
 
 
 if __name__ == "__main__":

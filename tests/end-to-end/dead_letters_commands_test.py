@@ -1,4 +1,4 @@
-"""Dead letters as a new user meets them: the warning, the replay, and the log around both."""
+"""The `dlq` commands: a replay through the input's middlewares, their arguments, and the log of dead letters and replays."""
 
 import json
 import re

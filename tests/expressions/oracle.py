@@ -92,7 +92,7 @@ def jq_program() -> str:
     for program in (shutil.which(cache / "jq/bin/jq"), shutil.which("jq")):
         if program and subprocess.check_output([program, "--version"]).startswith(b"jq-1.8"):
             return str(program)
-    problem = "needs jq 1.8: run tests/expressions/install-jq.sh"
+    problem = "needs jq 1.8: run tests/support/install-jq.sh"
     raise RuntimeError(problem) if os.environ.get("CI") else unittest.SkipTest(problem)
 
 

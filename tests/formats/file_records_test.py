@@ -6,7 +6,7 @@ import signal
 import struct
 
 import bridge
-from first_use_files_test import GROUP, Files
+from file_routes import GROUP, Files
 
 FIXED = {"format": "fixed", "record_bytes": 4}
 RDW = {"format": "rdw"}

@@ -67,7 +67,7 @@ for plugin in ${MQB_OUTSIDE-zeromq}; do
 done
 
 MQB_TEST_PREFIX=$work/prefix MQB_BINARY=$host MQB_TEST_PLUGINS=$work/prefix/lib/mqbridge/plugins MQB_TEST_BUILD=$build \
-  PYTHONPATH=$tree/tests/end-to-end:$tree/tests/brokers:$tree/tests/web python3 -B "$tree/tests/installed/components_test.py" \
+  PYTHONPATH=$tree/tests/support python3 -B "$tree/tests/installed/components_test.py" \
   >"$work/components.log" 2>&1 || fail "the optional components of the SDK" "$work/components.log"
 ok "the optional components build, and the guide's HTTP sink runs"
 
@@ -75,7 +75,7 @@ cp -r "$tree/examples/format-plugin" "$work/framed"
 outside framed clang-14 clang++-14
 installed=$work/prefix/lib/mqbridge/plugins
 mv "$work"/plugins/libmqb_framed.* "$installed/"
-MQB_BINARY=$host MQB_TEST_PLUGINS=$installed MQB_TEST_BUILD=$build PYTHONPATH=$tree/tests/end-to-end:$tree/tests/brokers:$tree/tests/web \
+MQB_BINARY=$host MQB_TEST_PLUGINS=$installed MQB_TEST_BUILD=$build PYTHONPATH=$tree/tests/support \
   python3 -B "$tree/tests/format-plugin/format_plugin_test.py" >"$work/framed.log" 2>&1 || fail "the example format" "$work/framed.log"
 ok "the example format builds, and works in file, object_store and http"
 

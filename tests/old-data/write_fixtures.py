@@ -1,6 +1,6 @@
 """Writes an archive with a small sample of every stored format, using the program in MQB_BINARY. Run it once for each release:
 
-    PYTHONPATH=tests/end-to-end:tests/brokers MQB_TEST_BUILD=BUILD MQB_BINARY=BUILD/bin/mqbridge MQB_TEST_PLUGINS=BUILD/plugins \
+    PYTHONPATH=tests/support MQB_TEST_BUILD=BUILD MQB_BINARY=BUILD/bin/mqbridge MQB_TEST_PLUGINS=BUILD/plugins \
         /usr/bin/python3 tests/old-data/write_fixtures.py tests/old-data/COMMIT.tar.gz
 
 The archive also holds the route files that read the data again, and what that release's program read."""

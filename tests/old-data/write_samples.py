@@ -46,7 +46,7 @@ def run_suites(build, commit, suites, staging):
         "MQB_TEST_BUILD": str(build),
         "MQB_RELEASE": commit,
         "MQB_WRITE_SAMPLES": str(staging),
-        "PYTHONPATH": ":".join(str(HERE.parent / name) for name in ("end-to-end", "brokers", "web")),
+        "PYTHONPATH": str(HERE.parent / "support"),
     }
     for suite in suites:
         subprocess.run([sys.executable, "-B", HERE / f"old_{suite}_test.py"], env=environment, check=True)

@@ -21,5 +21,5 @@ cmake --preset quick -DMQB_QUICK_START=OFF -DMQB_PLUGINS= -DCMAKE_C_FLAGS=-w -DC
 cmake --build --preset quick >build.log || { cat build.log && exit 1; }
 
 MQB_BINARY=$work/build/quick/bin/mqbridge MQB_TEST_BUILD=$work/build/quick MQB_TEST_PLUGINS=$tree/build/release/plugins \
-  MQB_OLD_PLUGINS=$tree/build/release/tests/old-plugins/frozen PYTHONPATH=tests/end-to-end python3 tests/old-plugins/old_plugins_test.py
+  MQB_OLD_PLUGINS=$tree/build/release/tests/old-plugins/frozen PYTHONPATH=tests/support python3 tests/old-plugins/old_plugins_test.py
 echo "grown-abi: the old plugins run in a host with $appended extended structs"

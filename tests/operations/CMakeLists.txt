@@ -1,4 +1,4 @@
-# operations: the host in service. The tests of the plugins admin, etcd and kubernetes share the helpers of this directory.
+# operations: the host in service.
 if(NOT TARGET plugin_admin)
     return()
 endif()

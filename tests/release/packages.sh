@@ -20,4 +20,4 @@ inside /app 'if command -v cc gcc g++ clang; then exit 1; fi
 
 export system
 export -f inside
-PYTHONPATH=tests/brokers /usr/bin/python3 -B tests/release/packages_test.py "${@:2}"
+PYTHONPATH=tests/support /usr/bin/python3 -B tests/release/packages_test.py "${@:2}"

@@ -36,7 +36,8 @@ set_tests_properties(sdk_template_test PROPERTIES LABELS unit)
 
 include(alone.cmake)
 
-# e2e.first_use_sdk builds the guide's examples against an installation. These targets give the linter their compile commands.
+mqb_add_python_test(e2e.plugin_guides sdk/guides_test.py)
+# That test builds the guide's examples against an installation. These targets give the linter their compile commands.
 add_library(sdk_udp_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/udp-plugin/plugin.cpp")
 target_link_libraries(sdk_udp_example PRIVATE mqb::sdk)
 add_library(sdk_inbox_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/inbox-plugin/plugin.cpp")

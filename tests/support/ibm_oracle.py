@@ -58,7 +58,7 @@ def uri_of(destination):
 def compiled_classes():
     """Compiles each version of the sources once for all tests."""
     if not HOME.with_suffix(".done").exists():
-        raise FileNotFoundError("IBM's Java client is missing: run tests/brokers/install-ibm-oracle.sh")
+        raise FileNotFoundError("IBM's Java client is missing: run tests/support/install-ibm-oracle.sh")
     digest = hashlib.sha256(b"".join(source.read_bytes() for source in SOURCES)).hexdigest()
     classes = HOME / f"classes-{digest[:16]}"
     with open(HOME / "lock", "w") as lock:

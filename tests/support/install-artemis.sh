@@ -2,7 +2,7 @@
 # Installs ActiveMQ Artemis and the Qpid JMS client into MQB_BROKER_CACHE. Running it again is cheap.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$here/common.sh"
 
 artemis_version=2.40.0

@@ -2,7 +2,7 @@
 # Installs Microsoft's storage emulator and its Python client for blobs into MQB_BROKER_CACHE. Running it again is cheap.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$here/common.sh"
 
 server=3.37.0

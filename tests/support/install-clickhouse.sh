@@ -2,7 +2,7 @@
 # Installs ClickHouse into MQB_BROKER_CACHE, as the library of chDB, which contains the HTTP server. Running it again is cheap.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$here/common.sh"
 
 version=26.7.3-stable.1

@@ -1,8 +1,8 @@
 #!/bin/bash
 # install-clients.sh: installs the Python clients that Debian lacks into MQB_BROKER_CACHE. Running it again is cheap.
 set -euo pipefail
-# shellcheck source=../brokers/common.sh
-. "$(dirname "$0")/../brokers/common.sh"
+# shellcheck source=common.sh
+. "$(dirname "$0")/common.sh"
 home=$MQB_BROKER_CACHE/clients
 version=2.16.0
 [ ! -d "$home/nats_py-$version.dist-info" ] || exit 0

@@ -2,7 +2,7 @@
 # Installs current releases of the servers, and of Mosquitto's client library, into MQB_BROKER_CACHE. Tests use them with MQB_SERVERS=current.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$here/common.sh"
 
 packages=(rabbitmq-server=4.2 mosquitto=2.0.20)

@@ -1,8 +1,8 @@
 #!/bin/bash
 # Installs jq 1.8 from conda-forge into MQB_BROKER_CACHE. Debian 12 has 1.6, which rounds large integers.
 set -euo pipefail
-# shellcheck source=../brokers/common.sh
-. "$(dirname "$0")/../brokers/common.sh"
+# shellcheck source=common.sh
+. "$(dirname "$0")/common.sh"
 
 prefix=$MQB_BROKER_CACHE/jq
 if [[ -e $prefix.done || $(jq --version 2>/dev/null) == jq-1.8* ]]; then exit 0; fi

@@ -1,8 +1,8 @@
 #!/bin/bash
 # Installs kube-apiserver and Helm into MQB_BROKER_CACHE.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
-. "$(dirname "$0")/../brokers/common.sh"
+# shellcheck source=tests/support/common.sh
+. "$(dirname "$0")/common.sh"
 
 packages=(kubernetes-server=1.34 kubernetes-helm=4)
 prefix=$MQB_BROKER_CACHE/kubernetes

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs Meilisearch from conda-forge into MQB_BROKER_CACHE.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 
 package=meilisearch=1.5.1

@@ -2,7 +2,7 @@
 # install-opensearch.sh [elasticsearch]: installs OpenSearch, or Elasticsearch, into MQB_BROKER_CACHE. Running it again is cheap.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$here/common.sh"
 
 engine=${1:-opensearch}

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Unpacks Debian's OpenSSH server into MQB_BROKER_CACHE, because installing it would start a login service. Running it again is cheap.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 home=$MQB_BROKER_CACHE/openssh
 [ ! -e "$home/done" ] || exit 0

@@ -1,8 +1,8 @@
 #!/bin/bash
-# Installs DuckDB and pyarrow for Debian's Python into MQB_BROKER_CACHE. Tests import them from tests/brokers/parquet_oracles.py.
+# Installs DuckDB and pyarrow for Debian's Python into MQB_BROKER_CACHE. Tests import them from tests/support/parquet_oracles.py.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
-. "$(dirname "$0")/../brokers/common.sh"
+# shellcheck source=tests/support/common.sh
+. "$(dirname "$0")/common.sh"
 
 packages=(duckdb==2.0.1 pyarrow==27.0.0)
 target=$MQB_BROKER_CACHE/parquet-oracles

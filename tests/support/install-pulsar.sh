@@ -2,7 +2,7 @@
 # Installs a Pulsar broker and Apache's Python client into MQB_BROKER_CACHE. Running it again is cheap.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$here/common.sh"
 
 broker_version=4.0.7

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs Microsoft's Python client for Azure Service Bus into MQB_BROKER_CACHE. Running it again is cheap.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 home=$MQB_BROKER_CACHE/service-bus-client
 version=7.15.0

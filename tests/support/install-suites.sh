@@ -2,8 +2,8 @@
 # Installs the protocol test suites h2spec and Autobahn into MQB_BROKER_CACHE.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/brokers/common.sh
-. "$here/../brokers/common.sh"
+# shellcheck source=tests/support/common.sh
+. "$here/common.sh"
 
 h2spec=github.com/summerwind/h2spec/cmd/h2spec
 h2spec_version=v2.2.1+incompatible

@@ -12,12 +12,12 @@ import sys
 import tempfile
 
 import bridge
+import servers
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "docs"), str(ROOT / "tests/brokers")]
+sys.path.insert(0, str(ROOT / "docs"))
 
 import page_blocks  # noqa: E402
-import servers  # noqa: E402
 
 BASH = ["bash", "-a", "-e", "-o", "pipefail", "-c"]
 LOCAL_PORT = re.compile(r"((?:127\.0\.0\.1|localhost|0\.0\.0\.0):|http\.server (?:.* )?)(\d{4,5})\b")

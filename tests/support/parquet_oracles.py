@@ -1,4 +1,4 @@
-"""DuckDB and pyarrow, as tests/formats/install-parquet-oracles.sh installs them."""
+"""DuckDB and pyarrow, as tests/support/install-parquet-oracles.sh installs them."""
 
 import importlib
 import sys

@@ -6,7 +6,7 @@
 # MQB_ARTEMIS_HEAP      heap, default 384m (give benchmarks 1g, which also enables the optimising compiler)
 # MQB_ARTEMIS_JAVA      extra JVM options
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 need java

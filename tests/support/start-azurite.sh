@@ -1,7 +1,7 @@
 #!/bin/bash
 # start-azurite.sh DIR PORT: Azurite's Blob service, without telemetry. With DIR/server.pem, it uses TLS and accepts OAuth tokens.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 PATH=$MQB_BROKER_CACHE/azurite/node_modules/.bin:$PATH

@@ -1,7 +1,7 @@
 #!/bin/bash
 # start-clickhouse.sh DIR PORT: ClickHouse with its HTTP interface. The user default has no password; DIR/extra.conf holds more users, in XML.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 library=$MQB_BROKER_CACHE/clickhouse/libchdb.so

@@ -4,7 +4,7 @@ set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
-mysqld=$(realpath -e "$MQB_BROKER_CACHE/databases/mysql/bin/mysqld") || die "MySQL is missing: run tests/brokers/install-current-databases.sh"
+mysqld=$(realpath -e "$MQB_BROKER_CACHE/databases/mysql/bin/mysqld") || die "MySQL is missing: run tests/support/install-current-databases.sh"
 home=$(server_dir mysql)
 become mysql
 small=(--datadir="$home/data" --tmpdir="$home" --innodb-buffer-pool-size=64M --innodb-redo-log-capacity=32M)

@@ -4,7 +4,7 @@
 # MQB_SEARCH_HEAP    heap, default 512m (give benchmarks 1g, which also enables the optimising compiler)
 # MQB_SEARCH_JAVA    extra JVM options
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 engine=${MQB_SEARCH_ENGINE:-opensearch}

@@ -1,11 +1,11 @@
 #!/bin/bash
 # start-openssh.sh DIR PORT: an unprivileged OpenSSH that serves only SFTP, to the user bob with the key DIR/private/key.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 programs=$MQB_BROKER_CACHE/openssh
-[ -e "$programs/done" ] || die "OpenSSH is missing: run tests/brokers/install-openssh.sh"
+[ -e "$programs/done" ] || die "OpenSSH is missing: run tests/support/install-openssh.sh"
 home=$(server_dir daemon)
 become daemon
 if [ ! -e "$home/key" ]; then

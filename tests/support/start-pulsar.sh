@@ -1,11 +1,11 @@
 #!/bin/bash
 # start-pulsar.sh DIR PORT: a standalone Pulsar on the loopback interface.
 set -euo pipefail
-# shellcheck source=tests/brokers/common.sh
+# shellcheck source=tests/support/common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 need java
-[ -e "$MQB_BROKER_CACHE/pulsar/done" ] || die "Pulsar is missing: run tests/brokers/install-pulsar.sh"
+[ -e "$MQB_BROKER_CACHE/pulsar/done" ] || die "Pulsar is missing: run tests/support/install-pulsar.sh"
 # The stored data names both ports.
 [ -e "$DIR/ports" ] || echo "$(free_port) $(free_port)" >"$DIR/ports"
 read -r web_port bookie_port <"$DIR/ports"

@@ -13,7 +13,7 @@ import bridge
 
 TREE = pathlib.Path(__file__).resolve().parents[2]
 SETUP_COMMANDS = ("cmake", "install_packages", "install_node_tools", "install_python_linters", "manifest_field",
-                  "tests/expressions/install-jq.sh")
+                  "tests/support/install-jq.sh")
 
 
 class Tooling(bridge.Case):
@@ -68,7 +68,7 @@ class Tooling(bridge.Case):
     def test_each_tier_exits_with_the_status_of_ctest(self):
         self.copy_dev()
         self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
-        (self.folder / "tests/expressions").mkdir(parents=True)
+        (self.folder / "tests/support").mkdir(parents=True)
         for name in SETUP_COMMANDS:
             self.write(name, "#!/bin/sh\n").chmod(0o755)
         for status in (0, 8):
@@ -80,7 +80,7 @@ class Tooling(bridge.Case):
     def test_a_test_that_an_earlier_job_has_run_is_not_repeated(self):
         self.copy_dev()
         self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
-        (self.folder / "tests/expressions").mkdir(parents=True)
+        (self.folder / "tests/support").mkdir(parents=True)
         (self.folder / "build/release").mkdir(parents=True)
         for name in SETUP_COMMANDS:
             self.write(name, "#!/bin/sh\n").chmod(0o755)
@@ -97,6 +97,12 @@ class Tooling(bridge.Case):
             done = self.call("./dev", "ci", job, PATH=f"{self.folder}:{os.environ['PATH']}", MQB_FINISHED_TESTS=str(finished))
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertCountEqual(ran.read_text().split(), expected)
+
+    def test_the_server_scripts_of_the_tutorial_run_those_of_the_harness(self):
+        for name in ("start-kafka.sh", "start-rabbitmq.sh", "stop.sh"):
+            self.assertIn(f"usage: {name} DIR", self.call(TREE / "tests/brokers" / name).stderr)
+        for link in (TREE / "tests/brokers").glob("st*.sh"):
+            self.assertTrue(os.access(TREE / "tests/support" / link.name, os.X_OK), link)
 
     def test_a_prefix_that_cannot_be_written_is_refused_before_the_build(self):
         self.copy_dev()

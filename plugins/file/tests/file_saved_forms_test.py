@@ -8,11 +8,11 @@ import subprocess
 import time
 
 import bridge
+from file_routes import GROUP, Files
 
 CLEAN = 'id,name,city\n1,"bolt, long",Zürich\n2,"two\nlines",€5\n'
 ROWS = [{"id": "1", "name": "bolt, long", "city": "Zürich"}, {"id": "2", "name": "two\nlines", "city": "€5"}]
 BOLT = [{"id": "1", "name": "bolt"}]
-GROUP = {"mode": "group_subscribe", "group_id": "g"}
 
 
 def with_separator(separator):
@@ -43,46 +43,6 @@ SAVED_FORMS = {
     "comments": ("# exported 2026, March\n# by the warehouse\n" + CLEAN).encode(),
     "empty rows": (",,\n" + CLEAN + " \t\n\n").encode(),
 }
-
-
-class Files(bridge.Case):
-    def routes(self, source, target=None, **more):
-        route = {"input": {"file": {"path": "in"} | source}, "output": {"file": {"path": "out", "format": "raw"} | (target or {})}}
-        return self.write("r.json", json.dumps({"r": route | more}))
-
-    def drain(self, content, source, target=None, keep=False):
-        """The text of the output. The log is in self.log and the ledger in self.ledger."""
-        (self.folder / "in").write_bytes(content.encode() if isinstance(content, str) else content)
-        if not keep:
-            (self.folder / "out").unlink(missing_ok=True)
-        running = self.start("run", "--drain", self.routes(source, target))
-        self.code, self.log, self.ledger = running.end(), running.text, running.ledgers()["r"]
-        self.assert_exact(self.ledger)
-        return self.output()
-
-    def output(self):
-        return (self.folder / "out").read_bytes().decode() if (self.folder / "out").exists() else ""
-
-    def rows(self):
-        return [json.loads(line) for line in self.output().split("\n")[:-1]]
-
-    def read(self, content, format="csv", **options):
-        self.drain(content, {"format": format} | options)
-        return self.rows()
-
-    def warnings(self):
-        return [line for line in self.log.splitlines() if "warn" in line.lower() and "file " in line]
-
-    def assert_warns(self, *parts):
-        self.assertEqual(len([line for line in self.warnings() if all(part in line for part in parts)]), 1, self.log)
-
-    def letters(self):
-        return self.bridge("dlq", "list", "--json").stdout
-
-    def assert_rejected(self, count, *parts):
-        self.assertEqual(self.ledger["dead_lettered"], count, self.log)
-        for part in parts:
-            self.assertIn(json.dumps(part, ensure_ascii=False)[1:-1], self.letters())
 
 
 class Csv(Files):

@@ -10,7 +10,7 @@ import servers
 
 from clients import Reply, Request, take_all
 
-sys.path.append(f"{servers.CACHE}/clients")  # see tests/guarantees/install-clients.sh
+sys.path.append(f"{servers.CACHE}/clients")  # see tests/support/install-clients.sh
 nats = importlib.import_module("nats")
 
 STYLES = ("shared inbox", "inbox per request")

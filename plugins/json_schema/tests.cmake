@@ -1,0 +1,1 @@
+mqb_add_python_test(e2e.json_schema_validation validation_test.py PLUGINS json_schema)
