@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Runs every row of docs/compatibility.md on the real program, and compares the page with the results.
 
-The program is that of build/release, unless MQB_BINARY and MQB_TEST_PLUGINS say otherwise.
+The program is that of build/test, unless MQB_BINARY and MQB_TEST_PLUGINS say otherwise.
 """
 import argparse
 import difflib
@@ -13,7 +13,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/compatibility.md"
 
 # The helpers of the end-to-end tests read these when they are imported.
-BUILD = os.environ.setdefault("MQB_TEST_BUILD", str(ROOT / "build/release"))
+BUILD = os.environ.setdefault("MQB_TEST_BUILD", str(ROOT / "build/test"))
 os.environ["MQB_BINARY"] = os.path.abspath(os.environ.get("MQB_BINARY", f"{BUILD}/bin/mqbridge"))
 os.environ["MQB_TEST_PLUGINS"] = os.path.abspath(os.environ.get("MQB_TEST_PLUGINS", f"{BUILD}/plugins"))
 os.environ["MQB_TEST_GOLDEN"] = str(ROOT / "tests/golden")

@@ -72,7 +72,7 @@ class Tooling(bridge.Case):
         for name in SETUP_COMMANDS:
             self.write(name, "#!/bin/sh\n").chmod(0o755)
         for status in (0, 8):
-            self.write("ctest", f"#!/bin/sh\nmkdir -p build/release\ntouch build/release/tests.log\nexit {status}\n").chmod(0o755)
+            self.write("ctest", f"#!/bin/sh\nmkdir -p build/test\ntouch build/test/tests.log\nexit {status}\n").chmod(0o755)
             for tier in ([], ["--all"], ["nats"]):
                 done = self.call("./dev", "test", *tier, PATH=f"{self.folder}:/usr/bin:/bin")
                 self.assertEqual(done.returncode, status, (tier, done.stderr))
@@ -81,18 +81,18 @@ class Tooling(bridge.Case):
         self.copy_dev()
         self.write("packages/install.sh", "all_plugins() { ls plugins; }\n")
         (self.folder / "tests/support").mkdir(parents=True)
-        (self.folder / "build/release").mkdir(parents=True)
+        (self.folder / "build/test").mkdir(parents=True)
         for name in SETUP_COMMANDS:
             self.write(name, "#!/bin/sh\n").chmod(0o755)
-        preset = {"version": 3, "configurePresets": [{"name": "release", "binaryDir": "build/release"}],
-                  "testPresets": [{"name": "release", "configurePreset": "release"}]}
+        preset = {"version": 3, "configurePresets": [{"name": "test", "binaryDir": "build/test"}],
+                  "testPresets": [{"name": "test", "configurePreset": "test"}]}
         self.write("CMakePresets.json", json.dumps(preset))
         labels = {"a.b": "plugin.nats", "a_b": "e2e", "a.bc": "e2e"}
-        self.write("build/release/CTestTestfile.cmake", "".join(
+        self.write("build/test/CTestTestfile.cmake", "".join(
             f'add_test({name} /bin/sh -c "echo {name} >>ran")\nset_tests_properties({name} PROPERTIES LABELS {label})\n'
             for name, label in labels.items()))
         finished = self.write("finished", "")
-        ran = self.folder / "build/release/ran"
+        ran = self.folder / "build/test/ran"
         for job, expected in (("plugin.nats", ["a.b"]), ("plugin.nats", ["a.b"]), ("all", labels)):
             done = self.call("./dev", "ci", job, PATH=f"{self.folder}:{os.environ['PATH']}", MQB_FINISHED_TESTS=str(finished))
             self.assertEqual(done.returncode, 0, done.stderr)
