@@ -64,7 +64,7 @@ value nested_value(arena& memory, value inner, int depth, std::size_t width, boo
 
 }  // namespace
 
-TEST_CASE("T08: the payload is read as text or bytes without being parsed") {
+TEST_CASE("the payload is read as text or bytes without being parsed") {
     mqb::core::message input;
     input.payload = bytes_of("GET /é");
     CHECK(result_for("split($text, ' ')[-1]", input) == "string /é");
@@ -76,7 +76,7 @@ TEST_CASE("T08: the payload is read as text or bytes without being parsed") {
         CHECK(result_for(source, input).starts_with("error: "));
 }
 
-TEST_CASE("T14: a tombstone differs from an empty payload") {
+TEST_CASE("a tombstone differs from an empty payload") {
     mqb::core::message input;
     CHECK(result_for("[$tombstone, $text, $bytes]", input) == "array [true,null,null]");
     input.payload = bytes_of("");
@@ -84,7 +84,7 @@ TEST_CASE("T14: a tombstone differs from an empty payload") {
     CHECK(filtered("not $tombstone and a == 1", "", {{"mqb.kafka.tombstone", "true"}}) == "drop");
 }
 
-TEST_CASE("T15: the id and all metadata can be read") {
+TEST_CASE("the id and all metadata can be read") {
     mqb::core::message input;
     CHECK(result_for("[$id, $meta]", input) == "array [null,{}]");
     const auto block = block_of({{"a.b", "1"}, {"binary", "\xff"}, {"k", "v"}});

@@ -320,7 +320,7 @@ TEST_CASE("an input step with keys fails if it never returns without messages") 
     world.run(expect_refusal(*gate));
 }
 
-TEST_CASE("P10 an input step with keys loses, repeats and reorders nothing") {
+TEST_CASE("an input step with keys loses, repeats and reorders nothing") {
     for (unsigned seed = 0; seed < 300; ++seed) {
         CAPTURE(seed);
         gate_world world{seed};
@@ -334,7 +334,7 @@ TEST_CASE("P10 an input step with keys loses, repeats and reorders nothing") {
     }
 }
 
-TEST_CASE("P10 an output step with keys loses, repeats and reorders nothing") {
+TEST_CASE("an output step with keys loses, repeats and reorders nothing") {
     for (unsigned seed = 0; seed < 900; ++seed) {
         CAPTURE(seed);
         gate_world world{seed};

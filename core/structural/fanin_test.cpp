@@ -77,7 +77,7 @@ struct fanin_bench final : logger, event_sink {
 
 }  // namespace
 
-TEST_CASE("Q10 fanin: each input is settled in its own unit, also if its batch is divided") {
+TEST_CASE("fanin: each input is settled in its own unit, also if its batch is divided") {
     fanin_bench bench;
     REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
     bench.complete(bench.journal, status::ok);
@@ -101,7 +101,7 @@ TEST_CASE("Q10 fanin: each input is settled in its own unit, also if its batch i
     CHECK(bench.queue->freed.size() == 1);
 }
 
-TEST_CASE("Q10 fanin: a lane ends after the batch that was read ahead") {
+TEST_CASE("fanin: a lane ends after the batch that was read ahead") {
     fanin_bench bench;
     REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
     bench.complete(bench.queue, status::ok);
@@ -119,7 +119,7 @@ TEST_CASE("Q10 fanin: a lane ends after the batch that was read ahead") {
     CHECK(bench.journal->done_tokens.at(0) == 7);
 }
 
-TEST_CASE("Q10 fanin: a drain asks again an input that was empty earlier") {
+TEST_CASE("fanin: a drain asks again an input that was empty earlier") {
     fanin_bench bench;
     bench.upper.drain = true;
     REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
@@ -133,7 +133,7 @@ TEST_CASE("Q10 fanin: a drain asks again an input that was empty earlier") {
     CHECK(bench.upper.answers.at(1) == status::end);
 }
 
-TEST_CASE("Q10 fanin: a stop waits for acknowledgements and returns what was read ahead") {
+TEST_CASE("fanin: a stop waits for acknowledgements and returns what was read ahead") {
     fanin_bench bench;
     bench.journal->at_once = false;
     REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
@@ -150,7 +150,7 @@ TEST_CASE("Q10 fanin: a stop waits for acknowledgements and returns what was rea
     CHECK(bench.queue->freed.size() == 1);
 }
 
-TEST_CASE("Q10 fanin: an unread batch does not void a late acknowledgement of its lane") {
+TEST_CASE("fanin: an unread batch does not void a late acknowledgement of its lane") {
     fanin_bench bench;
     REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
     bench.complete(bench.journal, status::ok);
@@ -165,7 +165,7 @@ TEST_CASE("Q10 fanin: an unread batch does not void a late acknowledgement of it
     CHECK(bench.journal->freed.size() == 2);
 }
 
-TEST_CASE("Q10 fanin: a stop delivers only the batches that would be lost") {
+TEST_CASE("fanin: a stop delivers only the batches that would be lost") {
     fanin_bench bench;
     hand_leaf* const broadcast = bench.add(settle_unit::message, 0);
     REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
@@ -183,7 +183,7 @@ TEST_CASE("Q10 fanin: a stop delivers only the batches that would be lost") {
     bench.links.stop();
 }
 
-TEST_CASE("Q10 fanin: a pause takes what was read ahead and starts no read") {
+TEST_CASE("fanin: a pause takes what was read ahead and starts no read") {
     fanin_bench bench;
     REQUIRE(bench.fanin->receive(bench.upper) == status::pending);
     bench.complete(bench.journal, status::ok);
@@ -200,7 +200,7 @@ TEST_CASE("Q10 fanin: a pause takes what was read ahead and starts no read") {
     CHECK(bench.journal->asked.size() == 1);
 }
 
-TEST_CASE("Q10 fanin: a failure reports the undelivered messages of a pipe or a broadcast once") {
+TEST_CASE("fanin: a failure reports the undelivered messages of a pipe or a broadcast once") {
     for (const bool is_pipe : {true, false}) {
         fanin_bench bench;
         hand_leaf* const transient = bench.add(settle_unit::message, is_pipe ? std::uint32_t{promises::acknowledges} : 0U);

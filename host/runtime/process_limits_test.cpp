@@ -29,7 +29,7 @@ constexpr const char* unified_mount = "30 20 0:26 / /cg rw shared:4 - cgroup2 cg
 
 }  // namespace
 
-TEST_CASE("O03: the lowest limit of a group and its ancestors applies, and a quota is rounded up") {
+TEST_CASE("the lowest limit of a group and its ancestors applies, and a quota is rounded up") {
     const auto limits = limits_with("0::/a/b:c/d", unified_mount,
                                     {{"cg/a/memory.max", "1000"},
                                      {"cg/a/b:c/memory.max", "2000"},
@@ -41,13 +41,13 @@ TEST_CASE("O03: the lowest limit of a group and its ancestors applies, and a quo
     CHECK(limits.pool_threads() == 6);
 }
 
-TEST_CASE("O03: in a cgroup namespace the limits are at the mount, and the affinity caps the quota") {
+TEST_CASE("in a cgroup namespace the limits are at the mount, and the affinity caps the quota") {
     const auto limits = limits_with("0::/", unified_mount, {{"cg/memory.max", "4096"}, {"cg/cpu.max", "1600000 100000"}});
     CHECK(limits.memory_bytes.value_or(0) == 4096);
     CHECK(limits.cores == 8);
 }
 
-TEST_CASE("O03: a container mounts its own group of version 1") {
+TEST_CASE("a container mounts its own group of version 1") {
     const auto limits =
         limits_with("5:cpuset:/\n4:memory:/a\\x2db\n3:cpu,cpuacct:/a\n0::/",
                     "1 0 0:1 /a\\134x2db /m\\040m ro - cgroup cgroup rw,memory\n2 0 0:2 /a /c ro - cgroup cgroup rw,cpu,cpuacct",
@@ -57,7 +57,7 @@ TEST_CASE("O03: a container mounts its own group of version 1") {
     CHECK(limits.pool_threads() == 4);
 }
 
-TEST_CASE("O03: unlimited, malformed and unrelated groups set no limit") {
+TEST_CASE("unlimited, malformed and unrelated groups set no limit") {
     const auto unlimited =
         limits_with("1:cpu,memory:/", "1 0 0:1 / /c rw - cgroup cgroup rw,cpu,memory",
                     {{"c/memory.limit_in_bytes", "9223372036854771712"}, {"c/cpu.cfs_quota_us", "-1"}, {"c/cpu.cfs_period_us", "100000"}});

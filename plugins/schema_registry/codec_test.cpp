@@ -37,7 +37,7 @@ std::string protobuf_again(const std::string& schema, const std::string& record,
     return result;
 }
 
-TEST_CASE("W01: each Avro branch survives, also inside maps and arrays") {
+TEST_CASE("each Avro branch survives, also inside maps and arrays") {
     const std::string scalars = R"(["string","bytes","long","double","int","float",{"type":"enum","name":"E","symbols":["A"]},
         {"type":"fixed","name":"F","size":1},{"type":"fixed","name":"D","size":1,"logicalType":"decimal","precision":2},
         {"type":"map","values":"int"},{"type":"record","name":"Empty","fields":[]},"null"])";
@@ -67,7 +67,7 @@ TEST_CASE("a nullable Avro value needs no hint") {
     CHECK(avro::decode(avro::schema(schema_set{{"", R"(["null","string","long"])"}}).root(), "\4\2", json).types.empty());
 }
 
-TEST_CASE("W01: an object that fits several records is refused unless its type is named") {
+TEST_CASE("an object that fits several records is refused unless its type is named") {
     CHECK(avro_of(events, R"({"id":"x"})").starts_with(R"(the value at "" fits both Created and Cancelled)"));
     CHECK(avro_of(events, R"({"id":"x"})", {R"({"":"Cancelled"})", {}}) == "\2\2x");
     CHECK(avro_of(events, R"({"id":"x"})", {{}, {}, true}) == "\0\2x"s);
@@ -93,7 +93,7 @@ TEST_CASE("a record with too many hints decodes, and is not encoded") {
     CHECK(avro_again(R"({"type":"array","items":["int","long"]})", record).starts_with("the decoded record needed more than 4 MiB"));
 }
 
-TEST_CASE("W01: a Protobuf record keeps its message type") {
+TEST_CASE("a Protobuf record keeps its message type") {
     const std::string schema = R"(syntax = "proto3"; message Created { string id = 1; int32 n = 2; } message Cancelled { string id = 1; })";
     CHECK(protobuf_again(schema, "\2\2\n\1x") == "\2\2\n\1x");
     CHECK(protobuf_again(schema, "\2\2\n\1x", R"({"id":"y"})") == "\2\2\n\1y");
@@ -101,7 +101,7 @@ TEST_CASE("W01: a Protobuf record keeps its message type") {
     CHECK(protobuf_again(schema, "\2\2\n\1x", R"({"id":"x"})", "Created") == "\0\n\1x"s);
 }
 
-TEST_CASE("W01: Protobuf keeps absent and unknown fields, but not those of an edited message") {
+TEST_CASE("Protobuf keeps absent and unknown fields, but not those of an edited message") {
     const std::string schema = R"(syntax = "proto2";
         message M { optional string id = 1; optional int32 n = 2 [default = 7]; repeated Part parts = 3; oneof o { int32 a = 4; int32 b = 5; } }
         message Part { optional int32 p = 1; })";
@@ -174,7 +174,7 @@ TEST_CASE("Protobuf checks the values of very large and very deep payloads") {
     CHECK_THROWS_AS(encode(in_lists("9007199254740993", 300)), invalid);
 }
 
-TEST_CASE("W01: JSON Schema keeps the text, and its title names the type") {
+TEST_CASE("JSON Schema keeps the text, and its title names the type") {
     const auto converter = make_json_codec({{"", R"({"title":"Order","type":"object"})"}});
     converter->prepare_encoding();
     const std::string record = R"({"n": 2.0, "big": 123456789012345678901234567890, "z": -0})";
@@ -194,7 +194,7 @@ TEST_CASE("details replace those that a message brings, and long hints are not p
     CHECK(std::string(read_hints(result.view()).types) == types);
 }
 
-TEST_CASE("W20: other forms of a value are accepted if nothing is lost") {
+TEST_CASE("other forms of a value are accepted if nothing is lost") {
     const std::string time = R"(["null",{"type":"long","logicalType":"timestamp-millis"}])";
     for (const char* json : {R"("1970-01-01 00:00:00.001+00")", R"("1970-01-01T01:30:00.001+0130")",
                              R"("1969-12-31 22:00:00.001000 -0200")", "1.0", "10e-1", R"({"long":1})"})
@@ -209,7 +209,7 @@ TEST_CASE("W20: other forms of a value are accepted if nothing is lost") {
     CHECK(avro_of(R"("int")", "3e9").ends_with("signed 32-bit integer"));
 }
 
-TEST_CASE("W20: a lenient form changes neither the branch nor the bytes of another value") {
+TEST_CASE("a lenient form changes neither the branch nor the bytes of another value") {
     const std::string list = R"({"type":"array","items":["long","float","bytes"]})";
     CHECK(avro_of(list, R"([2.0,{"long":1}])") == "\4\2\0\0\0\x40\0\2\0"s);
     CHECK(avro_of(list, R"(["abcd",{"long":1}])").ends_with("write unions as plain values"));
@@ -222,7 +222,7 @@ std::string json_of(codec& converter, const std::string& record) {
     return json;
 }
 
-TEST_CASE("W09: bytes have a length, with a warning, until a record has none") {
+TEST_CASE("bytes have a length, with a warning, until a record has none") {
     const auto converter = make_avro_codec({{"", R"("bytes")"}}, bytes_length::unknown);
     CHECK(json_of(*converter, "\2x") == R"("eA==")");
     CHECK(!converter->take_warning().empty());
@@ -231,7 +231,7 @@ TEST_CASE("W09: bytes have a length, with a warning, until a record has none") {
     CHECK(json_of(*converter, "\2x") == R"("Ang=")");
 }
 
-TEST_CASE("W09: an edition keeps presence, packing and open enums") {
+TEST_CASE("an edition keeps presence, packing and open enums") {
     const std::string schema = R"(// comment
         edition = "2023"; option features.utf8_validation = VERIFY; enum E { A = 0; }
         message M { int32 a = 1 [default = -1]; int32 b = 2 [features.field_presence = IMPLICIT]; repeated int32 c = 3; E e = 5;
@@ -261,7 +261,7 @@ TEST_CASE("every version of Protobuf refuses a time that does not exist") {
         CHECK_THROWS_AS(encode(time), invalid);
 }
 
-TEST_CASE("W09: Confluent's options need no reference") {
+TEST_CASE("Confluent's options need no reference") {
     const auto converter = make_protobuf_codec({{"", R"(syntax = "proto3"; import "confluent/meta.proto";
         message M { int32 n = 1 [(confluent.field_meta) = {params: [{key: "connect.type", value: "int16"}]}]; })"}},
                                                "");

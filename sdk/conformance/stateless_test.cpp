@@ -71,13 +71,13 @@ void expect(behaviour kind, const std::string& text) {
     }
 }
 
-TEST_CASE("O12: a stateless step passes, also if it warns once, expands payloads or has helpers that fail") {
+TEST_CASE("a stateless step passes, also if it warns once, expands payloads or has helpers that fail") {
     for (const behaviour kind :
          {behaviour::plain, behaviour::warns_once, behaviour::helpers_throw, behaviour::no_helpers, behaviour::expands})
         expect(kind, "pass    sample/middleware_stateless");
 }
 
-TEST_CASE("O12: a step that declares itself stateless and is not fails") {
+TEST_CASE("a step that declares itself stateless and is not fails") {
     expect(behaviour::numbers, "other messages on several threads");
     expect(behaviour::drops_repeats, "other messages on several threads");
     expect(behaviour::marks_first, "in reverse order");

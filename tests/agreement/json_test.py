@@ -75,93 +75,93 @@ class Case(web.Case):
 
 
 class Host(Case):
-    def test_y11_filter(self):
+    def test_filter(self):
         self.assert_agrees("filter", {"filter": "n > 0"})
 
-    def test_y11_expression(self):
+    def test_expression(self):
         self.assert_agrees("transform", {"transform": "{n: n, x: x}"})
 
-    def test_y11_mapping(self):
+    def test_mapping(self):
         self.assert_agrees("transform", {"transform": {"mapping": {"n": "$.n", "x": "$.x"}}})
 
-    def test_y11_schema(self):
+    def test_schema(self):
         self.assert_agrees("transform", {"transform": {"schema": {"properties": {"n": {"type": "integer"}}}}})
 
-    def test_y11_template(self):
+    def test_template(self):
         self.assert_agrees("template", output=file("n${payload:n}"), stored=lambda: [int(one.name[1:]) for one in self.folder.glob("n??")])
 
-    def test_y11_aggregate(self):
+    def test_aggregate(self):
         step = {"consistency": "single_writer", "key": "${payload:s}", "into": "sum", "fields": {"total": "sum(n)"}}
         self.assert_agrees("aggregate", {"aggregate": step})
         self.assertNotIn(MARK, "".join(self.lines()))
 
-    def test_y11_lookup(self):
+    def test_lookup(self):
         self.assert_agrees("lookup", {"lookup": {"from": {"static": "7"}, "into": "found"}})
         self.assertNotIn(MARK, "".join(self.lines()))
 
-    def test_y11_jsonl(self):
+    def test_jsonl(self):
         self.assert_agrees("jsonl", output=file("out", format="jsonl"))
         self.assertNotIn(MARK, "".join(self.lines()))
 
-    def test_y11_a_byte_order_mark_can_start_each_of_several_joined_files(self):
+    def test_a_byte_order_mark_can_start_each_of_several_joined_files(self):
         for form, line in (("jsonl", "[1]"), ("json", json.dumps({"message_id": str(uuid.uuid4()), "payload": [1]}))):
             self.assertEqual(self.received(file(self.write(form, f"{MARK}{line}\n" * 2), format=form)), ["[1]"] * 2)
 
-    def test_y11_csv(self):
+    def test_csv(self):
         output = file("out", format="csv", csv={"columns": ["n", "s", "x"]})
         self.assert_agrees("csv", output=output, stored=lambda: self.written(r"\n(\d\d),"))
 
 
 class Cache(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         self.assert_agrees("cache", {"cache": {"store": "store", "key": "k", "get": {"into": "found", "default": 7}}})
 
 
 class Connect(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         transforms = [{"type": "InsertField$Value", "static.field": "f", "static.value": "v"}]
         self.assert_agrees("connect", {"connect": {"value": "json", "transforms": transforms}})
 
 
 class Copybook(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         layout = "01 R.\n 05 n PIC 9(2).\n 05 s PIC X(4).\n"
         self.assert_agrees("copybook", *({"copybook": {"to": to, "layout": layout}} for to in ("copybook", "json")))
 
 
 class JsonSchema(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         self.assert_agrees("json_schema", {"json_schema": {"schema": {"required": ["n"]}}})
 
 
 class LineProtocol(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         step = {"line_protocol": {"to": "line_protocol", "measurement": "m"}}
         self.assert_agrees("line_protocol", step, stored=lambda: self.written(r"n=(\d\d)"))
 
 
 class Protobuf(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         self.write("row.proto", 'syntax = "proto3"; message Row { int32 n = 1; string s = 2; repeated int32 x = 3; }')
         self.assert_agrees("protobuf_step", *({"protobuf": {"to": to, "schema_file": "row.proto"}} for to in ("protobuf", "json")))
 
 
 class Split(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         self.assert_agrees("split", {"split": {"path": "items"}}, rows=[with_member(row, '"items":[{"n":N}],') for row in ROWS])
 
 
 class Window(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         window = {"group_by": ["n"], "partitions": 1, "in_memory": True, "size": "1d", "fields": {"events": "count"}}
         self.assert_agrees("window", {"window": window})
 
 
 class Xml(Case):
-    def test_y11_from_json(self):
+    def test_from_json(self):
         self.assert_agrees("xml", {"xml": {"to": "xml", "root": "r"}}, stored=lambda: self.written(r"<n>(\d\d)"))
 
-    def test_y11_16_mb_of_empty_elements_pass_or_fail_alone(self):
+    def test_16_mb_of_empty_elements_pass_or_fail_alone(self):
         small, document = Row("<r><n>N</n></r>", DELIVERED), "<r><n>N</n>{}</r>"
         alike = Row(document.format("<a/>" * 4_000_000), DELIVERED)
         with_text = Row(document.format("<a/>.<b/>." * 1_600_000), DELIVERED)
@@ -170,7 +170,7 @@ class Xml(Case):
 
 
 class Parquet(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         output = file("out.parquet", format="parquet", format_options={"schema": {"n": "int32", "s": "string", "x": "json"}})
         self.assert_agrees(
             "parquet", output=output, stored=lambda: numbers_in("".join(self.received(file("out.parquet", format="parquet"))))
@@ -185,15 +185,15 @@ class Requests(Case):
 
 
 class Http(Requests):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         self.assert_requests_agree("http", batch_format="ndjson")
 
 
 class HttpBulk(Requests):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         self.assert_requests_agree("http_bulk", upsert={"path": "/write"})
 
-    def test_y11_opensearch(self):
+    def test_opensearch(self):
         server = self.enterContext(search_servers.OpenSearch.shared())
         server.call("PUT", f"/{self.name}", {"mappings": {"enabled": False}})
         self.addCleanup(server.request, "DELETE", f"/{self.name}")
@@ -220,22 +220,22 @@ class SchemaRegistry(Case):
         source = encoded | {"steps": [{"schema_registry": {"url": server.url()}}]}
         self.assert_agrees(reader, output=output, stored=lambda: numbers_in("".join(self.received(source, **SLOW_CALLS))))
 
-    def test_y11_avro(self):
+    def test_avro(self):
         numbers = {"name": "x", "type": {"type": "array", "items": "double"}, "default": []}
         fields = [{"name": "n", "type": "int"}, {"name": "s", "type": "string"}, numbers]
         self.assert_codec_agrees("avro", {"type": "record", "name": "Row", "fields": fields}, "AVRO")
 
-    def test_y11_json(self):
+    def test_json(self):
         self.assert_codec_agrees("json_schema", {"$schema": "http://json-schema.org/draft-07/schema#", "required": ["n"]}, "JSON")
 
-    def test_y11_protobuf(self):
+    def test_protobuf(self):
         self.assert_codec_agrees(
             "protobuf", 'syntax = "proto3"; message Row { int32 n = 1; string s = 2; repeated int32 x = 3; }', "PROTOBUF"
         )
 
 
 class Grpc(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         import grpc
         from google.protobuf import descriptor_pb2, text_format
 
@@ -262,7 +262,7 @@ class Grpc(Case):
 
 
 class MongoDb(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         import pymongo
 
         server = self.enterContext(servers.MongoDb())
@@ -271,7 +271,7 @@ class MongoDb(Case):
 
 
 class Amqp1(Case):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         import amqp1_servers
 
         server = self.enterContext(amqp1_servers.Artemis.shared())
@@ -287,7 +287,7 @@ class Tables(Case):
 
 
 class ClickHouse(Tables):
-    def test_y11(self):
+    def test_it_agrees_with_the_table(self):
         server = self.enterContext(clickhouse_server.RelayedClickHouse())
         definition = "(n UInt8, s String, x Array(Float64)) ENGINE = MergeTree ORDER BY n"
         self.assert_table_agrees("clickhouse", server, definition, server.output(self.name))
@@ -298,20 +298,20 @@ class Sqlx(Tables):
         server = self.enterContext(server_type())
         self.assert_table_agrees(reader, server, f"(n INT PRIMARY KEY, s TEXT, x {text})", server.table(self.name, **options), rows)
 
-    def test_y11_postgres(self):
+    def test_postgres(self):
         self.assert_sql_agrees("postgres", databases.Postgres, columns="auto")
 
-    def test_y11_mariadb(self):
+    def test_mariadb(self):
         self.assert_sql_agrees("mariadb", databases.MariaDb, "LONGTEXT", columns="auto")
 
-    def test_y11_sqlite(self):
+    def test_sqlite(self):
         self.assert_sql_agrees("sqlite", databases.Sqlite, columns="auto")
 
-    def test_y11_query(self):
+    def test_query(self):
         query = f"INSERT INTO {self.name} VALUES (${{payload:n}}, ${{payload:s}}, ${{payload:x}})"
         self.assert_sql_agrees("sql_query", databases.Sqlite, insert_query=query)
 
-    def test_y11_debezium(self):
+    def test_debezium(self):
         rows = [with_member(row, '"op":"c","source":{},"after":{"n":N},') for row in ROWS]
         self.assert_sql_agrees("debezium", databases.Sqlite, rows=rows, columns="auto", key="n", format="debezium")
 

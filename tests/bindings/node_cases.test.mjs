@@ -155,7 +155,7 @@ test("an exit while a handler hangs neither acknowledges nor dead-letters its me
   }
 });
 
-test("N09: a retry loop ends once the output works again", { timeout: 60_000 }, async () => {
+test("a retry loop ends once the output works again", { timeout: 60_000 }, async () => {
   fs.mkdirSync("blocked");
   const publisher = await Publisher.fromConfig({ file: { path: "blocked", format: "raw" } });
   await assert.rejects(publisher.send("early"), { name: "RetryableError", message: /the endpoint has failed/ });
@@ -168,7 +168,7 @@ test("N09: a retry loop ends once the output works again", { timeout: 60_000 }, 
   assert.equal(fs.readFileSync("blocked", "utf8"), "x\n");
 });
 
-test("N10 large integers are exact on request, and a BigInt is written as a number", async () => {
+test("large integers are exact on request, and a BigInt is written as a number", async () => {
   const text = String.raw`{"id":9007199254740993,"n":[-18446744073709551617,0.12345678901234568],"s":"\" 9007199254740993\\"}`;
   await route("bigint", [text]).withHandler((message) => message.json({ largeIntegers: "bigint" })).run();
   assert.deepEqual(sink.texts(), [text]);
@@ -177,11 +177,11 @@ test("N10 large integers are exact on request, and a BigInt is written as a numb
   assert.throws(() => new Message("1").json({ largeIntegers: true }), /must be "bigint" or "number"/);
 });
 
-test("Y11 JSON can start with a byte order mark", () => {
+test("JSON can start with a byte order mark", () => {
   assert.deepEqual(new Message("\uFEFF[1]").json(), [1]);
 });
 
-test("N10 rounding is reported once, unless largeIntegers is set", () => {
+test("rounding is reported once, unless largeIntegers is set", () => {
   for (const [largeIntegers, digit, warnings] of [[undefined, 2, 1], ["number", 2, 0], ["bigint", 3, 0]]) {
     const script = `const { configure, Message } = require("mqbridge");
       configure(${JSON.stringify({ largeIntegers })});
@@ -192,7 +192,7 @@ test("N10 rounding is reported once, unless largeIntegers is set", () => {
   }
 });
 
-test("N10 a commit in a loop covers only what the loop has seen, and close ends the loop", async () => {
+test("a commit in a loop covers only what the loop has seen, and close ends the loop", async () => {
   const queue = { memory: { topic: "iterated" } };
   const publisher = await Publisher.fromConfig(queue);
   const consumer = await Consumer.fromConfig(queue);

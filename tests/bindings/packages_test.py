@@ -56,14 +56,14 @@ class Packages(bridge.Case):
         self.do("cmake", "--install", bridge.BUILD, "--component", "python", "--prefix", self.folder)
         self.run_cases(os.environ.get("MQB_TEST_PYTHON", sys.executable))
 
-    def test_python_N10_mypy_checks_annotated_configurations(self):
+    def test_python_mypy_checks_annotated_configurations(self):
         linters = os.environ.get("MQB_LINTERS", pathlib.Path.home() / ".cache/mqbridge/lint/bin")
         mypy = shutil.which("mypy", path=linters) or shutil.which("mypy")
         if not mypy:
             self.skipTest("needs mypy, which ./dev setup installs")
         self.do(mypy, "--strict", f"--cache-dir={bridge.BUILD}/mypy", HERE / "types_test.py", MYPYPATH=str(TREE / "bindings/python"))
 
-    def test_types_N10_of_both_languages_match_the_schema(self):
+    def test_types_of_both_languages_match_the_schema(self):
         self.do(sys.executable, TREE / "bindings/config_types.py", "check", os.environ["MQB_BINARY"], bridge.PLUGINS)
 
     def test_node_from_a_tarball(self):

@@ -219,7 +219,7 @@ class Extensions(Case):
         route.run()
         self.assertEqual((self.sink.texts(), self.sink[0].metadata, route.status()["filtered"]), (["a!", "b!"], {"mark": "5"}, 1))
 
-    def test_Y01_a_payload_that_a_step_or_a_handler_changes_loses_its_types(self):
+    def test_a_payload_that_a_step_or_a_handler_changes_loses_its_types(self):
         class Changing:
             def on_send(self, messages):
                 return [one.with_payload(one.text().replace("a", "x")) for one in messages]

@@ -48,7 +48,7 @@ def run(coroutine):
 
 
 class Handlers(Case):
-    def test_N10_async_handlers_run_in_order_on_the_callers_loop(self):
+    def test_async_handlers_run_in_order_on_the_callers_loop(self):
         loops = set()
 
         async def handler(message):
@@ -64,14 +64,14 @@ class Handlers(Case):
         self.assertEqual(self.sink.texts(), ["6", "3", "2"])
         self.assertIn("ZeroDivisionError", str(self.dead_letters()))
 
-    def test_N10_a_blocking_run_takes_an_async_batch_handler(self):
+    def test_a_blocking_run_takes_an_async_batch_handler(self):
         async def handler(messages):
             return await asyncio.gather(*(asyncio.sleep(0, message.text().upper()) for message in messages))
 
         self.route("abcd").with_batch_handler(handler).run()
         self.assertEqual(self.sink.texts(), list("ABCD"))
 
-    def test_N10_a_late_handler_is_cancelled(self):
+    def test_a_late_handler_is_cancelled(self):
         ended = []
 
         async def handler(message):
@@ -86,7 +86,7 @@ class Handlers(Case):
         self.until(lambda: ended == ["a"])
         self.assertIn("has not returned", str(self.dead_letters()))
 
-    def test_N10_a_cancelled_run_finishes_what_is_in_flight(self):
+    def test_a_cancelled_run_finishes_what_is_in_flight(self):
         async def main():
             async def handler(message):
                 task.cancel()
@@ -99,7 +99,7 @@ class Handlers(Case):
         run(main())
         self.assertEqual((self.sink.texts(), self.source.commits), (["a"], ["ack"]))
 
-    def test_N10_the_end_of_the_loop_leaves_messages_at_the_source(self):
+    def test_the_end_of_the_loop_leaves_messages_at_the_source(self):
         route = self.route("ab", max_deliveries=1)
         entered = asyncio.Event()
 
@@ -120,7 +120,7 @@ class Handlers(Case):
         cause = subprocess.check_output([sys.executable, "-c", EXIT_WITH_A_STOPPED_LOOP], text=True, timeout=PATIENCE)
         self.assertIn("event loop has ended", cause)
 
-    def test_N10_dates_and_decimals_are_written_exactly(self):
+    def test_dates_and_decimals_are_written_exactly(self):
         result = {"at": datetime.datetime(2024, 1, 2, tzinfo=datetime.UTC), "sum": [decimal.Decimal("12345678901234567890.10")]}
         self.route("a").with_handler(lambda _: result).run()
         self.assertEqual(self.sink.texts(), ['{"at":"2024-01-02T00:00:00+00:00","sum":[12345678901234567890.10]}'])
@@ -128,7 +128,7 @@ class Handlers(Case):
 
 
 class Endpoints(Case):
-    def test_N10_a_cancelled_poll_loses_nothing(self):
+    def test_a_cancelled_poll_loses_nothing(self):
         async def main():
             queue = {"memory": {"topic": "cancelled"}}
             async with Publisher.from_config(queue) as publisher, Consumer.from_config(queue) as consumer:
@@ -169,7 +169,7 @@ class Endpoints(Case):
 
         run(main())
 
-    def test_N10_cancelled_polls_keep_the_order(self):
+    def test_cancelled_polls_keep_the_order(self):
         async def main():
             async with Consumer.from_config(self.register("source", Source(range(30)))) as consumer:
                 for expected in range(30):
@@ -181,7 +181,7 @@ class Endpoints(Case):
 
         run(main())
 
-    def test_N10_a_commit_in_a_loop_covers_only_what_it_has_seen(self):
+    def test_a_commit_in_a_loop_covers_only_what_it_has_seen(self):
         source = Source("abcd")
         self.register("source", source)
         with Consumer.from_config({"custom": {"name": "source", "config": {}}}, until_empty=True) as consumer:
@@ -203,7 +203,7 @@ class Endpoints(Case):
 
 
 class Limits(Case):
-    def test_N10_metrics_addr_is_rejected(self):
+    def test_metrics_addr_is_rejected(self):
         routes = {"copy": {"input": {"memory": {"topic": "from"}}, "output": {"memory": {"topic": "to"}}}}
         with self.assertRaisesRegex(mqbridge.BridgeError, "metrics_addr: is supported only by the program mqbridge"):
             Route.from_config({"metrics_addr": "127.0.0.1:9090", "routes": routes}).start()

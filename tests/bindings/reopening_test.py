@@ -36,7 +36,7 @@ with (
 
 
 class Reopening(bridge.Case):
-    def test_N09_later_calls_connect_again(self):
+    def test_later_calls_connect_again(self):
         server = self.enterContext(databases.Postgres())
         shutil.copytree(pathlib.Path(__file__).resolve().parents[2] / "bindings/python/mqbridge", self.folder / "mqbridge")
         subprocess.run(["cmake", "--install", bridge.BUILD, "--component", "python", "--prefix", self.folder], check=True)

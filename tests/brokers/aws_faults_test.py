@@ -17,7 +17,7 @@ class ReplacedKeys:
         path = self.write("keys.new", f"[default]\naws_access_key_id={key}\naws_secret_access_key=s\n")
         return path.replace(self.folder / "keys")
 
-    def test_D25_a_refused_key_is_read_again(self):
+    def test_a_refused_key_is_read_again(self):
         for code in ("InvalidAccessKeyId", "AccessDenied"):
 
             def script(call, code=code):
@@ -29,7 +29,7 @@ class ReplacedKeys:
             with mock.patch.dict(os.environ, AWS_SHARED_CREDENTIALS_FILE=str(self.write_key("OLD"))):
                 self.assert_delivered(self.send(["x"], self.endpoint(script, {})).ledgers()["r"], 1)
 
-    def test_D25_the_output_waits_for_a_key_that_is_replaced_after_its_revocation(self):
+    def test_the_output_waits_for_a_key_that_is_replaced_after_its_revocation(self):
         accepted = []
 
         def script(call):
@@ -65,12 +65,12 @@ class Sqs(ReplacedKeys, Case):
     def refuse(self, call, code, status):
         call.refuse(code, status)
 
-    def test_D25_only_a_code_about_the_message_blames_it(self):
+    def test_only_a_code_about_the_message_blames_it(self):
         for code, exit_code, dead_letters in (("InvalidAction", 1, 0), ("NewKindOfError", 1, 0), ("InvalidMessageContents", 0, 1)):
             running = self.drain(file(self.write("in", "x\n")), self.endpoint(lambda call, code=code: call.refuse(code)), exit_code)
             self.assertEqual((len(self.dead_letters(running)), code in running.text), (dead_letters, True))
 
-    def test_D25_the_endpoint_of_a_profile_is_used(self):
+    def test_the_endpoint_of_a_profile_is_used(self):
         """A program that ignores the profile sends to queue_url, which is a stand-in too."""
         target = self.endpoint(self.accept)
         del target["aws"]["endpoint_url"]
@@ -114,17 +114,17 @@ class Sqs(ReplacedKeys, Case):
         self.running = self.send(lines, target, require=["ordered"], reconnect_interval_ms=20, **options)
         return stored
 
-    def test_D30_an_ordered_route_batches_across_groups(self):
+    def test_an_ordered_route_batches_across_groups(self):
         self.assertEqual(self.send_in_groups(300, 300), list(range(300)))
         self.assertLess(len(self.stub.seen), 45)
 
-    def test_D30_an_ordered_route_warns_of_a_single_group(self):
+    def test_an_ordered_route_warns_of_a_single_group(self):
         def script(call):
             call.reply({"Successful": [{"Id": entry["Id"]} for entry in call.arguments["Entries"]]})
 
         self.assertIn("set message_group_id", self.send(['{"n":1}'], self.endpoint(script, queue="q.fifo"), order_by="${payload:n}").text)
 
-    def test_D30_a_failed_entry_is_not_overtaken_in_its_group(self):
+    def test_a_failed_entry_is_not_overtaken_in_its_group(self):
         failures = {4: 1, 20: 2, 21: 1, 40: 1000}
 
         def fails(number):
@@ -136,7 +136,7 @@ class Sqs(ReplacedKeys, Case):
             self.assertEqual([n for n in stored if n % 3 == group], [n for n in range(group, 60, 3) if n != 40])
         self.assertEqual(len(self.dead_letters(self.running)), 1)
 
-    def test_Y03_status_500_for_one_entry_costs_the_others_no_attempt(self):
+    def test_status_500_for_one_entry_costs_the_others_no_attempt(self):
         def script(call):
             entries = call.arguments["Entries"]
             if any(entry["MessageBody"] == "bad" for entry in entries):
@@ -146,7 +146,7 @@ class Sqs(ReplacedKeys, Case):
         ledger = self.send(["a", "bad", "b"], self.endpoint(script), max_deliveries=1).ledgers()["r"]
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
 
-    def test_N02_only_a_fifo_queue_is_ordered(self):
+    def test_only_a_fifo_queue_is_ordered(self):
         for queue, verdict in (("q", ", not ordered"), ("q.fifo", ", ordered")):
             routes = {"r": route(self.endpoint(None, queue=queue), file("out"), require=["ordered"])}
             done = self.bridge("check", self.write("r.json", json.dumps(routes)))
@@ -171,19 +171,19 @@ class S3(ReplacedKeys, Case):
     def refuse(self, call, code, status):
         call.reply(f"<Error><Code>{code}</Code></Error>", status)
 
-    def test_Y03_a_denied_prefix_fails_alone(self):
+    def test_a_denied_prefix_fails_alone(self):
         target = self.endpoint(lambda call: self.refuse(call, "AccessDenied", 403) if "/denied/" in call.path else call.reply())
         target["object_store"]["key_prefix"] = "${payload:p}"
         lines = [json.dumps({"p": prefix}) for prefix in ("a", "denied", "z")]
         ledger = self.send(lines, target, max_deliveries=2).ledgers()["r"]
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
 
-    def test_D25_a_bad_digest_and_a_temporary_redirect_are_retried(self):
+    def test_a_bad_digest_and_a_temporary_redirect_are_retried(self):
         errors = [("BadDigest", 400), ("TemporaryRedirect", 307)]
         running = self.send(["x"], self.endpoint(lambda call: self.refuse(call, *errors.pop()) if errors else call.reply()))
         self.assertEqual((running.ledgers()["r"]["delivered"], errors), (1, []))
 
-    def test_D25_a_redirect_changes_the_region_but_not_the_server(self):
+    def test_a_redirect_changes_the_region_but_not_the_server(self):
         other = self.enterContext(Stub(self.accept))
 
         def script(call):

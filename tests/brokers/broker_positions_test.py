@@ -56,14 +56,14 @@ class NamedByRoute(Positions):
         self.run_routes()
         self.assertEqual(self.lines(self.name, "renamed"), numbers(5))
 
-    def test_Q01_edition_2_needs_a_name_for_the_route(self):
+    def test_edition_2_needs_a_name_for_the_route(self):
         done = self.bridge("check", self.write("lone.json", json.dumps({"edition": 2, "input": self.source(), "output": file("out")})))
         self.assertEqual(done.returncode, 2)
         self.assertIn("this route has no name", done.stderr)
 
 
 class Streams(NamedByRoute):
-    def test_Q01_routes_share_a_default_position_only_in_edition_1(self):
+    def test_routes_share_a_default_position_only_in_edition_1(self):
         self.assertRegex(self.bridge("check", self.define(1, "a", "b")).stderr, "warning: .*shares the position .* with the route a")
         self.assertEqual(self.bridge("check", self.define(1, "a", "b", group="both")).stderr, "")
         self.publish(numbers(1000))
@@ -71,7 +71,7 @@ class Streams(NamedByRoute):
         self.run_routes()
         self.assertEqual((self.lines("a.b"), self.lines("a_b")), (numbers(1000), numbers(1000)))
 
-    def test_Q01_copy_warns_of_the_default_position_and_moves_none_in_edition_2(self):
+    def test_copy_warns_of_the_default_position_and_moves_none_in_edition_2(self):
         self.publish(numbers(3))
         for _ in range(2):
             done = self.bridge("copy", self.uri(), "-", "--drain", "--edition", "2")
@@ -96,7 +96,7 @@ class Streams(NamedByRoute):
         self.define(2, self.name)
         self.assertIn("under an earlier release", self.run_routes(code=2))
 
-    def test_Q08_the_log_says_where_the_input_starts_and_why(self):
+    def test_the_log_says_where_the_input_starts_and_why(self):
         self.publish(["old"])
         self.define(1, "r", start="latest")
         self.assertRegex(self.run_routes(), r"starts after the existing \w+ \(start: latest\), because the .* is new")
@@ -150,7 +150,7 @@ class Mqtt(NamedByRoute, routes.Case):
             log = self.run_routes()
         self.assertRegex(log, f'warning: .*abandons the position "mq-bridge-{self.name}before"')
 
-    def test_Q01_a_message_outside_the_filters_is_delivered_and_reported(self):
+    def test_a_message_outside_the_filters_is_delivered_and_reported(self):
         shared = self.source(topic=f"$share/g/{self.name}", client_id=self.name)
         self.drain(shared, file("out"))
         self.publish(["inside"])
@@ -160,7 +160,7 @@ class Mqtt(NamedByRoute, routes.Case):
         self.assertRegex(running.text, f"{self.name}.*outside its filters")
         self.assertEqual((self.lines(), self.counts(running)), (["inside", "outside"], {"messages_outside_filters": 1}))
 
-    def test_Q01_copy_keeps_no_session_in_edition_2(self):
+    def test_copy_keeps_no_session_in_edition_2(self):
         command = ("copy", f"{self.server.url()}/{self.name}", "-", "--drain")
         self.assertIn("so copy uses the default session", self.bridge(*command).stderr)
         self.publish(["queued"])
@@ -168,7 +168,7 @@ class Mqtt(NamedByRoute, routes.Case):
         self.assertEqual((done.returncode, done.stdout), (0, ""), done.stderr)
         self.assertIn("queued", self.bridge(*command).stdout)
 
-    def test_Q09_a_route_reads_the_topic(self):
+    def test_a_route_reads_the_topic(self):
         steps = [{"transform": '{topic: meta["mqb.src.mqtt_topic"]}'}]
         content = {"routes": {self.name: {"input": self.source(), "steps": steps, "output": file("out")}}}
         self.assertIn("source_metadata: is not set", self.bridge("check", self.write("routes.yaml", json.dumps(content))).stderr)

@@ -22,30 +22,30 @@ class Brokers(bridge.Case):
             self.assertTrue(running.wait_for(f"{address}.*{reason}"), running.text)
             running.close()
 
-    def test_U26_amqp_accepts_routing_key(self):
+    def test_amqp_accepts_routing_key(self):
         self.require("amqp")
         self.write("r.yaml", 'r: {input: {memory: {topic: t}}, output: {amqp: {url: "amqp://127.0.0.1", exchange: e, routing_key: a.b}}}\n')
         done = self.bridge("check", "r.yaml")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
 
-    def test_U36_amqp_reports_a_refused_connection(self):
+    def test_amqp_reports_a_refused_connection(self):
         self.assert_reason("amqp", "amqp://{}")
         self.assert_reason("amqp", "amqps://{}")
 
-    def test_U36_kafka_reports_a_refused_connection(self):
+    def test_kafka_reports_a_refused_connection(self):
         self.assert_reason("kafka", "{}", connect_timeout_ms=500)
 
-    def test_U36_mongodb_reports_a_refused_connection(self):
+    def test_mongodb_reports_a_refused_connection(self):
         self.assert_reason("mongodb", "mongodb://{}", "[Cc]onnection refused", database="d", connect_timeout_ms=500)
 
-    def test_U36_mqtt_reports_a_refused_connection(self):
+    def test_mqtt_reports_a_refused_connection(self):
         self.assert_reason("mqtt", "mqtt://{}")
         self.assert_reason("mqtt", "mqtts://{}", connect_timeout_ms=500)
 
-    def test_U36_nats_reports_a_refused_connection(self):
+    def test_nats_reports_a_refused_connection(self):
         self.assert_reason("nats", "nats://{}", no_jetstream=True)
 
-    def test_U36_zeromq_reports_a_refused_connection(self):
+    def test_zeromq_reports_a_refused_connection(self):
         self.assert_reason("zeromq", "tcp://{}", "connection refused or host unreachable")
 
 

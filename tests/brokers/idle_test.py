@@ -44,7 +44,7 @@ class Sleeps:
 
         self.until(sleeps_through_many_ticks)
 
-    def test_O05_idle_endpoints_sleep_and_wake_for_a_message_and_a_stop(self):
+    def test_idle_endpoints_sleep_and_wake_for_a_message_and_a_stop(self):
         reader = route(self.server.input(self.name), file("out"))
         running = self.host(r=reader, writer=route(self.append([]), self.server.output(self.name)))
         self.until_state(running)
@@ -58,7 +58,7 @@ class Sleeps:
 
 
 class Heartbeats(Sleeps):
-    def test_O05_idle_endpoints_leave_a_silent_server(self):
+    def test_idle_endpoints_leave_a_silent_server(self):
         links = [self.enterContext(Proxy()) for _ in range(2)]
         for link in links:
             link.target = self.server.port
@@ -88,12 +88,12 @@ class Nats(Heartbeats, broker_faults.Case):
         link.target, link.rewrite = self.server.port, lambda piece: traffic.extend(piece) or piece
         return self.server.input(self.name, **self.behind(link)), traffic
 
-    def test_O05_an_idle_pull_ends_within_half_of_the_shutdown_timeout(self):
+    def test_an_idle_pull_ends_within_half_of_the_shutdown_timeout(self):
         source, traffic = self.observed_input()
         self.resume(source, shutdown_timeout_ms=6000)
         self.until(lambda: b'"expires":3000000000}' in traffic)
 
-    def test_O03_a_blocked_route_reads_ahead_within_its_share_and_larger_messages_pass(self):
+    def test_a_blocked_route_reads_ahead_within_its_share_and_larger_messages_pass(self):
         payloads = [number.ljust(100_000, "x") for number in numbers(40)] + ["y" * 900_000, "last"]
         self.send(payloads, self.server.output(self.name))
         source, traffic = self.observed_input()
@@ -117,7 +117,7 @@ class Rabbit(Heartbeats, broker_faults.Case):
     def behind(self, link):
         return {"url": self.server.url(port=link.port) + "?heartbeat=3"}
 
-    def test_O05_an_idle_route_holds_no_large_buffers(self):
+    def test_an_idle_route_holds_no_large_buffers(self):
         def memory_with(count):
             names = [f"r{number}" for number in range(count)]
             running = self.host(**dict.fromkeys(names, route(self.server.input(self.name), self.server.output(self.name + "out"))))

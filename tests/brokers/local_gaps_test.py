@@ -29,7 +29,7 @@ class File(Gaps):
             self.assertEqual(self.counts(self.drain(source, file("out"))), counts)
         self.assertEqual(self.lines(), list("abcd"))
 
-    def test_Y07_a_longer_copy_that_replaces_a_match_is_reported(self):
+    def test_a_longer_copy_that_replaces_a_match_is_reported(self):
         self.write("a.log", "a\n" * 8)
         running = self.host(r=route(file("*.log"), file("out")))
         for count, text in ((8, "b\nc\n" * 4), (16, "b\nc\n" * 4 + "d\n")):
@@ -41,7 +41,7 @@ class File(Gaps):
 
 
 class Spool(Gaps):
-    def test_Y07_a_kept_chunk_that_grows_is_reported(self):
+    def test_a_kept_chunk_that_grows_is_reported(self):
         (self.folder / "d").mkdir()
         self.write("d/5.bin", "a")
         running = self.host(r=route({"dir_spool": {"path": "d", "drain_on_read": False}}, file("out")))

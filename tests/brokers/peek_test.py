@@ -44,7 +44,7 @@ class Case(routes.Case):
 
 
 class Files(Case):
-    def test_Q01_a_group_keeps_its_position_and_nothing_is_deleted(self):
+    def test_a_group_keeps_its_position_and_nothing_is_deleted(self):
         self.received(self.append(numbers(3), "in.txt"))
         self.append(numbers(20, 3), "in.txt")
         before = self.files()
@@ -98,7 +98,7 @@ class Files(Case):
 
 
 class Spool(Case):
-    def test_Q01_chunks_stay(self):
+    def test_chunks_stay(self):
         self.send(numbers(3), {"dir_spool": {"path": "spool"}})
         before = self.files()
         self.assertEqual(self.peek("dir_spool:spool"), numbers(3))
@@ -107,7 +107,7 @@ class Spool(Case):
 
 
 class Objects(Case):
-    def test_Q01_no_checkpoint_is_written(self):
+    def test_no_checkpoint_is_written(self):
         (self.folder / "bucket").mkdir()
         self.append(numbers(3), "bucket/a.jsonl")
         before = self.files()
@@ -117,7 +117,7 @@ class Objects(Case):
 
 
 class Kafka(Case):
-    def test_Q01_the_named_group_keeps_its_offset(self):
+    def test_the_named_group_keeps_its_offset(self):
         import confluent_kafka as kafka
 
         server = self.enterContext(servers.Kafka.shared())
@@ -145,7 +145,7 @@ class Nats(Case):
     def uri(self, stream):
         return f"{self.server.url()}/{stream}.all?stream={stream}"
 
-    def test_Q01_the_route_still_gets_every_message(self):
+    def test_the_route_still_gets_every_message(self):
         source = self.server.input("ev", durable="billing")
         self.received(source)
         self.send(numbers(30), self.server.output("ev"))
@@ -156,7 +156,7 @@ class Nats(Case):
         self.assertEqual(self.received(source), numbers(30))
         self.assertIn("mqbridge peek", self.bridge("copy", self.uri("ev"), "-", "--drain").stderr)
 
-    def test_Q01_no_stream_is_created_or_emptied(self):
+    def test_no_stream_is_created_or_emptied(self):
         self.assert_no_peek("stream not found", self.uri("typo"), code=1)
         self.assertEqual(self.api("STREAM.NAMES")["total"], 0)
         for retention in ("workqueue", "interest"):
@@ -168,7 +168,7 @@ class Nats(Case):
 
 
 class Redis(Case):
-    def test_Q01_groups_stay_as_they_are(self):
+    def test_groups_stay_as_they_are(self):
         server = self.enterContext(databases.Redis())
         self.send(numbers(12), server.output("ev"))
         server.command("XGROUP", "CREATE", "ev", "billing", "0")
@@ -192,7 +192,7 @@ class Rabbit(Case):
         self.channel = self.enterContext(pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.server.port))).channel()
         return f"{self.server.url()}?queue={self.queue}"
 
-    def test_Q01_a_queue_needs_the_flag_and_only_the_read_messages_are_redelivered(self):
+    def test_a_queue_needs_the_flag_and_only_the_read_messages_are_redelivered(self):
         for kind in ("classic", "quorum"):
             uri = self.fill(kind, 8)
             self.assert_no_peek("marks them as redelivered", uri)
@@ -216,14 +216,14 @@ class Rabbit(Case):
         self.assert_no_peek("is not a stream", f"{self.server.url(port=front.port)}?queue={self.queue}&queue_type=stream", code=1)
         self.until(lambda: self.channel.queue_declare(self.queue, passive=True).method.message_count == 3)
 
-    def test_Q01_a_stream_needs_no_flag(self):
+    def test_a_stream_needs_no_flag(self):
         uri = self.fill("stream", 300) + "&queue_type=stream"
         self.assertEqual(self.peek(uri, "--limit", 300, "--follow"), numbers(300))
         self.assertEqual(self.peek(uri + "&start=5", "--limit", 2, "--follow"), ["5", "6"])
 
 
 class Artemis(Case):
-    def test_Q01_a_queue_gets_its_messages_back(self):
+    def test_a_queue_gets_its_messages_back(self):
         import amqp1_servers
 
         server = self.enterContext(amqp1_servers.Artemis.shared())
@@ -235,7 +235,7 @@ class Artemis(Case):
 
 
 class Mqtt(Case):
-    def test_Q01_a_session_and_its_shared_subscription_keep_their_messages(self):
+    def test_a_session_and_its_shared_subscription_keep_their_messages(self):
         server = self.enterContext(servers.Mosquitto())
 
         def client(program, *words):
@@ -269,7 +269,7 @@ class Sqs(Case):
             counts = client.get_queue_attributes(QueueUrl=url, AttributeNames=["All"])["Attributes"]
             self.assertEqual(counts["ApproximateNumberOfMessagesNotVisible"], "0")
 
-    def test_Q01_the_messages_are_visible_again_at_once(self):
+    def test_the_messages_are_visible_again_at_once(self):
         client, url = self.server.client("sqs"), self.server.create_queue("q", VisibilityTimeout="600")
         client.send_message_batch(QueueUrl=url, Entries=[{"Id": n, "MessageBody": n} for n in numbers(5)])
         uri = self.uri("q")
@@ -287,7 +287,7 @@ class Sqs(Case):
 
 
 class Tables(Case):
-    def test_Q01_no_row_is_claimed_and_no_cursor_or_slot_is_created(self):
+    def test_no_row_is_claimed_and_no_cursor_or_slot_is_created(self):
         server = self.enterContext(databases.Postgres())
         self.send(numbers(3), server.output("jobs"))
         queries = ("SELECT xmin, xmax FROM jobs", "SELECT count(*) FROM pg_class", "TABLE pg_replication_slots", "TABLE pg_publication")
@@ -299,7 +299,7 @@ class Tables(Case):
 
 
 class MongoDb(Case):
-    def test_Q01_no_document_is_claimed_and_no_cursor_is_saved(self):
+    def test_no_document_is_claimed_and_no_cursor_is_saved(self):
         import pymongo
 
         server = self.enterContext(servers.MongoDb())
@@ -314,7 +314,7 @@ class MongoDb(Case):
 
 
 class IbmMq(Case):
-    def test_Q01_a_queue_is_browsed(self):
+    def test_a_queue_is_browsed(self):
         server = self.enterContext(servers.QueueManager())
         self.send(numbers(12), server.output("Q"))
         before = server.sql("SELECT * FROM messages")

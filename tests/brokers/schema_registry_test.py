@@ -207,7 +207,7 @@ class SchemaRegistry(RegistryCase):
         self.assertEqual({one[:5] for one in ours}, {framed(schema_id, b"")})
         self.assertEqual([fastavro.schemaless_reader(io.BytesIO(one[5:]), ORDER) for one in ours], orders)
 
-    def test_G04_values_are_encoded_and_a_tombstone_passes_with_its_key(self):
+    def test_values_are_encoded_and_a_tombstone_passes_with_its_key(self):
         schema_id, value = self.server.register(self.name + "-value", SIMPLE), {"n": 1, "text": "a"}
         step = {"transform": {"tombstone": "deleted == true", "metadata": {"key": "n"}}}
         target = file("encoded", format="normal") | self.middleware(topic=self.name)
@@ -245,7 +245,7 @@ class SchemaRegistry(RegistryCase):
         self.drain(source, file("encoded", format="normal") | self.middleware(subject=self.name))
         return self.encoded()
 
-    def test_W01_avro_unions_keep_their_branch(self):
+    def test_avro_unions_keep_their_branch(self):
         events = [record("Created", id="string"), record("Cancelled", id="string")]
         schema = record("Event", e=events, v=["string", "bytes", "long", "double"])
         schema_id = self.server.register(self.name, schema)
@@ -264,7 +264,7 @@ class SchemaRegistry(RegistryCase):
         self.assert_errors('"/e" fits both Created and Cancelled')
         self.assertEqual(len(self.encode(lines, subject=self.name, ambiguous_union="first")), 2)
 
-    def test_Y12_protobuf_has_the_json_options_and_types_of_grpc(self):
+    def test_protobuf_has_the_json_options_and_types_of_grpc(self):
         text = 'syntax = "proto3"; message Item { uint64 item_id = 1; int32 stock = 2; }'
         body = wrappers_pb2.UInt64Value(value=2**64 - 1).SerializeToString()
         records = [framed(self.server.register(self.name, text, "PROTOBUF"), b"\0" + body)]
@@ -275,7 +275,7 @@ class SchemaRegistry(RegistryCase):
         self.drain(self.records_file(records) | self.middleware(source_types=True), file("types"), steps=steps)
         self.assertEqual(self.lines("types"), ['{"item_id":"uint64","stock":"int32"}'])
 
-    def test_W01_protobuf_records_keep_their_type_and_absent_fields(self):
+    def test_protobuf_records_keep_their_type_and_absent_fields(self):
         fields = "{ optional string id = 1; optional int32 n = 2; }"
         text = f'syntax = "proto2"; package shop; message Created {fields} message Cancelled {fields}'
         schema_id = self.server.register(self.name, text, "PROTOBUF")
@@ -285,7 +285,7 @@ class SchemaRegistry(RegistryCase):
         condition = f'meta["mqb.src.schema_name"] == "shop.Cancelled" and meta["mqb.src.schema_id"] == {schema_id}'
         self.assertEqual(self.convert(records, {"filter": condition}), records[1:])
 
-    def test_G03_a_replaced_token_is_used_without_a_reload(self):
+    def test_a_replaced_token_is_used_without_a_reload(self):
         gateway = self.gateway("Bearer new-token")
         token = f"${{file:{self.write('token', 'old-token')}}}"
         source = self.records_file([framed(self.server.register(self.name, SIMPLE), b"\2\0")])
@@ -407,7 +407,7 @@ class SchemaRegistry(RegistryCase):
         self.stop(running)
         self.assertEqual(self.dead_letters(running), [])
 
-    def test_W15_a_new_version_is_looked_up_before_a_payload_is_refused(self):
+    def test_a_new_version_is_looked_up_before_a_payload_is_refused(self):
         gateway = self.gateway()
         first = framed(self.server.register(self.name, record("R", id="int")), b"\2\n")
         self.write("out", "")
@@ -426,7 +426,7 @@ class SchemaRegistry(RegistryCase):
         self.assert_errors(*["no such field"] * 300)
         self.assertLess(sum(path.endswith("latest") for path in gateway.paths), 100)
 
-    def test_W09_an_unusable_schema_stops_the_route_without_a_dead_letter(self):
+    def test_an_unusable_schema_stops_the_route_without_a_dead_letter(self):
         schema_id = self.server.register(self.name, 'syntax = "proto3"; enum OnlyAnEnum { A = 0; }', "PROTOBUF")
         running = self.drain(self.records_file([framed(schema_id, b"\0")]) | self.middleware(), file("out"), code=1)
         self.assertIn(f"schema id {schema_id} cannot be used: it declares no message", running.text)
@@ -484,7 +484,7 @@ class SchemaRegistry(RegistryCase):
             types = {field["name"]: field["type"][1] for field in schema["fields"]}
             yield schema_id, types, fastavro.schemaless_reader(io.BytesIO(data[5:]), schema)
 
-    def test_y01_decoded_types_reach_a_registered_schema(self):
+    def test_decoded_types_reach_a_registered_schema(self):
         types = {"discount": "double", "price": logical("bytes", "decimal", precision=18, scale=2), "day": logical("int", "date")}
         row = {"discount": 0.0, "price": decimal.Decimal("1.50"), "day": EPOCH.date()}
         schema = record("Sale", **types | {"day": {"type": "int", "connect.name": "io.debezium.time.Date"}})

@@ -50,14 +50,14 @@ class Faults:
 class Tables(Faults):
     truncate = "TRUNCATE TABLE {t}"
 
-    def test_D02_an_upsert_leaves_a_row_with_another_key_alone(self):
+    def test_an_upsert_leaves_a_row_with_another_key_alone(self):
         self.sql(f"CREATE TABLE {{t}} (id {self.serial}, e VARCHAR(9) UNIQUE, v INT)", "INSERT INTO {t} VALUES (1, 'a', 1)")
         for key, colliding in (("id", '{"id":2,"e":"a","v":2}'), ("e", '{"id":1,"e":"b","v":2}')):
             running = self.send(['{"id":3,"e":"c","v":0}', colliding, '{"id":3,"e":"c","v":3}'], self.table(key=key))
             self.assertEqual(self.rows(), [(1, "a", 1), (3, "c", 3)])
             self.assertEqual(["unique" in error.lower() for error in self.errors(running)], [True])
 
-    def test_N02_an_older_version_never_wins(self):
+    def test_an_older_version_never_wins(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, a TEXT, n INT, z TEXT)", "INSERT INTO {t} (id) VALUES (2)")
         target = self.table(key="id", version_column="n")
         changes = [(1, 2, "created"), (1, 10, "billed"), (1, 10, "paid"), (1, 9, "late"), (2, 1, "first"), (1, None, "none")]
@@ -74,7 +74,7 @@ class Tables(Faults):
         running = self.send(['{"id":1,"a":9}'], self.table(key="id", version_column="a"))
         self.assertIn("give it a numeric type", self.errors(running)[0])
 
-    def test_N02_an_ordered_queue_delivers_leased_rows_first(self):
+    def test_an_ordered_queue_delivers_leased_rows_first(self):
         source = self.server.input(self.name, lease_seconds=2)
         self.send(numbers(5), self.server.output(self.name))
         running = self.host(r=route(source, self.scripted(*[{"answer": "again"}] * 1000)))
@@ -102,13 +102,13 @@ class Tables(Faults):
         self.assertEqual(self.lines(), ["a", "b"])
         self.assertIn("another input reads", running.text)
 
-    def test_N12_check_connect_names_the_tables_that_it_creates(self):
+    def test_check_connect_names_the_tables_that_it_creates(self):
         cursor = self.server.table(self.name, cursor_column="id", cursor_id="c")
         for ends, table in ((({"static": "x"}, self.server.output(self.name)), self.name), ((cursor, None), "mqb_cursors_" + self.name)):
             self.assertIn(f"the table '{table}'", self.check(*ends, "--connect").stdout)
             self.assertNotIn("the table '", self.check(*ends, "--connect").stdout)
 
-    def test_D04_a_recreated_table_is_one_gap_and_a_new_column_is_none(self):
+    def test_a_recreated_table_is_one_gap_and_a_new_column_is_none(self):
         create = "CREATE TABLE {t} (id INT PRIMARY KEY, v TEXT)"
         source = self.server.table(self.name, cursor_column="id", cursor_id="c", single_writer=True)
         self.sql(create, "INSERT INTO {t} VALUES (1, 'a'), (2, 'b'), (3, 'c')")
@@ -177,10 +177,10 @@ class Servers(Tables):
         self.write("at.json", (self.folder / "at.json").read_text().replace("2026-01-31", "banana"))
         self.assertRegex(self.resume(source, code=1).text, "does not fit.*mqbridge checkpoint reset r")
 
-    def test_D09_a_slow_batch_is_retried_in_parts(self):
+    def test_a_slow_batch_is_retried_in_parts(self):
         self.assert_slow_rows_are_written_once(query_timeout_ms=1000)
 
-    def test_D09_a_session_that_times_out_on_a_lock_is_ended(self):
+    def test_a_session_that_times_out_on_a_lock_is_ended(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)")
         with contextlib.closing(self.server.session()) as link:
             link.cursor().execute("BEGIN")
@@ -202,10 +202,10 @@ class PostgreSql(Servers, Case):
     )
     inserting = "SELECT pid FROM pg_stat_activity WHERE application_name = 'mqbridge' AND query LIKE 'INSERT%{t}%'"
 
-    def test_D09_the_statement_timeout_of_the_server_splits_a_copy(self):
+    def test_the_statement_timeout_of_the_server_splits_a_copy(self):
         self.assert_slow_rows_are_written_once(url=self.server.url() + "?options=-cstatement_timeout%3D1000", bulk_copy=True)
 
-    def test_N02_the_transaction_of_a_killed_bridge_is_not_committed_later(self):
+    def test_the_transaction_of_a_killed_bridge_is_not_committed_later(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, v TEXT)")
         with contextlib.closing(self.server.session()) as link:
             link.cursor().execute(f"BEGIN; INSERT INTO {self.name} VALUES (1, 'paid')")
@@ -228,7 +228,7 @@ class PostgreSql(Servers, Case):
         self.sql("ALTER TABLE {t} ALTER id SET MAXVALUE 1000")
         self.assertEqual((running.end(), len(self.rows()), self.errors(running)), (0, 3, []))
 
-    def test_D08_a_schema_from_a_message_is_reported_or_refused(self):
+    def test_a_schema_from_a_message_is_reported_or_refused(self):
         self.sql("CREATE SCHEMA hr", "CREATE TABLE hr.pay (t TEXT)", "CREATE TABLE {t} (t TEXT)")
         lines = [json.dumps({"t": name}) for name in ("hr.pay", "public." + self.name, self.name, "information_schema.sql_parts")]
         running = self.send(lines, self.server.table("${payload:t}", columns="auto"))
@@ -237,7 +237,7 @@ class PostgreSql(Servers, Case):
         running = self.send(lines, self.server.table("${payload:t}", columns="auto", schemas=["public"]))
         self.assertEqual((len(self.errors(running)), len(self.rows()), self.sql("SELECT count(*) FROM hr.pay")), (2, 4, [(1,)]))
 
-    def test_D04_after_a_failover_a_cursor_misses_nothing_or_reports_a_gap(self):
+    def test_after_a_failover_a_cursor_misses_nothing_or_reports_a_gap(self):
         self.server = primary = self.enterContext(databases.Postgres())
         insert = "INSERT INTO {t} (v) SELECT generate_series(%d, %d)"
         self.sql("CREATE TABLE {t} (id SERIAL PRIMARY KEY, v INT)", insert % (0, 99))
@@ -295,12 +295,12 @@ class MariaDb(Servers, Case):
             "--drain", r=route(self.append(['{"id":1}', '{"id":2}', '{"id":3}']), self.table(), reconnect_interval_ms=50, max_deliveries=1)
         )
 
-    def test_D10_an_emoji_in_a_three_byte_column_fails_alone(self):
+    def test_an_emoji_in_a_three_byte_column_fails_alone(self):
         self.sql("CREATE TABLE {t} (v VARCHAR(9) CHARACTER SET utf8mb3)")
         running = self.send((json.dumps({"v": text}) for text in "a😀b"), self.table())
         self.assertEqual((self.rows(), len(self.errors(running))), ([("a",), ("b",)], 1))
 
-    def test_D10_an_unknown_error_fails_its_row_alone(self):
+    def test_an_unknown_error_fails_its_row_alone(self):
         running = self.refuse_second_row(6136)
         self.assertEqual((running.end(), self.rows(), len(self.errors(running))), (0, [(1,), (3,)], 1))
 

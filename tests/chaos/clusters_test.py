@@ -98,7 +98,7 @@ class Failover(Case):
 
 
 class Members(Case):
-    def test_nats_M14_M17_other_members_are_found_and_an_offline_stream_is_waited_for(self):
+    def test_nats_other_members_are_found_and_an_offline_stream_is_waited_for(self):
         nodes = self.cluster(clusters.Nats).nodes
         _, target = self.prepare()
         running = self.until_state(self.host(r=route(self.server.input(self.name, url=nodes[0].url()), file("out"))))
@@ -115,7 +115,7 @@ class Members(Case):
             self.assertTrue(waiting.wait_for("offline"))
         self.assertEqual((waiting.end(), self.lines("single")), (0, ["x"]), waiting.text)
 
-    def test_mongodb_M03_a_lagging_secondary_hides_no_document(self):
+    def test_mongodb_a_lagging_secondary_hides_no_document(self):
         cluster = self.cluster(clusters.MongoDb)
         primary, url = self.leader(), cluster.url() + "&readPreference=secondary&w=1"
         collection = self.enterContext(pymongo.MongoClient(url)).d[self.name]

@@ -136,10 +136,10 @@ class Conversions(bridge.Case):
         source.insert(self.source_path, columns_of(source), rows_of(source))
         self.assert_arrives(source, source.capture(self.source_path))
 
-    def test_Y01_parquet(self):
+    def test_parquet(self):
         self.assert_converts(typed_files.Parquet())
 
-    def test_Y01_registered_avro(self):
+    def test_registered_avro(self):
         self.assert_converts(self.registry)
 
     def test_avro_file(self):
@@ -186,7 +186,7 @@ class Conversions(bridge.Case):
         self.run_routes({path.name: {"input": endpoint, "steps": steps, "output": target.output(path)} for target, path in paths.items()})
         return {target.name: target.read(path, {"v": "", "j": ""})[1][0] for target, path in paths.items()}
 
-    def test_Y01_debezium_events_keep_a_negative_scale_and_a_json_null(self):
+    def test_debezium_events_keep_a_negative_scale_and_a_json_null(self):
         table = self.source_path.name
         self.postgres.server.sql(
             f"CREATE TABLE {table} (id int PRIMARY KEY, v numeric(5,-2), j jsonb)", f"INSERT INTO {table} VALUES (1, -9999900, 'null')"
@@ -196,7 +196,7 @@ class Conversions(bridge.Case):
         for system, row in self.stored_rows(capture, {"transform": "after"}).items():
             self.assertEqual((row["v"], row["j"]), (-9999900, "null"), system)
 
-    def test_Y01_a_zoned_time_and_a_nested_json_null_survive_steps(self):
+    def test_a_zoned_time_and_a_nested_json_null_survive_steps(self):
         duckdb.sql(f"COPY (SELECT '10:00:00+00'::timetz v, {{'j': 'null'::json}} s) TO '{self.source_path}' (FORMAT parquet)")
         source = {"file": {"path": str(self.source_path), "format": "parquet", "resume": False}}
         rows = self.stored_rows(source, {"transform": "{v: v, j: s.j}"}, {"transform": "omit($root, 'x')"}, {"types": {"j": "json"}})
@@ -204,19 +204,19 @@ class Conversions(bridge.Case):
         for system, row in rows.items():
             self.assertEqual((comparable("time", row["v"]), row["j"]), (dt.time(10, tzinfo=dt.UTC), "null"), system)
 
-    def test_Y01_a_list_with_both_kinds_of_null_is_reported(self):
+    def test_a_list_with_both_kinds_of_null_is_reported(self):
         duckdb.sql(f"COPY (SELECT ['null'::json] kept, ['null'::json, NULL] mixed) TO '{self.folder}/in.parquet'")
         log = self.run_routes({"r": {"input": {"file": {"path": "in.parquet"}}, "output": {"file": {"path": "out.avro"}}}})
         self.assertIn("has both a JSON null and NULL", log)
         self.assertEqual(typed_files.AvroFile().read(self.folder / "out.avro", {})[1], [{"kept": ["null"], "mixed": [None, None]}])
 
-    def test_Y10_a_local_timestamp_has_no_zone_in_xml(self):
+    def test_a_local_timestamp_has_no_zone_in_xml(self):
         columns = {"id": "int64", "at": "local_timestamp"}
         source = self.postgres.source(self.source_path, columns, [{"id": 1, "at": "2024-01-02 03:04:05"}])
         self.run_routes({"r": {"input": source, "output": {"file": {"path": "out.xml"}}}})
         self.assertIn("<at>2024-01-02T03:04:05</at>", (self.folder / "out.xml").read_text())
 
-    def test_Y01_a_json_null_in_the_first_row_changes_no_schema(self):
+    def test_a_json_null_in_the_first_row_changes_no_schema(self):
         rows = [{"id": n, "j": value} for n, value in enumerate([JsonNull, None, 1, JsonNull])]
         source = self.targets[0].source(self.source_path, {"id": "int64", "j": "json"}, rows)
         outputs = {self.path_of(target).name: target.output(self.path_of(target)) for target in self.targets}
@@ -236,13 +236,13 @@ class Conversions(bridge.Case):
         self.run_routes({"r": {"input": source, "steps": [{"transform": "{v: v, j: j}"}], "output": {"file": {"path": str(target)}}}})
         return [(row["v"], row["j"]) for row in typed_files.AvroFile().read(target, {})[1]]
 
-    def test_Y01_split_gives_each_record_its_types(self):
+    def test_split_gives_each_record_its_types(self):
         rows = [{"v": b"a", "j": value} for value in (None, JsonNull, None)]
         self.targets[0].source(self.source_path, {"v": "binary", "j": "json"}, rows)
         stored = self.decoded_rows([self.source_path.read_bytes()], {"split": {"format": "parquet"}})
         self.assertEqual(stored, [(b"a", None), (b"a", "null"), (b"a", None)])
 
-    def test_Y01_a_protobuf_null_differs_from_an_unset_value(self):
+    def test_a_protobuf_null_differs_from_an_unset_value(self):
         schema = 'syntax = "proto3"; import "google/protobuf/struct.proto"; message R { int32 v = 1; google.protobuf.Value j = 2; }'
         self.write("r.proto", schema)
         records = [b"\x08\x01\x12\x02\x08\x00", b"\x08\x02"]
@@ -253,14 +253,14 @@ class Conversions(bridge.Case):
         records = [framed(schema_id, b"\0" + one) for one in records]
         self.assertEqual(self.decoded_rows(records, {"schema_registry": {"url": registry.url()}}), expected)
 
-    def test_Y01_a_registered_date_before_the_year_1_is_reported(self):
+    def test_a_registered_date_before_the_year_1_is_reported(self):
         registry, schema = self.registry.registry, record("Row", day=logical("int", "date"))
         payload = framed(registry.register(self.source_path.name, schema), avro(schema, {"day": -735160}))
         source = typed_files.records_input(self.source_path, [payload] * 2) | {"steps": [{"schema_registry": {"url": registry.url()}}]}
         log = self.run_routes({"r": {"input": source, "output": {"file": {"path": "out.jsonl"}}}})
         self.assertEqual(log.count("has its underlying integer"), 1)
 
-    def test_Y01_a_zone_that_a_local_timestamp_gains_is_reported(self):
+    def test_a_zone_that_a_local_timestamp_gains_is_reported(self):
         columns = {"id": "int64", "instant": "timestamp", "at": "local_timestamp"}
         table = self.postgres.source(self.source_path, columns, [{"id": 1, "instant": None, "at": "2024-01-02 03:04:05"}])
         for source in (table, self.postgres.capture(self.source_path)):
@@ -271,7 +271,7 @@ class Conversions(bridge.Case):
     def local_times(self, database):
         return database.source(self.source_path, {"id": "int64", "at": "local_timestamp"}, [{"id": 1, "at": "2024-01-02 03:04:05"}])
 
-    def test_Y01_a_zone_that_edition_1_asks_for_is_not_reported(self):
+    def test_a_zone_that_edition_1_asks_for_is_not_reported(self):
         self.local_times(self.postgres)
         capture = self.postgres.capture(self.source_path)
         capture["postgres_cdc"] |= {"timestamps": "rfc3339", "consume": "snapshot", "column_types": True, "publication": "chosen"}
@@ -280,18 +280,18 @@ class Conversions(bridge.Case):
         self.assertIn("03:04:05Z", (self.folder / "out.jsonl").read_text())
         self.assertNotIn("has no time zone", log)
 
-    def test_Y01_a_zone_in_an_untyped_branch_is_reported(self):
+    def test_a_zone_in_an_untyped_branch_is_reported(self):
         branches = [{"file": {"path": name}} for name in ("out.csv", "out.avro")]
         log = self.run_routes({"r": {"input": self.local_times(self.postgres), "output": {"fanout": branches}}})
         self.assertIn("has no time zone", log)
 
-    def test_Y01_a_zone_from_a_lookup_is_reported(self):
+    def test_a_zone_from_a_lookup_is_reported(self):
         source = self.postgres.source(self.source_path, {"id": "int64"}, [{"id": 1}, {"id": 2}])
         lookup = {"url": self.postgres.server.url(), "table": self.source_path.name, "lookup_query": "SELECT localtimestamp AS at"}
         log = self.run_routes({"r": {"input": source, "output": {"sqlx": lookup}}})
         self.assertEqual(log.count("has no time zone"), 1, log)
 
-    def test_Y01_debezium_intervals_and_bits_are_reported(self):
+    def test_debezium_intervals_and_bits_are_reported(self):
         table, server = self.source_path.name, self.postgres.server
         server.sql(
             f"CREATE TABLE {table} (id int PRIMARY KEY, i interval, b bit(9))",

@@ -72,13 +72,13 @@ class Defaults(Case):
 
 
 class Retries(Case):
-    def test_Q05_the_last_attempt_makes_a_dead_letter_and_later_messages_keep_their_order(self):
+    def test_the_last_attempt_makes_a_dead_letter_and_later_messages_keep_their_order(self):
         fault = {"random_panic": {"mode": "nack", "trigger_on_message": 2}}
         self.route(2, {"retry": {"max_attempts": 1}}, fault, allow_fault_injection=True, batch_size=1, require=["ordered"])
         self.assertEqual(self.drain(*"abcd")["dead_lettered"], 1)
         self.assertEqual(self.written(), list("acd"))
 
-    def test_Q05_edition_1_names_the_missing_setting(self):
+    def test_edition_1_names_the_missing_setting(self):
         self.write("in.txt", "a\n")
         self.route(1, RETRY, {"random_panic": {"mode": "nack"}}, allow_fault_injection=True)
         self.assertIn("retry.max_attempts: does not end the retries", self.diagnostics())
@@ -89,14 +89,14 @@ class Retries(Case):
 
 
 class Spellings(Case):
-    def test_Q06_a_variable_that_is_never_read(self):
+    def test_a_variable_that_is_never_read(self):
         for edition, code in ((1, 0), (2, 2)):
             self.route(edition, {"transform": "customer = sha256(customer); $root"})
             self.assertIn('set($root, "customer", …)', self.diagnostics(code))
             self.route(edition, {"transform": "n = 1; _ = number(a); map(items, (x, i) => n)"})
             self.assertEqual(self.diagnostics(), "")
 
-    def test_P06_Q10_tokens_of_other_tools(self):
+    def test_tokens_of_other_tools(self):
         for text, code, advice in (
             ("${GROUP:billing}", 0, "${GROUP:-…}"),
             ("${payload.id}", 2, "${payload:id}"),

@@ -12,7 +12,7 @@ class GeneratedRoutes(CliCase):
         done = self.succeed("new", "route", "r", "-", "--from", source, "--to", target, "--edition", "1")
         return self.write("r.yaml", done.stdout).read_text()
 
-    def test_U31_a_generated_route_is_at_least_once_or_says_that_it_is_not(self):
+    def test_a_generated_route_is_at_least_once_or_says_that_it_is_not(self):
         for kind in ("amqp", "amqp1", "dir_spool", "file", "ibmmq", "kafka", "memory", "mongodb", "mqtt", "nats", "zeromq"):
             with self.subTest(kind):
                 self.require_plugin(kind)
@@ -24,7 +24,7 @@ class GeneratedRoutes(CliCase):
                 self.assertEqual("# at most once with these options" in text, kind == "zeromq")
                 self.assertEqual('\n        group_id: "r_in"' in text, kind == "kafka")
 
-    def test_U18_a_generated_file_output_escapes_formulas_as_csv(self):
+    def test_a_generated_file_output_escapes_formulas_as_csv(self):
         self.write("r_in", '{"a":"=1+1"}\n')
         text = self.generate("file", "file")
         self.assertNotIn("`csv`", self.succeed("run", "r.yaml", "--drain").stderr)
@@ -33,7 +33,7 @@ class GeneratedRoutes(CliCase):
         self.succeed("run", "r.yaml", "--drain")
         self.assertEqual(self.text("r_out"), "a\n'=1+1\n")
 
-    def test_U36_comments_list_allowed_values_and_nested_options(self):
+    def test_comments_list_allowed_values_and_nested_options(self):
         text = self.generate("file", "file")
         self.assertRegex(text, r"# mode: .*One of: consume, subscribe, group_subscribe\.")
         self.assertRegex(text, r"#   separator:")
@@ -41,13 +41,13 @@ class GeneratedRoutes(CliCase):
 
 
 class Commands(CliCase):
-    def test_U36_help_version_and_validate(self):
+    def test_help_version_and_validate(self):
         self.write("r.yaml", ROUTE)
         for alias, command in (("help", "--help"), ("help dlq list", "dlq list --help"), ("help conformance", "conformance --help"),
                                ("version", "--version"), ("validate r.yaml", "check r.yaml")):
             self.assertEqual(self.succeed(*alias.split()).stdout, self.succeed(*command.split()).stdout)
 
-    def test_U36_graph_refuses_image_types_that_it_cannot_write(self):
+    def test_graph_refuses_image_types_that_it_cannot_write(self):
         self.write("r.yaml", ROUTE)
         for name in ("g.png", "g.PDF"):
             self.refuse("the formats are svg (.svg), mermaid (.mmd) and dot (.dot)", "graph", "r.yaml", "--output", name)
@@ -56,7 +56,7 @@ class Commands(CliCase):
             self.succeed("graph", "r.yaml", "--output", name, *options)
             self.assertTrue(self.text(name).startswith(start), name)
 
-    def test_U39_shared_options_may_precede_the_command(self):
+    def test_shared_options_may_precede_the_command(self):
         self.write("in", "a\n")
         library = bridge.PLUGINS / "libmqb_file.so"
         for options in (["--plugin", library], [f"--plugin={library}"], ["--log-level", "error", "--plugin-dir", bridge.PLUGINS]):
@@ -64,7 +64,7 @@ class Commands(CliCase):
         self.succeed("--state-dir", "elsewhere", "copy", "in", "-")
         self.assertTrue((self.folder / "elsewhere").is_dir())
 
-    def test_U37_U40_explain_uses_standard_terms_and_states_its_assumption(self):
+    def test_explain_uses_standard_terms_and_states_its_assumption(self):
         self.write("r.yaml", ROUTE)
         text = " ".join(self.succeed("explain", "r.yaml").stdout.split())
         for expected in ("pipeline 1. file in", "transient errors are retried indefinitely",

@@ -53,7 +53,7 @@ class Case(bridge.Case):
 
 
 class Encodings(Case):
-    def test_U23_U25_line_endings_and_encodings_give_the_result_of_the_clean_file(self):
+    def test_line_endings_and_encodings_give_the_result_of_the_clean_file(self):
         for name, text in (("r.yaml", ROUTE), ("r.json", JSON_ROUTE)):
             for form, save in SAVED_AS.items():
                 with self.subTest(name, form=form):
@@ -62,21 +62,21 @@ class Encodings(Case):
                     self.assertEqual(self.bridge("check", name).stderr, "")
                     self.assertEqual(self.written(name), "é\nü\n")
 
-    def test_U23_windows_1252_is_read_with_a_warning(self):
+    def test_windows_1252_is_read_with_a_warning(self):
         (self.folder / "r.yaml").write_bytes(ROUTE.encode("cp1252"))
         (self.folder / ".env").write_bytes("\nA=€\n".encode("cp1252"))
         warning = "warning: is not UTF-8 and was read as Windows-1252; save the file as UTF-8\n"
         self.assertEqual(self.bridge("check", "r.yaml").stderr, f".env:2:3: {warning}r.yaml:1:4: {warning}")
         self.assertEqual(self.written(), "€\nü\n")
 
-    def test_U23_mixed_and_truncated_encodings_are_refused(self):
+    def test_mixed_and_truncated_encodings_are_refused(self):
         for data, error in ((b"# \xc3\xbc\n# \xfc\n", "r.yaml:2:3: is not UTF-8; save the whole file as UTF-8\n"),
                             (ROUTE.encode("utf-16")[:-1], "r.yaml: starts as UTF-16LE but is not valid")):
             (self.folder / "r.yaml").write_bytes(data)
             done = self.bridge("check", "r.yaml")
             self.assertEqual((done.returncode, done.stderr[:len(error)]), (2, error))
 
-    def test_U23_a_repeated_name_and_an_unexpanded_variable_warn(self):
+    def test_a_repeated_name_and_an_unexpanded_variable_warn(self):
         self.write(".env", "A=${B}/x\nA=second\nC='${B}'\nD=\"\\${B}\"\nE=\"${B}\"\n")
         lines = self.check(ROUTE).stderr.splitlines()
         self.assertEqual([line.split(";")[0] for line in lines],
@@ -84,12 +84,12 @@ class Encodings(Case):
                           ".env:2:1: warning: A: is already set in line 1, so this line is ignored",
                           ".env:5:1: warning: E: ${…} is not expanded in this file"])
 
-    def test_U23_a_backslash_that_escapes_nothing_is_kept(self):
+    def test_a_backslash_that_escapes_nothing_is_kept(self):
         self.write(".env", 'A="C:\\temp\\"x"\n')
         self.write("r.yaml", ROUTE)
         self.assertEqual(self.written(), 'C:\\temp"x\nü\n')
 
-    def test_U25_letter_case_is_named(self):
+    def test_letter_case_is_named(self):
         self.assertIn('Input: unknown key (did you mean "input"?)', self.check("Input: {static: x}\nOutput: {memory: {}}", 2).stderr)
         (self.folder / "routes").mkdir()
         for name in ("a.yaml", "B.YAML"):
@@ -98,7 +98,7 @@ class Encodings(Case):
 
 
 class Syntax(Case):
-    def test_U25_a_syntax_error_names_its_cause(self):
+    def test_a_syntax_error_names_its_cause(self):
         for name, text, place, cause in (
             ("r.yaml", "r:\n\tinput: {static: x}\n", "2:1", "tab in indentation"),
             ("r.yaml", "r:\n  input:\n    static: x\n\toutput: null\n", "4:1", "tab in indentation"),
@@ -119,37 +119,37 @@ class Syntax(Case):
             with self.subTest(text):
                 self.assertRegex(self.check(text, 2, name).stderr, rf"{name}:{place}: .*{cause}")
 
-    def test_U25_typographic_quotes_warn_unless_they_are_quoted(self):
+    def test_typographic_quotes_warn_unless_they_are_quoted(self):
         self.assertIn("r.yaml:1:17: warning: typographic quotes", self.check("input: {static: “x”}\noutput: null\n").stderr)
         self.assertEqual(self.check("input: {static: '“x”'}\noutput: null\n").stderr, "")
 
 
 class Warnings(Case):
-    def test_U24_a_missing_or_empty_output_warns(self):
+    def test_a_missing_or_empty_output_warns(self):
         for rest in ("", "  output:\n", "  output:", "  output: {}\n", "  output:\nnullable: {input: {static: x}, output: null}\n",
                      "  output: {ref: sink}\nendpoints:\n  sink:\n"):
             with self.subTest(rest):
                 self.assertRegex(self.check("r:\n  input: {static: x}\n" + rest).stderr,
                                  r"\A\S+ warning: r.output: is missing or empty, so all messages will be acknowledged and discarded.*\n\Z")
 
-    def test_U24_an_explicit_null_and_a_disabled_route_do_not_warn(self):
+    def test_an_explicit_null_and_a_disabled_route_do_not_warn(self):
         for rest in ("output: {null: {}}", "output: null", "output: ~", "output: 'null'", "enabled: false"):
             with self.subTest(rest):
                 self.assertEqual(self.check(f"r:\n  input: {{static: x}}\n  {rest}\n").stderr, "")
 
-    def test_U29_a_filter_after_a_mapping_that_removed_its_field(self):
+    def test_a_filter_after_a_mapping_that_removed_its_field(self):
         self.write("in", '{"a":5}\n')
         done = self.bridge("copy", 'file:in?format=raw|filter?expression=a>1|transform?mapping={"b":"a"}', "-?format=raw", "--drain")
         self.assertEqual((done.returncode, done.stdout), (0, ""))
         self.assertRegex(done.stderr, r'reads the field "a", which the mapping of \S+ has already removed.* transform -> filter\.')
 
-    def test_U29_the_input_runs_before_the_output(self):
+    def test_the_input_runs_before_the_output(self):
         route = {"input": STATIC | {"middlewares": [{"transform": {"mapping": {"who.name": "name"}}}]},
                  "output": NULL | {"middlewares": [{"filter": "who.age > 1"}, {"retry": {}}]}}
         self.assertRegex(self.check(route).stderr,
                          r'r.output.middlewares\[0\].filter: reads the field "who.age".* transform -> retry -> filter')
 
-    def test_U29_fields_that_may_exist_do_not_warn(self):
+    def test_fields_that_may_exist_do_not_warn(self):
         mapping = {"mapping": {"b.c": "a"}}
         for middlewares in (
             [{"transform": mapping}, {"filter": "a > 1"}],
@@ -167,7 +167,7 @@ class Warnings(Case):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("warning: r.input.middlewares[0].parallel: has no effect", done.stderr)
 
-    def test_U32_metrics_exports_nothing(self):
+    def test_metrics_exports_nothing(self):
         done = self.check({"input": STATIC, "output": NULL | {"middlewares": [{"metrics": {}}]}})
         self.assertIn("warning: r.output.middlewares[0].metrics: exports nothing", done.stderr)
 
@@ -179,16 +179,16 @@ class Kafka(Case):
     def kafka(self, code=0, **options):
         return self.check({"input": {"kafka": {"url": "broker.invalid:9092"} | options}, "output": NULL}, code)
 
-    def test_U26_client_options_may_be_a_map(self):
+    def test_client_options_may_be_a_map(self):
         self.assertEqual(self.kafka(consumer_options={"auto.offset.reset": "earliest", "fetch.min.bytes": 10}).stderr, "")
         self.assertIn("no.such.property", self.kafka(2, consumer_options={"no.such.property": "1"}).stderr)
 
-    def test_U26_familiar_keys_point_to_their_place(self):
+    def test_familiar_keys_point_to_their_place(self):
         for key in ("bootstrap_servers", "bootstrap.servers", "host"):
             self.assertIn(f'{key}: unknown key (the server address goes in "url")\n', self.kafka(2, **{key: "x"}).stderr)
         self.assertIn("(client properties go in consumer_options or producer_options)", self.kafka(2, **{"fetch.min.bytes": 1}).stderr)
 
-    def test_U31_at_most_once_names_the_missing_group_id(self):
+    def test_at_most_once_names_the_missing_group_id(self):
         self.assertIn("at most once (input.kafka does not acknowledge messages because group_id is not set)", self.kafka().stdout)
         self.assertNotIn("at most once", self.kafka(group_id="g").stdout)
 

@@ -134,7 +134,7 @@ class Equivalents(Page):
     def assert_result(self, output, expected):
         self.assertRegex(output, "^" + re.escape(expected).replace("…", ".+") + "$")
 
-    def test_N06_each_expression_gives_its_result(self):
+    def test_each_expression_gives_its_result(self):
         self.assertGreater(len(self.rows), 20)
         for _, expression, expected in self.rows:
             with self.subTest(expression):

@@ -15,12 +15,12 @@ class PlainPaths(CliCase):
         super().setUp()
         self.write("a.csv", CSV)
 
-    def test_U28_the_first_copy_ends_without_a_warning(self):
+    def test_the_first_copy_ends_without_a_warning(self):
         done = self.succeed("copy", "a.csv", "b.jsonl")
         self.assertEqual(self.text("b.jsonl"), JSONL)
         self.assertNotIn("warning", done.stderr)
 
-    def test_U28_extensions_select_formats_in_any_letter_case(self):
+    def test_extensions_select_formats_in_any_letter_case(self):
         for name, parse, expected in (("b.TSV", str, CSV.replace(",", "\t")), ("b.Csv", str, CSV), ("b.NDJSON", str, JSONL),
                                       ("b.JSON", json.loads, [json.loads(line) for line in JSONL.splitlines()]),
                                       ("b.txt", str, JSONL), ("b", str, JSONL)):
@@ -29,7 +29,7 @@ class PlainPaths(CliCase):
                 self.assertEqual(parse(self.text(name)), expected)
                 self.assertEqual(self.succeed("copy", name, "-?format=csv").stdout, CSV)
 
-    def test_U28_compression_suffixes(self):
+    def test_compression_suffixes(self):
         for name in ("b.csv.gz", "c.CSV.GZ", "b.jsonl.zst", "b.tsv.LZ4"):
             with self.subTest(name):
                 self.succeed("copy", "a.csv", name)
@@ -37,7 +37,7 @@ class PlainPaths(CliCase):
                 self.assertEqual(self.succeed("copy", name, "-").stdout, JSONL)
         self.assertEqual(gzip.decompress((self.folder / "c.CSV.GZ").read_bytes()).decode(), CSV)
 
-    def test_U28_a_standard_stream_opposite_a_path_carries_payloads(self):
+    def test_a_standard_stream_opposite_a_path_carries_payloads(self):
         self.pipe(JSONL, "-", "b.csv")
         self.pipe("plain\n", "-", "b.log")
         self.pipe(CSV, "-?format=csv", "b.jsonl")
@@ -45,13 +45,13 @@ class PlainPaths(CliCase):
         self.assertEqual(self.succeed("copy", "b.log", "-").stdout, "plain\n")
         self.assertEqual(json.loads(self.pipe("plain\n", "-?format=raw", "-"))["payload"], "plain")
 
-    def test_U28_file_uris_keep_their_defaults(self):
+    def test_file_uris_keep_their_defaults(self):
         self.write("b.jsonl", "kept\n")
         self.succeed("copy", "file:a.csv", "file:b.jsonl", "--drain")
         first, *envelopes = self.text("b.jsonl").splitlines()
         self.assertEqual((first, [json.loads(line)["payload"] for line in envelopes]), ("kept", CSV.splitlines()))
 
-    def test_U28_dotted_parameters_and_middlewares(self):
+    def test_dotted_parameters_and_middlewares(self):
         self.write("a.txt", "id;name\n1;bolt\n2;nut\n")
         for source in ("a.txt", "file:a.txt"):
             done = self.succeed("copy", source + "?format=csv&csv.separator=;&csv.types.id=integer|filter?expression=id>1", "-?format=raw",
@@ -59,7 +59,7 @@ class PlainPaths(CliCase):
             self.assertEqual(done.stdout, '{"id":2,"name":"nut"}\n')
         self.refuse('"file.csv" has no parameter "seperator" (did you mean "separator"?)', "copy", "a.csv?csv.seperator=;", "-")
 
-    def test_U28_a_path_is_literal(self):
+    def test_a_path_is_literal(self):
         for name in ("100% #1 & $HOME.csv", "./12:30.csv", "a|b?c=d.csv", "ü%41.csv"):
             with self.subTest(name):
                 self.write(name, CSV)
@@ -67,13 +67,13 @@ class PlainPaths(CliCase):
         self.succeed("copy", self.folder / "a.csv", self.folder / "50% $x.jsonl")
         self.assertEqual(self.text("50% $x.jsonl"), JSONL)
 
-    def test_U28_patterns_and_templates(self):
+    def test_patterns_and_templates(self):
         self.write("b.csv", "id,name\n3,pin\n")
         self.succeed("copy", "?.csv", "out/${payload:name}.csv")
         self.assertEqual(sorted(path.name for path in (self.folder / "out").iterdir()), ["bolt.csv", "nut.csv", "pin.csv"])
         self.assertEqual(self.text("out/pin.csv"), "id,name\n3,pin\n")
 
-    def test_U28_an_existing_target_is_kept(self):
+    def test_an_existing_target_is_kept(self):
         self.write("b.csv", "id,name\n0,cap\n")
         self.refuse('"b.csv" already exists and was not changed; remove it first, or use --append', "copy", "a.csv", "b.csv")
         self.assertEqual(self.text("b.csv"), "id,name\n0,cap\n")
@@ -83,7 +83,7 @@ class PlainPaths(CliCase):
         self.succeed("copy", "a.csv", "empty.jsonl")
         self.assertEqual(self.text("empty.jsonl"), JSONL)
 
-    def test_U28_a_file_is_not_copied_onto_itself(self):
+    def test_a_file_is_not_copied_onto_itself(self):
         os.link(self.folder / "a.csv", self.folder / "hard.csv")
         os.symlink("a.csv", self.folder / "soft.csv")
         for target in ("a.csv", "./a.csv", "hard.csv", "soft.csv"):
@@ -92,18 +92,18 @@ class PlainPaths(CliCase):
             self.refuse("would read its own output", "copy", source, "all.csv", "--append")
         self.assertEqual((self.text("a.csv"), (self.folder / "all.csv").exists()), (CSV, False))
 
-    def test_U28_an_unusable_path_creates_no_target(self):
+    def test_an_unusable_path_creates_no_target(self):
         (self.folder / "days").mkdir()
         self.refuse('SOURCE: cannot read "b.csv": No such file or directory', "copy", "b.csv", "c.json")
         self.refuse("'days/*.csv'", "copy", "days", "c.json")
         self.refuse('TARGET: "c.XLSX": .xlsx files are not supported', "copy", "a.csv", "c.XLSX")
         self.assertEqual(sorted(path.name for path in self.folder.iterdir()), ["a.csv", "days"])
 
-    def test_U28_wait_follows_a_path(self):
+    def test_wait_follows_a_path(self):
         self.succeed("copy", "a.csv", "b.jsonl", "--wait", "0.2", "--summary", "s.json")
         self.assert_delivered(json.loads(self.text("s.json"))["routes"]["copy"], 2, "stopped")
 
-    def test_U18_a_plain_table_target_escapes_formulas(self):
+    def test_a_plain_table_target_escapes_formulas(self):
         self.write("f.jsonl", '{"a":"=1+1","b":-5}\n')
         for target in ("b.csv", "b.tsv", "c.csv?csv.escape_formulas=false", "file:d.csv?format=csv"):
             self.succeed("copy", "f.jsonl", target)
@@ -119,12 +119,12 @@ class BrokerUris(CliCase):
         self.assertEqual(done.returncode, 2)
         return [line for line in done.stderr.splitlines() if not line.startswith("--batch-size")]
 
-    def test_U26_the_path_of_a_kafka_uri_is_the_topic(self):
+    def test_the_path_of_a_kafka_uri_is_the_topic(self):
         self.require_plugin("kafka")
         self.assertEqual(self.diagnostics("kafka://localhost/orders?group_id=g"), [])
         self.assertEqual(self.diagnostics("kafka://localhost/orders?topic=other"), ['SOURCE: "topic" is set twice'])
 
-    def test_U26_a_path_that_selects_no_destination_names_the_parameter(self):
+    def test_a_path_that_selects_no_destination_names_the_parameter(self):
         for plugin, uri, option in (("amqp", "amqp://localhost/orders?", "queue"),
                                     ("mongodb", "mongodb://localhost/orders?database=d&", "collection")):
             with self.subTest(plugin):

@@ -51,7 +51,7 @@ class Branches(Letters):
     def assert_files(self, **expected):
         self.assertEqual({name: sorted((self.folder / name).read_text().split()) for name in expected}, expected)
 
-    def test_O08_repeated_replays_go_to_the_failed_branches_alone(self):
+    def test_repeated_replays_go_to_the_failed_branches_alone(self):
         self.fail_all(fanout(branch("a"), fanout(branch("b"), broken("c")), broken("d")))
         self.assertNotIn("receipts", self.bridge("dlq", "show", 1).stdout + json.dumps(self.dlq("list")))
         self.replay(fanout(branch("a"), fanout(branch("b"), broken("c")), broken("d")), left=2)
@@ -59,7 +59,7 @@ class Branches(Letters):
         self.replay(fanout(branch("a"), fanout(branch("b"), branch("c")), branch("d")))
         self.assert_files(a=ORDERS, b=ORDERS, c=ORDERS, d=ORDERS)
 
-    def test_O08_a_target_route_neither_uses_nor_leaves_receipts(self):
+    def test_a_target_route_neither_uses_nor_leaves_receipts(self):
         self.fail_all(fanout(branch("a"), broken("b")))
         self.configure(fanout(branch("a"), branch("b"), broken("c")), "other")
         self.dlq("replay", "routes.yaml", "--to-route", "other", code=1)

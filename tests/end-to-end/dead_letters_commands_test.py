@@ -55,7 +55,7 @@ class Replay(Route):
         with closing(sqlite3.connect(self.folder / "state/letters.db")) as store, store:
             store.execute("UPDATE letters SET source = json_remove(source, '$.unreadable'), error = coalesce(?, error)", (error,))
 
-    def test_U27_an_invalid_message_stays_until_the_input_middlewares_accept_it(self):
+    def test_an_invalid_message_stays_until_the_input_middlewares_accept_it(self):
         self.configure(STRICT)
         self.drain(CARD)
         self.assertEqual(self.replay(code=1), "r: 0 of 1 replayed, 1 left: see mqbridge dlq list\n")
@@ -64,7 +64,7 @@ class Replay(Route):
         self.assertEqual(self.replay(), "r: 1 of 1 replayed\n")
         self.assertEqual((self.output(), self.dlq("list")), ('{"id":"x"}\n', []))
 
-    def test_U27_a_message_that_the_output_rejected_is_transformed_exactly_once(self):
+    def test_a_message_that_the_output_rejected_is_transformed_exactly_once(self):
         nesting = "transform: {mapping: {id: order.id}}"  # finds nothing in its own result
         self.configure(nesting, TINY)
         self.drain('{"order":{"id":7},"card":"4111"}\n')
@@ -72,14 +72,14 @@ class Replay(Route):
         self.replay()
         self.assertEqual(self.output(), '{"id":7}\n')
 
-    def test_U27_unchanged_bypasses_the_input_middlewares(self):
+    def test_unchanged_bypasses_the_input_middlewares(self):
         self.configure(STRICT)
         self.drain(CARD)
         self.replay("--unchanged", "--force", code=2)
         self.replay("--unchanged")
         self.assertEqual(self.output(), CARD)
 
-    def test_U27_a_running_host_applies_the_middlewares_and_the_options(self):
+    def test_a_running_host_applies_the_middlewares_and_the_options(self):
         self.configure(STRICT)
         self.drain(CARD * 2)
         self.configure(LENIENT)
@@ -89,7 +89,7 @@ class Replay(Route):
         self.assertEqual(self.output(), '{"id":"x"}\n' + CARD)
         self.stop(running)
 
-    def test_U27_unparsable_records_stay_untouched_and_the_others_are_replayed(self):
+    def test_unparsable_records_stay_untouched_and_the_others_are_replayed(self):
         source = "format: raw, max_record_bytes: 5"
         self.configure(output=TINY, source=source)
         self.drain("too long\nalso too long\nok\n")
@@ -104,7 +104,7 @@ class Replay(Route):
         self.stop(running)
         self.assertEqual((self.output(), self.dlq("list")), ("ok\n", unreadable))
 
-    def test_U27_records_of_the_first_release_are_replayed_if_their_stage_is_known(self):
+    def test_records_of_the_first_release_are_replayed_if_their_stage_is_known(self):
         self.configure(STRICT)
         self.drain(CARD)
         self.configure(LENIENT)
@@ -115,7 +115,7 @@ class Replay(Route):
         self.replay()
         self.assertEqual(self.output(), '{"id":"x"}\n')
 
-    def test_U27_an_aggregate_counts_a_message_twice_only_with_force(self):
+    def test_an_aggregate_counts_a_message_twice_only_with_force(self):
         self.configure(COUNTING, TINY)
         self.drain('{"id":1}\n')
         self.configure(COUNTING)
@@ -123,7 +123,7 @@ class Replay(Route):
         self.replay("--force")
         self.assertEqual(json.loads(self.output())["total"]["n"], 2)
 
-    def test_U27_an_aggregate_that_the_message_never_reached_counts_it_in_the_table_of_the_route(self):
+    def test_an_aggregate_that_the_message_never_reached_counts_it_in_the_table_of_the_route(self):
         for transform in (LENIENT, STRICT):
             self.configure(f"{COUNTING}, {transform}")
             self.drain(CARD)
@@ -133,7 +133,7 @@ class Replay(Route):
         self.stop(running)
         self.assertEqual([json.loads(line)["total"]["n"] for line in self.output().splitlines()], [1, 2])
 
-    def test_U27_a_single_writer_aggregate_needs_the_host_stopped(self):
+    def test_a_single_writer_aggregate_needs_the_host_stopped(self):
         counting = COUNTING.replace("store:", "consistency: single_writer, store:")
         self.configure(f"{counting}, {STRICT}")
         self.drain(CARD)
@@ -143,7 +143,7 @@ class Replay(Route):
         self.stop(running)
         self.replay()
 
-    def test_U27_deduplication_passes_a_dead_letter_once(self):
+    def test_deduplication_passes_a_dead_letter_once(self):
         unique = 'deduplication: {store: seen, key: "${payload:id}", ttl_seconds: 600}'
         self.configure(unique, TINY)
         self.drain(CARD * 2)
@@ -169,11 +169,11 @@ class Replay(Route):
 
 
 class Log(Route):
-    def test_U30_a_dead_letter_is_logged_with_its_reason(self):
+    def test_a_dead_letter_is_logged_with_its_reason(self):
         self.configure(STRICT)
         self.assertRegex(self.drain(CARD), r"warning r.input: 1 message was dead-lettered \(see `mqbridge dlq list`\): transform.*\$\.id")
 
-    def test_U30_many_dead_letters_give_one_warning_and_a_failure_with_the_last_reason(self):
+    def test_many_dead_letters_give_one_warning_and_a_failure_with_the_last_reason(self):
         self.configure(STRICT, more="  batch_size: 10\n  dead_letters: {stop_after: 50}\n")
         log = self.drain(CARD * 100, code=1)
         self.assertEqual(log.count("mqbridge dlq list"), 1, log)
@@ -184,7 +184,7 @@ class Log(Route):
         self.assertEqual(done.returncode, code, done.stderr)
         return [json.loads(line) for line in done.stderr.splitlines()]
 
-    def test_U33_the_summary_of_run_and_copy_is_json(self):
+    def test_the_summary_of_run_and_copy_is_json(self):
         self.configure()
         self.write("in", "a\n")
         for command in (["run", "r.yaml"], ["copy", "file:in?format=raw", "-"], ["copy", "file:in?format=raw", "null:"]):
@@ -196,7 +196,7 @@ class Log(Route):
                 )
                 self.assertEqual((line["summary"]["state"], line["summary"]["delivered"]), ("completed", 1))
 
-    def test_U33_errors_before_the_start_are_json(self):
+    def test_errors_before_the_start_are_json(self):
         self.configure('filter: "amount >"')
         for command, text in ((["run", "r.yaml"], "amount >"), (["copy", "fiel:in", "null:"], "fiel")):
             with self.subTest(command):
@@ -204,7 +204,7 @@ class Log(Route):
                 self.assertEqual(line["level"], "error")
                 self.assertIn(text, line["text"])
 
-    def test_U34_state_changes_are_logged_in_order_and_a_replay_is_not_a_second_writer(self):
+    def test_state_changes_are_logged_in_order_and_a_replay_is_not_a_second_writer(self):
         self.configure(output=TINY)
         self.drain(CARD)
         self.configure()
@@ -220,7 +220,7 @@ class Log(Route):
 
 
 class Arguments(Route):
-    def test_U36_dlq_commands_take_ids(self):
+    def test_dlq_commands_take_ids(self):
         self.configure(output=TINY)
         self.drain("one\ntwo\nthree\n")
         self.configure()
@@ -231,7 +231,7 @@ class Arguments(Route):
         self.assertIn("use --route r", self.dlq("replay", "r", code=2))
         self.assertIn("pass the route file", self.dlq("replay", "1", code=2))
 
-    def test_U36_status_takes_route_names(self):
+    def test_status_takes_route_names(self):
         self.configure()
         self.write("r.yaml", (self.folder / "r.yaml").read_text() + "other: {input: {memory: {topic: t}}, output: null}\n")
         running = self.host()

@@ -36,15 +36,15 @@ class Http(routes.Case):
         self.assertEqual(self.request().getresponse().read(), b"second")
         self.stop(self.running)
 
-    def test_S03_a_reader_reads_nothing_for_callers_that_have_gone(self):
+    def test_a_reader_reads_nothing_for_callers_that_have_gone(self):
         self.serve({"reader": self.append([])})
         self.assert_only_waiting_callers_get_messages()
 
-    def test_S03_so_does_a_nested_reader_behind_workers(self):
+    def test_so_does_a_nested_reader_behind_workers(self):
         self.serve({"fanout": [{"reader": self.append([])}], "middlewares": [{"retry": {}}]}, concurrency=2)
         self.assert_only_waiting_callers_get_messages()
 
-    def test_S03_a_caller_can_go_before_its_request_is_sent(self):
+    def test_a_caller_can_go_before_its_request_is_sent(self):
         self.serve({"reader": self.append([])}, send_window=1)
         waiting = self.request()
         self.request().close()
@@ -53,7 +53,7 @@ class Http(routes.Case):
         self.append(["first"])
         self.assertEqual(self.request().getresponse().read(), b"first")
 
-    def test_S03_other_outputs_get_the_request_and_a_message_already_read_is_dead_lettered(self):
+    def test_other_outputs_get_the_request_and_a_message_already_read_is_dead_lettered(self):
         stocked, empty = {"reader": self.append(["precious"])}, {"reader": self.append([], "empty")}
         self.serve({"fanout": [stocked, empty, self.scripted({"delay_ms": 500})]})
         caller = self.request()
@@ -94,14 +94,14 @@ class Http(routes.Case):
         self.assertEqual(self.request().getresponse().read(), b"first")
         self.assertEqual(self.dead_letters(self.running), [])
 
-    def test_S03_a_departure_travels_along_chained_routes(self):
+    def test_a_departure_travels_along_chained_routes(self):
         self.serve_chain(send_window=1)
         sent, unsent = self.request(), self.request()
         unsent.close()
         sent.close()
         self.assert_nothing_was_taken()
 
-    def test_S03_a_departure_reaches_a_request_that_waits_in_a_channel(self):
+    def test_a_departure_reaches_a_request_that_waits_in_a_channel(self):
         self.serve_chain()
         self.assertEqual(self.bridge("pause", "pull", "--state-dir", self.running.state).returncode, 0)
         self.request().close()
@@ -110,7 +110,7 @@ class Http(routes.Case):
 
 
 class Memory(routes.Case):
-    def test_S03_a_request_that_has_timed_out_takes_no_message(self):
+    def test_a_request_that_has_timed_out_takes_no_message(self):
         def asking(name, timeout_ms):
             pulls = {"memory": {"topic": "pulls", "request_reply": True, "request_timeout_ms": timeout_ms}}
             return route(self.append([], name), {"request": {"to": pulls, "forward_to": file(name + ".out")}}, max_deliveries=1)

@@ -162,7 +162,7 @@ class DropIn(bridge.Case):
             done = self.bridge("conformance", "jobs/jobs.plugin.json", "--config", config, "--case", "free_unsettled", "--limit", "60000")
             self.assertRegex(done.stdout, result)
 
-    def test_Q14_the_conformance_suite_stops_after_a_failed_connect(self) -> None:
+    def test_the_conformance_suite_stops_after_a_failed_connect(self) -> None:
         config = self.write("conformance.json", json.dumps({"endpoint": "notes", "config": {"path": "out.txt", "label": "down"}}))
         done = self.bridge("conformance", "more/notes.plugin.json", "--config", config)
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)

@@ -27,7 +27,7 @@ class Case(bridge.Case):
 
 
 class Reference(Case):
-    def test_Q11_plugins_has_a_line_for_each_component_and_problem(self):
+    def test_plugins_has_a_line_for_each_component_and_problem(self):
         def listing(*flags):
             command = [program, "plugins", "--plugin", bridge.PLUGINS / "libmqb_file.so", "--plugin", broken, *flags]
             environment = bridge.environment() | {"MQB_PLUGIN_PATH": ""}
@@ -42,7 +42,7 @@ class Reference(Case):
         self.assertNotIn("libmqb_file.so", text)
         self.assertRegex(listing("--all"), r"(?s)libmqb_file.so\n    ok\n.*sha256")
 
-    def test_Q11_describe_shows_one_side_with_the_names_and_defaults_of_edition_2(self):
+    def test_describe_shows_one_side_with_the_names_and_defaults_of_edition_2(self):
         text = self.succeed("describe", "file", "--input")
         for expected in (r"\ninput:\n  file:\n    path: ", r"\n  format +string +jsonl\*", r"\n  resume +boolean +true\*"):
             self.assertRegex(text, expected)
@@ -82,7 +82,7 @@ class Copy(Case):
         super().setUp()
         self.write("in.jsonl", ORDERS)
 
-    def test_Q04_a_uri_is_printed_as_lines_and_no_position_is_saved(self):
+    def test_a_uri_is_printed_as_lines_and_no_position_is_saved(self):
         self.assertIn("payload", json.loads(self.succeed("copy", "static:?body=a&count=1", "-")))
         self.assertEqual(self.succeed("copy", "--edition", "2", "static:?body=a&count=2", "-"), "a\na\n")
         for _ in range(2):

@@ -13,7 +13,7 @@ HEAD = "edition: 2\nroutes:\n  r:\n    input: {file: {path: in.jsonl}}\n    outp
 
 
 class Failures(bridge.Case):
-    def test_Q07_a_dead_letter_names_line_operands_and_element_wherever_expressions_run(self):
+    def test_a_dead_letter_names_line_operands_and_element_wherever_expressions_run(self):
         self.write("in.jsonl", ORDER)
         source = f"len(\n{PRODUCT}\n) > 0"
         outputs = [{"null": {}, "steps": [step]} for step in (
@@ -30,7 +30,7 @@ class Failures(bridge.Case):
         for error in errors:
             self.assertIn(MISMATCH + " (line 2 of the expression, in `#.qty * #.price`, at items[1])", error)
 
-    def test_Q07_elements_of_nested_arrays_and_of_library_functions_are_named(self):
+    def test_elements_of_nested_arrays_and_of_library_functions_are_named(self):
         for source, context in (
                 ("map(all, map(#.items, (#.price + 1) * #.qty))", "in `(#.price + 1) * #.qty`, at all[0].items[1]"),
                 ("sumBy(all[0].items, #.qty)", "at all[0].items[1]"),
@@ -44,7 +44,7 @@ class Failures(bridge.Case):
     def test_a_caught_error_keeps_its_text(self):
         self.assertEqual(json.loads(self.bridge("eval", f"try({PRODUCT}, reason => reason)", ORDER).stdout), MISMATCH)
 
-    def test_Q07_a_compile_error_in_a_block_has_its_own_line(self):
+    def test_a_compile_error_in_a_block_has_its_own_line(self):
         block = "\n\n            1 <\n              lenn(a)\n"
         for step in ("- transform: |", "- filter: &f |- # note", "- filter:\n          expression: |",
                      "- transform:\n          expression: |", "- transform: a\n        when: |"):
@@ -54,7 +54,7 @@ class Failures(bridge.Case):
 
 
 class Files(bridge.Case):
-    def test_Q07_a_host_that_watches_reloads_a_changed_expression_file(self):
+    def test_a_host_that_watches_reloads_a_changed_expression_file(self):
         self.write("in.jsonl", '{"a":0}\n{"a":1}\n')
         self.write("keep.expr", "\ufeffa > 0\r\n")
         self.write("map.expr", "`old ${a}`\n")
@@ -68,7 +68,7 @@ class Files(bridge.Case):
             source.write('{"a":2}\n')
         self.until(lambda: output.read_text() == '"old 1"\n"new 2"\n')
 
-    def test_Q07_each_mistake_with_an_expression_file_is_one_error(self):
+    def test_each_mistake_with_an_expression_file_is_one_error(self):
         self.write("bad.expr", "1 <\n  lenn(a)\n")
         self.write("good.expr", "true")
         for kind in ("filter", "transform"):
@@ -87,7 +87,7 @@ class Files(bridge.Case):
 
 
 class Tools(bridge.Case):
-    def test_Q07_eval_takes_json_lines(self):
+    def test_eval_takes_json_lines(self):
         lines = '{"a":1}\r\n\n{"a":"x"}\n{"a":3}\n'
         done = self.bridge("eval", "a * 2", lines)
         self.assertEqual((done.returncode, done.stdout), (1, "2\n6\n"))
@@ -95,7 +95,7 @@ class Tools(bridge.Case):
         self.assertEqual(self.bridge("eval", "len($text)", lines).stdout, f"{len(lines)}\n")
         self.assertEqual(self.bridge("eval", "--lines", "--template", "${payload:a}", lines).stdout, "1\nx\n3\n")
 
-    def test_Q07_describe_knows_functions(self):
+    def test_describe_knows_functions(self):
         self.assertIn('lower("ÀB") => "àb"', self.bridge("describe", "lower").stdout)
         self.assertRegex(self.bridge("describe", "filter").stdout, r"(?s)^filter: middleware.*describe function:filter")
         self.assertIn('did you mean "lower"', self.bridge("describe", "function:lowr").stderr)

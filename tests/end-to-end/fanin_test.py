@@ -16,7 +16,7 @@ def fanin(**endpoints: object) -> dict[str, object]:
 
 
 class Fanin(routes.Case):
-    def test_Q10_each_input_keeps_its_order_and_its_position(self) -> None:
+    def test_each_input_keeps_its_order_and_its_position(self) -> None:
         first, second = numbers(500), numbers(500, 500)
         source = fanin(a=self.append(first, "a"), b=self.append(second, "b"))
         self.assert_delivered(self.drain(source, file("out"), batch_size=7).ledgers()["r"], 1000)
@@ -24,7 +24,7 @@ class Fanin(routes.Case):
         self.append(["new"], "b")
         self.assertEqual(self.received(source), ["new"])
 
-    def test_Q10_a_listener_and_a_file_are_read_together(self) -> None:
+    def test_a_listener_and_a_file_are_read_together(self) -> None:
         port = servers.free_port()
         source = fanin(web={"http": {"url": f"127.0.0.1:{port}"}}, log=self.append([]))
         running = self.until_state(self.host(r=route(source, file("out"))))
@@ -36,10 +36,10 @@ class Fanin(routes.Case):
         self.stop(running)
         self.assert_delivered(running.ledgers()["r"], 2, "stopped")
 
-    def test_Q10_a_stop_sends_nothing_past_a_failed_message_of_a_durable_input(self) -> None:
+    def test_a_stop_sends_nothing_past_a_failed_message_of_a_durable_input(self) -> None:
         self.assert_stop_keeps_order(fanin(log=self.append(["first", "second"]), live={"memory": {"topic": "t"}}))
 
-    def test_Q10_a_stop_keeps_the_order_of_a_durable_input_in_a_sequence(self) -> None:
+    def test_a_stop_keeps_the_order_of_a_durable_input_in_a_sequence(self) -> None:
         self.assert_stop_keeps_order({"sequence": {"endpoints": [self.append(["first", "second"]), {"memory": {"topic": "t"}}]}})
 
     def assert_stop_keeps_order(self, source: dict[str, object]) -> None:
@@ -53,7 +53,7 @@ class Fanin(routes.Case):
         running.end()
         self.assertEqual([payload for _, payload in self.sends()], ["first"])
 
-    def test_Q10_a_kill_loses_nothing(self) -> None:
+    def test_a_kill_loses_nothing(self) -> None:
         source = fanin(a=self.append(numbers(300), "a"), b=self.append(numbers(300, 300), "b"))
         slow = file("out") | {"middlewares": [{"delay": {"delay_ms": 20}}]}
         running = self.host(r=route(source, slow, batch_size=3))
@@ -62,7 +62,7 @@ class Fanin(routes.Case):
         running.end()
         self.assertEqual(set(self.lines() + self.received(source)), set(numbers(600)))
 
-    def test_Q10_a_default_position_survives_the_removal_of_another_input(self) -> None:
+    def test_a_default_position_survives_the_removal_of_another_input(self) -> None:
         for run, names in enumerate(("ab", "b")):
             self.append([f'"a{run}"'], "a.jsonl")
             self.append([f'"b{run}"'], "b.jsonl")
@@ -73,14 +73,14 @@ class Fanin(routes.Case):
             self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(sorted(self.lines("out.jsonl")), ['"a0"', '"b0"', '"b1"'])
 
-    def test_Q10_a_route_test_mocks_each_input(self) -> None:
+    def test_a_route_test_mocks_each_input(self) -> None:
         self.write("r.yaml", json.dumps({"r": route(fanin(a=file("a"), b=file("b")), file("out"))}))
         messages = [{"payload": "1", "from": f"input.fanin.endpoints.{name}"} for name in "ab"]
         case = {"name": "t", "input": messages, "expect": {"sent": {"output": [{"payload": "1"}] * 2}}}
         self.write("r.test.yaml", json.dumps({"tests": [case]}))
         self.assertIn("1 passed, 0 failed", self.bridge("test", "r.yaml").stdout)
 
-    def test_Q10_errors_show_how_to_write_it(self) -> None:
+    def test_errors_show_how_to_write_it(self) -> None:
         for source, text in (([file("a"), file("b")], "fanin: {endpoints: {NAME:"), (fanin(), "needs 1 to 64 inputs")):
             done = self.check(source, file("out"))
             self.assertEqual(done.returncode, 2)
@@ -105,7 +105,7 @@ class Brokers(routes.Case):
     def until_arrived(self, count: int) -> None:
         self.until(lambda: set(self.lines()) == set(numbers(count)))
 
-    def test_Q10_one_broker_is_read_while_the_other_is_down(self) -> None:
+    def test_one_broker_is_read_while_the_other_is_down(self) -> None:
         running = self.until_state(self.host(r=route(self.source, file("out"), shutdown_timeout_ms=40_000)))
         with self.redis.down():
             self.until_state(running, "reconnecting")
@@ -117,7 +117,7 @@ class Brokers(routes.Case):
         self.stop(running)
         self.assertEqual(self.pending_entries(), 0)
 
-    def test_Q10_a_stop_during_an_outage_loses_nothing(self) -> None:
+    def test_a_stop_during_an_outage_loses_nothing(self) -> None:
         definition = route(self.source, file("out"), shutdown_timeout_ms=40_000)
         running = self.until_state(self.host(r=definition))
         with self.redis.down():

@@ -9,7 +9,7 @@ JSON_TYPE = {"content-type": "application/json"}
 
 
 class Fields(Case):
-    def test_U10_transform_lists_the_spellings_of_a_boolean(self):
+    def test_transform_lists_the_spellings_of_a_boolean(self):
         schema = {"properties": {"paid": {"type": "boolean"}}}
         got = self.drain(["id,paid", "1,TRUE", "2,true"], {"transform": {"schema": schema}}, source="csv")
         self.assertEqual(got, ['{"id":"2","paid":true}'])
@@ -17,7 +17,7 @@ class Fields(Case):
             "$.paid [coercion]: cannot convert this string to boolean; the accepted spellings are true, false, 1 and 0", self.errors[0]
         )
 
-    def test_U12_a_name_in_another_case_is_logged_once(self):
+    def test_a_name_in_another_case_is_logged_once(self):
         rows = ["id,Qty"] + [f"{n},5" for n in range(3000)]
         for middleware, first in (
             ({"filter": "qty > 1"}, None),
@@ -32,16 +32,16 @@ class Fields(Case):
                     self.assertEqual((got[:1], len(got)), ([first], 3000) if first else ([], 0))
                     self.assertEqual(self.log.count("the field `qty` is missing, and the message has `Qty`"), 1, self.log)
 
-    def test_U12_nested_and_non_ascii_names(self):
+    def test_nested_and_non_ascii_names(self):
         schema = {"properties": {"rows": {"items": {"properties": {"größe": {"type": "integer"}}}}}}
         self.drain([r'{"rows":[{"GR\u00d6\u00dfe":"1"}]}'], {"transform": {"schema": schema}})
         self.assertIn("the field `rows[0].größe` is missing, and the message has `rows[0].GRÖße`", self.log)
 
-    def test_U12_no_warning_if_the_field_is_present_or_simply_missing(self):
+    def test_no_warning_if_the_field_is_present_or_simply_missing(self):
         self.assertEqual(self.drain(['{"qty":2,"Qty":0}', '{"n":1}'], {"filter": "qty > 1"}), ['{"qty":2,"Qty":0}'])
         self.assertNotIn("is missing", self.log)
 
-    def test_U13_an_empty_cell_names_the_options_that_accept_it(self):
+    def test_an_empty_cell_names_the_options_that_accept_it(self):
         transform = {"schema": {"properties": {"qty": {"type": "integer"}}}}
         self.assertEqual(self.drain(["id,qty", "1,"], {"transform": transform}, source="csv"), [])
         self.assertIn("the value is empty; to read it as null, set coerce_empty_as_null: true and add nullable: true", self.errors[0])
@@ -54,7 +54,7 @@ class Templates(Case):
         request = {"to": {"static": static}, "forward_to": {"file": {"path": "r.out", "format": "raw"}}}
         self.routes({"r": {"input": {"file": {"path": "r.in", "format": "raw"}}, "output": {"request": request}}})
 
-    def test_U16_a_token_outside_quotes_is_one_json_value(self):
+    def test_a_token_outside_quotes_is_one_json_value(self):
         values = [("n/a", "n/a"), (None, None), ("5", 5), (1.5, 1.5), ("", ""), ('1, "x": 2', '1, "x": 2'), ({"a": [1]}, {"a": [1]})]
         self.write("r.in", '{"name":"nut"}\n' + "".join(json.dumps({"name": 'a"b', "qty": given}) + "\n" for given, _ in values))
         self.ask({"body": '{"name": "${payload:name}", "qty": ${payload:qty}}', "raw": True, "metadata": JSON_TYPE})
@@ -62,7 +62,7 @@ class Templates(Case):
         expected = [{"name": "nut", "qty": None}] + [{"name": 'a"b', "qty": value} for _, value in values]
         self.assertEqual([json.loads(line) for line in self.delivered()], expected)
 
-    def test_U16_check_warns_about_a_json_body_without_a_content_type(self):
+    def test_check_warns_about_a_json_body_without_a_content_type(self):
         body = '{"name": "${payload:name}"}'
         for static, warns in (
             ({"body": body, "raw": True}, True),

@@ -12,7 +12,7 @@ class AbsentFields(Case):
         self.assertRegex(self.log, pattern)
         self.assertEqual(self.log.count("was absent"), 1, self.log)
 
-    def test_N03_one_warning_names_the_field_and_strict_fails(self):
+    def test_one_warning_names_the_field_and_strict_fails(self):
         for condition, pattern in (
             ("totl > 100", "field `totl` .*did you mean `total`"),
             ("this.total > 100", "field `this.total` .*without `this.`"),
@@ -25,14 +25,14 @@ class AbsentFields(Case):
                     self.assertEqual(self.drain([ORDER] * count, {"filter": condition}, strict=True, code=3), [])
                     self.assert_one_warning(pattern)
 
-    def test_N03_the_warning_comes_while_the_route_runs(self):
+    def test_the_warning_comes_while_the_route_runs(self):
         steps = [{"filter": "totl > 100"}, {"limiter": {"messages_per_second": 100}}]
         self.route(input={"static": ORDER[0], "middlewares": steps}, batch_size=10)
         running = self.start("run", "r.json")
         self.assertTrue(running.wait_for("`totl` was absent"), running.text)
         self.assertIsNone(running.process.poll())
 
-    def test_N03_workers_nested_outputs_and_switches_report_once(self):
+    def test_workers_nested_outputs_and_switches_report_once(self):
         filtered = FILE | {"steps": [{"filter": "totl > 100"}, {"transform": "$root"}]}
         for options in (
             {"output": filtered, "concurrency": 4, "batch_size": 1},
@@ -49,7 +49,7 @@ class AbsentFields(Case):
         self.drain([ORDER], output=FILE | {"middlewares": [{"filter": "error == 5"}]}, strict=True)
         self.assert_one_warning("field `error`")
 
-    def test_N03_transform_warns_and_strict_passes(self):
+    def test_transform_warns_and_strict_passes(self):
         for options, pattern in (
             ('omit($root, "card.cvc")', "did you mean `card.cvv`"),
             ("{n: this.total}", "without `this.`"),

@@ -23,7 +23,7 @@ class Markers(bridge.Case):
 
 
 class BuiltIn(Markers):
-    def test_X02_a_marker_passes_the_built_in_steps(self):
+    def test_a_marker_passes_the_built_in_steps(self):
         self.assert_passes({"filter": "a[0] == 1"})
         self.assert_passes({"metadata": {"set": {"b": "${expr:a[0] + 1}"}, "remove": ["mqb.m*"]}})
         self.assert_passes({"transform": {"mapping": {"b": "$.a"}, "on_tombstone": "filter"}}, is_reshaped=True)
@@ -33,7 +33,7 @@ class BuiltIn(Markers):
         self.assert_passes({"when": "a[0] == 2", "transform": "{b: a}"}, is_reshaped=True)
         self.assert_passes({"when": "a[0] == 2", "limiter": {"messages_per_second": 1000}})
 
-    def test_X02_the_rows_of_a_repair_are_no_duplicates(self):
+    def test_the_rows_of_a_repair_are_no_duplicates(self):
         rows = [{"message_id": number, "payload": {"a": 1}} for number in (1, 2, 3)]
         rows[2]["metadata"] = {"cdc.pass": "1"}
         self.write("in", "".join(json.dumps(row) + "\n" for row in rows))
@@ -46,12 +46,12 @@ class BuiltIn(Markers):
 
 
 class Split(Markers):
-    def test_X02_a_marker_is_not_split(self):
+    def test_a_marker_is_not_split(self):
         self.assert_passes({"split": {"path": "a"}}, is_reshaped=True, sides=["input"])
 
 
 class Cache(Markers):
-    def test_X02_a_marker_is_no_tombstone_for_a_cache(self):
+    def test_a_marker_is_no_tombstone_for_a_cache(self):
         self.assert_passes({"cache": {"store": "memory://markers", "key": "${payload:a}", "set": {}}})
 
 

@@ -45,7 +45,7 @@ class Http(routes.Case):
     def updates(self, keys, count):
         return self.append(json.dumps({"k": key, "n": n}) for n in range(count) for key in keys)
 
-    def test_W18_one_request_per_key_is_in_flight_and_keys_run_in_parallel(self):
+    def test_one_request_per_key_is_in_flight_and_keys_run_in_parallel(self):
         def hold_a_until_b_is_complete(key, n):
             if (key, n) == ("a", 1):
                 self.until(lambda: len(self.destination.applied["b"]) == 20)
@@ -56,7 +56,7 @@ class Http(routes.Case):
         self.assertEqual(self.destination.applied, {key: list(range(20)) for key in "ab"})
         self.assertIn("ordered by key", running.text)
 
-    def test_W18_order_holds_across_retries_in_every_form_of_route(self):
+    def test_order_holds_across_retries_in_every_form_of_route(self):
         failed = set()
 
         def fail_once(key, n):
@@ -100,7 +100,7 @@ class Scripted(routes.Case):
             path = self.write("r.json", json.dumps({"r": route({"static": "x"}, output, order_by="${payload:k}", **options)}))
             self.assertRegex(self.bridge("check", path).stderr.replace("warning: ", ""), warning)
 
-    def test_N08_an_outage_names_its_endpoint_and_ends_once_when_a_send_succeeds(self):
+    def test_an_outage_names_its_endpoint_and_ends_once_when_a_send_succeeds(self):
         output = self.scripted(*[{"answer": "unsent", "status": "disconnected"}] * 3)
         for name, target in (("output.scripted", output), ("output.fanout[0].scripted", {"fanout": [output]})):
             log = self.drain(self.append(["x"]), target).text

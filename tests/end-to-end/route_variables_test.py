@@ -13,7 +13,7 @@ ROUTE = {
 
 
 class WithoutFiles(bridge.Case):
-    def test_S15_variables_need_no_route_file(self):
+    def test_variables_need_no_route_file(self):
         self.write("in.txt", "a\nb\n")
         with mock.patch.dict(os.environ, ROUTE):
             checked = self.bridge("check")
@@ -21,7 +21,7 @@ class WithoutFiles(bridge.Case):
         self.assertEqual((checked.returncode, done.returncode), (0, 0), checked.stderr + done.stderr)
         self.assertEqual((self.folder / "out.txt").read_text(), "a\nb\n")
 
-    def test_S15_an_error_names_its_variable(self):
+    def test_an_error_names_its_variable(self):
         with mock.patch.dict(os.environ, ROUTE | {"MQB__ROUTES__COPY__BATCH_SIZ": "1"}):
             done = self.bridge("run")
         self.assertEqual(done.returncode, 2)

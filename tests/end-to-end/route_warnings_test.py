@@ -23,13 +23,13 @@ class Case(bridge.Case):
 
 
 class Anchors(Case):
-    def test_S13_a_warning_under_an_anchor_is_printed_once(self):
+    def test_a_warning_under_an_anchor_is_printed_once(self):
         text = "a: {input: {file: {path: a}}, output: &out {response: {}}}\nb: {input: {file: {path: b}}, output: *out}\n"
         self.assertEqual(self.bridge("check", self.write("routes.yaml", text)).stderr.count("are discarded"), 1)
 
 
 class Cycles(Case):
-    def test_E03_each_cycle_is_named(self):
+    def test_each_cycle_is_named(self):
         spool = {"dir_spool": {"path": "spool"}}
         dlq = {"middlewares": [{"dlq": {"endpoint": memory("a")}}]}
         for routes, text in (
@@ -44,7 +44,7 @@ class Cycles(Case):
             with self.subTest(text):
                 self.assertEqual(self.check(**routes).count(text), 1)
 
-    def test_E03_chains_and_guarded_or_disabled_cycles_get_no_warning(self):
+    def test_chains_and_guarded_or_disabled_cycles_get_no_warning(self):
         back = {"input": memory("b"), "output": memory("a")}
         guarded = memory("b") | {"middlewares": [{"hop_limit": {}}]}
         for other in (back | {"output": memory("c")}, back | {"enabled": False}, back | {"input": guarded}):
@@ -60,7 +60,7 @@ class Cycles(Case):
         done = self.bridge("dlq", "list", "--json")
         return json.loads(done.stdout) if done.returncode == 0 else []
 
-    def test_E03_a_circling_message_is_dead_lettered(self):
+    def test_a_circling_message_is_dead_lettered(self):
         running = self.run_loop({"fanout": [file("out"), memory("loop")]})
         self.until(self.dead_letters)
         running.process.terminate()
@@ -69,7 +69,7 @@ class Cycles(Case):
         self.assertIn("passed 10000 routes of a cycle", letter["error"])
         self.assertEqual(len((self.folder / "out").read_text().splitlines()), 10000)
 
-    def test_E03_a_stop_finishes_the_messages_in_a_cycle_of_two_routes(self):
+    def test_a_stop_finishes_the_messages_in_a_cycle_of_two_routes(self):
         self.write("in", '{"n":0}\n' * 3)
         count = [{"transform": {"expression": "{n: n + 1}"}}]
         back = {"switch": {"when": [{"if": "n < 3000", "to": memory("a")}], "default": file("out")}}
@@ -82,24 +82,24 @@ class Cycles(Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual((self.folder / "out").read_text(), '{"n":3000}\n' * 3)
 
-    def test_E03_a_loop_that_ends_keeps_working(self):
+    def test_a_loop_that_ends_keeps_working(self):
         self.run_loop({"switch": {"when": [{"if": "n < 2000", "to": memory("loop")}], "default": file("out")}},
                       {"transform": {"expression": "{n: n + 1}"}})
         self.until(lambda: (self.folder / "out").exists() and (self.folder / "out").read_text() == '{"n":2000}\n')
 
 
 class Options(Case):
-    def test_F01_a_template_in_a_literal_field(self):
+    def test_a_template_in_a_literal_field(self):
         said = self.check(r={"input": file("in"), "output": memory("logs-${payload:app}"), "order_by": "${payload:app}", "concurrency": 2})
         self.assertRegex(said, r"r\.output\.memory\.topic: looks like a template")
         self.assertEqual(said.count("looks like a template"), 1)
 
-    def test_E07_the_option_that_weakens_delivery_is_named_unless_the_route_accepts_it(self):
+    def test_the_option_that_weakens_delivery_is_named_unless_the_route_accepts_it(self):
         weak = {"input": file("in", mode="subscribe"), "output": file("out")}
         self.assertIn("r.input.file.mode: makes the route at most once", self.check(r=weak))
         self.assertNotIn("warning", self.check(r=weak | {"required_delivery": "at_most_once"}))
 
-    def test_E13_two_deduplications_on_one_table(self):
+    def test_two_deduplications_on_one_table(self):
         def entry(**more):
             return {"deduplication": {"store": "sqlite://keys.db?table=t", "ttl_seconds": 60} | more}
 
@@ -107,7 +107,7 @@ class Options(Case):
         self.assertIn("has the same store, table and key as r.input.middlewares[1]", said)
         self.check(r={"input": file("in") | {"middlewares": [entry(), entry(key="${payload:k}")]}, "output": None})
 
-    def test_E15_settings_without_the_expected_effect(self):
+    def test_settings_without_the_expected_effect(self):
         shrinking = {"input": file("in"), "output": file("out") | {"middlewares": [{"retry": {"multiplier": 0.5}}]}}
         with mock.patch.dict(os.environ, MQ_BRIDGE_KAFKA_PREFETCH="1"):
             said = self.check(r=shrinking)
@@ -119,14 +119,14 @@ class Options(Case):
 
 
 class Conditions(Case):
-    def test_E04_two_files_that_offer_one_name_are_both_named(self):
+    def test_two_files_that_offer_one_name_are_both_named(self):
         (self.folder / "more").mkdir()
         shutil.copy(bridge.PLUGINS / "libmqb_pack.so", self.folder / "more" / "libmqb_other.so")
         done = self.bridge("plugins", "--verify", "--plugin-dir", "more")
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertRegex(done.stderr, r'"unpack" is offered by two files: \S*libmqb_(other|pack).so and \S*libmqb_(other|pack).so')
 
-    def test_E08_status_shows_a_lasting_condition(self):
+    def test_status_shows_a_lasting_condition(self):
         (self.folder / "in").mkdir()
         os.mkfifo(self.folder / "in" / "pipe.txt")
         self.start("run", self.write("routes.json", json.dumps({"r": {"input": file("in/*.txt"), "output": None}})))

@@ -21,7 +21,7 @@ class StaleValues(bridge.Case):
         self.assertEqual(result.returncode, 0, result.stderr)
         return "an old value can overwrite a newer one" in result.stderr
 
-    def test_H03_a_timeout_before_an_upsert_loses_order_and_a_dlq_does_not(self):
+    def test_a_timeout_before_an_upsert_loses_order_and_a_dlq_does_not(self):
         for output in (
             {"sqlx": SQL | KEY},
             {"sqlx": SQL | {"format": "debezium"}},

@@ -84,34 +84,34 @@ class StatelessSteps(bridge.Case):
             self.assertEqual(message["payload"], line)
         return [base64.b64decode(message["payload_base64"]) for message in written]
 
-    def test_o12_json_schema(self) -> None:
+    def test_json_schema(self) -> None:
         step = {"json_schema": {"schema_file": "s.json"}}
         self.assert_as_on_one_core([step], {"s.json": JSON_SCHEMA})
         self.assert_as_on_one_core([step | {"when": "id != 'bad999'", "on_error": "drop"}], {"s.json": JSON_SCHEMA}, valid=VALID + 1)
 
-    def test_o12_transform(self) -> None:
+    def test_transform(self) -> None:
         self.assert_as_on_one_core([{"transform": {"schema_file": "s.json"}}], {"s.json": JSON_SCHEMA})
 
-    def test_o12_xml(self) -> None:
+    def test_xml(self) -> None:
         lines = [f"<r{n}><a>{TEXT}</a><b/>{'<a/>' if n >= 2000 else ''}{'<' if n % 500 == 499 else ''}</r{n}>" for n in range(COUNT)]
         [warning] = self.assert_as_on_one_core([{"xml": {"to": "json"}}], {}, lines)["warnings"]
         self.assertIn("/r2000", warning)
 
-    def test_o12_avro(self) -> None:
+    def test_avro(self) -> None:
         fields = [{"name": "id", "type": "int"}, {"name": "text", "type": "string"}]
         self.assert_converts("avro", "schema_file", "s.avsc", json.dumps({"type": "record", "name": "Row", "fields": fields}))
 
-    def test_o12_protobuf(self) -> None:
+    def test_protobuf(self) -> None:
         self.assert_converts("protobuf", "schema_file", "s.proto", 'syntax = "proto3"; message Row { int32 id = 1; string text = 2; }')
 
-    def test_o12_copybook(self) -> None:
+    def test_copybook(self) -> None:
         self.assert_converts("copybook", "layout_file", "s.cpy", "01 row.\n 05 id PIC 9(6).\n 05 text PIC X(80).\n")
 
-    def test_o12_compression(self) -> None:
+    def test_compression(self) -> None:
         larger_than_a_helpers_limit = "x" * (9 << 20)
         self.assert_reversible({"compression": {"algorithm": "gzip"}}, [*ROWS[:3000], larger_than_a_helpers_limit, *ROWS[3000:]])
 
-    def test_o12_encryption(self) -> None:
+    def test_encryption(self) -> None:
         step = {"encryption": {"key": base64.b64encode(bytes(range(32))).decode(), "key_id": "k", "cipher": "aes256gcm"}}
         nonces = {envelope[4:16] for envelope in self.assert_reversible(step, ROWS)}
         self.assertEqual(len(nonces), COUNT)

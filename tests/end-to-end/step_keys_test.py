@@ -48,10 +48,10 @@ class KeysCase(StepsCase):
 
 
 class BuiltIn(KeysCase):
-    def test_P10_a_stage_handles_only_its_own_failures(self):
+    def test_a_stage_handles_only_its_own_failures(self):
         self.assert_policies(DOUBLE, lambda row: row | {"v": row["v"] * 2})
 
-    def test_Q07_a_failure_names_the_step_and_its_line(self):
+    def test_a_failure_names_the_step_and_its_line(self):
         self.write("in", as_lines([{"a": "x", "b": 1}, {"a": 1, "b": "x"}]))
         text = f"input: {json.dumps(SOURCE)}\nsteps:\n- transform: '{{a: a * 2, b: b}}'\n- name: total\n  transform: b * 2\noutput: null\n"
         log = self.command("run", text, "--drain").stderr
@@ -125,15 +125,15 @@ class BuiltIn(KeysCase):
 
 
 class Plugins(KeysCase):
-    def test_P10_the_step_of_a_plugin_handles_only_its_own_failures(self):
+    def test_the_step_of_a_plugin_handles_only_its_own_failures(self):
         self.assert_policies(NUMERIC, lambda row: row)
 
-    def test_Q07_the_failure_of_a_plugin_names_the_step(self):
+    def test_the_failure_of_a_plugin_names_the_step(self):
         for document in placements([{"json_schema": {"schema": {"type": "object"}}}, NUMERIC]):
             self.drain(document, '{"v":"x"}\n')
             self.assertRegex("".join(self.new_errors()), r"json_schema: failed at [^(]*\(step at \S*steps\[1\], r.yaml:1\)$")
 
-    def test_P10_the_parts_of_a_split_keep_their_place(self):
+    def test_the_parts_of_a_split_keep_their_place(self):
         rows = [{"on": n % 3 != 0, "items": list(range(n)) if n % 4 else n} for n in range(20)]
         expected = [part for row in rows for part in (row["items"] if row["on"] and isinstance(row["items"], list) else [row])]
         step = {"when": "on", "on_error": "pass", "split": {"path": "items"}}
@@ -179,18 +179,18 @@ class Lookup(KeysCase):
         threading.Thread(target=self.server.serve_forever, args=(0.05,), daemon=True).start()
         self.addCleanup(self.server.shutdown)
 
-    def test_P10_a_message_continues_without_the_result(self):
+    def test_a_message_continues_without_the_result(self):
         self.serve()
         rows = [{"link": 200}, {}, {"link": 404}, {"link": 400}, {"link": 500}]
         for document in placements([self.step])[:2]:
             self.assertEqual(self.drain(document, as_lines(rows)), [{"link": 200, "text": "ok"}, *rows[1:]])
 
-    def test_P10_a_route_does_not_wait_for_an_optional_service(self):
+    def test_a_route_does_not_wait_for_an_optional_service(self):
         rows = [{"link": 200}] * 50
         for document in placements([self.step])[:2]:
             self.assertEqual(self.drain(document | {"batch_size": 5}, as_lines(rows)), rows)
 
-    def test_P10_a_route_does_not_wait_for_the_backoff_of_a_failing_service(self):
+    def test_a_route_does_not_wait_for_the_backoff_of_a_failing_service(self):
         self.serve()
         rows = [{"link": 503}] * 1000
         self.assertEqual(self.drain(route(steps=[self.step]), as_lines(rows)), rows)

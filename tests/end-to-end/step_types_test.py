@@ -66,7 +66,7 @@ class Transform(Case):
         self.through([{"transform": "{a: day ?? home.since, b: home ?? undeclared}"}])
         self.assertIn("$.b is either an encoded value", self.log)
 
-    def test_Y01_kept_and_renamed_fields_keep_their_types(self):
+    def test_kept_and_renamed_fields_keep_their_types(self):
         cases = {
             "{key: id, zip: home.zip, line: lines[0], tag: tags.a}": {"key": "uint64", "zip": "int32", "line": LINE, "tag": "float"},
             "h = home; {a: h.since, b: $root['day'], c: get($root, 'lines[-1].qty', 0)}": {"a": DAY, "b": DAY, "c": "int16"},
@@ -89,7 +89,7 @@ class Transform(Case):
         }
         self.assert_types("transform", list(cases.items()))
 
-    def test_Y01_a_computed_field_never_keeps_its_old_type(self):
+    def test_a_computed_field_never_keeps_its_old_type(self):
         doubling = "a0 = $root; " + "".join(f"a{n + 1} = {{x: a{n}, y: a{n}}}; " for n in range(40)) + "{id: id, b: a40 == null}"
         cases = {
             "set($root, 'day', day / 7, 'id', string(id), 'ok', day > 1)": TYPES | {"day": "unknown", "id": "string", "ok": "boolean"},
@@ -105,7 +105,7 @@ class Transform(Case):
         }
         self.assert_types("transform", list(cases.items()))
 
-    def test_Y01_mappings_schemas_and_formats(self):
+    def test_mappings_schemas_and_formats(self):
         coerced = {"id": {"type": "string"}, "name": {"type": "integer"}, "price": {"type": "number"}, "ratio": {"default": "none"}}
         cases = [
             ({"mapping": {"a.b": "day", "n": {"path": "lines[0].qty", "default": 0}}}, {"a": {"b": DAY}, "n": "int16"}),
@@ -172,25 +172,25 @@ class Steps(Case):
         self.assert_types("metadata", [({"remove": ["*"]}, TYPES), ({"remove": ["mqb.types"]}, None)])
         self.assertEqual(self.through([{"transform": "$meta"}]), [("{}", None)])
 
-    def test_Y01_an_enriched_field_is_unknown(self):
+    def test_an_enriched_field_is_unknown(self):
         service = {"from": {"static": "x"}}
         self.assert_types("lookup", [(service | {"into": "day"}, TYPES | {"day": "unknown"}), (service | {"into": "$"}, None)])
         count = {"key": "${payload:name}", "into": "home.zip", "fields": {"n": "count"}, "consistency": "single_writer"}
         self.assert_types("aggregate", [(count, TYPES | {"home": HOME | {"zip": "unknown"}})])
 
-    def test_Y01_a_join_has_the_types_of_its_members(self):
+    def test_a_join_has_the_types_of_its_members(self):
         join = {"group_by": "g", "expected_count": 2, "timeout_ms": 600_000}
         members = ("{}", HOME, {"b": "home"}), ("{}", {"zip": "string"}, {"b": "*"})
         self.assertEqual(self.through([{"weak_join": join}], *members)[0][1], [HOME | {"zip": "unknown"}])
         self.assertEqual(self.through([{"weak_join": join | {"branch_by": "b"}}], *members)[0][1], {"home": HOME, "\\*": {"zip": "string"}})
 
-    def test_Y01_types_survive_a_dead_letter_and_its_replay(self):
+    def test_types_survive_a_dead_letter_and_its_replay(self):
         self.assertEqual(self.through([{"transform": "error('no')"}]), [])
         self.write("routes.json", json.dumps({"r": {"input": SOURCE, "steps": [{"transform": "home"}], "output": SINK}}))
         result = self.bridge("dlq", "replay", "routes.json")
         self.assertEqual([types for _, types in self.taken()], [HOME], result.stderr)
 
-    def test_Y01_a_dead_letter_endpoint_gets_the_types_of_its_payload(self):
+    def test_a_dead_letter_endpoint_gets_the_types_of_its_payload(self):
         self.give((ROW, TYPES))
         failing = {"null": {}, "steps": [{"transform": "error('no')"}]}
         route = {"input": SOURCE, "steps": [{"transform": "home"}], "output": failing}
@@ -200,7 +200,7 @@ class Steps(Case):
         self.drain({"r": route})
         self.assertEqual(self.taken()[0][1], HOME)
 
-    def test_Y01_types_pass_an_isolated_route_and_a_channel(self):
+    def test_types_pass_an_isolated_route_and_a_channel(self):
         self.give((ROW, TYPES))
         route = {"input": SOURCE, "steps": [{"transform": "home"}, {"types": {"zip": "int8"}}], "output": SINK}
         channel = {"memory": {"topic": "t"}}
@@ -210,10 +210,10 @@ class Steps(Case):
 
 
 class Plugins(Case):
-    def test_Y01_split_gives_the_types_of_the_elements(self):
+    def test_split_gives_the_types_of_the_elements(self):
         self.assert_types("split", [({"path": "lines"}, LINE), ({"format": "lines"}, None), ({"format": "jsonl"}, None)])
 
-    def test_Y01_a_cached_value_is_unknown(self):
+    def test_a_cached_value_is_unknown(self):
         def get(**target):
             return {"store": "memory://", "key": "k", "get": {"default": "x"} | target}
 
@@ -234,7 +234,7 @@ class Plugins(Case):
 
 
 class Inference(Case):
-    def test_H10_check_warns_of_inference_in_a_continuous_route(self):
+    def test_check_warns_of_inference_in_a_continuous_route(self):
         table = {"file": {"path": "out.parquet", "format": "parquet"}}
         self.assertIn("infers the types of all fields", self.check([], table))
         typed = {"file": {"path": "in.parquet"}}
@@ -249,7 +249,7 @@ class Inference(Case):
         ):
             self.assertNotRegex(report, "infers|error")
 
-    def test_Y01_split_gives_the_types_of_a_parquet_payload(self):
+    def test_split_gives_the_types_of_a_parquet_payload(self):
         self.give(('{"n":1}', {"n": "uint8"}))
         (self.folder / "spool").mkdir()
         self.drain({"a": {"input": SOURCE, "output": {"file": {"path": "one.parquet", "format": "parquet"}}}})

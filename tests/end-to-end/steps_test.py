@@ -20,7 +20,7 @@ def digits(*numbers):
 
 
 class Order(StepsCase):
-    def test_N03_steps_run_from_top_to_bottom_in_every_place(self):
+    def test_steps_run_from_top_to_bottom_in_every_place(self):
         steps = {"steps": [TOTAL, LARGE]}
         for document in (route(**steps), route(input=SOURCE | steps), route(output=steps | TARGET), {"steps": route(**steps)},
                          route(output={"fanout": [TARGET | steps]}), route(isolate=True, **steps)):
@@ -115,7 +115,7 @@ class Diagnostics(StepsCase):
                          route(input={"steps": []}), route(input={"steps": [], "middlewares": []})):
             self.assertFalse(validator.is_valid(document), document)
 
-    def test_N03_a_filter_reads_a_field_that_a_later_step_creates(self):
+    def test_a_filter_reads_a_field_that_a_later_step_creates(self):
         for creator in (TOTAL, {"transform": {"mapping": {"total": "price"}}}, transform("t = price; {total: t}"),
                         {"transform": 'set($root, "total", price)'}, transform('rename($root, "sum", "total")'),
                         {"lookup": {"from": {"static": "1"}, "into": "total"}}):
@@ -124,14 +124,14 @@ class Diagnostics(StepsCase):
                                  r'\[1\].filter: reads the field "total", which input.middlewares\[0\].\w+ creates later.*last to first')
                 self.assertIn("creates later. The order is filter -> ", self.diagnostics(route(steps=[LARGE, creator])))
 
-    def test_N03_this_is_not_the_message(self):
+    def test_this_is_not_the_message(self):
         for step in ({"filter": "this.total > 100"}, transform("{a: this.total}")):
             (line,) = self.diagnostics(route(input=SOURCE | {"middlewares": [step]})).splitlines()
             self.assertIn('"this" reads a field of that name', line)
         self.assertIn('"this" reads', self.diagnostics(route(output={"file": {"path": "out/${expr:this.name}"}})))
         self.assertEqual(self.diagnostics(route(steps=[{"filter": "$root.this.total > 100"}])), "")
 
-    def test_N03_fields_that_messages_may_have_do_not_warn(self):
+    def test_fields_that_messages_may_have_do_not_warn(self):
         for steps in ([TOTAL, LARGE, TOTAL], [LARGE, transform("{total: round(total)}")], [{"filter": "total == null"}, TOTAL],
                       [LARGE, transform("merge($root, {total: 0, b: a})")], [LARGE, {"transform": {"mapping": {"total": "$.total"}}}],
                       [transform('omit($root, "total.a", "b")'), LARGE], [transform('pick($root, "*")'), LARGE],
@@ -154,7 +154,7 @@ class Diagnostics(StepsCase):
 
 
 class OtherTools(StepsCase):
-    def test_N16_U25_a_comment_that_cuts_an_expression(self):
+    def test_a_comment_that_cuts_an_expression(self):
         start = "output: null\ninput:\n  static: x\n  middlewares:\n    "
         for rest in ("- filter: some(items, #.n > 2)", "- filter: tag == 'a #1'", "- transform:\n        expression: map(a, # + 1)",
                      "[filter: some(items, #.n > 2)]"):
@@ -162,7 +162,7 @@ class OtherTools(StepsCase):
                 self.assertIn('" #" starts a YAML comment', self.diagnostics(start + rest + "\n", 2))
         self.assertEqual(self.diagnostics(start + "- filter: len(a) > 2 # a comment\n"), "")
 
-    def test_N16_U26_types_and_keys_name_their_equivalent(self):
+    def test_types_and_keys_name_their_equivalent(self):
         for document, text in (
             (route(output={"stdout": {}}), 'use file: {path: "-", format: raw}'),
             (route(input={"http_server": {}}), "did you mean http?"),
@@ -179,7 +179,7 @@ class OtherTools(StepsCase):
                 self.assertIn(text, self.diagnostics(document, 2))
         self.assertEqual(self.diagnostics({"pipeline": route()}), "")
 
-    def test_N16_U36_commands_name_their_equivalent(self):
+    def test_commands_name_their_equivalent(self):
         for words, text in (("lint r.yaml", '"check"'), ("list", '"plugins"'), ("run -c r.yaml", "mqbridge run FILE"),
                             ("-c r.yaml", "mqbridge run FILE"), ("check --config=r.yaml", "mqbridge check FILE"), ("dlq rm", '"purge"')):
             with self.subTest(words):
@@ -192,7 +192,7 @@ class OtherTools(StepsCase):
         self.assertEqual(done.returncode, 2)
         self.assertIn('"switch" is built in', done.stderr)
 
-    def test_N16_U36_a_new_route_is_short(self):
+    def test_a_new_route_is_short(self):
         text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres", "--edition", "1").stdout
         self.assertLess(text.count("\n"), 45, text)
         self.assertNotIn("no effect", text)

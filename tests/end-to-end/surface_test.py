@@ -79,7 +79,7 @@ class Surface(bridge.Case):
         self.assertLess({"filter", "switch"}, built_in)
         return sorted(built_in)
 
-    def test_Q10_Q11_every_component(self):
+    def test_every_component(self):
         for name in self.types():
             with self.subTest(name):
                 self.check_component(json.loads(self.succeed("describe", name, "--json")))

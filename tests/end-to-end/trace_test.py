@@ -48,7 +48,7 @@ class Case(bridge.Case):
 
 
 class Outcomes(Case):
-    def test_O04_an_isolated_route_and_a_replay_record_no_payload(self):
+    def test_an_isolated_route_and_a_replay_record_no_payload(self):
         self.feed({"n": 1, "v": "1"}, {"n": 2, "v": "private"})
         self.drain(isolate=True, steps=[{"name": "parse", "transform": {"expression": "{v: number(v)}"}}])
         self.assertEqual(self.destinations(1), [("out", 1, 0)])
@@ -65,7 +65,7 @@ class Outcomes(Case):
         self.assertNotIn(b"private", b"".join(file.read_bytes() for file in (self.folder / "state/journal").iterdir()))
         self.assertEqual(self.gaps(), "")
 
-    def test_O04_the_route_sees_the_same_metadata_with_the_journal(self):
+    def test_the_route_sees_the_same_metadata_with_the_journal(self):
         self.feed({"message_id": 1, "payload": {"n": 1}, "metadata": {"a": "b"}})
         for journal in (False, {}):
             self.drain(
@@ -76,7 +76,7 @@ class Outcomes(Case):
         self.assertEqual((self.folder / "out").read_text(), '["b",null]\n' * 2)
         self.assertEqual(self.entries(1)[0]["position"]["file_record"], "0")
 
-    def test_O04_branches_workers_and_messages_with_one_id(self):
+    def test_branches_workers_and_messages_with_one_id(self):
         self.feed(*({"message_id": "same", "payload": {"n": n}} for n in (1, 2, 3)))
         branches = [OUTPUT, {"file": {"path": "out-${payload:n}"}, "steps": [{"filter": "n == 1"}]}]
         self.drain(input={"file": {"path": "in"}}, concurrency=2, output={"fanout": branches, "steps": [{"filter": "n < 3"}]})
@@ -85,7 +85,7 @@ class Outcomes(Case):
         self.assertEqual(self.outcomes(3), [("filtered", "output.steps[0]")])
         self.assertEqual(len(self.entries("same")), 3)
 
-    def test_O04_a_message_that_is_retried_is_in_flight_and_a_kill_leaves_a_gap(self):
+    def test_a_message_that_is_retried_is_in_flight_and_a_kill_leaves_a_gap(self):
         self.feed({"n": 1})
         failing = {"allow_fault_injection": True, "output": OUTPUT | {"steps": [{"random_panic": {"mode": "timeout"}}]}}
         running = self.start("run", self.routes(**failing))
@@ -96,21 +96,21 @@ class Outcomes(Case):
         self.assertEqual([(one["outcome"], one["attempts"]) for one in self.entries(1)[1:]], [("dead_lettered", 2)])
         self.assertRegex(self.bridge("trace", 1).stdout, r"Entries may be missing from \S+ until \S+: a process ended")
 
-    def test_O04_retries_are_attempts_and_a_dlq_step_is_a_destination(self):
+    def test_retries_are_attempts_and_a_dlq_step_is_a_destination(self):
         self.feed({"n": 1})
         steps = [{"dlq": {"endpoint": {"file": {"path": "dead"}}}}, {"retry": {"max_attempts": 2, "on_exhausted": "fail"}}]
         self.drain(allow_fault_injection=True, output=OUTPUT | {"steps": [*steps, {"random_panic": {"mode": "timeout"}}]})
         self.assertEqual(self.outcomes(1), [("dead_lettered", "output.steps[2]")])
         self.assertEqual((self.entries(1)[0]["attempts"], self.destinations(1)), (2, [("dead", 1, 0)]))
 
-    def test_O04_ids_stay_text(self):
+    def test_ids_stay_text(self):
         self.feed({"n": "a\x1b[2J\nb"})
         self.drain()
         shown = self.bridge("trace", "a\x1b[2J\nb")
         self.assertEqual(shown.returncode, 0)
         self.assertNotIn("\x1b", shown.stdout)
 
-    def test_O04_wrong_settings_are_errors_and_a_route_may_be_named_journal(self):
+    def test_wrong_settings_are_errors_and_a_route_may_be_named_journal(self):
         for keys, text in (
             ({"journal": {"max_bytes": 5}}, "journal.max_bytes"),
             ({"journal": True}, "journal: {}"),
@@ -177,7 +177,7 @@ class Outcomes(Case):
 
 
 class Storage(Case):
-    def test_O04_the_size_is_bounded_and_old_blocks_are_indexed(self):
+    def test_the_size_is_bounded_and_old_blocks_are_indexed(self):
         self.feed(*({"n": n} for n in range(70_000)))
         self.drain()
         self.assertEqual(len(self.entries(1)), 1)
@@ -188,7 +188,7 @@ class Storage(Case):
         self.assertLessEqual((self.folder / "state/journal/journal.db").stat().st_size, 1536 << 10)
         self.assertEqual([len(self.entries(n)) for n in (1, 64_000, 69_999)], [0, 1, 1])
 
-    def test_O04_reloads_turn_it_on_and_off_and_old_entries_expire(self):
+    def test_reloads_turn_it_on_and_off_and_old_entries_expire(self):
         self.feed({"n": 1})
         running = self.start("run", self.routes(journal=False))
         self.until(lambda: running.wait_a_moment() and self.bridge("status").returncode == 0)
@@ -202,7 +202,7 @@ class Storage(Case):
             self.feed({"n": 1})
             self.until(holds)
 
-    def test_O04_a_damaged_file_is_reported_and_replaced(self):
+    def test_a_damaged_file_is_reported_and_replaced(self):
         self.feed({"n": 1})
         self.drain()
         (self.folder / "state/journal/journal.db").write_bytes(os.urandom(8192))
@@ -211,7 +211,7 @@ class Storage(Case):
         self.assertEqual(self.outcomes(1), [("delivered", None)])
         self.assertIn("has been replaced", self.gaps())
 
-    def test_O04_a_file_that_cannot_grow_costs_entries_and_no_message(self):
+    def test_a_file_that_cannot_grow_costs_entries_and_no_message(self):
         self.feed({"n": 1})
         running = self.start("run", self.routes())
         self.until(lambda: self.outcomes(1) == [("delivered", None)])
@@ -230,7 +230,7 @@ class Storage(Case):
 
 
 class Split(Case):
-    def test_O04_parts_count_for_their_message_and_are_found_by_their_keys(self):
+    def test_parts_count_for_their_message_and_are_found_by_their_keys(self):
         self.feed({"n": "all", "rows": [[{"n": 1, "to": "a"}, {"n": 2}], [{"n": 3, "to": "b"}, {"n": 4, "to": "a"}]]})
         steps = [{"split": {"path": "rows"}}, {"split": {}}, {"filter": "n != 2"}]
         self.drain(steps=steps, output={"file": {"path": "out-${payload:to}"}})

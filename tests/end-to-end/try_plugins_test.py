@@ -17,7 +17,7 @@ class Plugins(Trying):
         for message in self.report("a\nb")["messages"]:
             self.assertIn("JSON", message["steps"][-1]["reason"])
 
-    def test_Q07_no_step_connects(self):
+    def test_no_step_connects(self):
         with socket.create_server(("127.0.0.1", 0)) as server:
             address = f"127.0.0.1:{server.getsockname()[1]}"
             url = f"http://{address}"

@@ -43,7 +43,7 @@ class Trying(bridge.Case):
 
 
 class Steps(Trying):
-    def test_Q07_the_example_of_the_manual_prints_what_it_shows_and_writes_nothing(self):
+    def test_the_example_of_the_manual_prints_what_it_shows_and_writes_nothing(self):
         route, sample, session = re.findall(r"```\w+\n(.*?)```", PAGE, flags=re.S)[:3]
         files = {self.write("orders.yaml", route), self.write("sample.jsonl", sample)}
         command, expected = session.split("\n", 1)
@@ -51,7 +51,7 @@ class Steps(Trying):
         self.assertEqual((done.stdout, done.stderr, done.returncode), (expected, "", 0))
         self.assertEqual(set(self.folder.iterdir()), files)
 
-    def test_Q07_step_keys_lookups_and_branches_are_shown(self):
+    def test_step_keys_lookups_and_branches_are_shown(self):
         self.route({"when": "a > 5", "transform": "1"}, {"on_error": "pass", "transform": "a / 0"}, LOOKUP,
                    output={"switch": {"metadata_key": "region", "cases": {"eu": {"sink": {}}}, "default": {"sink": {}}}})
         message, = self.report('{"a":1}', "--reply", 'customer={"q":"a=b"}', "--metadata", "region=eu")["messages"]
@@ -61,7 +61,7 @@ class Steps(Trying):
         self.assertEqual(json.loads(message["steps"][-1]["payload"]), {"a": 1, "customer": {"q": "a=b"}})
         self.assertIn("--reply 'steps[2].lookup.from=PAYLOAD'", self.attempt('{"a":1}').stdout)
 
-    def test_Q07_a_misspelled_field_is_reported_for_a_single_message(self):
+    def test_a_misspelled_field_is_reported_for_a_single_message(self):
         self.route({"filter": "amuont > 1"})
         self.assertIn("`amuont` was absent from the first message (did you mean `amount`?)", self.attempt('{"amount":2}').stdout)
 
@@ -131,7 +131,7 @@ class Steps(Trying):
 
 
 class Samples(Trying):
-    def test_Q07_each_kind_of_sample_gives_the_same_messages(self):
+    def test_each_kind_of_sample_gives_the_same_messages(self):
         self.route({"transform": "a * 2"}, input={"file": {"path": "in.csv", "csv": {"separator": ";", "types": {"a": "integer"}}}})
         for name, sample in (("s.jsonl", '\ufeff{"a":1}\r\n\r\n{"a":2}'), ("s.json", '[\n{"a":1},\n{"a":2}\n]'),
                              ("s", '{\n"a":1\n}\n{\n"a":2\n}'),
@@ -183,7 +183,7 @@ class Samples(Trying):
 
 
 class Saving(Trying):
-    def test_Q07_a_saved_test_passes_until_the_route_changes(self):
+    def test_a_saved_test_passes_until_the_route_changes(self):
         source = "{id: uuid(), at: now(), a: a, tier: customer.tier}"
         self.route(LOOKUP, {"transform": source})
         self.attempt('{"a":"it\'s ${x}"}\nbroken\n', "--reply", '{"tier":1.50}', "--save", "t")

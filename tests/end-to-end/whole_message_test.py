@@ -11,7 +11,7 @@ ORDER = '{"country":"DE", "ref":"r-9","at":"2026-03-01T10:00:00Z"}'
 
 
 class Transform(Case):
-    def test_T08_text_becomes_json(self):
+    def test_text_becomes_json(self):
         line = '192.0.2.7 - - [01/Mar/2026:10:00:00 +0000] "GET /cart HTTP/1.1" 404 512'
         step = {"transform": 'p = split($text, " "); {ip: p[0], path: p[6], status: number(p[8])}'}
         got = self.drain([(line, {"Content-Type": "text/plain"})], step)
@@ -35,12 +35,12 @@ class Transform(Case):
                 metadata = self.drain([message], step)[0][1]
                 self.assertEqual((metadata["key"], metadata.get("kafka.key_form")), (key, form))
 
-    def test_T12_text_keeps_the_key_and_corrects_the_content_type(self):
+    def test_text_keeps_the_key_and_corrects_the_content_type(self):
         step = {"transform": {"expression": "`temp,room=$${room} value=$${c} $${d(at).timestamp()}`", "format": "text"}}
         got = self.drain([('{"room":"lab","c":21.50,"at":"2026-03-01T10:00:00Z"}', {"key": "lab"} | JSON_TYPE)], step)
         self.assertEqual(got, [("temp,room=lab value=21.50 1772359200000", {"key": "lab", "content_type": "text/plain; charset=utf-8"})])
 
-    def test_T12_a_field_taken_for_a_variable_gets_a_hint(self):
+    def test_a_field_taken_for_a_variable_gets_a_hint(self):
         self.assertIn('write "$${room}"', self.check({"transform": {"expression": "`in ${room}`"}}))
 
     def test_text_may_be_empty_or_json_but_not_null(self):
@@ -81,14 +81,14 @@ class Transform(Case):
         got = self.drain([('{"a":"1,2"}', JSON_TYPE)], step)
         self.assertEqual(got, [("1,2", {"content-type": "text/csv", "content_type": "text/csv"})])
 
-    def test_T15_every_expression_reads_the_id(self):
+    def test_every_expression_reads_the_id(self):
         self.assertEqual(self.drain(["7"], {"transform": {"expression": "[$id, $root]"}}), [(f'["{ID}",7]', {})])
         switch = {"switch": {"when": [{"if": f"$id == '{ID}'", "to": {"file": {"path": "out.jsonl", "format": "envelope"}}}]}}
         self.assertEqual(self.drain(["text"], {"filter": f"$id == '{ID}'"}, output=switch), [("text", {})])
         got = self.drain([ORDER], {"aggregate": {"key": "${expr:d(at).year()}", "into": "last", "expression": "$id", "store": "state"}})
         self.assertEqual(json.loads(got[0][0])["last"], ID)
 
-    def test_T16_metadata_changes_and_the_payload_does_not(self):
+    def test_metadata_changes_and_the_payload_does_not(self):
         entries = {"key": "id ?? ref", "topic": "'orders-' + lower(country) + d(at).format('-%Y.%m')", "debug": None, "priority": 5}
         got = self.drain([(ORDER, {"debug": "1", "other": "x"})], {"transform": {"metadata": entries}})
         self.assertEqual(got, [(ORDER, {"key": "r-9", "topic": "orders-de-2026.03", "priority": "5", "other": "x"})])
@@ -100,7 +100,7 @@ class Transform(Case):
         self.assertEqual(got[:2], [("2", {"a": "1"}), ("3", {"a": "2"})])
         self.assertEqual((got[2][0], list(got[2][1])), ('{"a":[]}', ["mqb.transform_error"]))
 
-    def test_T14_tombstones_are_written_passed_or_filtered(self):
+    def test_tombstones_are_written_passed_or_filtered(self):
         messages = [('{"gone":true}', JSON_TYPE), '{"a":1}', ("", TOMBSTONE)]
         for policy, passed, filtered in (("pass", 1, 0), ("filter", 0, 1), ("transform", 0, 0)):
             got = self.drain(messages, {"transform": {"expression": "a", "tombstone": "gone == true", "on_tombstone": policy}})
@@ -124,14 +124,14 @@ class Transform(Case):
 
 
 class Templates(Case):
-    def test_G09_a_path_is_computed_and_stays_in_its_directory(self):
+    def test_a_path_is_computed_and_stays_in_its_directory(self):
         output = {"file": {"path": "${expr:lower(country)}/${expr:d(at).format('%Y-%m')}.txt", "format": "raw"}}
         self.drain([ORDER, ORDER.replace("DE", "a/b"), "{}"], output=output)
         self.assertEqual((self.folder / "de/2026-03.txt").read_text(), ORDER + "\n")
         self.assertIn("the value contains a /", str(self.errors))
         self.assertIn("${expr:lower(country)} cannot be evaluated", str(self.errors))
 
-    def test_G09_braces_quotes_and_bars_pass_the_route_file(self):
+    def test_braces_quotes_and_bars_pass_the_route_file(self):
         template = "${expr:{a: '}'}.a} ${ expr : `${ref}$$` } ${expr:false || true} ${expr:'| raw'} ${expr:1 | base64} ${UNSET:-x}"
         self.assertEqual(self.drain([ORDER], {"metadata": {"set": {"k": template}}})[0][1], {"k": "} r-9$$ true | raw MQ== x"})
 
@@ -187,7 +187,7 @@ class Templates(Case):
         self.assertIn("when a message is redelivered", self.check(order_by="${expr:a + rand(9)}"))
         self.assertIn("HOME is not expanded", self.check({"id": "${expr:a + '${HOME}'}"}, code=0))
 
-    def test_TP5_random_uuids_share_no_tail(self):
+    def test_random_uuids_share_no_tail(self):
         ids = [text for text, _ in self.drain([], input={"static": {"body": "${gen:uuid4}", "count": 50}})]
         self.assertEqual({uuid.UUID(text).version for text in ids}, {4})
         self.assertEqual(len({text[-12:] for text in ids}), 50)

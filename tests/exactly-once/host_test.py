@@ -137,7 +137,7 @@ class Host(routes.Case):
         self.replay()
         self.assertEqual(self.rows(), [-1, -1])
 
-    def test_O08_a_target_route_does_not_drop_a_letter_whose_position_it_knows(self):
+    def test_a_target_route_does_not_drop_a_letter_whose_position_it_knows(self):
         self.define(source(), table(), {"n": -1})
         self.load()
         self.write("r.json", json.dumps({"other": route(source(), table("others"), require=["exactly_once"])}))

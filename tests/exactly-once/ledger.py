@@ -131,10 +131,10 @@ class Ledger:
                 host.end()
             self.assert_drain_is_exact()
 
-    def test_X01_the_balances_are_exact_after_a_lagging_standby_is_promoted(self):
+    def test_the_balances_are_exact_after_a_lagging_standby_is_promoted(self):
         self.promote_lagging_standby("first")
 
-    def test_X01_the_balances_are_exact_after_a_dump_is_restored(self):
+    def test_the_balances_are_exact_after_a_dump_is_restored(self):
         self.send_unwritten()
         self.lose_postings()
         self.send(100, keys=1)
@@ -144,7 +144,7 @@ class Ledger:
         shutil.rmtree(self.folder / self.host_name)
         self.assert_drain_is_exact(has_loss=True)
 
-    def test_X01_a_host_without_any_mark_reports_what_the_target_lacks(self):
+    def test_a_host_without_any_mark_reports_what_the_target_lacks(self):
         """Marks belong to the table's name, so another spelling leaves none, like a crash before the source has them."""
         self.lose_postings()
         self.output_options["table"] = "public.balances"
@@ -152,13 +152,13 @@ class Ledger:
         self.drain()
         self.assertRegex(self.host.text, r"the target has \S+ up to position \S+, but the input continues at")
 
-    def test_X01_a_dump_from_before_the_first_posting_is_filled_again(self):
+    def test_a_dump_from_before_the_first_posting_is_filled_again(self):
         self.sink.back_up()
         self.deliver(100)
         self.sink.restore()
         self.assert_drain_is_exact(has_loss=True)
 
-    def test_X01_the_route_stops_and_names_what_retention_has_removed(self):
+    def test_the_route_stops_and_names_what_retention_has_removed(self):
         self.lose_postings()
         self.source.expire()
         self.balances = collections.Counter(self.sink.read())
@@ -168,14 +168,14 @@ class Ledger:
         self.drain()
         self.assertEqual(self.sink.read(), self.balances)
 
-    def test_X01_filtered_and_dead_lettered_postings_are_no_gap(self):
+    def test_filtered_and_dead_lettered_postings_are_no_gap(self):
         self.send(20)
         self.send_unwritten()
         self.assert_drain_is_exact()
         self.deliver(20)
         self.assertEqual(len(self.dead_letters()), 4)
 
-    def test_X08_a_renamed_reader_repeats_no_posting(self):
+    def test_a_renamed_reader_repeats_no_posting(self):
         self.deliver(100)
         self.input_options["group"] = self.source.name + "-renamed"
         self.deliver(20)

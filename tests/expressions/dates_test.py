@@ -51,7 +51,7 @@ def near_clock_change(rng):
 
 
 class Cases(OracleTest):
-    def test_T06_a_local_time_is_parsed_with_a_format(self):
+    def test_a_local_time_is_parsed_with_a_format(self):
         expression = '{at: parseDate(at, "%d.%m.%Y %H:%M", "Europe/Berlin").tz("UTC")}'
         self.gives(expression, '{"at":"2026-03-28T13:05:00Z"}', '{"at":"28.03.2026 14:05"}')
         self.gives(expression, '{"at":"2026-03-29T12:05:00Z"}', '{"at":"29.03.2026 14:05"}')
@@ -68,7 +68,7 @@ class Cases(OracleTest):
         for seconds in ("-1.5", "-0.5"):
             self.fails(f'parseDate("{seconds}", "%s.%f")', "ambiguous")
 
-    def test_T07_microseconds_are_kept(self):
+    def test_microseconds_are_kept(self):
         payload = '{"at":"2026-03-01T11:00:00.123456+01:00","us":1772359200000789}'
         self.gives(
             '{at: parseDate(at), us: fromEpoch(us, "us")}',
@@ -78,7 +78,7 @@ class Cases(OracleTest):
         self.gives("d(at)", '"2026-03-01T10:00:00.123Z"', payload)
         self.fails("d(us / 1000)", "fromEpoch", payload)
 
-    def test_N06_now_and_a_date_with_the_day_first(self):
+    def test_now_and_a_date_with_the_day_first(self):
         self.gives('abs(now().diff(d(), "h"))', "0")
         self.gives('parseDate("31/01/2026", "%d/%m/%Y")', '"2026-01-31T00:00:00Z"')
         self.fails('d("31/01/2026")', "parseDate")
@@ -119,7 +119,7 @@ class Cases(OracleTest):
         for expression in ("parseDate(x)", 'parseDate(x, ["%FT%TZ", "%F %T"])', "date(x)", "d(x)", "d(x).year()", "d(x) < now()"):
             self.fails(expression, "no such day at character 9", '{"x":"2026-02-30T10:00:00Z"}')
 
-    def test_H10_a_format_without_a_year_takes_the_nearest(self):
+    def test_a_format_without_a_year_takes_the_nearest(self):
         for days in (-180, -1, 0, 180):
             date = datetime.now(UTC) + timedelta(days=days)
             self.gives(f'parseDate("{date:%b %e} 23:59:59", "%b %e %T")', f'"{date:%F}T23:59:59Z"')

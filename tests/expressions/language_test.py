@@ -124,7 +124,7 @@ class Agreement(OracleTest):
 
 
 class Language(OracleTest):
-    def test_T01_remove_and_rename(self):
+    def test_remove_and_rename(self):
         expression = 'rename(omit($root, "password", "card.cvv"), "uid", "user_id")'
         payload = '{"uid":9007199254740993,"password":"x","card":{"cvv":"123","exp":"12/29"},"fee":1.10}'
         self.gives(expression, '{"card":{"exp":"12/29"},"fee":1.10,"user_id":9007199254740993}', payload)
@@ -132,16 +132,16 @@ class Language(OracleTest):
         self.gives(expression, '{"card":[{}]}', r'{"password":1,"p\u0061ssword":2,"card":[{"cvv":3}],"card.cvv":4}')
         self.gives("rename($root, 'a', 'b', 'b', 'a')", '{"b":1,"a":null}', '{"a":1,"b":null}')
 
-    def test_T04_group_and_sort(self):
+    def test_group_and_sort(self):
         payload = '{"lines":[{"cat":"tool","n":2},{"cat":"food","n":1},{"cat":"tool","n":5}]}'
         self.gives(
             "map(groupBy(lines, #.cat), g => {cat: g[0].cat, n: sumBy(g, #.n)})", '[{"cat":"food","n":1},{"cat":"tool","n":7}]', payload
         )
 
-    def test_T09_negative_slice(self):
+    def test_negative_slice(self):
         self.gives("card[-4:]", '"1234"', '{"card":"4000123412341234"}')
 
-    def test_T19_catch(self):
+    def test_catch(self):
         self.gives("map($root, try(number(#), #))", '[1,"x"]', '["1","x"]')
         self.gives("map([1], try(map([2], error('x')), e => [#, e]))", '[[1,"x"]]')
         self.gives("try($root, {line: $text})", '{"line":"{broken"}', "{broken")
@@ -168,7 +168,7 @@ class Language(OracleTest):
         self.gives("{a: 1, [k]: 2, `${k}b`: 3, [1]: 4}", '{"a":2,"ab":3,"1":4}', '{"k":"a"}')
         self.gives("// it's\n[4 /* a */ / 2, // b\n '//']", '[2,"//"]')
 
-    def test_N06_errors_at_load_give_the_fix_and_the_position(self):
+    def test_errors_at_load_give_the_fix_and_the_position(self):
         for expression, advice in {
             "del(.a)": "use omit",
             "sort_by(a)": '"sortBy"',

@@ -55,32 +55,32 @@ def fields(rng):
 
 
 class Tasks(OracleTest):
-    def test_T05_replace_join_and_pad(self):
+    def test_replace_join_and_pad(self):
         self.gives('{subject: replace(topic, "/", "."), tags: join(tags, ","), ref: padStart(no, 6, "0")}',
                    '{"subject":"plant.3.line.7.temp","tags":"hot,new","ref":"000042"}',
                    '{"topic":"plant/3/line/7/temp","tags":["hot","new"],"no":42}')
 
-    def test_T08_parse_a_log_line(self):
+    def test_parse_a_log_line(self):
         self.gives("l = parseCommonLog($text); [l.ip, l.method, l.path, l.status, l.bytes]", '["192.0.2.7","GET","/cart",404,512]',
                    '192.0.2.7 - - [01/Mar/2026:10:00:00 +0000] "GET /cart HTTP/1.1" 404 512')
 
-    def test_T09_hash_and_mask(self):
+    def test_hash_and_mask(self):
         self.gives("[sha256(lower(email)), mask(card, 4)]",
                    '["d159ef624ed86697b4f1f3ff086aacddfdfd42d463a8003694f775e1e2d95e2c","************1234"]',
                    '{"email":"User@Example.org","card":"4000123412341234"}')
 
-    def test_T10_decode_base64_json(self):
+    def test_decode_base64_json(self):
         expression = "parseJson(decodeBase64(message.data))"
         self.gives(expression, '{"id":7,"eur":1.50}', '{"message":{"data":"eyJpZCI6NywiZXVyIjoxLjUwfQ=="}}')
         for damaged in ("e!==", "eyJpZ", "eyJ", "YQ=", "YQ===", "YQ==YQ==", "="):
             self.fails(expression, '"message.data" is not valid base64', dumps({"message": {"data": damaged}}))
 
-    def test_TP5_ids_differ_in_their_tails_and_between_processes(self):
+    def test_ids_differ_in_their_tails_and_between_processes(self):
         for expression in ("uuid()", "uuidV7()", "ulid()", "nanoid()", "hex(randomBytes(7))"):
             ids = evaluate(expression, [{}] * 200) + evaluate(expression, [{}] * 200)
             self.assertEqual(len({identifier[-14:] for identifier in ids}), 400, expression)
 
-    def test_TP5_a_forked_process_does_not_repeat_its_parent(self):
+    def test_a_forked_process_does_not_repeat_its_parent(self):
         self.assertEqual(len(set(subprocess.check_output([driver(), "--fork"], input=b"", timeout=600).split())), 3)
 
 

@@ -18,7 +18,7 @@ def with_rdw(records, counted=4):
 
 
 class Text(Files):
-    def test_N16_U02_a_quoted_comma_is_no_evidence(self):
+    def test_a_quoted_comma_is_no_evidence(self):
         for title, separator in (("", ";"), ("", "\t"), ("Preise\n\n", "|")):
             text = title + '"Name";"Preis, netto, EUR"\n"Schraube";12,50\n'.replace(";", separator)
             self.assertEqual(self.read(text), [{"Name": "Schraube", "Preis, netto, EUR": "12,50"}])
@@ -26,7 +26,7 @@ class Text(Files):
         self.assertEqual(self.read('"Name";"Preis, netto"\n"Schraube";12,50\n'), [{"Name": "Schraube", "Preis, netto": "12,50"}])
         self.assertEqual(self.read('id,"a;b"\n1,"c;d"\n'), [{"id": "1", "a;b": "c;d"}])
 
-    def test_N16_U05_a_group_resumes_in_the_encodings_of_iconv(self):
+    def test_a_group_resumes_in_the_encodings_of_iconv(self):
         words = {"windows-1251": "Болт", "Shift_JIS": "表ｿ\\~", "gb18030": "螺😀", "euc_kr": "볼트", "cp1258": "ăa", "ibm037": "Zoë"}
         for encoding, word in words.items():
             with self.subTest(encoding):
@@ -38,7 +38,7 @@ class Text(Files):
                 self.assertEqual(self.read(content + f"x,{word}".encode(encoding), **group), [{"id": "x", word: word}])
                 self.assertEqual(self.warnings(), [])
 
-    def test_N16_U05_invalid_bytes_and_unusable_encodings_are_reported(self):
+    def test_invalid_bytes_and_unusable_encodings_are_reported(self):
         self.assertEqual(self.read(b"a\n\x81\nb\n", encoding="shift_jis"), [{"a": "\ufffd"}, {"a": "b"}])
         self.assert_warns("U+FFFD", "`encoding`")
         for encoding, problem in (
@@ -62,7 +62,7 @@ class Text(Files):
         self.assertEqual(self.drain(b"\xc1\x15", source), "")
         self.assertEqual(self.drain(b"\xc1\x15\xc2\x15\xc3\x25", source), "B\nC\n")
 
-    def test_N16_U07_a_preamble_of_labelled_values_is_skipped(self):
+    def test_a_preamble_of_labelled_values_is_skipped(self):
         table = "date,text,amount,unit\n2026-03-01,rent,-900,EUR\n"
         rows = [{"date": "2026-03-01", "text": "rent", "amount": "-900", "unit": "EUR"}]
         for preamble in (
@@ -106,7 +106,7 @@ class Binary(Files):
         self.assertEqual(self.drain(with_rdw([b"abc", b"d"]), RDW | {"max_record_bytes": 2}), b"d\n")
         self.assert_rejected(1, "max_record_bytes")
 
-    def test_Y09_a_header_and_a_footer_are_skipped(self):
+    def test_a_header_and_a_footer_are_skipped(self):
         margins = {"header_bytes": 3, "footer_bytes": 6}
         for source, frame in ((FIXED, b"".join), (RDW, with_rdw)):
             content = b"HDR" + frame([b"abcd", b"efgh"]) + b"FOOTER"
@@ -119,13 +119,13 @@ class Binary(Files):
         self.assertEqual(self.drain(b"HDRFOOT", FIXED | margins), b"")
         self.assert_rejected(1, "shorter than `header_bytes`")
 
-    def test_Y09_the_wrong_size_is_reported_before_the_first_record(self):
+    def test_the_wrong_size_is_reported_before_the_first_record(self):
         self.drain(b"HDRabcd", FIXED)
         self.assert_warns("shifted", "header_bytes")
         self.assertEqual(self.drain(b"HDRabcd", FIXED | {"on_wrong_size": "fail"}), b"")
         self.assertNotEqual(self.code, 0)
 
-    def test_Y09_other_length_prefixes(self):
+    def test_other_length_prefixes(self):
         records = [b"a", b"", b"x" * 300]
         for prefix, layout in {"rdw_le": "<xxH", "uint16": ">H", "uint16_le": "<H", "uint32": ">I", "uint32_le": "<I"}.items():
             options = RDW | {"length_prefix": prefix, "length_includes_rdw": False}
@@ -190,7 +190,7 @@ class Objects(bridge.Case):
         self.assertEqual(result.returncode, 0, result.stderr)
         return result.stdout
 
-    def test_Y09_an_object_of_the_wrong_size_gives_no_record(self):
+    def test_an_object_of_the_wrong_size_gives_no_record(self):
         (self.folder / "bucket").mkdir()
         self.write("bucket/a", "HEADERabcdF")
         self.write("bucket/b", "HDRefghF")

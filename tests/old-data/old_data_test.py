@@ -74,7 +74,7 @@ class Files(Fixtures):
         self.succeed("dlq", "replay", "replay.json")
         self.assert_messages((self.folder / "out").read_text())
 
-    def test_N13_dead_letters_can_be_edited_and_restored(self):
+    def test_dead_letters_can_be_edited_and_restored(self):
         for letter in json.loads((self.folder / "letters.json").read_text()):
             self.succeed("dlq", "edit", letter["id"], "--payload", "corrected")
             original = json.loads(self.succeed("dlq", "show", letter["id"], "--original", "--json"))

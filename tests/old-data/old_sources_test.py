@@ -101,7 +101,7 @@ class Redis(Case):
         self.finish(self.source, TABLE, **ONCE)
         self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
 
-    def test_X08_another_group_adopts_the_stamps_once_the_operator_has_chosen(self):
+    def test_another_group_adopts_the_stamps_once_the_operator_has_chosen(self):
         self.restore(None, "stamps_skip_the_same_entries")
         self.add_entries(1, 2, 3)
         renamed = self.server.input("é", group="renamed")
@@ -111,7 +111,7 @@ class Redis(Case):
             self.finish(source, {"sqlx": TABLE["sqlx"] | {"on_new_reader": "skip"}}, **ONCE)
             self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
 
-    def test_X08_a_group_that_begins_after_the_stamps_continues_and_can_be_redelivered(self):
+    def test_a_group_that_begins_after_the_stamps_continues_and_can_be_redelivered(self):
         self.restore(None, "stamps_skip_the_same_entries")
         self.add_entries(1, 2, 3)
         for action in ("CREATE", "SETID"):
@@ -120,7 +120,7 @@ class Redis(Case):
         self.finish(self.source, TABLE, **ONCE)
         self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
 
-    def test_X08_edition_2_skips_what_another_group_has_written(self):
+    def test_edition_2_skips_what_another_group_has_written(self):
         self.restore(None, "stamps_skip_the_same_entries")
         self.add_entries(1, 2, 3)
         source = {"redis_streams": {"url": self.server.url(), "stream": "é", "group": "renamed", "start": "earliest"}}

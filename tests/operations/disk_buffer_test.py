@@ -42,7 +42,7 @@ class Buffer(Case):
     def size(self):
         return sum(path.stat().st_size for path in (self.folder / "buffer").iterdir())
 
-    def test_O09_a_backlog_is_visible_and_survives_a_kill(self):
+    def test_a_backlog_is_visible_and_survives_a_kill(self):
         nats = self.enterContext(servers.Nats())
         source, target = self.prepare(server=nats)
         with nats.down():
@@ -56,11 +56,11 @@ class Buffer(Case):
         self.assertCountEqual(self.received(source), readings(2000))
         self.assertEqual(self.rest(), [])
 
-    def test_O09_a_reading_takes_at_most_300_bytes(self):
+    def test_a_reading_takes_at_most_300_bytes(self):
         self.send(readings(7000), {"disk_buffer": {"path": "buffer"}})
         self.assertLessEqual(self.size(), 300 * 7000)
 
-    def test_O09_a_full_buffer_blocks_and_loses_nothing(self):
+    def test_a_full_buffer_blocks_and_loses_nothing(self):
         running = self.fill(3000, max_bytes=SMALL)
         self.assertTrue(running.wait_for("is full"))
         self.assertLess(self.status(running)["delivered"], 3000)
@@ -75,7 +75,7 @@ class Buffer(Case):
                 self.send(readings(3000), buffered(file("out"), max_bytes=SMALL), isolate=isolate, require=["ordered"])
                 self.assertEqual(self.lines(), readings(3000))
 
-    def test_O09_dropped_messages_are_counted(self):
+    def test_dropped_messages_are_counted(self):
         for policy in ("drop_oldest", "drop_newest"):
             with self.subTest(policy):
                 running = self.send(readings(3000), {"disk_buffer": {"path": "buffer", "max_bytes": SMALL, "when_full": policy}})
@@ -110,7 +110,7 @@ class Buffer(Case):
         (self.folder / "out").mkdir()
         self.send(readings(3000), buffered(file("out"), max_bytes=SMALL), code=1)
 
-    def test_O09_old_messages_expire_during_an_outage(self):
+    def test_old_messages_expire_during_an_outage(self):
         running = self.fill(10, max_age="1ms")
         self.until(lambda: self.status(running).get("counts", {}).get("buffer_expired") == 10)
         self.assertEqual(self.rest(), [])
@@ -162,7 +162,7 @@ class Buffer(Case):
         self.wait_for_status(running, "r_buffer", delivered=2)
         self.assertEqual(self.lines(), ["a", "b"])
 
-    def test_H10_a_buffered_branch_does_not_hold_up_requests(self):
+    def test_a_buffered_branch_does_not_hold_up_requests(self):
         port = servers.free_port()
         running = self.host(r=route({"http": {"url": f"127.0.0.1:{port}"}}, {"fanout": [file("out"), buffered(unreachable())]}))
         self.until_state(running)
@@ -186,7 +186,7 @@ class Buffer(Case):
                 self.assertEqual(done.returncode, 2, done.stderr)
                 self.assertIn(text, done.stderr)
 
-    def test_O09_a_spool_reports_its_lag_before_the_output_connects(self):
+    def test_a_spool_reports_its_lag_before_the_output_connects(self):
         spool = {"dir_spool": {"path": "spool"}}
         self.send(readings(5), spool)
         nats = self.enterContext(servers.Nats())
@@ -199,7 +199,7 @@ class Buffer(Case):
 
 
 class Brokers(Case):
-    def test_O09_a_broker_reports_its_lag_and_keeps_its_messages_for_others(self):
+    def test_a_broker_reports_its_lag_and_keeps_its_messages_for_others(self):
         for kind in (servers.Kafka, servers.Rabbit, servers.Nats):
             with self.subTest(kind.type), kind.shared() as server:
                 source, target = self.prepare(server=server)
@@ -210,7 +210,7 @@ class Brokers(Case):
                 self.wait_for_status(running, lag={"messages": 0})
                 self.stop(running)
 
-    def test_O09_an_input_that_started_at_the_end_reports_its_lag(self):
+    def test_an_input_that_started_at_the_end_reports_its_lag(self):
         for kind in (servers.Nats, databases.Redis):
             with self.subTest(kind.type), kind() as server:
                 source = server.input(self.name, start="latest")

@@ -150,7 +150,7 @@ class Diskless(deployment.Case):
             for body, properties in self.arrived[self.queue("answers", group)]:
                 self.assertEqual(properties.correlation_id, str(body["n"]))
 
-    def test_O01_O02_hosts_without_disks_lose_nothing(self):
+    def test_hosts_without_disks_lose_nothing(self):
         hosts = [self.add_host(name, self.definitions, replicas=3) for name in "abc"]
         for kill in range(KILLS):
             self.wait_for_takeover(hosts)

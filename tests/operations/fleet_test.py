@@ -30,7 +30,7 @@ class Fleet(deployment.Case):
         host.process.terminate()
         self.assertEqual(host.process.wait(bridge.PATIENCE), 0)
 
-    def test_O10_shares_become_even_when_hosts_join_and_return(self):
+    def test_shares_become_even_when_hosts_join_and_return(self):
         self.use_etcd(lease_seconds=30)  # no lease expires, so any repeated row is due to a handover
         share = 10 if LONG else 2
         names = [f"r{n}" for n in range(3 * share)]
@@ -61,7 +61,7 @@ class Fleet(deployment.Case):
         self.until(lambda: all(rows[-1] in delivered(name) for name in names))
         self.assertEqual({name: delivered(name) for name in names}, dict.fromkeys(names, rows))
 
-    def test_O10_a_pause_on_a_standby_reaches_the_holder_and_outlasts_it(self):
+    def test_a_pause_on_a_standby_reaches_the_holder_and_outlasts_it(self):
         self.use_etcd(lease_seconds=30)
         definitions = {"r": IDLE | {"exclusive": True}}
         first = self.add_host("a", definitions)
@@ -78,7 +78,7 @@ class Fleet(deployment.Case):
         self.command("resume", "r")
         self.wait_for_state("running", second)
 
-    def test_O10_a_pause_needs_no_host_and_holds_every_replica(self):
+    def test_a_pause_needs_no_host_and_holds_every_replica(self):
         self.assertIn("which has no running host, so neither name was checked", self.command("pause", "r"))
         for name in "ab":
             self.append(numbers(3), f"{name}.in")
@@ -88,7 +88,7 @@ class Fleet(deployment.Case):
         self.assertEqual(self.bridge("resume", "r", "a.json").returncode, 0)
         self.until(lambda: self.lines("a", "b") == numbers(3) * 2)
 
-    def test_O10_a_host_that_restarts_in_an_outage_keeps_the_pauses(self):
+    def test_a_host_that_restarts_in_an_outage_keeps_the_pauses(self):
         self.command("pause", "r")
         self.append(["a"])
         host = self.add_host("a", {"r": route(file("in"), file("out")), "free": IDLE})
@@ -103,7 +103,7 @@ class Fleet(deployment.Case):
         self.command("resume", "r")
         self.until(lambda: self.lines() == ["a"] and not self.lines("a.state/pauses"))
 
-    def test_O10_a_route_that_starts_in_an_outage_is_fenced(self):
+    def test_a_route_that_starts_in_an_outage_is_fenced(self):
         self.use_etcd(lease_seconds=60)
         names = ("r", "isolated")
         definitions = {name: route(file("in"), file(name, max_message_bytes=5), exclusive=True) for name in names}
@@ -123,7 +123,7 @@ class Fleet(deployment.Case):
         self.assertEqual(len(self.stored()["letters"]), 2)
         self.assertEqual(self.lines(*names), ["a", "a"])
 
-    def test_O10_a_killed_host_gets_its_share_back(self):
+    def test_a_killed_host_gets_its_share_back(self):
         self.use_etcd()
         self.postgres.sql(f"CREATE TABLE {self.name} (id bigint PRIMARY KEY)")
         sources = {name: self.postgres.table(self.name, cursor_column="id", cursor_id=name) for name in "rs"}

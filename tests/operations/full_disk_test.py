@@ -50,13 +50,13 @@ class FullDisk(operations.Case):
         (self.disk / "fill").unlink()
         self.wait_for_route("bad", state="running", dead_lettered=1)
 
-    def test_o11_a_restart_pauses_only_the_route_with_a_dead_letter(self):
+    def test_a_restart_pauses_only_the_route_with_a_dead_letter(self):
         self.store_a_letter()
         self.append(["not JSON either"], "bad")
         self.assert_only_one_route_waits()
         self.assertEqual(len(self.dlq("list")), 2)
 
-    def test_o02_dead_letters_on_a_tmpfs_warn_only_if_delivery_is_required(self):
+    def test_dead_letters_on_a_tmpfs_warn_only_if_delivery_is_required(self):
         self.append(["x"])
         source = file("in", mode="group_subscribe", group_id="g")
         for options in ({}, {"require": ["at_least_once"]}):
@@ -64,11 +64,11 @@ class FullDisk(operations.Case):
             done = self.bridge("run", "routes.json", "--drain", "--state-dir", "state")
             self.assertEqual((done.returncode, "is on a tmpfs" in done.stderr), (0, bool(options)), done.stderr)
 
-    def test_o11_a_first_start_creates_the_store_later(self):
+    def test_a_first_start_creates_the_store_later(self):
         self.assert_only_one_route_waits()
         self.assertEqual(len(self.dlq("list")), 1)
 
-    def test_o11_dead_letters_are_listed_and_purged(self):
+    def test_dead_letters_are_listed_and_purged(self):
         self.store_a_letter()
         self.fill()
         self.assertEqual(len(self.dlq("list")), 1)

@@ -37,30 +37,30 @@ class Shares(operations.Case):
         self.assertEqual(done.returncode, 0, done.stderr)
         return {name: facts["max_bytes"] for name, facts in json.loads(done.stdout)["routes"].items()}, done.stderr
 
-    def test_o03_enabled_routes_get_equal_shares(self):
+    def test_enabled_routes_get_equal_shares(self):
         shares, warnings = self.explain("512MiB", idle(100) | {"off": blocked(enabled=False)})
         self.assertEqual((shares, warnings), (dict.fromkeys(idle(100), 972 * KIB) | {"off": 64 * MIB}, ""))
         self.assertIn("memory_limit of 512 MiB lowers max_in_flight_bytes from 64 MiB", self.bridge("explain", "routes.json").stdout)
         self.assertEqual(self.explain("8GiB", idle(1)), ({"idle0": 64 * MIB}, ""))
 
-    def test_o03_a_stated_size_comes_first(self):
+    def test_a_stated_size_comes_first(self):
         definitions = idle(1) | {"busy": blocked(max_in_flight_bytes="20MiB")}
         self.assertEqual(self.explain("118MiB", definitions), ({"idle0": MIB, "busy": 20 * MIB}, ""))
         shares, warnings = self.explain("75MiB", definitions)
         self.assertEqual(shares, {"idle0": 256 * KIB, "busy": 10 * MIB})
         self.assertIn("less than their max_in_flight_bytes; raise it to 115MiB", warnings)
 
-    def test_o03_a_small_limit_names_the_needed_one(self):
+    def test_a_small_limit_names_the_needed_one(self):
         definitions = idle(9) | {"child": blocked(isolate=True)}
         self.assertRegex(self.explain("67MiB", definitions)[1], r"routes.json:1:2: .*memory_limit: .*may exceed it; raise it to 68MiB")
         self.assertEqual(self.explain("68MiB", definitions)[1], "")
 
-    def test_o03_a_join_keeps_its_limit(self):
+    def test_a_join_keeps_its_limit(self):
         shares, warnings = self.explain(SMALLEST, {"r": route(with_middlewares(file("in"), JOIN), NULL)})
         self.assertGreaterEqual(shares["r"], 64 * MIB)
         self.assertIn('lower max_in_flight_bytes of the route "r"', warnings)
 
-    def test_o03_the_default_follows_the_container_if_all_files_are_edition_2(self):
+    def test_the_default_follows_the_container_if_all_files_are_edition_2(self):
         def limit(*files):
             return json.loads(self.bridge("explain", "--json", "new.yaml", *files).stdout).get("memory_limit")
 
@@ -74,7 +74,7 @@ class Shares(operations.Case):
         self.assertIsNone(limit(self.write("off.yaml", "edition: 2\nmemory_limit: none")))
         self.assertIn("container's memory, so raise that to 165MiB", self.explain("auto", idle(50))[1])
 
-    def test_o03_invalid_values_are_refused(self):
+    def test_invalid_values_are_refused(self):
         for value in (0, -1, "much", "", None, [1], {"size": 1}, "99999999999999999999GiB"):
             self.settings = {"memory_limit": value}
             self.configure(idle(1))
@@ -82,7 +82,7 @@ class Shares(operations.Case):
             self.assertEqual(done.returncode, 2, value)
             self.assertIn("routes.json:1:2: memory_limit: must be a size such as 512MiB, auto or none", done.stderr)
 
-    def test_o03_a_route_may_still_have_the_name(self):
+    def test_a_route_may_still_have_the_name(self):
         self.assertEqual(self.bridge("check", self.write("bare.json", json.dumps({"memory_limit": blocked()}))).returncode, 0)
 
 
@@ -91,18 +91,18 @@ class SmallShare(operations.Case):
         super().setUp()
         self.enterContext(mock.patch.dict(os.environ, MQB__MEMORY_LIMIT=SMALLEST))
 
-    def test_o03_a_larger_message_passes(self):
+    def test_a_larger_message_passes(self):
         lines = ["first", "x" * 3 * MIB, "y" * MIB, "last"]
         self.drain(self.append(lines), file("out"))
         self.assertTrue(self.lines() == lines)
 
-    def test_o03_an_output_does_not_wait_for_more_than_the_share(self):
+    def test_an_output_does_not_wait_for_more_than_the_share(self):
         lines = large_lines(60)
         buffer = {"buffer": {"max_messages": 1000, "max_delay_ms": HOUR_MS}}
         self.drain(self.append(lines), with_middlewares(file("out"), buffer), send_window=1000)
         self.assertTrue(self.lines() == lines)
 
-    def test_o03_copy_takes_the_limit_from_the_environment(self):
+    def test_copy_takes_the_limit_from_the_environment(self):
         os.environ["MQB__MEMORY_LIMIT"] = "1MiB"
         self.write("in.jsonl", "{}\n")
         self.assertIn("raise it to 34MiB", self.bridge("copy", "in.jsonl", "out.jsonl").stderr)
@@ -116,7 +116,7 @@ class Host(operations.Case):
         self.assertLess(share, MIB)
         self.assertLessEqual((self.route_status(name)["in_flight"] - 1) * 50_000, share)
 
-    def test_o03_blocked_routes_leave_room_for_a_healthy_one(self):
+    def test_blocked_routes_leave_room_for_a_healthy_one(self):
         self.settings["memory_limit"] = "56MiB"
         self.append(large_lines(100))
         self.serve({"local": blocked(), "child": blocked(isolate=True), "r": copying()})
@@ -126,7 +126,7 @@ class Host(operations.Case):
         self.assertEqual(self.metrics()["mqbridge_memory_limit_bytes"], 56 * MIB)
         self.assertGreater(self.metrics()["mqbridge_resident_memory_bytes"], MIB)
 
-    def test_o03_a_reload_lowers_the_shares_of_running_routes(self):
+    def test_a_reload_lowers_the_shares_of_running_routes(self):
         self.settings["memory_limit"] = "128MiB"
         definitions = {"local": blocked(), "child": blocked(isolate=True)}
         self.serve(definitions)

@@ -30,7 +30,7 @@ class Placement(deployment.Case):
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stderr
 
-    def test_o02_a_checkpoint_survives_the_disk(self) -> None:
+    def test_a_checkpoint_survives_the_disk(self) -> None:
         self.append(["1", "2"])
         host = self.add_host("a", {"r": COPY})
         self.wait_until_saved()
@@ -40,14 +40,14 @@ class Placement(deployment.Case):
         self.wait_until_saved()
         self.assertEqual(self.lines(), ["1", "2", "3"])
 
-    def test_o02_a_stop_saves_the_position_of_an_isolated_route_and_an_old_disk_is_outdated(self) -> None:
+    def test_a_stop_saves_the_position_of_an_isolated_route_and_an_old_disk_is_outdated(self) -> None:
         self.configure({"r": COPY | {"isolate": True}})
         for number, disk in enumerate(["first", "second", "first"]):
             self.append([number])
             self.drain_on(disk)
         self.assertEqual(self.lines(), ["0", "1", "2"])
 
-    def test_o02_a_route_runs_only_once_its_starting_point_is_on_the_server(self) -> None:
+    def test_a_route_runs_only_once_its_starting_point_is_on_the_server(self) -> None:
         self.assertEqual(self.bridge("pause", "other", *self.state_options).returncode, 0)  # creates the table
         is_upload = f"NEW.deployment = '{self.deployment}' AND NEW.table_name = 'files/r'"
         self.postgres.sql(
@@ -63,7 +63,7 @@ class Placement(deployment.Case):
         self.restart(host)
         self.until(lambda: self.lines() == ["new"])
 
-    def test_o02_a_local_checkpoint_is_adopted(self) -> None:
+    def test_a_local_checkpoint_is_adopted(self) -> None:
         for number, (settings, disk) in enumerate([({}, "first"), (self.shared, "first"), (self.shared, "second")]):
             self.settings = settings
             self.configure({"r": COPY})
@@ -71,7 +71,7 @@ class Placement(deployment.Case):
             self.drain_on(disk)
         self.assertEqual(self.lines(), ["0", "1", "2"])
 
-    def test_o02_checkpoint_commands_change_the_server(self) -> None:
+    def test_checkpoint_commands_change_the_server(self) -> None:
         self.configure({"r": COPY})
         self.append(["1", "2"])
         self.drain_on("disk")
@@ -83,7 +83,7 @@ class Placement(deployment.Case):
         self.drain_on("disk")
         self.assertEqual(self.lines(), ["1", "2", "2", "1", "2"])
 
-    def test_o02_only_a_route_with_a_checkpoint_waits_for_the_server(self) -> None:
+    def test_only_a_route_with_a_checkpoint_waits_for_the_server(self) -> None:
         self.append(["1"])
         self.append(["x"], "other")
         with self.postgres.down():
@@ -99,7 +99,7 @@ class Placement(deployment.Case):
         self.wait_until_saved()
         self.until(lambda: host.status().get("state") == "running")
 
-    def test_o02_a_stamped_batch_waits_until_its_incarnation_is_saved(self) -> None:
+    def test_a_stamped_batch_waits_until_its_incarnation_is_saved(self) -> None:
         target = {"sqlx": {"url": "sqlite://out.db?mode=rwc", "table": "t", "auto_create_table": True}}
         host = self.add_host("a", {"r": route(SOURCE, target, require=["exactly_once"])})
         self.until(lambda: host.status().get("state") == "running")
@@ -111,7 +111,7 @@ class Placement(deployment.Case):
         self.wait_until_saved()
         self.assertEqual(host.status()["received"], 1)
 
-    def test_o02_a_lost_slot_is_replaced_only_after_the_old_progress_has_left_the_server(self) -> None:
+    def test_a_lost_slot_is_replaced_only_after_the_old_progress_has_left_the_server(self) -> None:
         source = self.enterContext(databases.Postgres())
         source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "CREATE PUBLICATION p FOR TABLE t", "INSERT INTO t VALUES (1)")
         capture = {"url": source.url(), "publication": "p", "slot_name": "s", "consume": "capture_all", "on_slot_lost": "recreate"}
@@ -138,7 +138,7 @@ class Placement(deployment.Case):
         self.restart(host)
         self.until(lambda: '{"id":2}' in self.lines())
 
-    def test_o02_files_of_any_size_are_copied_except_local_ones(self) -> None:
+    def test_files_of_any_size_are_copied_except_local_ones(self) -> None:
         self.configure({"r": COPY})
         host = self.add_host("a", {"r": COPY})
         self.wait_until_saved()
@@ -153,7 +153,7 @@ class Placement(deployment.Case):
         self.assertEqual({name: (copied / name).read_bytes() for name in contents}, contents)
         self.assertFalse((copied / "cache.db").exists())
 
-    def test_o02_another_host_continues_an_open_window(self) -> None:
+    def test_another_host_continues_an_open_window(self) -> None:
         def events(*times: str) -> None:
             self.append(json.dumps({"at": f"2020-03-01T10:{time}Z"}) for time in times)
 
@@ -171,14 +171,14 @@ class Placement(deployment.Case):
         self.assertIn("store/windows/mqb_state_r", self.stored())
         self.assertFalse((self.folder / "windows").exists())
 
-    def test_o02_a_new_host_notices_a_renamed_route(self) -> None:
+    def test_a_new_host_notices_a_renamed_route(self) -> None:
         self.append(["1"])
         self.configure({"r": COPY})
         self.drain_on("first")
         self.configure({"renamed": COPY})
         self.assertIn('abandons the position "g" of the route "r"', self.drain_on("second"))
 
-    def test_o02_check_names_a_checkpoint_that_stays_local(self) -> None:
+    def test_check_names_a_checkpoint_that_stays_local(self) -> None:
         timer = {"interval_ms": 1000, "cursor_id": "c"}
         for options, is_local in [(timer, False), (timer | {"checkpoint_store": "ticks.json"}, True)]:
             self.configure({"r": route({"timer": options}, file("out"))})

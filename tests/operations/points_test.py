@@ -32,7 +32,7 @@ class Case(operations.Case):
 
 
 class Counts(Case):
-    def test_Q13_fused_steps_and_branches_are_counted_in_every_mode(self):
+    def test_fused_steps_and_branches_are_counted_in_every_mode(self):
         modes = {"plain": {}, "workers": {"concurrency": 3}, "isolated": {"isolate": True}}
         definitions = {}
         for name, options in modes.items():
@@ -60,7 +60,7 @@ class Counts(Case):
         self.until(lambda: "\nisolated: idle\n" in self.bridge("status").stdout)
         self.assertIn("limited_by", self.route_status("isolated"))
 
-    def test_Q13_a_step_counts_only_its_own_drops_and_failures(self):
+    def test_a_step_counts_only_its_own_drops_and_failures(self):
         self.serve({"r": pipeline([{"split": {"path": "items"}}, UNIQUE, LOOKUP, *STEPS])})
         for turn in (1, 2):
             orders = [{"id": -turn}, {"id": 10 + turn, "qty": "x"}, {"id": 2, "qty": 1}]
@@ -69,7 +69,7 @@ class Counts(Case):
         expected = [(10, 6, 0, 2, 2), (6, 5, 0, 1, 0), (5, 5, 0, 0, 0), (5, 3, 0, 2, 0), (3, 1, 0, 0, 2)]
         self.assertEqual([counts[f"steps[{index}]"] for index in range(5)], expected)
 
-    def test_Q13_the_failure_of_a_merged_message_is_counted_once(self):
+    def test_the_failure_of_a_merged_message_is_counted_once(self):
         self.feed(ORDERS)
         steps = [{"dlq": {"endpoint": file("dead")}}, {"pack": {"max_messages": 4}}, DOUBLE]
         self.serve({"r": pipeline([], file("out") | {"steps": steps})})
@@ -77,7 +77,7 @@ class Counts(Case):
         self.assertEqual([counts[f"output.steps[{index}]"] for index in range(3)], [(4, 4, 0, 4, 0), (4, 1, 0, 0, 0), (1, 0, 0, 0, 1)])
         self.assertEqual(counts["output.steps[0].dlq.endpoint"], (4, 4, 0, 0, 0))
 
-    def test_Q13_step_keys_are_counted_and_a_reload_keeps_the_counts_of_the_same_points(self):
+    def test_step_keys_are_counted_and_a_reload_keeps_the_counts_of_the_same_points(self):
         steps = [DOUBLE | {"when": "id > 1", "on_error": "pass"}, LOOKUP | {"when": "id == 2"}]
         self.feed(ORDERS)
         self.serve({"r": pipeline(steps)})
@@ -122,13 +122,13 @@ class Tap(Case):
         self.assertEqual(json.loads(enriched["payload"]), json.loads(enriched["before"]["payload"]) | {"found": 1})
         self.assertEqual(json.loads(self.tap("--at", "output.fanout[0]", "--json"))["event"], "delivered")
 
-    def test_Q07_a_tap_shows_the_input_a_step_and_a_branch(self):
+    def test_a_tap_shows_the_input_a_step_and_a_branch(self):
         self.assert_samples()
 
-    def test_Q07_a_tap_shows_the_points_of_an_isolated_route(self):
+    def test_a_tap_shows_the_points_of_an_isolated_route(self):
         self.assert_samples(isolate=True)
 
-    def test_O04_a_condition_finds_one_message_between_requests_and_after_a_reload(self):
+    def test_a_condition_finds_one_message_between_requests_and_after_a_reload(self):
         self.write("secret", "top-secret-value")
         self.serve({"r": pipeline([DOUBLE | {"name": "double"}])})
         request = {"at": "double", "when": "id == 471 or meta.note == 'top-secret-value'"}
@@ -141,7 +141,7 @@ class Tap(Case):
         self.until(lambda: found.extend(self.ask(request)["messages"]) or found)
         self.assertEqual([(one["point"], one["payload"]) for one in found], [("steps[1]", '{"id":471,"qty":2}')])
 
-    def test_O04_a_costly_condition_holds_up_neither_the_route_nor_the_stop(self):
+    def test_a_costly_condition_holds_up_neither_the_route_nor_the_stop(self):
         running = self.serve({"r": pipeline([])})
         request = {"at": "input", "when": "len(map([0..2000], sha256(string(# + id)))) == 0"}
         self.ask(request)
@@ -150,7 +150,7 @@ class Tap(Case):
         self.wait_for_route(delivered=50000)
         self.stop(running)
 
-    def test_Q07_many_taps_of_binary_messages_do_not_end_an_isolated_route(self):
+    def test_many_taps_of_binary_messages_do_not_end_an_isolated_route(self):
         self.serve({"r": pipeline([], {"null": {}}, isolate=True)})
         self.wait_for_route(state="running")
         requests = [{"at": "input", "count": 1, "max_bytes": 65536} for _ in range(8)]
@@ -176,7 +176,7 @@ class Tap(Case):
             return "`qtyy` was absent" in notices.read_text()
         self.until(is_reported)
 
-    def test_Q07_a_wrong_point_or_condition_is_explained(self):
+    def test_a_wrong_point_or_condition_is_explained(self):
         self.serve({"r": pipeline([DOUBLE | {"name": "double"}])})
         errors = {
             ("--at", "duoble"): '(did you mean "double"?); its points are input (file), steps[0] or double (transform), output (file)',

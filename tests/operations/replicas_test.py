@@ -35,7 +35,7 @@ class Declared(bridge.Case):
         self.assertEqual((done.returncode, "replicas" in done.stderr), (code, bool(text)), done.stderr)
         self.assertIn(text, done.stderr)
 
-    def test_O01_what_only_one_host_may_run_needs_an_exclusive_route(self):
+    def test_what_only_one_host_may_run_needs_an_exclusive_route(self):
         totals = {"key": "${payload:k}", "into": "t", "fields": {"n": "count"}, "consistency": "single_writer"}
         for definition in (
             reading(QUEUE, STORED_WINDOW),
@@ -51,7 +51,7 @@ class Declared(bridge.Case):
                 self.assert_check(definition, 0, "", replicas=1)
                 self.assert_check(definition | {"exclusive": True}, 0, "")
 
-    def test_O01_a_local_store_needs_a_state_server(self):
+    def test_a_local_store_needs_a_state_server(self):
         index = {"association": {"store": "sqlite://index.db?table=t", "reply_queue": "replies"}}
         for definition in (
             reading(output=file("out") | {"steps": [index]}),
@@ -62,7 +62,7 @@ class Declared(bridge.Case):
                 self.assert_check(definition, 2, "the store is a file, which replicas do not share; name a server", state=None)
                 self.assert_check(definition, 0, "")
 
-    def test_O01_an_identity_needs_a_variable(self):
+    def test_an_identity_needs_a_variable(self):
         kafka = {"url": "127.0.0.1:9", "topic": "t", "group_id": "g"}
         for name, code, text in (("a", 2, "on all replicas"), ("${REPLICA:-a}", 0, "")):
             mqtt = {"url": "mqtt://127.0.0.1:9", "client_id": name}
@@ -76,7 +76,7 @@ class Declared(bridge.Case):
                 with self.subTest(definition):
                     self.assert_check(definition, code, text)
 
-    def test_O01_replicas_of_a_queue_keep_no_order(self):
+    def test_replicas_of_a_queue_keep_no_order(self):
         kafka = {"kafka": {"url": "127.0.0.1:9", "topic": "t", "group_id": "g"}}
         for order in ({"require": ["ordered"]}, {"order_by": "${payload:k}"}):
             self.assert_check(reading(**order), 0, "no order between replicas")
@@ -84,14 +84,14 @@ class Declared(bridge.Case):
             self.assert_check(reading(exclusive=True, **order), 0, "")
             self.assert_check(reading(kafka, **order), 0, "")
 
-    def test_O02_local_dead_letters_are_a_warning(self):
+    def test_local_dead_letters_are_a_warning(self):
         self.assert_check(reading(), 0, "lost with its disk", state=None)
 
     def test_a_buffer_may_be_local_but_a_position_may_not(self):
         self.assert_check(reading(output={"disk_buffer": {"path": "buffer", "to": file("out")}}), 0, "")
         self.assert_check(reading(file("in", mode="group_subscribe", group_id="g")), 2, "on_conflict: warn")
 
-    def test_O02_files_need_a_permanent_disk(self):
+    def test_files_need_a_permanent_disk(self):
         replicas = {"count": 1, "on_conflict": "warn", "permanent_paths": [f"{self.folder}/data"]}
         lost = (2, "is lost with its host")
         for name, (code, text) in {"data/q": (0, ""), "data2/q": lost, "data/../q": lost}.items():
@@ -132,7 +132,7 @@ class Undeclared(routes.Case):
         self.drain(source, file("out", format="json"), steps=[{"window": WINDOW | options}])
         return [json.loads(line)["message_id"] for line in self.lines()]
 
-    def test_O01_equal_results_of_different_events_have_different_ids(self):
+    def test_equal_results_of_different_events_have_different_ids(self):
         self.assertNotEqual(self.result_ids([1, 1], is_queued=True, store="a"), self.result_ids([1, 1], is_queued=True, store="b"))
         self.assertNotEqual(self.result_ids([1, 4], store="c"), self.result_ids([2, 3], store="d"))
 
@@ -160,13 +160,13 @@ class Undeclared(routes.Case):
         self.until(lambda: len(set(client_ids())) > 1)
         return client_ids()
 
-    def test_O01_mqtt_outputs_have_their_own_ids_in_edition_2(self):
+    def test_mqtt_outputs_have_their_own_ids_in_edition_2(self):
         self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(edition=2))
 
-    def test_O01_mqtt_outputs_of_declared_replicas_have_their_own_ids(self):
+    def test_mqtt_outputs_of_declared_replicas_have_their_own_ids(self):
         self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(replicas=2))
 
-    def test_O01_an_mqtt_output_of_edition_1_gives_up_a_contested_id(self):
+    def test_an_mqtt_output_of_edition_1_gives_up_a_contested_id(self):
         self.assertEqual(self.connections_of_two_outputs()[0], "mq-bridge-r-out")
 
     def test_a_flapping_link_loses_nothing_if_access_depends_on_the_id(self):

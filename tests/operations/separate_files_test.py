@@ -51,7 +51,7 @@ class SeparateFiles(operations.Case):
         self.assertEqual(list(status.get("refused_files", {})), [f"teams/{name}.json" for name in names])
         self.assertEqual(self.metrics()["mqbridge_last_reload_successful"], 0 if names else 1)
 
-    def test_o13_check_names_the_refused_files_and_shows_the_other_routes(self):
+    def test_check_names_the_refused_files_and_shows_the_other_routes(self):
         self.assertEqual(self.bridge("check", *ARGUMENTS[1:]).returncode, 0)
         self.team("b", {"b": MISSPELT})
         self.team("c", {"c": copying("c", "c1")}, state_dir="elsewhere")
@@ -64,7 +64,7 @@ class SeparateFiles(operations.Case):
         self.assertEqual((report["ok"], len(report["routes"]), faulty), (False, 1, {"teams/b.json", "teams/c.json"}))
         self.assertIn("no argument is a directory", self.bridge("check", "teams/a.json", "--separate-files").stderr)
 
-    def test_o13_a_misspelt_file_keeps_its_last_valid_version_across_a_restart(self):
+    def test_a_misspelt_file_keeps_its_last_valid_version_across_a_restart(self):
         self.start_host()
         self.team("a", {"a": copying("a", "a2")})
         self.team("b", {"b": MISSPELT})
@@ -81,7 +81,7 @@ class SeparateFiles(operations.Case):
         self.assert_flows(b="b2")
         self.assert_refused_files()
 
-    def test_o13_a_copied_file_does_not_take_a_listener_at_a_start(self):
+    def test_a_copied_file_does_not_take_a_listener_at_a_start(self):
         listening = route({"http": {"url": f"127.0.0.1:{servers.free_port()}"}}, {"null": {}})
         self.team("original", {"original": listening})
         self.start_host()
@@ -90,7 +90,7 @@ class SeparateFiles(operations.Case):
         self.assert_refused_files("copy")
         self.wait_for_route("original", state="running")
 
-    def test_o13_a_failing_route_rolls_back_only_its_file(self):
+    def test_a_failing_route_rolls_back_only_its_file(self):
         self.start_host()
         once = route({"static": {"body": "x", "count": 1}}, copying(target="once")["output"])
         self.team("a", {"a": copying("a", "a2"), "once": once})
@@ -106,7 +106,7 @@ class SeparateFiles(operations.Case):
         self.assert_flows(a="a2", b="b1")
         self.assert_refused_files("b")
 
-    def test_o13_a_conflict_refuses_the_file_that_causes_it(self):
+    def test_a_conflict_refuses_the_file_that_causes_it(self):
         self.start_host()
         self.team("a", {"b": copying("a", "a2")})
         self.team("b", {"b": copying("b", "b2")})
@@ -114,7 +114,7 @@ class SeparateFiles(operations.Case):
         self.assert_refused_files("a")
         self.assert_flows(a="a1", b="b2")
 
-    def test_o13_a_route_that_has_lost_its_output_is_refused_also_after_a_restart(self):
+    def test_a_route_that_has_lost_its_output_is_refused_also_after_a_restart(self):
         self.start_host()
         self.team("a", {"a": copying("a", "a2")})
         self.team("b", {"b": {"input": copying("b")["input"]}})
@@ -122,14 +122,14 @@ class SeparateFiles(operations.Case):
         self.restart_host()
         self.assert_flows(a="a2", b="b1")
 
-    def test_o13_a_start_keeps_the_version_that_has_an_output(self):
+    def test_a_start_keeps_the_version_that_has_an_output(self):
         self.assertEqual(self.bridge(*ARGUMENTS, "--drain").returncode, 0)
         self.team("b", {"b": {"input": self.append(["x"], "b")}})
         done = self.bridge(*ARGUMENTS, "--drain")
         self.assertEqual((done.returncode, self.lines("b1")), (1, ["x"]))
         self.assertIn("has no output", done.stderr)
 
-    def test_o13_a_start_keeps_the_version_that_has_a_position(self):
+    def test_a_start_keeps_the_version_that_has_a_position(self):
         definition = {"input": {"file": {"path": "b", "format": "raw", "resume": True}}, "output": copying(target="b1")["output"]}
         self.team("b", {"b": definition}, edition=2)
         self.append(["x"], "b")
@@ -140,7 +140,7 @@ class SeparateFiles(operations.Case):
         self.assertEqual((done.returncode, self.lines("b1")), (1, ["x", "y"]))
         self.assertIn("would abandon", done.stderr)
 
-    def test_o13_a_file_without_a_valid_version_runs_until_a_restart(self):
+    def test_a_file_without_a_valid_version_runs_until_a_restart(self):
         self.write(".env", "TARGET_OF_B=b1\n")
         self.team("b", {"b": copying("b", "${TARGET_OF_B}")})
         self.start_host()
@@ -155,7 +155,7 @@ class SeparateFiles(operations.Case):
         self.reload()
         self.assert_flows(b="b2")
 
-    def test_o13_files_come_and_go_beside_faulty_ones(self):
+    def test_files_come_and_go_beside_faulty_ones(self):
         self.write("teams/c.json", "{")
         self.team("d", {}, state_dir="elsewhere")
         self.start_host()
@@ -167,7 +167,7 @@ class SeparateFiles(operations.Case):
         self.reload(code=1)
         self.assert_flows(a="a1")
 
-    def test_o13_a_drain_reports_a_refused_file_and_a_damaged_record(self):
+    def test_a_drain_reports_a_refused_file_and_a_damaged_record(self):
         self.assertEqual(self.bridge(*ARGUMENTS, "--drain").returncode, 0)
         self.write("state/route-files.json", "[")
         self.team("b", {"b": MISSPELT})
@@ -176,7 +176,7 @@ class SeparateFiles(operations.Case):
         self.assertEqual((done.returncode, self.lines("a1")), (1, ["x"]))
         self.assertIn("route-files.json is damaged", done.stderr)
 
-    def test_o13_the_files_of_the_host_are_not_separate(self):
+    def test_the_files_of_the_host_are_not_separate(self):
         self.write("host.json", "{")
         self.assertEqual(self.bridge(*ARGUMENTS).returncode, 2)
         done = self.bridge("run", "teams/a.json", "--separate-files")

@@ -25,7 +25,7 @@ class Service(operations.Case):
         self.wait_for_route(state="running")
         return running
 
-    def test_N14_check_reads_the_file_or_suggests_it(self):
+    def test_check_reads_the_file_or_suggests_it(self):
         self.write("environment", "TARGET=out\nexport PASSWORD=hunter2\n")
         self.configure({"r": copying(target="${TARGET}")})
         done = self.bridge("check", "routes.json")
@@ -36,7 +36,7 @@ class Service(operations.Case):
         self.assertRegex(done.stderr, "environment:2:1: warning: the line is ignored")
         self.assertNotIn("hunter2", done.stderr)
 
-    def test_N14_a_bad_file_is_one_error_unless_it_is_optional(self):
+    def test_a_bad_file_is_one_error_unless_it_is_optional(self):
         self.configure({"r": copying()})
         self.write("wide", "A\0=\0")
         for command in ("run", "check", "explain"):
@@ -61,7 +61,7 @@ class Service(operations.Case):
         threading.Thread(target=pipe.write_text, args=["#" * (2**20 + 1)], daemon=True).start()
         self.assertIn("pipe: cannot be read: is larger than", self.bridge("check", "routes.json", "--env-file", "pipe").stderr)
 
-    def test_N14_the_syntax_is_that_of_systemd(self):
+    def test_the_syntax_is_that_of_systemd(self):
         values = {"PLAIN": 'two words # and "more"', "EMPTY": "", "SINGLE": "a\\n $HOME\nb", "DOUBLE": 'a\\n "b" \\ $ ${HOME} c',
                   "JOINED": "abc", "CONTINUED": "ab c", "EXPORTED": "unset"}
         self.append([json.dumps(values)])
@@ -69,7 +69,7 @@ class Service(operations.Case):
         done = self.bridge("run", "routes.json", "--drain", "--env-file", TREE / "tests/fuzz/corpus/env_file/syntax")
         self.assertEqual([name for name in values if self.lines(name)], list(values), done.stderr)
 
-    def test_N14_files_alone_define_a_route_and_the_last_wins(self):
+    def test_files_alone_define_a_route_and_the_last_wins(self):
         self.append(["a"])
         self.write("first", "MQB__ROUTES__R__INPUT__FILE__PATH=in\nMQB__ROUTES__R__INPUT__FILE__FORMAT=raw\n"
                             "MQB__ROUTES__R__OUTPUT__FILE__PATH=x\n")
@@ -77,7 +77,7 @@ class Service(operations.Case):
         done = self.bridge("run", "--drain", "--env-file", "first", "--env-file", "second")
         self.assertEqual(self.lines(), ["a"], done.stderr)
 
-    def test_N14_a_reload_replaces_only_inherited_values_that_came_from_the_file(self):
+    def test_a_reload_replaces_only_inherited_values_that_came_from_the_file(self):
         with mock.patch.dict(os.environ, STEM="old", SUFFIX="own"):
             self.serve_with("STEM=old\nSUFFIX=a\n", {"r": copying(target="${STEM}.${SUFFIX}")})
         self.write("environment", "STEM=new\nSUFFIX=b\nFOR_A_LIBRARY=1\n")
@@ -90,7 +90,7 @@ class Service(operations.Case):
         self.write("environment", "")
         self.assertIn("STEM is not set", self.reload(code=2).stderr)
 
-    def test_N14_an_isolated_expression_follows_a_reload_and_a_rollback(self):
+    def test_an_isolated_expression_follows_a_reload_and_a_rollback(self):
         self.append([], "idle")
         definitions = {"r": keeping('kind == env("KIND")') | {"isolate": True}, "other": copying("idle", "${TARGET}")}
         self.serve_with("KIND=a\nTARGET=other\n", definitions)
@@ -104,7 +104,7 @@ class Service(operations.Case):
         self.append(messages)
         self.until(lambda: self.lines() == [messages[2]] * 2)
 
-    def test_N14_watch_notices_the_file(self):
+    def test_watch_notices_the_file(self):
         running = self.serve_with("TARGET=old\n", {"r": copying(target="${TARGET}")}, "--watch")
         self.write("environment", "TARGET=out\n")
         running.wait_for("reloaded")
@@ -119,7 +119,7 @@ class Service(operations.Case):
                            timeout=bridge.PATIENCE, check=False)
         return (self.folder / "journal").read_text()
 
-    def test_N14_lines_have_a_priority_only_in_the_journal(self):
+    def test_lines_have_a_priority_only_in_the_journal(self):
         self.write(".env", "A=1\nA=2\n")
         self.configure({"r": copying(target="in/not-a-directory")})
         for form in ("human", "json"):
@@ -129,13 +129,13 @@ class Service(operations.Case):
             self.assertRegex(self.journal_of("absent.json", "--log-format", form), "(?m)^<3>.*absent.json")
         self.assertNotRegex(self.journal_of("routes.json", stream="1:1"), "(?m)^<")
 
-    def test_N14_a_crash_is_an_error_in_the_journal(self):
+    def test_a_crash_is_an_error_in_the_journal(self):
         self.configure({"r": {"input": file("in"), "output": {"unstable": {"path": "out"}}}})
         for fault, report in [("segfault", "SIGSEGV in plugin unstable"), ("exit", "called exit")]:
             self.write("in", fault + "\n")
             self.assertRegex(self.journal_of("routes.json"), f"(?m)^<3>mqbridge: .*{report}")
 
-    def test_N14_the_status_has_the_route_states(self):
+    def test_the_status_has_the_route_states(self):
         manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
         manager.bind("\0" + self.name)
         manager.settimeout(bridge.PATIENCE)

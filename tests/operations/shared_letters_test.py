@@ -38,7 +38,7 @@ class LifeCycle:
         done = self.bridge("run", "routes.json", "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_O02_filters_edits_and_failed_replays(self):
+    def test_filters_edits_and_failed_replays(self):
         self.refuse(long_lines(300), "other")
         self.refuse(long_lines(2))
         self.assertEqual(self.listed(), list(range(1, 303)))
@@ -57,7 +57,7 @@ class LifeCycle:
         self.assertIn("1 of 2 replayed", self.dlq("replay", "--route", "r", "routes.json", code=1))
         self.assertEqual((self.lines(), self.listed(), self.listed(key="attempts")), (["ok"], [300, 302], [1, 2]))
 
-    def test_O08_a_replay_takes_a_target_route(self):
+    def test_a_replay_takes_a_target_route(self):
         self.refuse(long_lines(4), "old")
         self.refuse(long_lines(1), "renamed")
         self.configure({"renamed": copying("renamed")})
@@ -70,7 +70,7 @@ class LifeCycle:
         self.assertEqual(self.dlq("replay", "--route", "old", "--to-route", "renamed", "--rate", 10), "old: 3 of 3 replayed\n")
         self.assertEqual((self.lines(), self.listed(key="route")), (long_lines(4), ["renamed"]))
 
-    def test_O08_retention_counts_what_it_deletes(self):
+    def test_retention_counts_what_it_deletes(self):
         limits = {"kept": {}, "young": {"max_age": "30d"}, "r": {"max_age": "1s"}}
         for name in limits:
             self.refuse(long_lines(2), name)
@@ -81,7 +81,7 @@ class LifeCycle:
 
 
 class Local(LifeCycle, operations.Case):
-    def test_O08_a_replay_returns_the_space(self):
+    def test_a_replay_returns_the_space(self):
         self.refuse(["x" * 100_000] * 120)
         self.configure({"r": copying("r")})
         self.dlq("replay", "routes.json")
@@ -91,7 +91,7 @@ class Local(LifeCycle, operations.Case):
 
 
 class Shared(LifeCycle, deployment.Case):
-    def test_O02_they_outlive_the_disk_and_any_host_shows_them(self):
+    def test_they_outlive_the_disk_and_any_host_shows_them(self):
         self.refuse(long_lines(20), isolate=True)
         self.assertIn("--state-url", self.bridge("dlq", "list").stderr)
         shutil.rmtree(self.folder / "state")
@@ -103,7 +103,7 @@ class Shared(LifeCycle, deployment.Case):
         left = {table: list(entries.values()) for table, entries in self.stored().items() if table.startswith("letters")}
         self.assertEqual(left, {"letters/counts": [b"0"], "letters/sizes": [b"0"], "letters/sequence": [b"20"]})
 
-    def test_O02_an_outage_pauses_the_route_until_it_is_over(self):
+    def test_an_outage_pauses_the_route_until_it_is_over(self):
         self.serve({"r": copying(max_message_bytes=5)})
         self.append(["ok"])  # the first batch would wait for the server
         self.wait_for_route(delivered=1)
@@ -114,7 +114,7 @@ class Shared(LifeCycle, deployment.Case):
         self.wait_for_route(dead_lettered=1)
         self.assertEqual([self.payload(number) for number in self.listed()], [b"message 0"])
 
-    def test_O02_max_bytes_pauses_the_route_until_a_purge(self):
+    def test_max_bytes_pauses_the_route_until_a_purge(self):
         self.refuse(["x" * 90_000])
         self.append(["y" * 90_000], "r")
         self.serve({"r": copying("r", max_message_bytes=5) | {"dead_letters": {"max_bytes": 100_000}}})
@@ -123,7 +123,7 @@ class Shared(LifeCycle, deployment.Case):
         self.wait_for_route(dead_lettered=1)
         self.assertEqual([self.payload(number) for number in self.listed()], [b"y" * 90_000])
 
-    def test_O02_an_outdated_fence_stops_new_letters_but_any_host_replays(self):
+    def test_an_outdated_fence_stops_new_letters_but_any_host_replays(self):
         def exclusive(target):
             step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl_seconds": 600}}
             return route(with_middlewares(file("in"), step), file(target), exclusive=True)
@@ -148,7 +148,7 @@ class Shared(LifeCycle, deployment.Case):
         self.until(lambda: holder.status("late").get("state") == "paused")
         self.assertEqual(self.listed(), [])
 
-    def test_O02_a_host_that_takes_the_route_ends_the_store_writes_of_a_replay(self):
+    def test_a_host_that_takes_the_route_ends_the_store_writes_of_a_replay(self):
         self.refuse(long_lines(300), input=file("r"))
         self.use_etcd(lease_seconds=60)
         self.append([])
@@ -164,7 +164,7 @@ class Shared(LifeCycle, deployment.Case):
         self.dlq("replay", "routes.json", "--state-dir", "elsewhere")
         self.assertEqual((set(self.lines()), self.listed()), (set(long_lines(300)), []))
 
-    def test_O02_two_processes_do_not_replay_the_same_letters(self):
+    def test_two_processes_do_not_replay_the_same_letters(self):
         self.refuse(long_lines(300))
         self.configure({"r": copying("r", "slow")}, "slow.json")
         self.configure({"r": copying("r")})

@@ -24,7 +24,7 @@ class SlowCalls(operations.Case):
         self.assertTrue(running.wait_for("blocked in unstable.send"), running.text)
         return running
 
-    def test_O06_a_route_that_stops_late_starts_again(self):
+    def test_a_route_that_stops_late_starts_again(self):
         running = self.block()
         self.configure(self.bystander | {"r": copying(target="next")})
         for _ in range(2):
@@ -39,7 +39,7 @@ class SlowCalls(operations.Case):
         self.assertEqual(self.get("/healthz?strict=true").status, 200)
         self.stop(running)
 
-    def test_O06_a_removed_route_that_stops_late_stays_removed(self):
+    def test_a_removed_route_that_stops_late_stays_removed(self):
         running = self.block()
         self.configure(self.bystander)
         self.reload(code=1)
@@ -47,7 +47,7 @@ class SlowCalls(operations.Case):
         self.until(lambda: list(operations.routes_at(self.port)) == ["other"])
         self.stop(running)
 
-    def test_O06_a_route_whose_output_closes_late_starts_again(self):
+    def test_a_route_whose_output_closes_late_starts_again(self):
         self.append(["linger"])
         running = self.serve({"r": route(copying()["input"], {"unstable": {"path": "out"}}, shutdown_timeout_ms=2000)})
         self.wait_for_route(delivered=1)
@@ -57,7 +57,7 @@ class SlowCalls(operations.Case):
         self.wait_for_route(state="running")
         self.stop(running)
 
-    def test_O06_a_drain_with_overlapping_slow_calls_completes(self):
+    def test_a_drain_with_overlapping_slow_calls_completes(self):
         messages = [f"sleep {400 + number * 137 % 400}" for number in range(40)]
         output = file("out") | {"middlewares": [{"unstable_step": {}}]}
         slow = route(self.append(messages), output, concurrency=4, batch_size=1, shutdown_timeout_ms=3000)
@@ -90,7 +90,7 @@ class LargeReloads(operations.Case):
         events = re.findall(r" r\d+: (stopped|\w+ to \w+:)", "\n".join(self.lines("host.log")[earlier:]))
         return "".join("-" if event == "stopped" else "+" for event in events)
 
-    def test_O06_three_reloads_of_all_routes_leave_all_running(self):
+    def test_three_reloads_of_all_routes_leave_all_running(self):
         server = self.enterContext(servers.Nats())
         self.prepare("source", server)
         self.prepare("target", server)

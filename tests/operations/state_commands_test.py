@@ -70,7 +70,7 @@ class Case(operations.Case):
 
 
 class Directory(Case):
-    def test_o11_a_backup_includes_a_store_outside_the_state_directory(self) -> None:
+    def test_a_backup_includes_a_store_outside_the_state_directory(self) -> None:
         self.open_window()
         self.state("backup", "--to", "backup")
         self.state("backup", "--to", "backup", code=2)
@@ -78,7 +78,7 @@ class Directory(Case):
         self.state("restore", "--from", "backup")
         self.assert_whole()
 
-    def test_o11_a_backup_includes_a_queue(self) -> None:
+    def test_a_backup_includes_a_queue(self) -> None:
         queue = {"sled": {"path": "queues"}}
         self.configure({"r": route(self.append(["1", "2"]), queue)})
         self.run_once()
@@ -87,7 +87,7 @@ class Directory(Case):
         self.state("restore", "--from", "backup")
         self.assertEqual(self.received({"sled": {"path": "queues", "read_from_start": True}}), ["1", "2"])
 
-    def test_o11_a_restore_refuses_damage_a_running_host_and_existing_state(self) -> None:
+    def test_a_restore_refuses_damage_a_running_host_and_existing_state(self) -> None:
         self.open_window()
         self.state("backup", "--to", "backup")
         whole = (self.folder / "backup").read_bytes()
@@ -105,17 +105,17 @@ class Directory(Case):
         self.write("out", "")
         self.assert_whole()
 
-    def test_o11_a_vanished_store_is_reported_once(self) -> None:
+    def test_a_vanished_store_is_reported_once(self) -> None:
         self.open_window()
         self.lose("windows")
         self.assertIn(("r", "store", "vanished"), self.listed(code=1))
         self.assertIn('"windows" has vanished', self.run_once())
         self.assertNotIn("vanished", self.run_once())
 
-    def test_o11_state_follows_a_renamed_route(self) -> None:
+    def test_state_follows_a_renamed_route(self) -> None:
         self.follow_rename()
 
-    def test_o11_a_rename_without_a_move_is_reported(self) -> None:
+    def test_a_rename_without_a_move_is_reported(self) -> None:
         self.open_window()
         self.configure({"renamed": COUNTING})
         self.assertIn("--from-route r --to-route renamed", self.run_once())
@@ -124,7 +124,7 @@ class Directory(Case):
         self.state(*RENAME, "--force")
         self.assert_whole("renamed")
 
-    def test_o11_a_rename_that_abandons_a_position_is_refused_or_reported(self) -> None:
+    def test_a_rename_that_abandons_a_position_is_refused_or_reported(self) -> None:
         self.settings = {"edition": 2}
         source = {"path": "in", "format": "lines", "resume": True}
         self.append(["1"])
@@ -154,7 +154,7 @@ class Server(Case, deployment.Case):
         self.settings = self.shared
         self.configure({"r": COUNTING})
 
-    def test_o11_a_local_store_must_be_moved(self) -> None:
+    def test_a_local_store_must_be_moved(self) -> None:
         self.open_local_window()
         self.assertIn("state move --to server", self.run_once(code=2))
         self.assertIn(("r", "store", "not_moved"), self.listed(code=1))
@@ -165,21 +165,21 @@ class Server(Case, deployment.Case):
         self.lose("state", "windows")
         self.assert_whole()
 
-    def test_o11_a_move_from_the_wrong_deployment_is_refused(self) -> None:
+    def test_a_move_from_the_wrong_deployment_is_refused(self) -> None:
         self.open_local_window()
         self.state("move", "--to", "server")
         self.assertIn("(deployment typo)", self.state("move", "--to", "directory", "--state-deployment", "typo", code=1).stderr)
         self.assertIn("only the local directory", self.call("dlq", "list", "--state-dir", "state").stderr)
         self.assert_whole()
 
-    def test_o11_a_running_host_reports_vanished_state(self) -> None:
+    def test_a_running_host_reports_vanished_state(self) -> None:
         self.append([])
         self.add_host("a", {"r": COUNTING})
         self.until(lambda: "hosts" in self.stored())  # a host reads the record before it registers
         self.postgres.sql(f"DELETE FROM mqb_state WHERE deployment = '{self.deployment}' AND table_name = 'host'")
         self.until(lambda: any("has vanished from" in line for line in self.lines("host.log")))
 
-    def test_o11_an_interrupted_move_keeps_hosts_out_and_can_be_repeated(self) -> None:
+    def test_an_interrupted_move_keeps_hosts_out_and_can_be_repeated(self) -> None:
         self.open_local_window()
         letters = self.folder / "state/letters.db"
         with contextlib.closing(sqlite3.connect(letters, isolation_level=None)) as database:
@@ -190,7 +190,7 @@ class Server(Case, deployment.Case):
         self.state("move", "--to", "server")
         self.assert_whole()
 
-    def test_o11_a_backup_beside_a_running_host_restores_a_lost_server(self) -> None:
+    def test_a_backup_beside_a_running_host_restores_a_lost_server(self) -> None:
         self.open_window()
         running = self.serve({"r": COUNTING})
         self.until(lambda: "hosts" in self.stored())
@@ -203,15 +203,15 @@ class Server(Case, deployment.Case):
         self.state("restore", "--from", "backup")
         self.assert_whole()
 
-    def test_o11_state_follows_a_renamed_route(self) -> None:
+    def test_state_follows_a_renamed_route(self) -> None:
         self.follow_rename()
 
-    def test_o11_a_rename_keeps_the_scope_of_exactly_once(self) -> None:
+    def test_a_rename_keeps_the_scope_of_exactly_once(self) -> None:
         table = {"sqlx": {"url": "sqlite://data.db", "table": "t"}}
         self.configure({"renamed": route(self.append([]), table, require=["exactly_once"])})
         self.assertIn('"exactly_once_scope: r"', self.state(*RENAME, code=2).stderr)
 
-    def test_o11_a_parked_queue_neither_replaces_a_newer_one_nor_is_lost(self) -> None:
+    def test_a_parked_queue_neither_replaces_a_newer_one_nor_is_lost(self) -> None:
         reader = {"sled": {"path": "queues", "read_from_start": True}}
         lines = ["1" * 100_000, "2"]
         self.configure({"r": route(self.append(lines[:1]), {"sled": {"path": "queues"}})})
@@ -277,13 +277,13 @@ class Releases(Case, deployment.Case):
         self.round_trip("aggregate.json", "totals")
         self.assertEqual([line["totals"]["sum"] for line in self.output_of("aggregate.json")], [40, 50, 60, 65])
 
-    def test_o11_a78fc15(self) -> None:
+    def test_a78fc15(self) -> None:
         self.move_fixtures_of("a78fc15")
 
-    def test_o11_ee04f1f(self) -> None:
+    def test_ee04f1f(self) -> None:
         self.move_fixtures_of("ee04f1f")
 
-    def test_o11_ee04f1f_checkpoints_of_plugins(self) -> None:
+    def test_ee04f1f_checkpoints_of_plugins(self) -> None:
         """This fixture has only checkpoint files, so the test arranges them as a state directory."""
         self.configure({"r": route(file("in"), file("out"))})
         (self.folder / "state").mkdir(mode=0o700)
@@ -294,7 +294,7 @@ class Releases(Case, deployment.Case):
                 path.write_text(text)
         self.round_trip("routes.json")
 
-    def test_o11_ee04f1f_checkpoint_file(self) -> None:
+    def test_ee04f1f_checkpoint_file(self) -> None:
         fixture = json.loads((OLD_DATA / "checkpoints-ee04f1f.json").read_text())["sqlx"]
         self.write("saved.json", fixture["files"]["saved.json"])
         with contextlib.closing(sqlite3.connect(self.folder / "data.db")) as database:
@@ -305,14 +305,14 @@ class Releases(Case, deployment.Case):
         self.round_trip("routes.json", "saved.json")
         self.assertEqual(self.output_of("routes.json"), [{"id": 3}])
 
-    def test_o11_02685801_queue(self) -> None:
+    def test_02685801_queue(self) -> None:
         self.extract("02685801", "--strip-components=1", "Sqlite.sled_queue")
         queue = {"sled": {"path": "queues", "tree": "é", "delete_after_read": True}}
         self.write("routes.json", json.dumps({"orders": route(queue, file("out", format="normal"))}))
         self.round_trip("routes.json", "queues")
         self.assertEqual([line["payload_base64"] for line in self.output_of("routes.json")], ["AP/+gA=="])
 
-    def test_o11_02685801(self) -> None:
+    def test_02685801(self) -> None:
         self.configure({"orders": route(file("in"), file("out"))})
         self.extract("02685801")
         directories = [path for path in sorted(self.folder.glob("*/state")) if content_of(path)]
@@ -321,7 +321,7 @@ class Releases(Case, deployment.Case):
             with self.subTest(directory.parent.name):
                 self.round_trip("routes.json", directory=str(directory))
 
-    def test_o11_02685801_store(self) -> None:
+    def test_02685801_store(self) -> None:
         self.extract("02685801", "--strip-components=1", "Sqlite.embedded_store")
         seen = {"deduplication": {"store": "store", "key": "${payload:id}", "ttl_seconds": 100 * 365 * 86400}}
         totals = {"aggregate": {"store": "store", "key": "${payload:shop}", "into": "totals", "fields": {"sum": "sum(amount)"}}}

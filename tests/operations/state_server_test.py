@@ -25,7 +25,7 @@ class Server(deployment.Case):
         done = self.bridge("run", "routes.json", "--drain", "--state-dir", f"disk{next(self.hosts)}", *options)
         self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_O02_a_store_outlives_the_disk_also_of_an_isolated_route(self):
+    def test_a_store_outlives_the_disk_also_of_an_isolated_route(self):
         long = secrets.token_hex(3000)
         lines = ["a", "it's \\x00", long + "1", long + "2"]
         self.append(lines)
@@ -35,7 +35,7 @@ class Server(deployment.Case):
         self.assertCountEqual(self.lines(), [*lines, "b"])
         self.assertFalse((self.folder / "seen").exists())
 
-    def test_O02_two_deployments_share_a_server_and_options_override_the_file(self):
+    def test_two_deployments_share_a_server_and_options_override_the_file(self):
         self.append(["a"])
         self.drain_on_new_disk({"r": unique()})
         self.drain_on_new_disk({"r": unique()}, "--state-deployment", "other")
@@ -43,7 +43,7 @@ class Server(deployment.Case):
         self.drain_on_new_disk({"r": unique()}, *self.state_options)
         self.assertEqual(self.lines(), ["a", "a"])
 
-    def test_O02_in_an_outage_only_the_routes_that_need_the_server_wait(self):
+    def test_in_an_outage_only_the_routes_that_need_the_server_wait(self):
         self.append(["a"])
         host = self.add_host("a", {"r": unique(), "plain": route(file("in"), file("plain"))})
         self.until(lambda: self.lines() == self.lines("plain") == ["a"])
@@ -53,7 +53,7 @@ class Server(deployment.Case):
             self.assertNotIn("b", self.lines())
         self.until(lambda: "b" in self.lines())
 
-    def test_O02_a_cursor_that_defers_its_saves_still_saves_the_last_row(self):
+    def test_a_cursor_that_defers_its_saves_still_saves_the_last_row(self):
         self.postgres.sql(f"CREATE TABLE {self.name} (id int PRIMARY KEY)", f"INSERT INTO {self.name} SELECT generate_series(1, 5000)")
         source = self.postgres.table(self.name, cursor_column="id", cursor_id="c", checkpoint_store="embedded://cursors")
         for _ in range(2):
@@ -65,7 +65,7 @@ class Server(deployment.Case):
         proxy.target, proxy.rewrite = self.postgres.port, rewrite
         return self.postgres.url(port=proxy.port) + "?sslmode=disable"
 
-    def test_O02_a_write_may_upload_for_longer_than_a_transaction_may_idle(self):
+    def test_a_write_may_upload_for_longer_than_a_transaction_may_idle(self):
         def delay_claims(piece):
             if b"leased".hex().encode() in piece:
                 time.sleep(6)
@@ -75,7 +75,7 @@ class Server(deployment.Case):
         self.drain_on_new_disk({"r": unique()}, "--state-url", self.proxy_with(delay_claims))
         self.assertEqual(self.lines(), ["a"])
 
-    def test_O02_a_host_that_is_cut_off_within_a_write_loses_its_locks(self):
+    def test_a_host_that_is_cut_off_within_a_write_loses_its_locks(self):
         writers, is_cut_off, has_ended = set(), threading.Event(), threading.Event()
         self.addCleanup(has_ended.set)
 
@@ -106,13 +106,13 @@ class Server(deployment.Case):
         self.assertIn("has lost the lease", host.text)
         self.assertNotIn("b", self.lines())
 
-    def test_O02_a_route_with_an_outdated_fence_cannot_write(self):
+    def test_a_route_with_an_outdated_fence_cannot_write(self):
         self.assert_fenced()
 
-    def test_O02_an_isolated_route_has_the_fence_of_its_host(self):
+    def test_an_isolated_route_has_the_fence_of_its_host(self):
         self.assert_fenced(isolate=True)
 
-    def test_O02_check_connect_tries_the_server_and_hides_the_password(self):
+    def test_check_connect_tries_the_server_and_hides_the_password(self):
         self.configure({"r": route({"static": "x"}, {"null": {}})})
         self.assertIn("state.postgres: connects", self.bridge("check", "routes.json", "--connect").stdout)
         url = self.postgres.url(port=servers.free_port(), user="mqb:hunter22")
@@ -121,7 +121,7 @@ class Server(deployment.Case):
         self.assertIn("state.postgres: does not connect", done.stdout)
         self.assertNotIn("hunter22", done.stdout + done.stderr)
 
-    def test_O02_a_bad_setting_names_its_fix(self):
+    def test_a_bad_setting_names_its_fix(self):
         url = self.postgres.url()
         for setting, text in (
             (url, "must be a map"),
@@ -137,11 +137,11 @@ class Server(deployment.Case):
                 done = self.bridge("check", "routes.json")
                 self.assertEqual((done.returncode, text in done.stderr), (2, True), done.stderr)
 
-    def test_O02_a_route_may_still_be_named_state(self):
+    def test_a_route_may_still_be_named_state(self):
         done = self.bridge("check", self.write("bare.json", json.dumps({"state": unique()})))
         self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_O02_a_reload_does_not_make_the_state_local(self):
+    def test_a_reload_does_not_make_the_state_local(self):
         self.serve({"r": unique()}, "--state-dir", "disk")
         self.until(lambda: self.bridge("status", "--state-dir", "disk").returncode == 0)
         del self.settings["state"]

@@ -62,19 +62,19 @@ class Routes(unittest.TestCase):
     def assert_delivered(self):
         self.assertEqual(self.postgres.sql(f"SELECT square FROM {self.name} ORDER BY 1"), [(1,), (4,), (9,)])
 
-    def test_N10_python_loads_its_own_libraries_later(self):
+    def test_python_loads_its_own_libraries_later(self):
         inside("python packages_app.py")
         self.assert_delivered()
 
-    def test_N10_python_has_loaded_its_own_libraries(self):
+    def test_python_has_loaded_its_own_libraries(self):
         inside("python packages_app.py ssl sqlite3 zlib psycopg2")
         self.assert_delivered()
 
-    def test_N10_node(self):
+    def test_node(self):
         inside("node packages_app.mjs")
         self.assert_delivered()
 
-    def test_N10_a_node_that_exports_openssl(self):
+    def test_a_node_that_exports_openssl(self):
         if run("node", "--print", "String(process.config.variables.node_shared_openssl)") != "false\n":
             self.skipTest("needs an official build of Node on the PATH")
         run("node", "packages_app.mjs")
@@ -82,7 +82,7 @@ class Routes(unittest.TestCase):
 
 
 class Contents(unittest.TestCase):
-    def test_N10_the_program_runs_with_its_plugins(self):
+    def test_the_program_runs_with_its_plugins(self):
         (APP / "in.csv").write_text("name\nAda\n")
         for program in ("mqbridge", "python -m mqbridge", "npx --offline mqbridge"):
             with self.subTest(program):

@@ -104,7 +104,7 @@ class Release(unittest.TestCase):
         self.assertNotEqual(refused.returncode, 0)
         self.assertRegex(refused.stdout + refused.stderr, "certificate|SSL|TLS")
 
-    def test_N05_every_plugin_loads(self):
+    def test_every_plugin_loads(self):
         all_plugins = sorted(path.parent.name for path in ROOT.glob("plugins/*/manifest"))
         for system in self.systems:
             self.assertEqual(list(system.root.glob("usr/bin/*cc")), [])
@@ -114,7 +114,7 @@ class Release(unittest.TestCase):
             self.assertEqual({plugin["name"]: plugin["state"] for plugin in plugins}, states)
             self.assertEqual(system.mqbridge("plugins").stderr, "")
 
-    def test_N05_plugins_of_the_first_release_run_also_in_an_isolated_route(self):
+    def test_plugins_of_the_first_release_run_also_in_an_isolated_route(self):
         options = ["-shared", "-fPIC", "-fvisibility=hidden", f"-I{RELEASED}/include", f"-I{RELEASED}/plugins"]
         run("cc", *options, RELEASED / "plugins/tiny.c", "-o", self.scratch / "libmqb_tiny.so")
         run("c++", "-std=c++20", *options, RELEASED / "plugins/nesting.cpp", "-o", self.scratch / "libmqb_nesting.so")
@@ -124,7 +124,7 @@ class Release(unittest.TestCase):
                 lines = self.received(system, {"nesting": {"from": {"tiny": {"to": 100}}}}, *plugins, isolate=isolate)
                 self.assertEqual(lines, [str(number) for number in range(1, 101)])
 
-    def test_N05_kafka_4_with_scram_over_tls_to_postgresql(self):
+    def test_kafka_4_with_scram_over_tls_to_postgresql(self):
         kafka = servers.Kafka(
             "sasl.enabled.mechanisms=SCRAM-SHA-512\nlistener.name.safe.ssl.client.auth=none\n"
             "listener.name.safe.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
@@ -253,7 +253,7 @@ class Release(unittest.TestCase):
             (system.work / "in").write_text("日本語\n", encoding="shift_jis")
             self.assertEqual(self.received(system, file("in", encoding="shift_jis")), ["日本語"])
 
-    def test_N05_the_image_runs_its_default_command_unprivileged(self):
+    def test_the_image_runs_its_default_command_unprivileged(self):
         self.assertEqual(run(*self.image.enter(), "id"), "uid=999(mqbridge) gid=999(mqbridge) groups=999(mqbridge)\n")
         self.image.routes(r={"input": from_lines(self.image, ["a"]), "output": {"file": {"path": "out", "format": "raw"}}})
         copy_file(self.image.work / "routes.json", self.image.path("/etc/mqbridge/routes.yaml"))

@@ -24,14 +24,14 @@ class Expiry(exchange.Case):
         letter = self.channel.basic_get(self.queue, auto_ack=True)[1]
         return letter.expiration, letter.headers.get("mq_bridge.dlq.original.amqp.expiration")
 
-    def test_O02_a_dead_letter_records_its_expiration_instead_of_keeping_it(self):
+    def test_a_dead_letter_records_its_expiration_instead_of_keeping_it(self):
         self.assertEqual(self.expiration_at(self.destination), (None, "400000"))
 
-    def test_O02_also_behind_a_channel(self):
+    def test_also_behind_a_channel(self):
         channel = {"memory": {"topic": "letters"}}
         self.assertEqual(self.expiration_at(channel, writer={"input": channel, "output": self.destination}), (None, "400000"))
 
-    def test_O02_also_behind_a_file(self):
+    def test_also_behind_a_file(self):
         letters = self.write("letters", "")
         writer = {"input": file(letters, format="json"), "output": self.destination}
         self.assertEqual(self.expiration_at(file(letters, format="json"), writer=writer), (None, "400000"))

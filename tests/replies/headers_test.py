@@ -170,7 +170,7 @@ class Matrix(edition_routes.Case):
         self.until(has_all)
         return messages
 
-    def test_H02_P01_each_receiver_gets_what_each_sender_sent(self):
+    def test_each_receiver_gets_what_each_sender_sent(self):
         ends = self.connect_all(Kafka, Amqp, Amqp1, Nats, Mqtt, Http)
         sent = []
         for end in ends:

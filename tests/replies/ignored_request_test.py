@@ -48,7 +48,7 @@ class OneBroker:
             self.wait(is_served)
         return held
 
-    def test_O07_other_replies_are_sent_at_once(self):
+    def test_other_replies_are_sent_at_once(self):
         self.set_up_brokers(self.broker, self.broker)
         self.answer(self.ignore_one(self.routes()))
         self.wait(self.have_all_replies)
@@ -59,7 +59,7 @@ class OneBroker:
 class OneAcknowledgement(OneBroker):
     """For inputs that acknowledge all their messages together."""
 
-    def test_O07_a_request_that_can_stall_the_input_is_reported(self):
+    def test_a_request_that_can_stall_the_input_is_reported(self):
         self.set_up_brokers(self.broker, self.broker)
         self.start_service()
         self.start_bridge(self.routes(timeout_ms=100))
@@ -88,7 +88,7 @@ class Attempts(Ignoring):
         super().setUp()
         self.set_up_brokers("mqtt", "mqtt")
 
-    def test_O07_an_expired_request_is_not_repeated(self):
+    def test_an_expired_request_is_not_repeated(self):
         self.start_service()
         for count, options in enumerate(({}, {"ordered": True}, {"steps": [{"retry": {"max_attempts": 100}}]}), 1):
             with self.subTest(options):
@@ -103,7 +103,7 @@ class Attempts(Ignoring):
                 self.assertIn("the request has expired", self.dead_letters(self.running)[-1]["error"])
                 self.assertEqual([request.body for request in self.service.poll()], ["late"])
 
-    def test_O07_check_warns_of_unlimited_attempts(self):
+    def test_check_warns_of_unlimited_attempts(self):
         def warns(route):
             result = self.bridge("check", self.write("check.json", json.dumps({"routes": {"r": route}})))
             self.assertEqual(result.returncode, 0, result.stderr)

@@ -37,7 +37,7 @@ class Requesters:
         self.assertEqual(self.stop_bridge()[counter], count)
         self.assert_each_reply_once()
 
-    def test_S01_a_requester_that_has_gone_does_not_block_an_association(self):
+    def test_a_requester_that_has_gone_does_not_block_an_association(self):
         self.start_bridge(manual.association(self.front, self.back, self.name, max_pending=3, when_full="wait"))
         self.leave_before_the_replies(3)
         self.assert_counted("replies", "replies_undeliverable", 3)
@@ -48,7 +48,7 @@ class Requesters:
         self.leave_before_the_replies(1)  # a second request might wait for the batch of the first
         self.assert_counted("requests", "replies_dropped", 1)
 
-    def test_S01_a_returned_message_reaches_each_kind_of_requester(self):
+    def test_a_returned_message_reaches_each_kind_of_requester(self):
         self.start_bridge(manual.association(self.front, self.back, self.name, dynamic_name="unregistered"))
         for style in self.front.clients.STYLES:
             self.add_caller(style).send(unchanged)
@@ -76,10 +76,10 @@ class AbsentService(exchange.Case):
         self.assert_each_reply_once()
         self.assertEqual(self.dead_letters(self.running), [])
 
-    def test_S02_nats_has_no_responders(self):
+    def test_nats_has_no_responders(self):
         self.assert_returned_until_it_starts("nats")
 
-    def test_S02_mqtt_has_no_subscribers(self):
+    def test_mqtt_has_no_subscribers(self):
         self.assert_returned_until_it_starts("mqtt")
 
     def test_request_reply_gives_up_a_request_without_a_reply(self):
@@ -95,7 +95,7 @@ class AbsentService(exchange.Case):
 
 
 class Example(exchange.Case):
-    def test_S01_ordinary_rabbitmq_requesters_get_their_replies(self):
+    def test_ordinary_rabbitmq_requesters_get_their_replies(self):
         self.set_up_brokers("amqp", "kafka")
         self.back.declare(self.name)
         self.start_service(self.name)

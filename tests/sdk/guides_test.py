@@ -34,17 +34,17 @@ def unindented(text):
 
 
 class Guides(bridge.Case):
-    def test_U41_the_guide_contains_every_file_of_the_example_exactly(self):
+    def test_the_guide_contains_every_file_of_the_example_exactly(self):
         self.assertEqual({file.name for file in EXAMPLE.iterdir() if file.is_file()},
                          {"CMakeLists.txt", "conformance.json", "plugin.cpp", "routes.yaml"})
         for file in filter(pathlib.Path.is_file, EXAMPLE.iterdir()):
             parts = [text for name, text in quotations(GUIDE) if TREE / name == file]
             self.assertEqual("\n".join(parts), file.read_text(), file)
 
-    def test_Q14_the_guide_contains_the_whole_input_with_acknowledgements(self):
+    def test_the_guide_contains_the_whole_input_with_acknowledgements(self):
         self.assertIn((INBOX / "plugin.cpp").read_text(), GUIDE)
 
-    def test_U40_the_guide_lists_every_capability_with_a_default(self):
+    def test_the_guide_lists_every_capability_with_a_default(self):
         header = (TREE / "sdk/include/mqb/sdk/promises.hpp").read_text()
         methods = set(re.findall(r"promises& (\w+)\(", header)) - {"set", "clear"}
         section = GUIDE.partition("## Declare capabilities")[2].partition("\n## ")[0]
@@ -52,13 +52,13 @@ class Guides(bridge.Case):
         self.assertEqual(set(defaults), methods)
         self.assertEqual((defaults["acknowledges"], defaults["unconfirmed"]), ("At most once", "**At least once**"))
 
-    def test_U40_the_generated_plugin_shows_the_choice_of_guarantee(self):
+    def test_the_generated_plugin_shows_the_choice_of_guarantee(self):
         self.assertEqual(self.bridge("new", "plugin", "demo").returncode, 0)
         for name in ("plugin.cpp", "README.md"):
             text = (self.folder / "demo" / name).read_text()
             self.assertRegex(text, r"(?s)acknowledges\(.*unconfirmed\(\)")
 
-    def test_U40_conformance_reports_the_default_guarantee_of_a_publisher_in_every_format(self):
+    def test_conformance_reports_the_default_guarantee_of_a_publisher_in_every_format(self):
         self.write("conformance.json", json.dumps({"endpoint": "file", "sides": ["publisher"], "config": {"path": "${SCRATCH}/out"}}))
         command = ["conformance", bridge.PLUGINS / "libmqb_file.so", "--config", "conformance.json", "--case", "promises_pure"]
         line = r"claim   file publisher: at least once \(the default: .* declare UNCONFIRMED\)"
@@ -126,14 +126,14 @@ class Examples(bridge.Case):
         self.assertEqual(done.returncode, 1, done.stdout)
         return done.stdout
 
-    def test_U40_it_conforms_and_claims_at_most_once(self):
+    def test_it_conforms_and_claims_at_most_once(self):
         report = self.follow("conformance")
         self.assertIn(block("output: claims"), report)
         self.assertNotIn("hint:", report)
         for case in ("receive", "receive_cancel", "drain_end", "send", "round_trip", "round_trip_large"):
             self.assertRegex(report, rf"(?m)^pass +udp/{case} ")
 
-    def test_U40_a_route_to_it_is_at_most_once(self):
+    def test_a_route_to_it_is_at_most_once(self):
         route = {"input": {"file": {"path": "in"}}, "output": {"udp": {"address": f"127.0.0.1:{self.port}"}}}
         self.write("in", "")
         self.write("routes.json", json.dumps({"r": route}))
@@ -143,7 +143,7 @@ class Examples(bridge.Case):
         done = self.bridge("check", "--strict", self.project / "routes.yaml", "--plugin", self.library)
         self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_Q14_the_inbox_deletes_exactly_the_acknowledged_jobs(self):
+    def test_the_inbox_deletes_exactly_the_acknowledged_jobs(self):
         shutil.copytree(INBOX, self.folder, dirs_exist_ok=True)
         jobs = self.folder / "jobs"
         self.assertEqual(self.follow("inbox", self.folder).splitlines()[-1], "hello")
@@ -171,13 +171,13 @@ class Examples(bridge.Case):
             self.assertNotEqual(done.returncode, 0)
             self.assertIn("expected an IPv4 address and a port", done.stdout + done.stderr)
 
-    def test_U41_a_failure_names_the_missing_quirk(self):
+    def test_a_failure_names_the_missing_quirk(self):
         self.assertIn(block("output: failure"), self.failure_without("max_payload", "round_trip_large"))
         for quirk, case in [("keeps_metadata", "round_trip_metadata"), ("consumer_first", "receive"), ("consumer_first", "drain_end")]:
             [result] = json.loads(self.failure_without(quirk, case, "--json"))["cases"]
             self.assertRegex(result["hint"], f'^set the quirk "{quirk}"', result)
 
-    def test_U41_it_runs_from_the_plugin_directory(self):
+    def test_it_runs_from_the_plugin_directory(self):
         self.assertIn(f"{self.home}/.local/share/mqbridge/plugins/libmqb_udp.so", self.follow("install"))
         with subprocess.Popen(["bash", "-c", "exec " + block("step: run")], cwd=self.project, env=self.environment) as host:
             try:

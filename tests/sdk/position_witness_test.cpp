@@ -74,7 +74,7 @@ std::vector<marked_target> deliver_shuffled(marking_output& output, const marked
 
 }  // namespace
 
-TEST_CASE("X01: a target that is restored to any commit gets each wanted message once, and only a loss is a gap") {
+TEST_CASE("a target that is restored to any commit gets each wanted message once, and only a loss is a gap") {
     constexpr std::uint64_t begin = 100;
     constexpr std::uint64_t end = 450;
     for (unsigned seed = 0; seed < 40; ++seed) {
@@ -102,7 +102,7 @@ TEST_CASE("X01: a target that is restored to any commit gets each wanted message
     }
 }
 
-TEST_CASE("X01: a second restore during the repair is noticed on the same connection") {
+TEST_CASE("a second restore during the repair is noticed on the same connection") {
     for (const bool has_repaired : {false, true}) {
         marked_target target;
         marking_output output(target, has_repaired ? "during repair" : "before repair");
@@ -122,7 +122,7 @@ TEST_CASE("X01: a second restore during the repair is noticed on the same connec
     }
 }
 
-TEST_CASE("X01: a duplicate from the backup does not hide a second restore of it") {
+TEST_CASE("a duplicate from the backup does not hide a second restore of it") {
     marked_target target;
     marking_output output(target, "duplicate");
     output.commit(1, 0);
@@ -138,7 +138,7 @@ TEST_CASE("X01: a duplicate from the backup does not hide a second restore of it
     CHECK_THROWS_AS(output.commit(4, 3), sdk::failure);
 }
 
-TEST_CASE("X01: a lost part of a message is a gap, also for the next instance") {
+TEST_CASE("a lost part of a message is a gap, also for the next instance") {
     marked_target target;
     marking_output output(target, "parts");
     output.commit(5, 4, "hash0000");
@@ -149,7 +149,7 @@ TEST_CASE("X01: a lost part of a message is a gap, also for the next instance") 
     CHECK(marking_output(target, "parts").start().gaps == std::vector<sdk::position_gap>{{"log", "1", 4, 5}});
 }
 
-TEST_CASE("X01: the floor of a replica that has reconnected does not pass another one's loss, and any other is an obstacle") {
+TEST_CASE("the floor of a replica that has reconnected does not pass another one's loss, and any other is an obstacle") {
     for (const bool reconnects : {true, false}) {
         marked_target target;
         marking_output first(target, "replicas");
@@ -168,7 +168,7 @@ TEST_CASE("X01: the floor of a replica that has reconnected does not pass anothe
     }
 }
 
-TEST_CASE("X01: a carried mark counts for the same output, unless its loss is accepted") {
+TEST_CASE("a carried mark counts for the same output, unless its loss is accepted") {
     marked_target target;
     marking_output output(target, "carried");
     output.commit(8, 0);
@@ -187,7 +187,7 @@ TEST_CASE("a report keeps any bytes, and a damaged one is refused") {
         CHECK(!sdk::decode_report(text));
 }
 
-TEST_CASE("X08: a stamp's source leaves out its reader, although both can contain slashes") {
+TEST_CASE("a stamp's source leaves out its reader, although both can contain slashes") {
     sdk::stamp stamp = sdk::position_stamp("log:a/b/group/1", "", 0, 1, 0);
     CHECK(sdk::source_of(stamp).size() == stamp.log.size());
     stamp.flags = sdk::reader_flags("log:a/b");

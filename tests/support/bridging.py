@@ -22,20 +22,20 @@ class Destinations:
         """The input for the destination that the template yields for this value."""
         return self.prepare(f"{self.name}_{value}")[0]
 
-    def test_F01_each_message_goes_to_the_destination_of_its_template(self):
+    def test_each_message_goes_to_the_destination_of_its_template(self):
         web, db = map(self.prepare_destination, ("web", "db"))
         lines = orders("web", "db", "web")
         self.send(lines, self.templated_output())
         self.assertEqual((sorted(self.received(web)), self.received(db)), ([lines[0], lines[2]], [lines[1]]))
 
-    def test_F01_a_message_without_a_valid_destination_is_dead_lettered_alone(self):
+    def test_a_message_without_a_valid_destination_is_dead_lettered_alone(self):
         web = self.prepare_destination("web")
         bad = [*orders(None, "", "a\nb", "a\0b", "x" * 70000, *self.forbidden_values), "no JSON"]
         good = orders("web", "web")
         running = self.send([good[0], *bad, good[1]], self.templated_output())
         self.assertEqual((len(self.dead_letters(running)), sorted(self.received(web))), (len(bad), good))
 
-    def test_F01_an_input_refuses_a_template(self):
+    def test_an_input_refuses_a_template(self):
         endpoint = self.server.input(self.name)
         field = next(name for name in ("topic", "subject", "queue", "collection", "table", "stream") if name in endpoint[self.server.type])
         self.assert_refused([("input", {field: "${payload:app}"}, "templates are supported only on outputs")])
@@ -45,7 +45,7 @@ class Maintenance:
     def server_list(self, *ports):
         return ",".join(self.server.url(port=port) for port in ports)
 
-    def test_F07_a_route_uses_the_server_that_is_up_at_its_start_and_after_a_lost_connection(self):
+    def test_a_route_uses_the_server_that_is_up_at_its_start_and_after_a_lost_connection(self):
         source, _ = self.prepare()
         second = self.enterContext(proxy.Proxy())
         with proxy.Proxy() as first:

@@ -67,7 +67,7 @@ class Database(Served, bridging.Destinations):
     """For a server with users, and a list of them in `url`."""
 
     server_list = bridging.Maintenance.server_list
-    test_failover = bridging.Maintenance.test_F07_a_route_uses_the_server_that_is_up_at_its_start_and_after_a_lost_connection
+    test_failover = bridging.Maintenance.test_a_route_uses_the_server_that_is_up_at_its_start_and_after_a_lost_connection
 
     def test_tls_verifies_the_server_and_no_output_shows_the_password(self):
         self.server = server = self.enterContext(type(self.server)(is_secure=True))

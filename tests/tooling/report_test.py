@@ -48,7 +48,7 @@ class Report(unittest.TestCase):
         self.assertIn("| 1,230,000 |", page)
         self.assertNotIn("7,770", page)
 
-    def test_O05_costs_of_many_routes_have_their_own_table(self):
+    def test_costs_of_many_routes_have_their_own_table(self):
         rounds = {"mqbridge": [{"core_percent": 1.26, "resident_mib": 99.7, "failed_routes": 4}], "a": [], "b": [{"capped_mib": 4096}]}
         costs = json.dumps({"table": "many_routes", "work": "idle", "machine": "2 cores", "rounds": rounds})
         page = self.generate(row("w", [2], [1]), costs)

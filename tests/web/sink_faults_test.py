@@ -70,10 +70,10 @@ class Faults:
     def test_throttling_and_a_refused_login_do_not_use_up_deliveries(self):
         self.deliver(self.output(self.serve([refusal(429), refusal(401)])), max_deliveries=1)
 
-    def test_Y03_with_wait_in_outage_cut_connections_use_no_attempts(self):
+    def test_with_wait_in_outage_cut_connections_use_no_attempts(self):
         self.deliver(self.output(self.serve([disconnect] * 4), wait_in_outage=True), max_deliveries=1)
 
-    def test_Y13_a_list_of_servers_fails_over(self):
+    def test_a_list_of_servers_fails_over(self):
         closed = self.enterContext(socket.socket())
         closed.bind(("127.0.0.1", 0))
         down = f"http://127.0.0.1:{closed.getsockname()[1]}"
@@ -135,7 +135,7 @@ class Faults:
 class Isolation:
     """For outputs whose server does not say which message has made a request fail."""
 
-    def test_Y03_only_the_message_that_fails_its_requests_uses_attempts(self):
+    def test_only_the_message_that_fails_its_requests_uses_attempts(self):
         for status, bad in ((500, 7), (503, 7), (503, 0)):
             with self.subTest(status=status, bad=bad):
                 url = self.serve(itertools.repeat(self.refuse_document(status, bad)))

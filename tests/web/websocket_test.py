@@ -79,7 +79,7 @@ class Server(Case):
         self.assertEqual(link.close_code, 1001)
         self.assertIn("at most once", running.text)
 
-    def test_W04_W17_handshake_headers_neither_leak_nor_control_an_output(self):
+    def test_handshake_headers_neither_leak_nor_control_an_output(self):
         for options, jwt in (({}, None), ({"keep_names": ["jwt"]}, "kept")):
             self.write("out", "")
             running = self.listen(envelopes(), **options)
@@ -91,11 +91,11 @@ class Server(Case):
             self.assertNotIn("S3cr3t", self.lines()[0])
             self.assertEqual([metadata.get(key) for key in ("ws_header.jwt", "ws_header.timestamp", "timestamp")], [jwt, "1", None])
 
-    def test_W05_an_empty_password_matches_no_handshake(self):
+    def test_an_empty_password_matches_no_handshake(self):
         self.listen(basic_auth=["u", ""])
         self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Basic dTo="})
 
-    def test_S03_nothing_is_read_for_a_client_that_has_gone(self):
+    def test_nothing_is_read_for_a_client_that_has_gone(self):
         running = self.listen({"reader": self.append([])})
         link = self.dial()
         self.wait(lambda: link.send("next"))
@@ -121,7 +121,7 @@ class Server(Case):
         for message in ("", b"", "ü" * 70000, os.urandom(5 << 20)):
             self.assertTrue(self.ask(links[0], message) == message)
 
-    def test_G09_the_path_may_be_a_pattern(self):
+    def test_the_path_may_be_a_pattern(self):
         self.listen(path="/rooms/*")
         self.assertEqual(self.ask(self.dial("/rooms/7?q"), "x"), "x")
         with self.assertRaisesRegex(websockets.InvalidStatusCode, "404"):
@@ -241,14 +241,14 @@ class Client(Case):
         self.assertGreaterEqual(len(seen), 498)
         self.until(lambda: len(seen) == 500)
 
-    def test_W16_a_message_that_is_too_large_is_the_only_one_that_fails(self):
+    def test_a_message_that_is_too_large_is_the_only_one_that_fails(self):
         self.collect(max_size=32 << 10)
         running = self.send([*numbers(5), "x" * 40000, *numbers(100, 5)], self.remote())
         self.assertEqual(["code 1009" in letter["error"] for letter in self.dead_letters(running)], [True])
         self.until(lambda: len(self.seen) >= 105)
         self.assertEqual((self.seen, running.ledgers()["r"]["delivered"]), (numbers(105), 105))
 
-    def test_W16_a_late_rejection_does_not_blame_the_next_message(self):
+    def test_a_late_rejection_does_not_blame_the_next_message(self):
         seen = []
 
         async def handler(link):
@@ -276,7 +276,7 @@ class Client(Case):
         self.stop(running)
         self.assertEqual(self.dead_letters(running), [])
 
-    def test_W16_without_pongs_a_failed_confirmation_fails_the_drain(self):
+    def test_without_pongs_a_failed_confirmation_fails_the_drain(self):
         self.collect(max_size=100)
         running = self.send(["1", "x" * 200], self.remote(wait_for_pong=False), code=1)
         self.assertIn("the last messages may not have arrived", running.text)

@@ -85,7 +85,7 @@ TEST_CASE("a pool that has no free thread does not block the route, and its help
     CHECK(helped == 0);
 }
 
-TEST_CASE("O12: instances are created only for shared batches, up to one for each core or until that fails") {
+TEST_CASE("instances are created only for shared batches, up to one for each core or until that fails") {
     for (const int available : {0, 5, 100}) {
         std::atomic<int> calls{0};
         int created = 0;
@@ -103,7 +103,7 @@ TEST_CASE("O12: instances are created only for shared batches, up to one for eac
     }
 }
 
-TEST_CASE("O12: the workers of a batch follow its expected cost") {
+TEST_CASE("the workers of a batch follow its expected cost") {
     boost::asio::io_context pool;
     work_sharing sharing(pool.get_executor(), 64);
     CHECK(sharing.useful_workers(1000) == 1);

@@ -105,7 +105,7 @@ TEST_CASE("a default can depend on a branch of the other side, and a capture is 
     CHECK_FALSE(plan_route(2, "broker: {url: db}", "ordered: false, output: {sink: {}}").routes.at(0).definition.keep_order);
 }
 
-TEST_CASE("Q09 reading the origin turns source_metadata on in edition 2, and warns in edition 1") {
+TEST_CASE("reading the origin turns source_metadata on in edition 2, and warns in edition 1") {
     const std::string rest = "output: {sink: {header: mqb.src.topic}}";
     CHECK(boost::json::parse(input_options_of(plan_route(2, "broker: {}", rest))).at("source_metadata") == true);
     CHECK(plan_route(1, "broker: {}", rest).lines.at(0).starts_with("routes.r.input.broker.source_metadata: is not set"));

@@ -43,7 +43,7 @@ class Check(Case):
         self.assertEqual((report["ok"], [len(end["warnings"]) for end in report["connects"]]), (False, [0, 1]))
         self.assertEqual(self.check(file("missing"), file("out"), "--connect", "--strict").returncode, 1)
 
-    def test_N12_the_locks_of_the_running_host_are_no_failure_but_foreign_ones_are(self):
+    def test_the_locks_of_the_running_host_are_no_failure_but_foreign_ones_are(self):
         spool = {"dir_spool": {"path": "spool"}}
         definitions = {
             "r": route(copying()["input"], {"fanout": [spool, file("out")]}, require=["at_least_once", "ordered"]),
@@ -61,7 +61,7 @@ class Check(Case):
         self.configure(definitions)
         self.assertRegex(self.bridge("check", "--connect", "routes.json").stdout, "r: output.fanout: does not connect: .*nowhere/out")
 
-    def test_N01_a_limit_is_named_and_is_no_warning(self):
+    def test_a_limit_is_named_and_is_no_warning(self):
         target = {"nats": {"url": "nats://127.0.0.1:1", "stream": "s", "subject": "s.a", "stream_max_messages": 50}}
         done = self.check(self.listener, target, "--strict")
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -73,17 +73,17 @@ class Check(Case):
         for source in ({"memory": {"topic": "t"}}, {"stream_buffer": {"topic": "t", "correlation_id": "c"}}):
             self.assertRegex(self.check(source, file("out")).stdout, r"\nr: limit: input\.\w+: .*lost in a crash")
 
-    def test_N12_the_verdict_is_last(self):
+    def test_the_verdict_is_last(self):
         done = self.check(file("missing"), file("out"), "--connect")
         self.assertNotIn("ok", done.stdout.splitlines())
         self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), (1, "failed: 1 of 2 connections"))
 
-    def test_N12_what_is_created_is_reported(self):
+    def test_what_is_created_is_reported(self):
         target = self.enterContext(servers.Nats()).output(self.name)
         self.assertRegex(self.check({"static": "x"}, target, "--connect").stdout, f"r: output.nats: connects; created .*{self.name}")
         self.assertEqual(json.loads(self.check({"static": "x"}, target, "--connect", "--json").stdout)["connects"][1]["created"], [])
 
-    def test_N12_the_port_of_the_running_host_is_no_failure_but_a_foreign_one_is(self):
+    def test_the_port_of_the_running_host_is_no_failure_but_a_foreign_one_is(self):
         with socket.create_server(("127.0.0.1", self.hook_port)):
             self.serve({"r": route(self.listener, {"null": {}})})
             self.configure({"r": route(self.listener, {"null": {}}, startup_timeout_ms=500)}, "impatient.json")
@@ -95,7 +95,7 @@ class Check(Case):
 
 
 class Readiness(Case):
-    def test_N11_the_strict_form_follows_the_routes_that_listen(self):
+    def test_the_strict_form_follows_the_routes_that_listen(self):
         self.assertIn(f"readinessPath: {STRICT}\n", (operations.TREE / "packaging/helm/mqbridge/values.yaml").read_text())
         self.serve({"r": route(self.listener, {"null": {}}), "load": copying("missing")})
         self.wait_for_route(state="running")
@@ -112,7 +112,7 @@ class Readiness(Case):
 
 
 class Credentials(Case):
-    def test_W10_the_admin_token_follows_its_file(self):
+    def test_the_admin_token_follows_its_file(self):
         def statuses():
             return [self.get("/api/letters?route=r", {"Authorization": f"Bearer {token}"}).status for token in (TOKEN, TOKEN.upper(), "")]
 
@@ -127,7 +127,7 @@ class Credentials(Case):
         self.assertEqual(statuses(), [401, 200, 401])
         self.assertTrue(running.wait_for("the previous admin.token stays valid"))
 
-    def test_W04_dead_letters_and_taps_mask_the_credentials_of_callers(self):
+    def test_dead_letters_and_taps_mask_the_credentials_of_callers(self):
         def post():
             headers = dict.fromkeys(("Authorization", "Cookie", "api_key", "X-Functions-Key"), "hush")
             headers |= {"Referer": "http://localhost/?page=2&access_token=hush", "Idempotency-Key": "visible"}

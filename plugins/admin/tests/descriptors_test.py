@@ -43,19 +43,19 @@ class Descriptors(operations.Case):
             self.assertTrue(running.wait_for("new connections must wait"))
             yield
 
-    def test_O05_the_soft_limit_is_raised(self):
+    def test_the_soft_limit_is_raised(self):
         names = [f"r{number}" for number in range(40)]
         self.append(["x"])
         running = self.serve_within(64, 1024, {name: route(file("in"), file(name)) for name in names})
         self.until(lambda: running.wait_a_moment() and self.lines(*names) == ["x"] * len(names))
         self.assertNotIn("open files", running.text)
 
-    def test_O05_a_low_hard_limit_is_reported_with_the_needed_one(self):
+    def test_a_low_hard_limit_is_reported_with_the_needed_one(self):
         definitions = {f"r{number}": route(file("in"), file(f"out{number}")) for number in range(100)}
         running = self.serve_within(128, 128, {"idle": IDLE, **definitions})
         self.assertTrue(running.wait_for("the limit of 128 open files is too low for 101 routes; raise it to 2120 "))
 
-    def test_O05_operators_and_systemd_are_served_without_free_descriptors(self):
+    def test_operators_and_systemd_are_served_without_free_descriptors(self):
         manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
         manager.bind("\0" + self.name)
         manager.settimeout(bridge.PATIENCE)
@@ -69,7 +69,7 @@ class Descriptors(operations.Case):
             self.assertEqual(self.bridge("pause", "idle").returncode, 0)
             self.until(lambda: b"1 paused" in manager.recv(200))
 
-    def test_O05_a_reload_without_descriptors_does_not_call_the_file_truncated(self):
+    def test_a_reload_without_descriptors_does_not_call_the_file_truncated(self):
         running = self.start("run", self.write("routes.yaml", json.dumps({"idle": IDLE}) + "\n"), "--reload-on-sighup")
         self.assertTrue(running.wait_for("idle: memory to null"))
         self.until(lambda: self.bridge("status", "routes.yaml").returncode == 0)
@@ -80,7 +80,7 @@ class Descriptors(operations.Case):
         resource.prlimit(running.process.pid, resource.RLIMIT_NOFILE, limits)
         self.assertIn("routes.yaml: cannot be read: Too many open files", running.text)
 
-    def test_O05_a_route_that_lacked_descriptors_at_its_start_recovers(self):
+    def test_a_route_that_lacked_descriptors_at_its_start_recovers(self):
         (self.folder / "out").mkdir()
         running = self.serve_with_door(r=route(listener(servers.free_port()), file("out")))
         self.assertTrue(running.wait_for("r: not restarted, because it has never connected"))

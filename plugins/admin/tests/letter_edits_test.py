@@ -34,7 +34,7 @@ class Case(operations.Case):
 
 
 class CommandLine(Case):
-    def test_N13_edits_keep_the_original_and_can_be_undone(self):
+    def test_edits_keep_the_original_and_can_be_undone(self):
         self.refuse("too long", "another one")
         before = self.rows("SELECT * FROM letters, totals")
         (self.folder / "binary").write_bytes(b"\xff\x00\n")
@@ -51,7 +51,7 @@ class CommandLine(Case):
         self.assertEqual(self.rows("SELECT taken FROM totals"), self.rows("SELECT taken FROM letters"))
         self.assertEqual(self.rows("PRAGMA user_version"), [(1,)])
 
-    def test_N13_the_editor_and_bad_input(self):
+    def test_the_editor_and_bad_input(self):
         self.refuse("too long")
         self.assertIn("no dead letter 9", self.dlq("edit", 9, "--payload", "x", code=1))
         self.assertIn("needs a terminal", self.dlq("edit", 1, code=2))
@@ -88,7 +88,7 @@ class CommandLine(Case):
             self.assertEqual([letter["id"] for letter in json.loads(self.dlq("list", "--search", "RARE", "--json", *options))], expected)
         self.assertEqual(self.dlq("list", "--search", "absent"), "no dead letters\n")
 
-    def test_N13_an_unparsable_record_is_replayed_once_it_is_edited(self):
+    def test_an_unparsable_record_is_replayed_once_it_is_edited(self):
         self.write("in.csv", 'a,b\n1,"2\n')
         self.configure({"r": route(file("in.csv", format="csv"), file("out"))})
         self.bridge("run", "routes.json", "--drain")
@@ -105,7 +105,7 @@ class Http(Case):
     def read(self, path):
         return json.loads(self.get(f"/api/{path}", AUTHORIZED).text)
 
-    def test_N13_refused_requests_change_nothing(self):
+    def test_refused_requests_change_nothing(self):
         self.refuse("too long")
         for path in ("edit?id=1", "restore?id=1", "delete?route=r&id=1"):
             self.assertEqual(self.post(path, "x", {}), 401)
@@ -131,7 +131,7 @@ class Http(Case):
         self.assertEqual(self.read("letters?route=r&serach=x")["ignored_parameters"], ["serach"])
         self.assertEqual(self.post("replay?route=r&_=1700000000"), 200)
 
-    def test_N13_masked_and_truncated_previews_are_not_editable(self):
+    def test_masked_and_truncated_previews_are_not_editable(self):
         self.refuse(f"with {TOKEN}")
         self.assertFalse(self.read("letter?id=1")["editable"])
         self.assertEqual(self.read(f"letters?route=r&search={TOKEN[:9]}")["letters"], [])
@@ -142,7 +142,7 @@ class Http(Case):
         self.assertEqual(self.post("restore?id=1"), 200)
         self.assertEqual(self.payload(), f"with {TOKEN}".encode())
 
-    def test_N13_errors_that_quote_different_values_form_one_group(self):
+    def test_errors_that_quote_different_values_form_one_group(self):
         forms = (
             'invalid input syntax for type numeric: "{}" (SQLSTATE 22P02)',
             'is not UTF-8: "{}"',
@@ -156,7 +156,7 @@ class Http(Case):
         self.until(lambda: list(self.read("groups?route=r")["groups"].values()) == [2, 2, 2, 2])
         self.assertIn("UTF-8", str(self.read("groups?route=r")))
 
-    def test_N13_searches_and_groups_span_pages(self):
+    def test_searches_and_groups_span_pages(self):
         self.refuse(*(f"order {n} {'odd' if n % 2 else 'even'}" for n in range(1, 301)))
         ids, page = [], {"more": True, "next": 0}
         while page["more"]:

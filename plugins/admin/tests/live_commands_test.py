@@ -30,7 +30,7 @@ class Top(operations.Case):
         self.assertRegex(busy["p99"], r"\A<[\d.]+m?s\Z")
         self.assertEqual(len(self.bridge("top", "idle", "--count", "1", "--interval", "0.1").stdout.strip().splitlines()), 3)
 
-    def test_N13_columns_and_the_cause_fit_the_terminal(self):
+    def test_columns_and_the_cause_fit_the_terminal(self):
         self.serve({"orders-from-the-webhook": copying("missing-file"), "é" * 60: copying(target="other")})
         self.wait_for_route("orders-from-the-webhook", state="reconnecting")
         ours, theirs = pty.openpty()

@@ -119,7 +119,7 @@ class Page(operations.Case):
         editor.send_keys(payload)
         self.click("#save-replay")
 
-    def test_Q13_the_diagram_wraps_and_has_counts_and_the_guarantee(self):
+    def test_the_diagram_wraps_and_has_counts_and_the_guarantee(self):
         self.serve_orders()
         self.open()
         expected = {
@@ -138,7 +138,7 @@ class Page(operations.Case):
         self.use_phone()
         self.assertEqual(self.browser.execute_script(overflowing), [])
 
-    def test_Q13_the_page_opens_with_history_and_calls_a_route_idle(self):
+    def test_the_page_opens_with_history_and_calls_a_route_idle(self):
         self.append(["x"])
         self.serve({"r": copying(), "quiet": route({"memory": {"topic": "t"}}, {"null": {}})})
         self.wait_for_route(delivered=1)
@@ -149,7 +149,7 @@ class Page(operations.Case):
         self.wait_for_text("#limit", "Idle: the route is waiting for messages.")
         self.assertEqual((self.texts("[aria-selected=true] .rate"), self.texts(".limit")), (["idle"], []))
 
-    def test_Q13_samples_need_the_token_and_stay_text(self):
+    def test_samples_need_the_token_and_stay_text(self):
         self.serve_orders()
         self.open()
         self.click("[data-path='steps[8]']")
@@ -170,7 +170,7 @@ class Page(operations.Case):
         self.wait_for_text("#sample-list li")
         self.assertEqual(self.browser.switch_to.active_element.get_attribute("data-path"), "steps[8]")
 
-    def test_Q13_a_step_leads_to_its_dead_letters(self):
+    def test_a_step_leads_to_its_dead_letters(self):
         self.append(["no JSON"])
         self.serve_orders()
         self.open()
@@ -181,7 +181,7 @@ class Page(operations.Case):
         self.activate("Dead letters of this step")
         self.wait_for_text("#letters td:nth-child(3)", "total")
 
-    def test_Q13_a_message_is_found_in_the_journal_and_the_dead_letters(self):
+    def test_a_message_is_found_in_the_journal_and_the_dead_letters(self):
         self.settings["journal"] = {}
         self.serve_orders(trace_key="id")
         for value in ("unpaid", MARKUP):
@@ -203,7 +203,7 @@ class Page(operations.Case):
         self.activate("Open dead letter 1")
         self.wait_for_text("#letter[open] h2", "Dead letter 1")
 
-    def test_X02_tables_are_counted_and_listed_unless_they_are_in_step(self):
+    def test_tables_are_counted_and_listed_unless_they_are_in_step(self):
         self.serve({"r": copying()})
         self.open()
         tables = [
@@ -221,14 +221,14 @@ class Page(operations.Case):
         lines = ["Tables: 1 set aside, 1 copying, 1 in step", "c is set aside: denied", "s.b is copying (5 of about 9 rows)"]
         self.wait_for_text("#tables", "\n".join(lines))
 
-    def test_N13_rows_are_stacked_at_390_px(self):
+    def test_rows_are_stacked_at_390_px(self):
         self.use_phone()
         self.open_pipeline()
         script = "return [...document.querySelectorAll(arguments[0])].map((node) => node.getBoundingClientRect()[arguments[1]])"
         self.assertLessEqual(max(self.browser.execute_script(script, "button, .box", "right")), 390)
         self.assertGreater(min(self.browser.execute_script(script, "td.error", "width")), 300)
 
-    def test_N13_the_diagram_shows_the_table_links_and_dropped_fields(self):
+    def test_the_diagram_shows_the_table_links_and_dropped_fields(self):
         self.open_pipeline()
         self.assertEqual(self.texts("#diagram .note"), ["drops card", "table orders"])
         self.assertIn("dropped from 1 row", self.texts("#dropped")[0])
@@ -242,7 +242,7 @@ class Page(operations.Case):
         self.until(lambda: self.append(["{}"]) and "limited by input (file)" in self.texts("#limit")[0])
         self.assertEqual(self.texts("#diagram .limit strong"), ["file"])
 
-    def test_N13_a_replay_fails_again_until_the_payload_is_edited(self):
+    def test_a_replay_fails_again_until_the_payload_is_edited(self):
         self.open_pipeline()
         self.click("[aria-label='Replay dead letter 1']")
         self.until(lambda: "store" in self.texts("#notice")[0])
@@ -258,7 +258,7 @@ class Page(operations.Case):
         with contextlib.closing(sqlite3.connect(self.folder / "shop.db")) as database:
             self.assertEqual(database.execute("SELECT customer FROM orders WHERE id = 1").fetchall(), [("a/é",)])
 
-    def test_N13_group_search_and_delete(self):
+    def test_group_search_and_delete(self):
         self.open_pipeline()
         self.assertEqual([text.split()[0] for text in self.texts("#groups button")], ["5", "3"])
         self.click("#groups button:last-child")
@@ -274,7 +274,7 @@ class Page(operations.Case):
         self.confirm("Delete dead letter 4 permanently?")
         self.wait_for_text("#letter-count", "4 stored")
 
-    def test_N04_N08_a_failed_route_shows_warnings_apart_and_can_be_restarted(self):
+    def test_a_failed_route_shows_warnings_apart_and_can_be_restarted(self):
         self.serve({"r": copying("late", max_message_bytes=1) | {"on_error": "stop"}, "other": copying(target="other")})
         self.wait_for_route(state="reconnecting")
         self.append(["too long"], "late")

@@ -25,14 +25,14 @@ class Log(operations.Case):
         events = map(json.loads, done.stderr.splitlines())
         return [(event["level"], event["text"]) for event in events if event.get("endpoint", "").startswith("steps")]
 
-    def test_P07_each_message_is_one_escaped_masked_and_bounded_line(self):
+    def test_each_message_is_one_escaped_masked_and_bounded_line(self):
         payloads = [b"same", b"same", b"a\x1b[2J\t\xe2\x80\xa8", b"x" * 1995 + TOKEN.encode() + b"y" * 50000]
         (self.folder / "in").write_bytes(b"\n".join(payloads) + b"\n")
         lines = ["same", "same", "a\\x1b[2J\\t\\u2028", "x" * 1995 + "***yy…"]
         for isolate in (False, True):
             self.assertEqual(self.logged({"log": "${message:payload}"}, isolate=isolate), [("info", line) for line in lines])
 
-    def test_P07_levels_conditions_credentials_and_failed_templates(self):
+    def test_levels_conditions_credentials_and_failed_templates(self):
         self.append(['{"n":1}', '{"n":2,"note":"A\\nB"}', "no JSON"])
         credential = "${metadata:authorization} ${expr:meta.authorization}"
         lines = self.logged(
@@ -46,7 +46,7 @@ class Log(operations.Case):
         self.assertEqual(by_level, {"error": ["*** ***"], "info": ["<>", "<a\\nb>", "<>"]})
         self.assertEqual(self.lines(), self.lines("in"))
 
-    def test_P07_try_shows_lines_and_updates(self):
+    def test_try_shows_lines_and_updates(self):
         self.configure({"r": with_steps({"log": "order ${payload:kind}"}, BY_KIND)})
         self.write("sample.jsonl", '{"kind":"a"}\n')
         self.assertRegex(self.bridge("try", "routes.json", "sample.jsonl").stdout, r"(?s)order a.*orders_total\{kind=a\} \+ 1")
@@ -86,19 +86,19 @@ class Metric(operations.Case):
         self.wait_for_metrics({'orders_total{route="r",kind="a"}': 3, 'orders_total{route="r",kind="(other)"}': 3, 'size{route="r"}': 7})
         self.assertEqual([name for name in self.metrics() if name.startswith(("level", "size_"))], [])
 
-    def test_P07_values_overflow_and_reloads(self):
+    def test_values_overflow_and_reloads(self):
         self.check_values_and_reloads()
 
-    def test_P07_an_isolated_route_has_the_same_metrics(self):
+    def test_an_isolated_route_has_the_same_metrics(self):
         self.check_values_and_reloads(isolate=True)
 
-    def test_P07_workers_and_routes_share_a_metric(self):
+    def test_workers_and_routes_share_a_metric(self):
         output = {"null": {}, "steps": [{"metric": "seen_total"}]}
         busy = route({"static": {"body": "x", "count": 2000}}, output, concurrency=4, batch_size=10)
         self.serve({"busy": busy, "r": with_steps({"metric": "seen_total"})})
         self.wait_for_metrics({'seen_total{route="busy"}': 2000, 'seen_total{route="r"}': 0})
 
-    def test_P07_bad_options_and_clashes_are_refused(self):
+    def test_bad_options_and_clashes_are_refused(self):
         mistakes = {
             "reserved for the host": "mqbridge_retries_total",
             'the name "a-b" is not valid': "a-b",
@@ -118,7 +118,7 @@ class Metric(operations.Case):
             self.assertIn(text, done.stderr)
             self.assertEqual(done.returncode, 2)
 
-    def test_Q13_each_step_and_branch_is_counted(self):
+    def test_each_step_and_branch_is_counted(self):
         self.append(json.dumps({"n": n}) for n in (1, 2, 3, 4))
         switch = {"switch": {"when": [{"if": "n == 4", "to": file("large")}], "default": file("out")}}
         self.serve({"r": with_steps({"name": "big", "filter": "n > 1"}, {"when": "n == 2", "transform": "lower(n)"}, output=switch)})
@@ -132,7 +132,7 @@ class Metric(operations.Case):
             }
         )
 
-    def test_Q13_secrets_in_paths_are_masked_and_give_one_series(self):
+    def test_secrets_in_paths_are_masked_and_give_one_series(self):
         self.append([TOKEN, "***"])
         switch = {"switch": {"metadata_key": "key", "cases": {TOKEN: file("a"), "***": file("b")}}}
         self.serve({"r": with_steps({"metadata": {"set": {"key": "${message:payload}"}}}, output=switch)})

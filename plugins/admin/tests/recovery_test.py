@@ -59,13 +59,13 @@ class Database(operations.Case):
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 0))
         self.assertGreaterEqual(ledger["counts"]["restarts"], 2)
 
-    def test_N04_a_route_that_has_worked_restarts_with_backoff(self):
+    def test_a_route_that_has_worked_restarts_with_backoff(self):
         self.assert_restarts()
 
-    def test_N04_an_isolated_route_restarts(self):
+    def test_an_isolated_route_restarts(self):
         self.assert_restarts(isolate=True)
 
-    def test_N04_pause_cancels_the_restart(self):
+    def test_pause_cancels_the_restart(self):
         self.break_under_traffic({"r": self.load, "other": IDLE})
         self.until(lambda: "r: restarts at " in self.bridge("status").stdout and self.bridge("pause", "r").returncode == 0)
         self.until(lambda: (status := self.route_status())["state"] in ("failed", "paused") and not status["next_try"])
@@ -80,24 +80,24 @@ class Database(operations.Case):
         self.assertEqual(self.bridge("resume", "r").stdout, "r: resuming\n")
         self.wait_for_rows(rows)
 
-    def test_N04_resume_starts_a_route_that_never_connected(self):
+    def test_resume_starts_a_route_that_never_connected(self):
         self.hide_table()
         self.order(0)
         self.assert_waits_for_resume(self.serve({"r": self.load, "other": IDLE}), "it has never connected", 1)
 
-    def test_N04_on_error_stop_waits(self):
+    def test_on_error_stop_waits(self):
         running = self.break_under_traffic({"r": self.load | {"on_error": "stop"}, "other": IDLE})
         self.assert_waits_for_resume(running, "it has on_error: stop", 2)
 
-    def test_N04_an_input_without_a_position_is_not_read_again_unasked(self):
+    def test_an_input_without_a_position_is_not_read_again_unasked(self):
         running = self.break_under_traffic({"r": self.load | {"input": file("in")}, "other": IDLE})
         self.assert_waits_for_resume(running, "its input keeps no position", 2)
 
-    def test_N04_an_option_turns_restarts_off(self):
+    def test_an_option_turns_restarts_off(self):
         running = self.break_under_traffic({"r": self.load, "other": IDLE}, "--on-route-failure", "wait")
         self.assert_waits_for_resume(running, "of --on-route-failure wait", 2)
 
-    def test_N04_an_option_makes_the_host_exit_but_not_for_a_rollback(self):
+    def test_an_option_makes_the_host_exit_but_not_for_a_rollback(self):
         running = self.serve({"r": self.load, "other": IDLE}, "--on-route-failure", "exit")
         self.wait_for_route(state="running")
         self.configure({"r": self.load | {"output": self.server.table("missing", columns="auto")}, "other": IDLE})
@@ -112,7 +112,7 @@ class Database(operations.Case):
     def test_a_host_whose_only_route_fails_exits(self):
         self.assertEqual(self.break_under_traffic({"r": self.load}).end(), 1)
 
-    def test_N08_an_outage_ends_with_its_counts_and_a_recovery_line(self):
+    def test_an_outage_ends_with_its_counts_and_a_recovery_line(self):
         isolated = self.load | {"input": file("in", mode="group_subscribe", group_id="child"), "isolate": True}
         running = self.serve({"r": self.load, "child": isolated})
         self.until(lambda: operations.responds(self.port, "/readyz"))
@@ -142,7 +142,7 @@ class Database(operations.Case):
 
 
 class FullStore(operations.Case):
-    def test_N04_a_route_resumes_when_the_state_disk_has_space(self):
+    def test_a_route_resumes_when_the_state_disk_has_space(self):
         if subprocess.run(["unshare", "--mount", "true"], capture_output=True, check=False).returncode != 0:
             self.skipTest("needs the right to mount, for a small file system")
         self.configure({"r": copying(max_message_bytes=10)})
@@ -159,7 +159,7 @@ class FullStore(operations.Case):
         self.wait_for_route(state="running", dead_lettered=1, delivered=1)
         self.assertEqual(self.lines(), ["short"])
 
-    def test_N04_a_purge_resumes_only_routes_that_wait_for_the_store(self):
+    def test_a_purge_resumes_only_routes_that_wait_for_the_store(self):
         def limited(name, **limits):
             return route(file("in", mode="group_subscribe", group_id=name), file(name, max_message_bytes=10), dead_letters=limits)
 

@@ -46,12 +46,12 @@ class Queues(edition_routes.Case):
     def test_a_missing_queue_is_reported(self):
         self.assertTrue(self.run_file(self.write_route(self.endpoint())).wait_for("no queue.*set create: true"))
 
-    def test_Q08_a_stream_resumes_after_an_upgrade_and_logs_where_it_starts(self):
+    def test_a_stream_resumes_after_an_upgrade_and_logs_where_it_starts(self):
         first, last = self.assert_resumes_after_upgrade(self.endpoint(queue_type="stream", start="earliest"), self.publish)
         self.assertIn("has no saved position, so the input starts at earliest", first)
         self.assertIn("resumes at its saved position, offset 1, which overrides start", last)
 
-    def test_Q12_an_http_response_is_a_reply_only_if_the_message_asks_for_one(self):
+    def test_an_http_response_is_a_reply_only_if_the_message_asks_for_one(self):
         api = self.stub(lambda request: request.reply(200, b"done", ("region", "EU")))
         self.channel.queue_declare(self.name, durable=True)
         replies = self.channel.queue_declare("", exclusive=True).method.queue

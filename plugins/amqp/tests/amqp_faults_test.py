@@ -39,7 +39,7 @@ class Rabbit(broker_faults.Case):
             self.until(lambda: self.client.process_data_events() or offsets)
             return offsets[0]
 
-    def test_N01_retention_overtakes_a_connected_reader(self):
+    def test_retention_overtakes_a_connected_reader(self):
         self.create_stream(["first"], {"x-max-length-bytes": 20_000, "x-stream-max-segment-size-bytes": 5000})
         running = self.resume(self.stream)
         self.until_delivered(running, "first")
@@ -53,7 +53,7 @@ class Rabbit(broker_faults.Case):
         lost = 102 - len(self.lines())
         self.assertIn(self.counts(running)["messages_missed"], range(lost, lost + 25), "each segment uses one offset for itself")
 
-    def test_N01_a_recreated_stream_is_reported_whether_it_is_longer_or_shorter(self):
+    def test_a_recreated_stream_is_reported_whether_it_is_longer_or_shorter(self):
         self.create_stream(numbers(5))
         self.assertEqual(self.drain_again(self.stream), (numbers(5), {}))
         for payloads in (numbers(8, 10), numbers(2, 20)):
@@ -79,7 +79,7 @@ class Rabbit(broker_faults.Case):
         self.checkpoint("reset")
         self.assertNotIn("offset", self.checkpoint("show"))
 
-    def test_N02_an_ordered_route_waits_for_the_messages_of_an_old_connection(self):
+    def test_an_ordered_route_waits_for_the_messages_of_an_old_connection(self):
         self.channel.queue_declare(self.name, durable=True)
         self.publish(numbers(30))
         self.channel.basic_qos(prefetch_count=10)
@@ -113,7 +113,7 @@ class Rabbit(broker_faults.Case):
             self.assertEqual("to keep the order" in running.text, waits)
             self.assertRegex(running.text, "has another consumer.*pending_first: false")
 
-    def test_N01_a_queue_that_is_deleted_between_runs_is_one_gap(self):
+    def test_a_queue_that_is_deleted_between_runs_is_one_gap(self):
         source = self.server.input(self.name)
         self.assertEqual(self.drain_again(source), ([], {}))
         self.publish(["lost"])
@@ -124,7 +124,7 @@ class Rabbit(broker_faults.Case):
         self.channel.queue_delete(self.name)
         self.assertEqual(self.drain_again(source), ([], {"source_gaps": 1}))
 
-    def test_N01_a_queue_that_another_client_recreates_at_once_is_one_gap(self):
+    def test_a_queue_that_another_client_recreates_at_once_is_one_gap(self):
         self.channel.queue_declare(self.name, durable=True)
         self.publish(["old"])
         running = self.resume(self.server.input(self.name, no_declare_queue=True))
@@ -136,7 +136,7 @@ class Rabbit(broker_faults.Case):
         self.stop(running)
         self.assertEqual(self.counts(running), {"source_gaps": 1})
 
-    def test_N01_queue_arguments_that_lose_messages_are_named(self):
+    def test_queue_arguments_that_lose_messages_are_named(self):
         limits = {"x-expires": 600_000, "x-message-ttl": 500_000, "x-max-length": 50}
         for remedy, count in (({}, 3), ({"x-overflow": "reject-publish"}, 2), ({"x-dead-letter-exchange": "failed"}, 1)):
             queue = self.server.input(f"{self.name}-{count}", queue_arguments=limits | remedy)
@@ -144,7 +144,7 @@ class Rabbit(broker_faults.Case):
                 named = [name for name, limit in limits.items() if f"has {name}: {limit}, so" in log]
                 self.assertEqual(named, list(limits)[:count], log)
 
-    def test_N12_check_connect_reports_what_it_creates(self):
+    def test_check_connect_reports_what_it_creates(self):
         source = self.server.input(self.name, exchange=self.name, exchange_type="topic", bindings=["#"])
         created = (f"the queue '{self.name}'", f"the exchange '{self.name}'", f"the queue '{self.name}-out'")
         self.assert_reports_creating(source, self.server.output(self.name + "-out"), *created)

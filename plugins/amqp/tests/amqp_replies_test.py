@@ -75,17 +75,17 @@ class Rabbit(reply_routes.Case):
             got = [(body, sent.correlation_id, (sent.headers or {}).get("mqb.message_type")) for _, sent, body in self.wait(received, 3)]
             self.assertEqual(got, [(text.encode(), "id " + text, message_type) for text in "abc"])
 
-    def test_S01_replies_reach_server_named_queues_and_direct_reply_to(self):
+    def test_replies_reach_server_named_queues_and_direct_reply_to(self):
         running = self.start_association(self.start_service(), routing_key=TO)
         self.assert_both_addresses_get("reply")
         self.stop(running)
         self.assertEqual((running.ledgers()["replies"]["delivered"], self.dead_letters(running)), (6, []))
 
-    def test_S01_returned_messages_reach_both_addresses(self):
+    def test_returned_messages_reach_both_addresses(self):
         self.start_association(self.output(routing_key="missing-${metadata:correlation_id}"), routing_key=TO)
         self.assert_both_addresses_get("returned")
 
-    def test_S01_a_reply_for_a_gone_or_full_requester_is_dead_lettered_alone(self):
+    def test_a_reply_for_a_gone_or_full_requester_is_dead_lettered_alone(self):
         self.ask_and_leave()
         self.ask(self.temporary_queue({"x-max-length": 0, "x-overflow": "reject-publish"}), "full")
         running = self.start_association(self.start_service(), queue=TO)
@@ -101,7 +101,7 @@ class Rabbit(reply_routes.Case):
     def test_other_reserved_names_are_refused(self):
         self.assert_dead_letters(self.send(['{"to":"amq.other"}'], self.output(queue="${payload:to}")), "is reserved by the broker")
 
-    def test_TP1_a_shovel_keeps_every_routing_key(self):
+    def test_a_shovel_keeps_every_routing_key(self):
         target = self.temporary_queue()
         for exchange, queue in ((self.name + "-from", self.name), (self.name + "-to", target)):
             self.channel.exchange_declare(exchange, "fanout")
@@ -113,12 +113,12 @@ class Rabbit(reply_routes.Case):
         self.assert_dead_letters(self.drain(self.server.input(self.name, source_metadata=True), output))
         self.assertEqual([method.routing_key for method, _, _ in self.wait(self.listen(target), 3)], keys)
 
-    def test_TP1_an_empty_exchange_is_the_default_one_but_a_missing_value_is_not(self):
+    def test_an_empty_exchange_is_the_default_one_but_a_missing_value_is_not(self):
         running = self.send(['{"to":""}', "{}"], self.output(exchange="${payload:to}", routing_key=self.name))
         self.assert_dead_letters(running, "no valid value")
         self.assertEqual(self.wait(self.listen(self.name), 1)[0][2], b'{"to":""}')
 
-    def test_TP1_exchange_arguments(self):
+    def test_exchange_arguments(self):
         arguments = {"alternate-exchange": self.name + "-rest"}
         self.channel.exchange_declare(self.name + "-rest", "fanout")
         self.channel.queue_bind(self.name, self.name + "-rest")

@@ -12,7 +12,7 @@ import trace_test
 
 
 class Rabbit(trace_test.Case):
-    def test_O04_each_of_four_messages_is_found_also_after_a_restart(self):
+    def test_each_of_four_messages_is_found_also_after_a_restart(self):
         server = self.enterContext(servers.Rabbit.shared())
         client = self.enterContext(pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", server.port, heartbeat=0)))
         channel = client.channel()

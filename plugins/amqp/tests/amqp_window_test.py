@@ -111,7 +111,7 @@ class Window(broker_faults.Case):
     def test_a_stop_after_a_sudden_slowdown_finishes_the_window_without_repeats(self):
         self.stop_after_slowdown()
 
-    def test_O06_also_in_an_isolated_route(self):
+    def test_also_in_an_isolated_route(self):
         self.stop_after_slowdown(isolate=True)
 
     def stop_after_slowdown(self, **settings):

@@ -16,7 +16,7 @@ NO_SERVICE = {"answer": "refused", "text": "no target: nobody listens"}
 
 
 class Refusals(association_test.Case):
-    def test_S01_an_undeliverable_reply_is_counted_frees_its_slot_and_can_be_replayed(self):
+    def test_an_undeliverable_reply_is_counted_frees_its_slot_and_can_be_replayed(self):
         [first] = self.forward([request(1)], max_pending=1)
         self.answer([reply(first)], self.scripted(GONE))
         self.assert_errors("the queue is gone")
@@ -35,7 +35,7 @@ class Refusals(association_test.Case):
         )
         self.assertEqual(self.payloads("to-b"), ["for b"])
 
-    def test_S02_only_a_request_without_a_service_is_returned(self):
+    def test_only_a_request_without_a_service_is_returned(self):
         service = self.scripted(NO_SERVICE, {"answer": "refused", "text": "too large"}, {"answer": "done"})
         self.forward([request(1), request(2), request(3)], service, return_to=TO_FILE)
         self.assert_errors("too large")

@@ -277,13 +277,13 @@ class Tables(Case):
         self.dmq_request("Grüße".encode("latin-1"))
         self.assert_fields(self.mqs_get(), data="Grüße".encode("latin-1"), ccsid=819, format=b"MQSTR")
 
-    def test_S06_line_ends_and_byte_order_marks_of_jms(self):
+    def test_line_ends_and_byte_order_marks_of_jms(self):
         self.start_bridge(LISTING_2_4)
         for ccsid in (37, 1047, 1200):
             self.mqs.put("DMQ_ECHO", **ibm_oracle.shared().write_jms("A\nü", ccsid=ccsid, target="mq"))
             self.assertEqual(self.dmq_get()["data"].decode(), "A\nü")
 
-    def test_S05_a_jms_requester_gets_its_whole_correlation_id(self):
+    def test_a_jms_requester_gets_its_whole_correlation_id(self):
         self.start_bridge(LISTING_2_4)
         for text in ("123e4567-e89b-12d3-a456-426614174000", "order-17"):
             self.mqs.put("DMQ_ECHO", **ibm_oracle.shared().write_jms("q", correlation_id=text, reply_to="CLI_REPLYQ"))
@@ -317,7 +317,7 @@ class Tables(Case):
 
 
 class MissingTargets(Case):
-    def test_S12_a_request_for_a_missing_static_rsq_returns_to_its_sender(self):
+    def test_a_request_for_a_missing_static_rsq_returns_to_its_sender(self):
         self.start_bridge("MQS_ECHO D LATER S\nDMQ_ECHO M LATER S\n")
         for moment in (b"before it exists", b"after it is deleted"):
             self.dmq_request(moment, correlation=b"c" * 32)
@@ -335,7 +335,7 @@ class MissingTargets(Case):
                 system.sql("DELETE FROM queues WHERE name = 'LATER'")
         self.assertEqual(self.dead_letters(self.running), [])
 
-    def test_S12_require_rsq_keeps_the_request_queued(self):
+    def test_require_rsq_keeps_the_request_queued(self):
         self.dmq_request()
         self.start_bridge("MQS_ECHO D LATER S\n", "--require-rsq")
         self.assertTrue(self.running.wait_for("MQRC_UNKNOWN_OBJECT_NAME"))
@@ -343,7 +343,7 @@ class MissingTargets(Case):
 
 
 class Headers(Case):
-    def test_S13_the_bridge_uses_the_numbers_of_the_header(self):
+    def test_the_bridge_uses_the_numbers_of_the_header(self):
         self.start_bridge(LISTING_2_3, "--header", HEADER)
         self.dmq_request(cls=500, type=-702)
         request = self.mqs_get()
@@ -351,7 +351,7 @@ class Headers(Case):
         self.mqs.put_with_context("MQS_REPLYQ", b"r", type=MQMT_REPLY, identity=request["identity"])
         self.assert_fields(self.dmq_get(), cls=500, type=-703)
 
-    def test_S13_forms_of_a_header(self):
+    def test_forms_of_a_header(self):
         text = HEADER.read_text()
         for data in (text.encode(), text.replace("\n", " \r\n").encode("utf-16"), text.replace("\n", "\r").encode("utf-8-sig")):
             path = self.write("site.h", "")
@@ -361,7 +361,7 @@ class Headers(Case):
             self.assertEqual(numbers, [500, 501, -701, -702, -703, 9102, 15, 9104, 9103, -710, 9105])
             self.assertIn("choose one of MSG_TYPE_PURGE_NEW_CI MSG_TYPE_PURGE_OLD_CI", output)
 
-    def test_S13_an_invalid_header_gets_one_error_with_its_line(self):
+    def test_an_invalid_header_gets_one_error_with_its_line(self):
         for old, new, error in (
             ("MSG_TYPE_DATAGRAM", "OTHER", " has no `#define MSG_TYPE_DATAGRAM`"),
             ("-701L", "", ":16: .*incomplete"),
@@ -403,7 +403,7 @@ class Import(bridge.Case):
             second = self.write("second.yaml", imported(EVERY_KIND, *options).stdout.decode())
             self.assertEqual(editions.differences(editions.resolved(self, first), editions.resolved(self, second)), intended)
 
-    def test_S13_49_queues_share_their_settings_and_placeholders_are_reported(self):
+    def test_49_queues_share_their_settings_and_placeholders_are_reported(self):
         text = imported("".join(f"LSQ{n} M RSQ{n} S\n" for n in range(49))).stdout.decode()
         self.assertEqual([text.count(key) for key in (" url:", " version:", "# username:", "# password:", "# tls:")], [1] * 5)
         self.assertLess(text.count("\n"), 420)

@@ -55,7 +55,7 @@ class AvroCase(Case):
 
 
 class Reading(AvroCase):
-    def test_y06_every_codec_of_fastavro(self):
+    def test_every_codec_of_fastavro(self):
         chance = random.Random(70)
         orders = [random_order(chance) for _ in range(30)]
         orders[10]["note"] = "long " * 60_000
@@ -93,19 +93,19 @@ class Reading(AvroCase):
             self.assertEqual(self.read(content, code=1, format_options={"max_block_bytes": 9000}), [])
             self.assertIn(cause, self.last.text)
 
-    def test_y06_dates_of_any_year_are_text(self):
+    def test_dates_of_any_year_are_text(self):
         schema = record("Row", day=logical("int", "date"), at=logical("long", "timestamp-millis"))
         rows = self.read(container(schema, [{"day": -735160, "at": 2**63 - 1}, {"day": 2932897, "at": 2**62}]))
         self.assertEqual(rows, [{"day": "-0043-03-15", "at": "infinity"}, {"day": "+10000-01-01", "at": 2**62}])
         self.assertIn("has its underlying integer", self.last.text)
 
-    def test_y06_a_mixed_union_is_reported_at_its_first_value(self):
+    def test_a_mixed_union_is_reported_at_its_first_value(self):
         schema = record("Row", note=["null", "string"], mixed=["null", "long", "bytes"])
         for value, warnings in ((None, 0), (1, 1)):
             self.read(container(schema, [{"note": "a", "mixed": value}] * 2), source_types=True)
             self.assertEqual(len(re.findall(r"mixed\W+is a union of several types", self.last.text)), warnings)
 
-    def test_y06_json_is_read_back_as_a_value_and_fits_its_own_schema(self):
+    def test_json_is_read_back_as_a_value_and_fits_its_own_schema(self):
         rows = [{"j": {"a": 1}}, {"j": "12"}, {"j": None}, {"j": None}]
         self.store(zip(rows, [{"j": "json"}] * 3 + [{"j": "json not null"}], strict=True))
         self.assertEqual(self.read((self.folder / "out.avro").read_bytes()), rows)
@@ -115,7 +115,7 @@ class Reading(AvroCase):
 
 
 class Writing(AvroCase):
-    def test_y06_copy_infers_from_all_rows(self):
+    def test_copy_infers_from_all_rows(self):
         self.write("in.json", '{"a":1,"b":null,"c":1}\n{"a":0.5,"b":[{"long":true}],"c":18446744073709551615,"d":"x"}\n')
         self.copy("in.json", "out.avro")
         types, rows = self.stored()
@@ -124,7 +124,7 @@ class Writing(AvroCase):
         self.copy("out.avro", "out.jsonl")
         self.assertEqual([json.loads(line) for line in self.lines("out.jsonl")], rows)
 
-    def test_y01_copy_keeps_types_also_beyond_the_year_9999(self):
+    def test_copy_keeps_types_also_beyond_the_year_9999(self):
         types = {"ratio": "double", "note": ["null", "string"], "day": logical("int", "date"), "at": logical("long", "timestamp-micros")}
         schema = record("Row", **types)
         rows = [{"ratio": 0.0, "note": None, "day": day, "at": at} for day, at in ((1, 1), (2**31 - 1, 2**63 - 1), (-(2**31), -(2**63)))]
@@ -174,7 +174,7 @@ class Writing(AvroCase):
         self.assertEqual(self.stored("sanitized.avro")[1], [{"unit_price": 1}])
         self.assertIn("the same name", self.errors()[0])
 
-    def test_y06_a_schema_file_takes_precedence(self):
+    def test_a_schema_file_takes_precedence(self):
         fields = {"nothing": "null", "n": "long", "raw": "bytes", "at": "long"}
         self.write("row.avsc", json.dumps(record("Row", **fields)))
         message = ({"n": "7", "raw": "00ff", "at": 5}, {"n": "int32", "raw": "binary as hex", "at": "timestamp as ms"})
@@ -191,7 +191,7 @@ class Step(AvroCase):
     def step(self, to, schema=SIMPLE, **options):
         return {"middlewares": [{"avro": {"to": to, "schema_file": str(self.write("s.avsc", json.dumps(schema)))} | options}]}
 
-    def test_p09_single_records_in_both_directions(self):
+    def test_single_records_in_both_directions(self):
         data = base64.b64encode(avro(SIMPLE, ROWS[200])).decode()
         self.write("in", "".join(json.dumps({"message_id": 1, "payload_base64": one}) + "\n" for one in (data, "AAAAAAEC")))
         self.last = self.drain(file("in", format="normal") | self.step("json", source_types=True), file("out.avro", format="avro"))

@@ -84,7 +84,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         sns.subscribe(TopicArn=topic, Protocol="sqs", Endpoint=topic.replace(":sns:", ":sqs:"), Attributes=subscription)
         return {"aws": self.server.service_options() | {"topic_arn": topic} | options}, url
 
-    def test_D26_attribute_types_survive_from_queue_to_queue(self):
+    def test_attribute_types_survive_from_queue_to_queue(self):
         texts = {"Number": "12345678901234567890.125", "Number.int": "-7", "String.Array": '["a",1]', "String": "5"}
         attributes = {kind: {"DataType": kind, "StringValue": text} for kind, text in texts.items()}
         attributes |= {kind: {"DataType": kind, "BinaryValue": data} for kind, data in (("Binary", b"abc"), ("Binary.gif", b"\0\xff"))}
@@ -94,7 +94,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         (message,) = self.sqs_messages(target)
         self.assertEqual(message["MessageAttributes"], attributes | {"timestamp": mock.ANY})
 
-    def test_D26_a_declared_number_matches_a_numeric_filter_policy(self):
+    def test_a_declared_number_matches_a_numeric_filter_policy(self):
         subscription = {"RawMessageDelivery": "true", "FilterPolicy": '{"price": [{"numeric": [">", 10]}]}'}
         target, url = self.subscribed_topic(subscription, attribute_types={"price": "Number"})
         running = self.send_envelopes([{"payload": price, "metadata": {"price": price}} for price in ("9", "nan", "11")], target)
@@ -102,13 +102,13 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         (error,) = self.errors(running)
         self.assertIn('attribute_types.price: "nan" is not a Number', error)
 
-    def test_D26_a_message_beyond_the_limit_of_its_topic_fails_alone(self):
+    def test_a_message_beyond_the_limit_of_its_topic_fails_alone(self):
         target, url = self.subscribed_topic({"RawMessageDelivery": "true"})
         (error,) = self.errors(self.send(["a", "x" * 300_000, "b"], target))
         self.assertIn("InvalidParameter", error)
         self.assertCountEqual([message["Body"] for message in self.sqs_messages(url)], "ab")
 
-    def test_G08_a_template_delays_each_message(self):
+    def test_a_template_delays_each_message(self):
         url = self.server.create_queue(self.name, DelaySeconds="900")
         target = {"aws": self.server.service_options() | {"queue_url": url, "delay_seconds": "${payload:wait}"}}
         rows = [json.dumps({"wait": wait}) for wait in (600, 901, -1, 0, 1.5, "soon", 900)]
@@ -118,7 +118,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         counts = self.server.client("sqs").get_queue_attributes(QueueUrl=url, AttributeNames=["All"])["Attributes"]
         self.assertEqual(counts["ApproximateNumberOfMessagesDelayed"], "2")
 
-    def test_G08_a_topic_gets_a_subject_and_a_message_for_each_protocol(self):
+    def test_a_topic_gets_a_subject_and_a_message_for_each_protocol(self):
         target, url = self.subscribed_topic({}, subject="Order ${payload:default}", message_structure="json")
         self.send(['{"default":"7","sqs":"for the queue"}'], target)
         (envelope,) = [json.loads(message["Body"]) for message in self.sqs_messages(url)]
@@ -144,7 +144,7 @@ class Scripted(Case):
 
 
 class Parameters(Scripted):
-    def test_D26_a_topic_can_take_more_than_256_kib(self):
+    def test_a_topic_can_take_more_than_256_kib(self):
         """Moto ignores the MaximumMessageSize of a topic."""
         accepted = "<R><PublishBatchResult><Successful><member><Id>0</Id></member></Successful></PublishBatchResult></R>"
         target = self.queue(lambda call: call.reply(accepted), topic_arn="arn:aws:sns:us-east-1:1:t")
@@ -152,13 +152,13 @@ class Parameters(Scripted):
         self.assertEqual(self.errors(self.send(["x" * 300_000], target)), [])
         self.assertIn(b"Message=" + b"x" * 300_000 + b"&", self.stub.seen[-1].body)
 
-    def test_G08_a_constant_delay_and_a_trace_header_are_sent(self):
+    def test_a_constant_delay_and_a_trace_header_are_sent(self):
         self.send(['{"trace":"1-a-b"}'], self.queue(lambda call: call.accept_all(), delay_seconds=30, trace_header="Root=${payload:trace}"))
         (entry,) = self.stub.seen[-1].arguments["Entries"]
         self.assertEqual(entry["DelaySeconds"], 30)
         self.assertEqual(entry["MessageSystemAttributes"], {"AWSTraceHeader": {"DataType": "String", "StringValue": "Root=1-a-b"}})
 
-    def test_G08_check_refuses_a_parameter_that_the_destination_cannot_take(self):
+    def test_check_refuses_a_parameter_that_the_destination_cannot_take(self):
         for options, error in (
             ({"queue": "q.fifo", "delay_seconds": "${payload:wait}"}, "a FIFO queue cannot delay"),
             ({"queue": "q", "delay_seconds": 901}, "from 0 to 900"),

@@ -18,12 +18,12 @@ class Cache(StepCase):
         cls.server = cls.enterClassContext(databases.Redis())
         cls.plain = {"redis": {"url": cls.server.url(), "plain": True}}
 
-    def test_T20_the_last_target_is_added_to_each_reading(self):
+    def test_the_last_target_is_added_to_each_reading(self):
         self.append(['{"zone":"a","target":22}', '{"zone":"a","temp":19}', '{"zone":"b","temp":19}'], "zones.jsonl")
         self.run_readme_example("cache")
         self.assertEqual(self.lines("readings.jsonl"), ['{"zone":"a","temp":19,"target":22}', '{"zone":"b","temp":19,"target":20}'])
 
-    def test_T20_a_value_expires_on_the_clock_of_a_route_test(self):
+    def test_a_value_expires_on_the_clock_of_a_route_test(self):
         write = {"set": {"when": "${expr:v != null}", "field": "v", "ttl": "1m", "forward": False}}
         read = {"get": {"into": "v", "default": 20}}
         messages = [{"payload": {"k": 1, "v": 22}}, {"payload": {"k": 1}, "at_ms": 59_000}, {"payload": {"k": 1}, "at_ms": 61_000}]

@@ -49,7 +49,7 @@ class Editions(Case):
         self.assertIn("used as literal text", self.bridge("run", "r.json", "--drain").stderr)
         self.assertEqual(self.server.sql("SELECT id FROM `${metadata:x}`"), [[1]])
 
-    def test_Q08_a_cursor_saves_its_position(self):
+    def test_a_cursor_saves_its_position(self):
         self.assert_reads_all_once(self.cursor(), self.insert)
 
     def test_an_upgraded_cursor_continues(self):

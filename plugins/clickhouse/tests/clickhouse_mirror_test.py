@@ -57,7 +57,7 @@ class Mirror(clickhouse_server.Case):
     def fill(self):
         self.source.sql("CREATE TABLE t (id int PRIMARY KEY, v int NOT NULL)", "INSERT INTO t SELECT n, n FROM generate_series(1, 20) n")
 
-    def test_H09_an_existing_table_follows_deletes(self):
+    def test_an_existing_table_follows_deletes(self):
         self.fill()
         self.sql("CREATE TABLE t (id Int32, v Int32) ENGINE = ReplacingMergeTree ORDER BY id")
         self.configure(table="t", create=None, mirror=None)
@@ -105,15 +105,15 @@ class Mirror(clickhouse_server.Case):
         self.assertEqual(values, [("2026-01-31T09:00:00.500000Z", 1, 2.5, "2026-02-01", "null")])
         self.command("verify")
 
-    def test_Y04_created_tables_follow_all_changes(self):
+    def test_created_tables_follow_all_changes(self):
         self.configure({"unchanged_values": "omit"})
         self.check_changes()
 
-    def test_Y04_also_in_the_format_of_debezium(self):
+    def test_also_in_the_format_of_debezium(self):
         self.configure({"format": "debezium"}, format="debezium")
         self.check_changes()
 
-    def test_Y04_an_input_warns_of_replaced_rows(self):
+    def test_an_input_warns_of_replaced_rows(self):
         self.server.sql(f"CREATE TABLE {self.table} (id Int32, {ENGINE} ORDER BY id")
         self.server.sql(f"SYSTEM STOP MERGES {self.table}")
         self.assertIn("{final: 1}", self.drain(input=self.server.input(self.table)).text)
@@ -183,7 +183,7 @@ class Mirror(clickhouse_server.Case):
             self.assertNotIn("public.t is set aside", host.text)
             host.close()
 
-    def test_X02_verify_finds_and_repairs_damage(self):
+    def test_verify_finds_and_repairs_damage(self):
         self.fill()
         self.follow()
         self.sql("INSERT INTO t VALUES (1, 1, 9e18, 1), (2, NULL, 9e18, 0), (50, 1, 1, 0)")
@@ -205,7 +205,7 @@ class Mirror(clickhouse_server.Case):
         self.source.sql("TRUNCATE t")
         self.assertIn("is cut over", self.command("run", "--drain", code=1))
 
-    def test_X02_a_repair_keeps_the_default_of_an_omitted_field(self):
+    def test_a_repair_keeps_the_default_of_an_omitted_field(self):
         self.fill()
         self.sql(f"CREATE TABLE t (id Int32, v Nullable(Int32) DEFAULT -7, {ENGINE} ORDER BY id")
         self.configure(steps=[{"transform": 'id % 2 == 0 ? $root : omit($root, ["v"])'}])
@@ -214,7 +214,7 @@ class Mirror(clickhouse_server.Case):
         self.verify("--repair")
         self.assertEqual(self.sql("SELECT count() FROM t FINAL WHERE v = -7"), [(10,)])
 
-    def test_X02_a_repair_does_not_compute_a_default_again(self):
+    def test_a_repair_does_not_compute_a_default_again(self):
         self.fill()
         self.sql(f"CREATE TABLE t (id Int32, v Nullable(Int64) DEFAULT rand(), {ENGINE} ORDER BY id")
         for omitted in (1, 20):
@@ -232,7 +232,7 @@ class Mirror(clickhouse_server.Case):
         self.follow("SELECT pg_logical_emit_message(true, 'p', 'x')", "DELETE FROM t WHERE id = 1")
         self.assert_equal_rows()
 
-    def test_X03_migrations_need_no_operator(self):
+    def test_migrations_need_no_operator(self):
         self.fill()
         self.follow()
         additions = r"""ALTER TABLE t ADD note text DEFAULT 'it''s', ADD raw bytea DEFAULT '\x00ff', ADD doc json DEFAULT '{"a":1,"a":2}'"""
@@ -275,7 +275,7 @@ class Mirror(clickhouse_server.Case):
             self.assert_equal_rows(table=table)
         self.assertIn("bag: the source table has no primary key", self.command("check", "--connect", code=1))
 
-    def test_X04_a_child_that_arrives_after_the_delete_of_its_parent_is_in_doubt(self):
+    def test_a_child_that_arrives_after_the_delete_of_its_parent_is_in_doubt(self):
         self.source = self.enterContext(binlog_servers.LoggingServer())
         capture = {"mysql_cdc": {"url": self.source.url(), "consume": "capture_all", "column_types": True}}
         self.write("routes.json", json.dumps({"c": {"input": capture, "output": {"file": {"path": "changes", "format": "json"}}}}))

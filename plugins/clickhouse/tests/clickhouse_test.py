@@ -148,7 +148,7 @@ class Endpoint(clickhouse_server.Case):
         self.assert_reasons(self.insert(ids(range(20)), username="writer"), "lucky")
         self.assertEqual(self.stored(), [number for number in range(20) if number != 13])
 
-    def test_Y05_rows_that_a_failing_view_repeats_are_reported(self):
+    def test_rows_that_a_failing_view_repeats_are_reported(self):
         self.create("id UInt8, s String")
         self.sql("CREATE MATERIALIZED VIEW $T_view ENGINE = MergeTree ORDER BY n AS SELECT toUInt32(s) AS n FROM $T")
         self.append([{"id": number, "s": "x" if number == 5 else "1"} for number in range(16)])
@@ -158,7 +158,7 @@ class Endpoint(clickhouse_server.Case):
         self.assertEqual(self.sql("SELECT count() FROM $T_view"), [[15]])
         self.assert_reasons(self.reasons(), "may have stored the row")
 
-    def test_Y03_a_row_that_fails_with_an_unknown_code_uses_attempts_alone(self):
+    def test_a_row_that_fails_with_an_unknown_code_uses_attempts_alone(self):
         self.create("id UInt8, pattern String, matches UInt8 MATERIALIZED match(toString(id), pattern)")
         self.append([{"id": number, "pattern": "(" if number == 2 else "a"} for number in range(6)])
         self.drain(output=self.output(), max_deliveries=2)

@@ -23,7 +23,7 @@ class Types(clickhouse_server.Case):
         for pattern in patterns:
             self.assertRegex("\n".join(reasons), pattern)
 
-    def test_Y01_edition_2_copies_a_table_with_its_types(self):
+    def test_edition_2_copies_a_table_with_its_types(self):
         columns = {
             "id": ("UInt64", "18446744073709551615", "UInt64"),
             "wide": ("Int128", "toInt128('-170141183460469231731687303715884105728')", "Nullable(Decimal(39, 0))"),
@@ -72,7 +72,7 @@ class Types(clickhouse_server.Case):
         self.assertEqual(self.insert_typed(rows, create=True), [])
         self.assertEqual(self.sql("SELECT l.a, l.b, m.c FROM $T ORDER BY n"), [[[1], [None], []], [[300], ["x"], [3]]])
 
-    def test_Y01_types_decide_how_a_value_is_read(self):
+    def test_types_decide_how_a_value_is_read(self):
         self.create("b Array(String), f FixedString(2), t DateTime64(6, 'Asia/Tokyo'), u DateTime('Asia/Tokyo'), j String, n UInt8")
         types = {"b": ["binary"], "f": "binary as hex", "t": "timestamp(ms) as ms", "u": "timestamp as utc", "j": "json", "n": "int32"}
         row = {"b": ["/wAiXA=="], "f": "\\xfe00", "t": 1500, "u": "2026-01-31 10:00:00", "j": "1"}
@@ -110,7 +110,7 @@ class Types(clickhouse_server.Case):
             self.until(lambda expected=number: self.columns() and self.sql("SELECT n FROM $T") == [[expected]])
             self.sql("DROP TABLE $T")
 
-    def test_Y13_lossless_forms_and_rounding_of_one_column(self):
+    def test_lossless_forms_and_rounding_of_one_column(self):
         self.create("day Date, t DateTime, m Map(String, String), e Array(Enum8('a' = 1)), lat Float32, price Decimal(9, 2)")
         row = {"day": 20484, "t": "2026-01-31 10:00:00 UTC", "m": {"a": None}, "e": [None], "lat": 52.5200066}
         self.assert_reasons(self.insert([row, {"price": 1.239}], null_as_default=True, round_columns=["lat"]), '"price".*round_columns')

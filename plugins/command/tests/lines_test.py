@@ -37,7 +37,7 @@ class Lines(routes.Case):
         self.drain(command("seq", "0", "19999"), command("tee", "out"), steps=[command("cat", pure=True)])
         self.assertEqual(self.lines(), numbers(20000))
 
-    def test_LV1_only_a_step_is_at_least_once(self):
+    def test_only_a_step_is_at_least_once(self):
         for parts, code in (({"input": command("cat")}, 2), ({"output": command("cat")}, 2), ({"steps": [command("cat")]}, 0)):
             checked = route(self.append([]), file("out"), require=["at_least_once"]) | parts
             done = self.bridge("check", self.write("r.json", json.dumps({"r": checked})))

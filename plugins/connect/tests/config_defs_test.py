@@ -36,7 +36,7 @@ def recording(dump: str) -> str:
 
 
 class RealClasses(bridge.Case):
-    def test_p05_the_recording_is_what_the_classes_define(self) -> None:
+    def test_the_recording_is_what_the_classes_define(self) -> None:
         subprocess.run([servers.HERE / "install-debezium.sh"], check=True)
         home = pathlib.Path(servers.CACHE) / "debezium"
         folders = [home / name for name in ("mirror", "file", "legacy", "scanned/mongodb")] + sorted(home.glob("plugins/*"))

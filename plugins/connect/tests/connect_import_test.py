@@ -120,7 +120,7 @@ class Refusals(Case):
 
 
 class Definitions(Case):
-    def test_p05_undefined_properties_and_defaults_change_nothing(self):
+    def test_undefined_properties_and_defaults_change_nothing(self):
         unwrap = {"transforms": "u", "transforms.u.type": "io.debezium.transforms.ExtractNewRecordState"}
         for config, key, value, label in (
             (SINK, "topic.creation.default.partitions", "3", "define them"),
@@ -138,7 +138,7 @@ class Definitions(Case):
                 self.assertIn(f"{label}: {key}\n", done.stderr)
         self.assertIn("NO MORE RECORDS", self.attempt(CAPTURE | {"include.schema.changes": "true"}).stdout)
 
-    def test_p05_what_a_class_reads_is_refused(self):
+    def test_what_a_class_reads_is_refused(self):
         for config, key in (
             (CAPTURE, "skip.messages.without.change"),
             (CAPTURE, "message.key.columns"),
@@ -152,13 +152,13 @@ class Definitions(Case):
         ):
             self.assertIn(f"{key}: ", self.refused(config | {key: "true"}))
 
-    def test_p05_objects_keep_their_encryption(self):
+    def test_objects_keep_their_encryption(self):
         for algorithm, wanted in (("AES256", ("AES256", None)), ("aws:kms", (None, "k")), ("", (None, None))):
             done = self.attempt(S3_SINK | {"s3.ssea.name": algorithm, "s3.sse.kms.key.id": "k"})
             output = yaml.safe_load(done.stdout)["routes"]["out"]["output"]["s3"]
             self.assertEqual((output.get("server_side_encryption"), output.get("kms_key_id")), wanted)
 
-    def test_p05_a_partial_route_fails_check_until_it_is_completed(self):
+    def test_a_partial_route_fails_check_until_it_is_completed(self):
         own = {"transforms": "t", "transforms.t.type": "my.Filter", "transforms.t.key": "sesame"}
         done = self.run_import("-", "--partial", stdin=json.dumps(SINK | own | {"consumer.override.bootstrap.servers": "127.0.0.1:9"}))
         self.assertEqual(done.returncode, 2)
@@ -169,7 +169,7 @@ class Definitions(Case):
         self.assertIn("transforms[0]: type names my.Filter", self.bridge("check", self.write("routes.yaml", text)).stderr)
         self.assertEqual(self.bridge("check", self.write("routes.yaml", text.replace("my.Filter", "Filter"))).returncode, 0)
 
-    def test_p05_a_partial_route_has_no_refused_secret(self):
+    def test_a_partial_route_has_no_refused_secret(self):
         url = "http://ada:sesame,x@127.0.0.1:9"
         for config in (
             {"connector.class": "a.B", "url": url},
@@ -308,7 +308,7 @@ class MirrorMaker(Case):
         self.assertEqual(mirrors, [{"replication_factor": 2}] * 2)
         self.assertIn("mqbridge.origin", self.result.stderr)
 
-    def test_p05_an_empty_alias_and_separator_keep_the_names_of_topics(self):
+    def test_an_empty_alias_and_separator_keep_the_names_of_topics(self):
         empty = {"source.cluster.alias": "", "replication.policy.separator": ""}
         servers = {"source.bootstrap.servers": "a:9092", "b.bootstrap.servers": "b:9092"}
         route = self.imported(properties({"clusters": "source, b", "source->b.enabled": "true"} | servers | empty))["source-to-b"]
@@ -333,7 +333,7 @@ class MirrorMaker(Case):
 class DebeziumEngine(Case):
     """The tests of the optional plugin run `check` on such routes."""
 
-    def test_P11_the_connector_keeps_its_own_properties_and_loses_its_secrets(self):
+    def test_the_connector_keeps_its_own_properties_and_loses_its_secrets(self):
         own = {"topic.prefix": "p", "database.port": "9", "column.exclude.list": "a.b.c"}
         secrets = ("database.password", "driver.keyStorePassword", "schema.history.internal.producer.sasl.jaas.config")
         config = own | dict.fromkeys(secrets, "hidden") | {"name": "c", "tasks.max": "1", "errors.log.enable": "true"}

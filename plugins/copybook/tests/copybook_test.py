@@ -58,7 +58,7 @@ class Copybook(bridge.Case):
 
 
 class Exports(Copybook):
-    def test_Y09_a_rule_compares_the_text_that_the_json_shows(self):
+    def test_a_rule_compares_the_text_that_the_json_shows(self):
         rules = [{"use": "B", "when": "K", "is": "C"}, {"use": "A"}]
         for clause, keys in (("", ["C\0\0", "C\0 ", "C  "]), ("JUSTIFIED", ["  C", "\0\0C"])):
             layout = f"01 R. 05 K PIC XXX {clause}. 05 A PIC X. 05 B REDEFINES A PIC 9."
@@ -71,7 +71,7 @@ class Exports(Copybook):
         lines = self.decode([ebcdic("  1"), ebcdic("\0\0" + "1")], layout=layout, variants=rules)
         self.assertEqual(lines, ['{"K":"","A":"1"}', '{"K":"","B":1}'])
 
-    def test_Y09_padded_numbers(self):
+    def test_padded_numbers(self):
         for picture, values, refused in (
             ("9(6)", {"    12": "12", "12\0\0\0\0": "12"}, ["1 2   ", "   -12", "  1.5 ", "12A   ", "     +"]),
             ("S9(4)V99", {"   12J": "-1.21", "-  120": "-1.20", "1.5-  ": "-1.50"}, ["120   ", "12345."]),
@@ -86,7 +86,7 @@ class Exports(Copybook):
         route = self.route(options | {"to": "json", "source_types": True}, target={})
         return json.loads(json.loads(self.run_route(with_rdw([record]), route))["metadata"]["mqb.types"])
 
-    def test_Y01_the_types_cover_every_variant_and_every_readable_value(self):
+    def test_the_types_cover_every_variant_and_every_readable_value(self):
         part = {"CARD": "int32", "BANK": "string", "KIND": "string"}
         self.assertEqual(self.types_of(ebcdic("012"), layout=PAYMENT, variants=RULES), {"N": "int32", "PART": [part], "TOTAL": "int32"})
         types = {
@@ -104,11 +104,11 @@ class Exports(Copybook):
 
 
 class Records(Copybook):
-    def test_T13_a_record_is_converted_both_ways_on_both_sides(self):
+    def test_a_record_is_converted_both_ways_on_both_sides(self):
         for side in ("input", "output"):
             self.assert_both_ways({BOLT: BOLT_JSON}, layout=PART, side=side)
 
-    def test_T13_a_bad_record_is_one_dead_letter_that_names_the_field(self):
+    def test_a_bad_record_is_one_dead_letter_that_names_the_field(self):
         bad = {
             BOLT[:7]: "field NAME at byte 4: the record is too short",
             BOLT[:-2] + b"\x3a\x5d": "field AMOUNT at byte 10: X'00123A5D' is not a valid packed number",
@@ -363,7 +363,7 @@ class GnuCobol(Copybook):
             self.assertEqual(parsed(actual), parsed(expected))
         self.assertEqual(ours, theirs)
 
-    def test_T13_seeded_records_agree_byte_for_byte(self):
+    def test_seeded_records_agree_byte_for_byte(self):
         for seed in range(10 if os.environ.get("MQB_LONG") else 1):
             self.compare(seed, [], USAGES, {"dialect": "gnucobol"})
             portable = [usage for usage in USAGES if usage != "COMP-5"]

@@ -27,7 +27,7 @@ def descendants(pid):
 
 
 class Kills:
-    def test_P11_a_table_is_copied_exactly_through_ten_kills_of_the_child_and_ten_of_the_host(self):
+    def test_a_table_is_copied_exactly_through_ten_kills_of_the_child_and_ten_of_the_host(self):
         target = self.enterContext(databases.Postgres())
         target.sql(captured.TABLE)
         self.server.sql("INSERT INTO items VALUES (-1, 12.34, '2024-01-02')")
@@ -74,12 +74,12 @@ class MySql(captured.MySql, Kills, bridge.Case):
 
 
 class Checks(connect_importing.Case):
-    def test_P11_imported_routes_pass_the_check(self):
+    def test_imported_routes_pass_the_check(self):
         for name in ("SqlServer", "Oracle", "Db2"):
             with self.subTest(name):
                 self.imported({"connector.class": name, "topic.prefix": "shop", "database.port": 9, "driver.keyStorePassword": "hidden"})
 
-    def test_P12_the_check_of_the_manual_s_route_says_what_is_untested(self):
+    def test_the_check_of_the_manual_s_route_says_what_is_untested(self):
         (route,) = re.findall(r"(?s)```yaml\n(.*?)```", (pathlib.Path(__file__).resolve().parents[1] / "README.md").read_text())
         self.write(".env", "DB_PASSWORD=hidden\n")
         done = self.bridge("check", self.write("routes.yaml", route))
@@ -87,7 +87,7 @@ class Checks(connect_importing.Case):
         self.assertIn("never been tested against SQL Server", done.stdout + done.stderr)
         self.assertRegex(done.stdout, "at least once.*, ordered")
 
-    def test_P11_a_drain_and_a_misspelt_property_fail_the_route(self):
+    def test_a_drain_and_a_misspelt_property_fail_the_route(self):
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         options = captured.options("sqlserver", listener.getsockname()[1])
         options["properties"]["column.exlcude.list"] = "dbo.items.price"

@@ -88,7 +88,7 @@ class Capture:
         self.server.sql(insert([1]))
         self.read_until(("c", 1))
 
-    def test_P11_an_interrupted_snapshot_is_repeated_and_a_finished_one_is_not(self):
+    def test_an_interrupted_snapshot_is_repeated_and_a_finished_one_is_not(self):
         self.server.sql(insert([1, 2, 3]))
         self.restart()
         self.read_until(("r", 2))
@@ -99,7 +99,7 @@ class Capture:
         self.restart()
         self.assertEqual(self.read_until(("c", 4)), [("c", 4)])
 
-    def test_P11_the_rest_of_a_half_acknowledged_change_is_delivered(self):
+    def test_the_rest_of_a_half_acknowledged_change_is_delivered(self):
         self.begin()
         self.server.sql("UPDATE items SET id = 2 WHERE id = 1", "DELETE FROM items WHERE id = 0", insert([3, 4, 5]), insert([6]))
         self.read_until(("tombstone", 1))
@@ -107,7 +107,7 @@ class Capture:
             self.restart()
             self.assertIn(following, self.read_until(last))
 
-    def test_P11_an_unacknowledged_event_returns_with_the_columns_of_its_time(self):
+    def test_an_unacknowledged_event_returns_with_the_columns_of_its_time(self):
         self.begin()
         self.server.sql("INSERT INTO items VALUES (2, NULL, NULL)", "ALTER TABLE items DROP day", insert([3]))
         self.message()
@@ -117,7 +117,7 @@ class Capture:
         self.assertEqual(json.loads(reply["messages"][0]["payload"])["after"], {"id": 2, "price": None, "day": None})
         self.assertEqual(json.loads(self.message()["payload"])["after"], {"id": 3, "price": "ZA=="})
 
-    def test_P11_it_takes_over_at_start_offsets_and_refuses_a_lost_position(self):
+    def test_it_takes_over_at_start_offsets_and_refuses_a_lost_position(self):
         self.begin()
         self.end()
         state = self.folder / "capture.json"
@@ -137,7 +137,7 @@ class Capture:
 
 
 class Postgres(captured.Postgres, Capture, Case):
-    def test_P11_rows_that_share_a_log_position_or_precede_an_earlier_commit_are_delivered(self):
+    def test_rows_that_share_a_log_position_or_precede_an_earlier_commit_are_delivered(self):
         self.begin()
         with contextlib.closing(self.server.session()) as link:
             link.cursor().execute("BEGIN")
@@ -156,7 +156,7 @@ class Postgres(captured.Postgres, Capture, Case):
         self.restart()
         self.assertIn(("c", 5), self.read_until(("c", 6)))
 
-    def test_P11_the_slot_advances_and_an_oversized_event_keeps_the_position(self):
+    def test_the_slot_advances_and_an_oversized_event_keeps_the_position(self):
         self.begin()
         (position,) = self.server.sql("SELECT pg_current_wal_lsn()")[0]
         self.server.sql("CREATE TABLE other (id int)", "INSERT INTO other VALUES (1)")
@@ -169,7 +169,7 @@ class Postgres(captured.Postgres, Capture, Case):
 
 
 class MySql(captured.MySql, Capture, Case):
-    def test_P11_without_a_snapshot_no_change_is_sent_before_the_start_is_saved(self):
+    def test_without_a_snapshot_no_change_is_sent_before_the_start_is_saved(self):
         self.options["properties"] |= {"snapshot.mode": "no_data", "poll.interval.ms": 3000}  # one poll can bring the start and a change
         self.restart()
         self.until(lambda: self.server.sql("SELECT 1 FROM information_schema.processlist WHERE LEFT(command, 6) = 'Binlog'"))
@@ -190,7 +190,7 @@ class WithoutDatabase(Case):
         self.addCleanup(listener.shutdown)
         self.port = listener.server_address[1]
 
-    def test_P11_each_connector_loads_and_reports_a_closed_connection_as_an_outage(self):
+    def test_each_connector_loads_and_reports_a_closed_connection_as_an_outage(self):
         for connector in ("sqlserver", "oracle", "db2"):
             with self.subTest(connector):
                 self.connections.clear()
@@ -200,7 +200,7 @@ class WithoutDatabase(Case):
                 self.assertFalse(reply["permanent"], reply)
                 self.assertTrue(self.connections, reply)
 
-    def test_P11_bad_options_and_damaged_state_are_refused(self):
+    def test_bad_options_and_damaged_state_are_refused(self):
         self.options = captured.options("sqlserver", self.port)
         self.assert_refused(self.attempt(drain=True), "without --drain")
         self.assert_refused(self.attempt(state_dir=""), "--state-dir")

@@ -41,7 +41,7 @@ class Etcd(failover.Case):
         self.settings["coordinator"] = self.coordinator(self.coordinator_port)
         return self.serve({"r": IDLE | {"exclusive": True}})
 
-    def test_W10_a_rotated_password_keeps_the_lease(self):
+    def test_a_rotated_password_keeps_the_lease(self):
         def log_in(password):
             return {"Authorization": self.call("auth/authenticate", name="root", password=password)["token"]}
 
@@ -68,7 +68,7 @@ class Etcd(failover.Case):
         self.assertEqual(running.text.count("acquired the lease"), 1)
         self.assertNotIn("kvs", self.call("kv/range", root, key="AA==", range_end="AA=="))  # only the new password can release it
 
-    def test_W10_replaced_certificates_are_used(self):
+    def test_replaced_certificates_are_used(self):
         servers.make_certificates(self.folder)
         port = self.start_etcd("--cert-file=server.pem", "--key-file=server.key", "--trusted-ca-file=ca.pem", scheme="https")
         for name in ("trust", "identity"):
@@ -80,7 +80,7 @@ class Etcd(failover.Case):
         shutil.copy(self.folder / "client.both", self.folder / "identity")
         self.wait_for_route(state="running")
 
-    def test_W11_a_wrong_password_fails_the_check_and_readiness(self):
+    def test_a_wrong_password_fails_the_check_and_readiness(self):
         self.enable_authentication()
         self.options = {"username": "root", "password": "wrong password"}
         self.serve_exclusive().wait_for("authentication failed")
@@ -89,7 +89,7 @@ class Etcd(failover.Case):
         self.assertRegex(done.stdout, "r: coordinator.etcd: does not connect: .*authentication failed")
         self.assertEqual([self.get(path).status for path in ("/readyz", "/readyz?strict=true")], [200, 503])
 
-    def test_W11_the_check_leaves_the_leases_as_they_are(self):
+    def test_the_check_leaves_the_leases_as_they_are(self):
         running = self.serve_exclusive()
         self.wait_for_route(state="running")
         held = self.leases()
@@ -101,7 +101,7 @@ class Etcd(failover.Case):
     def test_failover(self):
         self.assert_failover(10 if LONG else 1)
 
-    def test_O10_routes_are_balanced(self):
+    def test_routes_are_balanced(self):
         self.assert_balanced_without_a_state_server()
 
     def test_a_thawed_holder_starts_no_new_read(self):

@@ -74,7 +74,7 @@ class Defaults(Case):
                 self.assertEqual(result.returncode, 2)
                 self.assertIn(advice, result.stderr)
 
-    def test_Q04_files_and_the_terminal_get_payloads(self):
+    def test_files_and_the_terminal_get_payloads(self):
         self.write("in", ROW)
         result = self.drain(self.routes(target={"fanout": [file("a.jsonl"), file("a.json"), file("a.jsonl.gz"), {"stdout": {}}]}))
         self.assertEqual((result.stdout, self.text("a.jsonl")), (ROW, ROW))
@@ -104,7 +104,7 @@ class Defaults(Case):
             result = self.drain(self.routes(file(pattern, format="lines"), file("-", format="lines"), edition))
             self.assertEqual((result.stdout, "warning" in result.stderr), (expected, edition == 1), result.stderr)
 
-    def test_Q04_Q06_edition_1_warns_of_contradictions(self):
+    def test_edition_1_warns_of_contradictions(self):
         for source, target, advice in (
             (SOURCE, file("a.jsonl"), "format: jsonl"),
             (SOURCE, file("a.parquet"), "differs from the extension"),
@@ -125,7 +125,7 @@ class Defaults(Case):
 
 
 class Positions(Case):
-    def test_Q08_a_pattern_resumes_and_a_connection_check_moves_nothing(self):
+    def test_a_pattern_resumes_and_a_connection_check_moves_nothing(self):
         self.write("a.log", "1\n")
         path = self.routes(file("*.log"))
         checked = self.bridge("check", "--connect", "--strict", path)
@@ -142,7 +142,7 @@ class Positions(Case):
         self.assertEqual((result.returncode, result.stdout), (1, ""))
         self.assertIn("without a state directory", result.stderr)
 
-    def test_Q08_a_saved_position_overrides_start(self):
+    def test_a_saved_position_overrides_start(self):
         self.write("a.log", "1\n")
         self.assertIn("existing records are skipped", self.drain(self.routes(file("a.log", start="latest", resume=False))).stderr)
         self.assertIn("starts at the end", self.drain(self.routes(file("a.log", start="latest"))).stderr)
@@ -150,7 +150,7 @@ class Positions(Case):
         self.assertRegex(self.drain(self.routes(file("a.log", start="earliest"))).stderr, "resumes at byte 2.*overrides `start`")
         self.assertEqual(self.text(), "2\n")
 
-    def test_Q08_a_followed_pattern_without_a_position_gets_a_hint(self):
+    def test_a_followed_pattern_without_a_position_gets_a_hint(self):
         running = self.start("run", self.routes(file("*.log", format="raw"), edition=1))
         self.assertTrue(running.wait_for("each start repeats all records; set `resume: true`"), running.text)
 
@@ -177,14 +177,14 @@ class Pipes(Case):
     PIPE = file("-", format="lines")
     ENDS = ((PIPE, TARGET), (SOURCE, PIPE), (SOURCE, {"fanout": [TARGET, file("/dev/stdout", format="lines")]}))
 
-    def test_LV1_check_prints_at_most_once(self):
+    def test_check_prints_at_most_once(self):
         for edition in (1, 2):
             for ends in self.ENDS:
                 result = self.bridge("check", "--strict", self.routes(*ends, edition))
                 self.assertEqual(result.returncode, 0, result.stderr)
                 self.assertRegex(result.stdout, r"at most once \(.* a pipe")
 
-    def test_LV1_edition_1_warns_of_a_requirement_and_runs_also_after_an_upgrade(self):
+    def test_edition_1_warns_of_a_requirement_and_runs_also_after_an_upgrade(self):
         self.write("in", ROW)
         for ends in self.ENDS:
             path = self.routes(*ends, edition=1, require=["at_least_once"])
@@ -193,7 +193,7 @@ class Pipes(Case):
             self.assertIn("accept_pipe_loss", editions.upgrade(self, path))
             self.assertEqual(self.drain(path).stdout, before.stdout)
 
-    def test_LV1_edition_2_refuses_a_requirement_unless_the_loss_is_accepted(self):
+    def test_edition_2_refuses_a_requirement_unless_the_loss_is_accepted(self):
         for ends in (*self.ENDS, ({"stdin": {}}, TARGET), (SOURCE, {"stdout": {"accept_pipe_loss": False}})):
             result = self.bridge("check", self.routes(*ends, require=["at_least_once"]))
             self.assertEqual(result.returncode, 2)

@@ -14,7 +14,7 @@ class Framing(routes.Case):
         path = self.folder / "out"
         return path.read_text().split("<>")[:-1] if path.exists() else []
 
-    def test_H06_each_file_of_a_pattern_delivers_its_last_record_when_idle(self):
+    def test_each_file_of_a_pattern_delivers_its_last_record_when_idle(self):
         self.write("a.log", f"1 start\n{TRACE}\n")
         self.write("b.log", " orphan\n3 other\n more\n")
         running = self.host(r=route(file("*.log", record_timeout_ms=300, **JOINED), OUTPUT))
@@ -22,7 +22,7 @@ class Framing(routes.Case):
         self.stop(running)
         self.assertCountEqual(self.records(), ["1 start", TRACE, " orphan", "3 other\n more"])
 
-    def test_H06_a_restart_does_not_divide_a_record(self):
+    def test_a_restart_does_not_divide_a_record(self):
         source = file("in", record_timeout_ms=3_600_000, **JOINED)
         self.append(["1 start", TRACE])
         running = self.host(r=route(source, OUTPUT))
@@ -32,19 +32,19 @@ class Framing(routes.Case):
         self.drain(source, OUTPUT)
         self.assertEqual(self.records(), ["1 start", TRACE + "\n late"])
 
-    def test_H06_a_long_record_is_rejected_as_a_whole(self):
+    def test_a_long_record_is_rejected_as_a_whole(self):
         self.append(["1 long", *[" line"] * 100_000, "2 short"])
         running = self.host(r=route(file("in", max_record_bytes=100, **JOINED), OUTPUT))
         self.until(lambda: self.records() and self.status(running).get("dead_lettered") == 1)
         self.assertEqual(self.records(), ["2 short"])
 
-    def test_P04_a_long_delimiter_is_read_and_added_to_an_unended_file(self):
+    def test_a_long_delimiter_is_read_and_added_to_an_unended_file(self):
         self.write("in", "a|b||||c\nd||e")
         self.write("out", "old>")
         self.drain(file("in", delimiter="0x7c7c"), OUTPUT)
         self.assertEqual(self.records(), ["old>", "a|b", "c\nd", "e"])
 
-    def test_H06_mistakes_are_named(self):
+    def test_mistakes_are_named(self):
         self.write("in", "")
         for options, text in (
             ({"record_start": "("}, "not a valid regular expression"),

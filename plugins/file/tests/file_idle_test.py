@@ -22,7 +22,7 @@ class FileIdle(bridge.Case):
         path = self.folder / f"{route}.out"
         return path.read_text() if path.exists() else ""
 
-    def test_o05_waiting_inputs_follow_every_change_and_stop(self) -> None:
+    def test_waiting_inputs_follow_every_change_and_stop(self) -> None:
         file_system = subprocess.check_output(["stat", "-f", "-c", "%T", self.folder], text=True).strip()
         if file_system not in ("ext2/ext3", "xfs", "btrfs", "tmpfs", "overlayfs"):
             self.skipTest(f"files on {file_system} are polled")

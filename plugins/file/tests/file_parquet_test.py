@@ -32,7 +32,7 @@ class Parquet(Routes):
         self.drain()
         self.assertEqual(self.select("count(*), sum(id), count(late)", "out.parquet"), [(40_002, 2 * sum(range(20_000)) + 0.5, 1)])
 
-    def test_Y01_the_journal_keeps_each_records_types_over_a_kill(self):
+    def test_the_journal_keeps_each_records_types_over_a_kill(self):
         records = [({"v": 1}, {"mqb.types": '{"v":"date as days"}'}), ({"w": 2}, {}), ({"x": 3}, {"mqb.types": '{"x":"float"}'})]
         self.feed(json.dumps({"message_id": 1, "payload": payload, "metadata": metadata}) for payload, metadata in records)
         self.writes(GROUP | {"format": "json"})

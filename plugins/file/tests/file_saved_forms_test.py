@@ -46,7 +46,7 @@ SAVED_FORMS = {
 
 
 class Csv(Files):
-    def test_U01_U02_U03_U05_U07_saved_forms_equal_the_clean_file(self):
+    def test_saved_forms_equal_the_clean_file(self):
         for name, content in SAVED_FORMS.items():
             with self.subTest(name):
                 self.assertEqual(self.read(content), ROWS, self.log)
@@ -153,10 +153,10 @@ class Csv(Files):
 
         self.assertLess(cpu_seconds("utf-16"), 5 * cpu_seconds("utf-8") + 0.5)
 
-    def test_U01_a_configured_delimiter_is_not_overridden(self):
+    def test_a_configured_delimiter_is_not_overridden(self):
         self.assertEqual(self.read("id,name\r1,bolt\r", delimiter="\n"), [])
 
-    def test_U02_detection_is_logged_and_never_overrides_or_guesses(self):
+    def test_detection_is_logged_and_never_overrides_or_guesses(self):
         self.assertEqual(self.read("id;price\n1;12,50\n"), [{"id": "1", "price": "12,50"}])
         self.assertEqual(self.log.count('detected the CSV separator ";"'), 1, self.log)
         self.assertEqual(self.read("id;name\n1;bolt\n", csv={"separator": ","}), [{"id;name": "1;bolt"}])
@@ -165,11 +165,11 @@ class Csv(Files):
         self.read("id;price, EUR\n1;12,50\n")
         self.assert_warns('";"', "csv.separator")
 
-    def test_U03_the_sep_line_sets_an_automatic_separator_only(self):
+    def test_the_sep_line_sets_an_automatic_separator_only(self):
         self.assertEqual(self.read("sep=;\nid;name\n1;bolt\n", csv={"separator": "auto"}), BOLT)
         self.assertEqual(self.read("sep=;\nid,name\n1,bolt\n", csv={"separator": ","}), BOLT)
 
-    def test_U04_an_unclosed_quote_is_a_broken_record(self):
+    def test_an_unclosed_quote_is_a_broken_record(self):
         self.assertEqual(self.read('id,name\n1,"bolt\n2,nut\n3,"pin"\n4,cap\n'), [{"id": "4", "name": "cap"}])
         self.assert_rejected(1, "line 2,", "the quote that opens field 2 is not closed")
 
@@ -179,12 +179,12 @@ class Csv(Files):
             self.assert_warns(line, "csv.quote: none")
             self.assertEqual(self.read(text, "tsv", csv={"quote": "none"})[-1]["size"], text.split("\t")[-1].strip())
 
-    def test_U05_raw_names_the_option_for_utf16(self):
+    def test_raw_names_the_option_for_utf16(self):
         (self.folder / "a.txt").write_bytes("a\nZoë\n".encode("utf-16"))
         self.assertIn("encoding: utf-16", self.bridge("copy", "a.txt", "null:").stderr)
         self.assertEqual(self.bridge("copy", "a.txt?encoding=utf-16", "-").stdout, "a\nZoë\n")
 
-    def test_U05_encodings(self):
+    def test_encodings(self):
         self.read(SAVED_FORMS["Windows-1252"])
         self.assert_warns("line 2", "Windows-1252", "`encoding`")
         for option, codec in (("windows-1252", "cp1252"), ("utf-16", "utf-16-le"), ("utf-16", "utf-16-be"), ("utf-16be", "utf-16-be")):
@@ -196,7 +196,7 @@ class Csv(Files):
             self.assertEqual((self.read(content), self.code), ([], 1))
             self.assertIn(name, self.log)
 
-    def test_U06_dropped_cells_are_counted(self):
+    def test_dropped_cells_are_counted(self):
         text = 'id,name\n"0\n",a,\n1,bolt, long\n2,nut,big\n'
         self.assertEqual(len(self.read(text)), 3)
         self.assert_warns("line 4", "csv.on_mismatch")
@@ -214,7 +214,7 @@ class Csv(Files):
         self.drain(text, {"format": "csv", "csv": {"types": {"id": "integer"}}})
         self.assert_rejected(2, *(f"line {text.split(chr(10)).index(row) + 1}," for row in ("x,nut", "y,nut")))
 
-    def test_U06_strict_fails_only_when_cells_are_lost(self):
+    def test_strict_fails_only_when_cells_are_lost(self):
         for text, source, target, code in (
             ("id,name\n1,bolt, long\n", "csv", "raw", 3),
             ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
@@ -225,7 +225,7 @@ class Csv(Files):
             done = self.bridge("copy", f"file:in?format={source}", f"-?format={target}", "--drain", "--strict")
             self.assertEqual(done.returncode, code, done.stderr)
 
-    def test_U07_title_lines(self):
+    def test_title_lines(self):
         self.assertEqual(self.read("Stock report\n\nid,name\n1,bolt\n"), BOLT)
         self.assertEqual(self.log.count("skipped 2 line(s)"), 1, self.log)
         self.assert_warns("skipped 2 line(s)", "csv.skip_rows: 2")
@@ -234,13 +234,13 @@ class Csv(Files):
         self.assertEqual(self.read("Report\nname;city\nAnn;Rome\n", csv={"skip_rows": 1}), [{"name": "Ann", "city": "Rome"}])
         self.assertEqual(self.read("Stock\n\nid,name\n1,bolt\n", csv={"skip_rows": 0}), [{"Stock": "id"}, {"Stock": "1"}])
 
-    def test_U08_spaces_after_separators(self):
+    def test_spaces_after_separators(self):
         text = 'id , name\t\n 1, " bolt,\nlong " \n'
         self.read(text)
         self.assert_warns("csv.trim")
         self.assertEqual((self.read(text, csv={"trim": True}), self.warnings()), ([{"id": "1", "name": " bolt,\nlong "}], []))
 
-    def test_U09_empty_rows_and_columns(self):
+    def test_empty_rows_and_columns(self):
         text = "id,name,\n1,bolt,\n,,\n  \n"
         self.assertEqual(self.read(text), [BOLT[0] | {"": ""}, {"id": "", "name": "", "": ""}])
         self.assertEqual(len(self.warnings()), 1, self.log)
@@ -260,10 +260,10 @@ class Csv(Files):
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 1})
         self.assertEqual(self.bridge("copy", "file:in?format=csv&csv.drop_empty=true", "-", "--drain", "--strict").returncode, 3)
 
-    def test_U10_booleans_in_any_case(self):
+    def test_booleans_in_any_case(self):
         self.assertEqual(self.read("paid\nTRUE\nFalse\n", csv={"types": {"paid": "boolean"}}), [{"paid": True}, {"paid": False}])
 
-    def test_U11_U36_numbers(self):
+    def test_numbers(self):
         self.assertEqual(self.read("qty\n12.0\n12.5\n1.000\n", csv={"types": {"qty": "integer"}}), [{"qty": 12}])
         self.assert_rejected(2, "line 3, record 2", "\"12.5\" in column 'qty' is not an integer")
         text, types = "id;price\n1;12,50\n2;n/a\n3;1.234\n", {"types": {"price": "number"}}
@@ -274,7 +274,7 @@ class Csv(Files):
             [{"id": "1", "price": 12.5}, {"id": "2", "price": None}],
         )
 
-    def test_U18_formulas(self):
+    def test_formulas(self):
         record = '{"a":"=1+1","b":"+41 00","c":"-x","d":"\\u0040SUM(A1)","=e":-5,"f":"-5","g":"-1.5e-3"}\n'
         row = "{0}=1+1,{0}+41 00,{0}-x,{0}@SUM(A1),-5,-5,-1.5e-3\n"
         self.assertEqual(self.drain(record, {"format": "raw"}, {"format": "csv"}), "a,b,c,d,=e,f,g\n" + row.format(""))
@@ -284,11 +284,11 @@ class Csv(Files):
         self.assertEqual(self.drain(record, {"format": "raw"}, escaping, keep=True), "a,b,c,d,'=e,f,g\n" + row.format("'") * 2)
         self.assertEqual(self.warnings(), [])
 
-    def test_U20_repeated_names_of_a_wide_sheet(self):
+    def test_repeated_names_of_a_wide_sheet(self):
         (row,) = self.read("id,_3" + "," * 100_000 + "\n1,x" + "," * 100_000 + "\n")
         self.assertEqual(list(row), ["id", "_3", "", "_2"] + [f"_{n}" for n in range(4, 100_002)])
 
-    def test_U28_tsv(self):
+    def test_tsv(self):
         self.assertEqual(self.drain("id\tname\n1\ta,b\n", {"format": "tsv"}, {"format": "tsv"}), "id\tname\n1\ta,b\n")
         self.assertEqual(self.read("id\tname\n1\tbolt\n", "tsv"), BOLT)
 
@@ -397,7 +397,7 @@ class Json(Files):
             done = self.bridge("run", "--drain", self.routes({"format": "raw"}, target))
             self.assertEqual((done.returncode, (self.folder / "out").read_bytes()), (0, before + added), done.stderr)
 
-    def test_U14_a_document_is_named_and_has_a_format(self):
+    def test_a_document_is_named_and_has_a_format(self):
         document = '[\n  {"id": 1, "s": "a ]\\" }"},\n  {"id": [2, {}]}, 3, "x"\n]\n'
         self.read(document.replace("  ", ""), "json_array")
         self.assertEqual(self.output(), '{"id":1,"s":"a ]\\" }"}\n{"id":[2,{}]}\n3\n"x"\n')
@@ -440,7 +440,7 @@ class Json(Files):
         self.write("out", "[1, 2]")
         self.assertEqual((self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True), self.code), ("[1, 2]", 1))
 
-    def test_U15_each_json_problem_has_its_cause(self):
+    def test_each_json_problem_has_its_cause(self):
         causes = {
             "  ": "only white space",
             '{"id":NaN}': "NaN or Infinity",
@@ -457,11 +457,11 @@ class Json(Files):
         self.assertEqual(self.read('{"id":1}\n\n{"id":1,}\n', "jsonl"), [{"id": 1}])
         self.assert_rejected(1, "line 3,")
 
-    def test_U17_ignored_keys_of_an_envelope(self):
+    def test_ignored_keys_of_an_envelope(self):
         self.assertEqual(self.drain('{"message_id":"m-1","payload":"ok","customer":7,"x":1}\n' * 2, {}), "ok\nok\n")
         self.assert_warns("'customer', 'x'", "format: raw")
 
-    def test_U22_a_payload_with_the_delimiter(self):
+    def test_a_payload_with_the_delimiter(self):
         line = json.dumps({"message_id": "1", "payload": '{\n "id": 1\n}'}) + "\n"
         self.assertEqual(self.drain(line * 2, {}), '{\n "id": 1\n}\n' * 2)
         self.assert_warns("contains the record delimiter")
@@ -472,26 +472,26 @@ class Json(Files):
 
 
 class Paths(Files):
-    def test_U19_values_in_file_names(self):
+    def test_values_in_file_names(self):
         self.drain('{"k":"a\\nb"}\n{"k":"\\u001b"}\n{"k":"N/A"}\n{}\n{"k":"ok"}\n', {"format": "raw"}, {"path": "to/${payload:k}"})
         self.assertEqual(os.listdir(self.folder / "to"), ["ok"])
         self.assert_rejected(4, "${payload:k}")
         self.assertEqual([self.letters().count(reason) for reason in ("control character", "contains a /")], [2, 1], self.letters())
 
-    def test_U28_a_csv_path_without_a_format(self):
+    def test_a_csv_path_without_a_format(self):
         self.write("a.CSV", "id\n1\n")
         self.assertIn("format: csv", self.bridge("copy", "file:a.CSV", "null:", "--drain").stderr)
         running = self.start("copy", "file:a.CSV?format=csv", "null:")
         self.assertTrue(running.wait_for("waiting for more data"), running.text)
 
-    def test_U35_a_position_in_the_state_directory(self):
+    def test_a_position_in_the_state_directory(self):
         self.write("in", "a\n")
         for path in ("in", "i?"):
             group = {"path": path, "format": "raw", "mode": "group_subscribe", "group_id": "g", "position_in_state_dir": True}
             self.assertEqual([self.drain("a\n", group), self.drain("a\nb\n", group)], ["a\n", "b\n"])
         self.assertEqual(list(self.folder.glob("*.offset")) + list(self.folder.glob(".g.*")), [])
 
-    def test_U35_the_error_names_the_option(self):
+    def test_the_error_names_the_option(self):
         self.write("n" * 228, "a\n")  # a file beside it gets too long a name, which even root cannot write
         self.drain("", {"path": "n" * 228, "mode": "group_subscribe", "group_id": "group"})
         self.assertIn("position_in_state_dir", self.log)
@@ -500,7 +500,7 @@ class Paths(Files):
         self.write("a.jsonl", "x\n")
         self.assertIn("pass --state-dir", self.bridge("copy", "a.jsonl", "null:").stderr)
 
-    def test_U36_no_file_matches(self):
+    def test_no_file_matches(self):
         self.assertIn("no file matches", self.bridge("copy", "file:*.cvs", "-", "--drain").stderr)
 
 

@@ -33,14 +33,14 @@ class Directories(Case):
 
 
 class Whole(Directories):
-    def test_P02_bytes_and_names_are_kept_and_a_redelivery_replaces_the_file(self):
+    def test_bytes_and_names_are_kept_and_a_redelivery_replaces_the_file(self):
         self.put(FILES)
         for options, left in (({"compression": "auto"}, FILES), ({"delete": True}, {})):
             self.drain(inbox(**options), OUTBOX)
             self.assertEqual(self.content("outbox"), FILES)
             self.assertEqual(self.content("inbox"), left)
 
-    def test_P02_a_group_reads_only_new_changed_and_renamed_files(self):
+    def test_a_group_reads_only_new_changed_and_renamed_files(self):
         source = inbox(mode="group_subscribe", group_id="g")
         self.put({"a": b"1", "b": b"2", "c": b"3"})
         self.assertEqual(self.received(source), list("123"))
@@ -48,7 +48,7 @@ class Whole(Directories):
         (self.folder / "inbox/c").rename(self.folder / "inbox/d")
         self.assertEqual(self.received(source), ["22", "3", "4"])
 
-    def test_P02_a_tree_is_moved_including_a_file_that_a_crash_has_hidden(self):
+    def test_a_tree_is_moved_including_a_file_that_a_crash_has_hidden(self):
         self.put({"a": b"1", "sub/.b.mqb-taken": b"2"})
         messages = self.received(inbox("inbox/**", move_to="done"), "text")
         self.assertEqual([message["metadata"]["filename"] for message in messages], ["a", "sub/b"])
@@ -58,7 +58,7 @@ class Whole(Directories):
         self.assertNotEqual(running.end(), 0)
         self.assertIn("use a directory outside", running.text)
 
-    def test_P02_an_oversized_file_is_kept_and_not_read(self):
+    def test_an_oversized_file_is_kept_and_not_read(self):
         self.put({"huge": b"", "small": b"1"})
         with open(self.folder / "inbox/huge", "wb") as sparse:
             sparse.truncate(1 << 36)
@@ -69,21 +69,21 @@ class Whole(Directories):
         self.assertEqual(self.content("outbox"), {"small": b"1"})
         self.assertEqual([path.name for path in (self.folder / "inbox").iterdir()], ["huge"])
 
-    def test_P02_a_name_that_is_not_utf8_is_reported(self):
+    def test_a_name_that_is_not_utf8_is_reported(self):
         self.put({os.fsdecode(b"l\xe9"): b"1"})
         running = self.host("--drain", r=route(inbox(), OUTBOX))
         running.end()
         self.assertIn("is not UTF-8", running.text)
         self.assertEqual(self.content("outbox"), {"bOk=": b"1"})
 
-    def test_P02_move_to_must_be_a_directory(self):
+    def test_move_to_must_be_a_directory(self):
         self.put({"a": b"1"})
         self.write("done", "")
         running = self.host("--drain", r=route(inbox(move_to="done"), OUTBOX))
         running.end()
         self.assertIn("move_to: 'done' is not a directory", running.text)
 
-    def test_P02_a_name_cannot_leave_its_directory(self):
+    def test_a_name_cannot_leave_its_directory(self):
         names = ["../escaped", "..", str(self.folder / "escaped"), "", ".mqbridge-1.tmp", "good"]
         source = self.append(json.dumps({"name": name}) for name in names)
         running = self.host("--drain", r=route(source, file("outbox/${payload:name}", format="whole")))
@@ -92,7 +92,7 @@ class Whole(Directories):
         self.assertEqual(list(self.content("outbox")), ["good"])
         self.assertFalse((self.folder / "escaped").exists())
 
-    def test_P02_a_file_is_read_after_its_writer_has_closed_it(self):
+    def test_a_file_is_read_after_its_writer_has_closed_it(self):
         self.put({"a": b"first"})
         with open(self.folder / "inbox/a") as probe:
             try:
@@ -106,7 +106,7 @@ class Whole(Directories):
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(self.lines(), ["first second"])
 
-    def test_P02_a_file_that_is_replaced_in_flight_is_not_deleted(self):
+    def test_a_file_that_is_replaced_in_flight_is_not_deleted(self):
         self.put({"a": b"old"})
         with open(self.folder / "a.gz.writing", "w") as claim:
             fcntl.flock(claim, fcntl.LOCK_EX)
@@ -118,7 +118,7 @@ class Whole(Directories):
         self.until(lambda: "newer" in self.lines())
         self.stop(running)
 
-    def test_P02_no_hidden_file_is_dropped_after_a_crash(self):
+    def test_no_hidden_file_is_dropped_after_a_crash(self):
         self.put({".a.mqb-taken": b"old", "a": b"new", ".mqb-taken/" + "b" * 255: b"long"})
         running = self.drain(inbox(delete=True), file("out"))
         self.assertEqual(self.lines(), ["new", "long"])
@@ -126,7 +126,7 @@ class Whole(Directories):
         self.assertEqual(kept.read_bytes(), b"old")
         self.assertIn(kept.name, running.text)
 
-    def test_P02_a_late_write_to_another_users_file_is_reported(self):
+    def test_a_late_write_to_another_users_file_is_reported(self):
         if os.geteuid() != 0 or not shutil.which("setpriv"):
             self.skipTest("only root can give a file to another user")
         path = self.folder / "inbox/a"
@@ -147,7 +147,7 @@ class Whole(Directories):
             self.stop(running)
             self.assertEqual(self.counts(running)["source_gaps"], 1)
 
-    def test_P02_a_plugin_named_whole_takes_precedence(self):
+    def test_a_plugin_named_whole_takes_precedence(self):
         """The plugin is the test format `counted`, which puts a length before each record."""
         plugin = ("--plugin", bridge.BUILD / "whole-format/libmqb_whole.so")
         stored = file("stored", format="whole")
@@ -157,7 +157,7 @@ class Whole(Directories):
         self.assertEqual((self.folder / "stored").read_bytes(), b"\1a\2bc")
         self.assertEqual(self.lines(), ["a", "bc"])
 
-    def test_P02_contradictions_are_refused(self):
+    def test_contradictions_are_refused(self):
         for source, text in (
             (inbox(delete=True, move_to="done"), "remove one of them"),
             (inbox(delete=True, mode="group_subscribe", group_id="g"), "needs no position"),
@@ -174,7 +174,7 @@ def checksums(files):
 
 
 class Kills(Directories):
-    def test_P02_1000_files_cross_rabbitmq_through_10_kills(self):
+    def test_1000_files_cross_rabbitmq_through_10_kills(self):
         """A file that was deleted before RabbitMQ had it would be missing at the end."""
         source, target = self.prepare(server=self.enterContext(servers.Rabbit()))
         generator = random.Random(75)

@@ -4,7 +4,7 @@
 
 #include <linux/magic.h>
 
-TEST_CASE("P02: deleting on a network file system needs a stated period, and warns") {
+TEST_CASE("deleting on a network file system needs a stated period, and warns") {
     using mqb::file::whole::check_remote_delete;
     mqb::file::config settings;
     CHECK(check_remote_delete(settings, EXT4_SUPER_MAGIC).empty());

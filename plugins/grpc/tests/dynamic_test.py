@@ -256,7 +256,7 @@ class Input(shop.Case):
         metadata = {"grpc.service": "shop.Orders", "grpc.method": "Watch", "grpc.response_index": "299", "grpc.ack_guarantee": "none"}
         self.assertEqual(self.messages()[-1]["metadata"], metadata)
 
-    def test_Y12_edition_2_keeps_zeros_names_and_numbers(self):
+    def test_edition_2_keeps_zeros_names_and_numbers(self):
         self.serve(lambda *_: iter([Order(n=1), Order(order_id=-(2**63), u64=2**64 - 1)]))
         fields = "{n: n, id: order_id, u64: u64, type: parseJson(meta['mqb.types']).u64}"
         steps = [{"filter": "n == 0"}, {"transform": {"expression": fields}}]

@@ -14,7 +14,7 @@ LEASE_SECONDS = failover.LEASE_SECONDS
 
 
 class Freeze(failover.Case):
-    def test_W22_a_host_that_was_frozen_past_its_lease_sends_no_request(self):
+    def test_a_host_that_was_frozen_past_its_lease_sends_no_request(self):
         """Each route is one more chance for a request to overtake the fence."""
         port = self.start_etcd()
         self.until(lambda: operations.responds(port, "/health"))

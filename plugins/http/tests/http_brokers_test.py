@@ -23,7 +23,7 @@ class Kafka(web.Case):
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Kafka())
 
-    def test_C077_no_request_succeeds_while_the_broker_does_not_answer(self):
+    def test_no_request_succeeds_while_the_broker_does_not_answer(self):
         _, topic = self.prepare()
         self.listen(topic, request_timeout_ms=3000)
         self.until(lambda: self.post().status == 202)
@@ -94,7 +94,7 @@ class Nats(web.Case):
                 elif words[0] == b"PONG":
                     self.is_subscribed.set()
 
-    def test_C106_replies_reach_the_right_caller_and_late_ones_reach_nobody(self):
+    def test_replies_reach_the_right_caller_and_late_ones_reach_nobody(self):
         server, chance, self.is_subscribed = self.enterContext(servers.Nats()), random.Random(106), threading.Event()
         delays = {n: [[chance.random()], [chance.random(), 1], [], [5.2]][n % 4] for n in range(100)}
         delays |= {n: [0] for n in range(100, 10100 if LONG else 300)}

@@ -66,7 +66,7 @@ def shop():
 
 
 class Paginators(listings.Case):
-    def test_G05_each_paginator_is_read_and_resumed(self):
+    def test_each_paginator_is_read_and_resumed(self):
         url = self.enterContext(shop())
         cursors = {name: {"next_url": "/next"} for name in ("pages", "offsets", "cursors")}
         cursors["pages?page={cursor}"] = {"page": True, "has_more": "/next"}

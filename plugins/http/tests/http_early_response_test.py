@@ -9,7 +9,7 @@ from routes import file, route
 
 
 class Refusals(web.Case):
-    def test_W12_curl_sees_each_early_refusal_over_http2(self):
+    def test_curl_sees_each_early_refusal_over_http2(self):
         self.listen(file("out"), tls=self.certificates("server"), max_body_bytes=1000, bearer_token="right")
         curl = ["curl", "-sS", "--http2", "--noproxy", "*", "--cacert", self.folder / "ca.pem", "--data-binary", "@-", "-o", "/dev/null"]
         curl += ["-w", "%{http_version} %{http_code}", f"https://localhost:{self.port}/"]
@@ -18,7 +18,7 @@ class Refusals(web.Case):
             done = subprocess.run(command, input=bytes(size), capture_output=True, timeout=bridge.PATIENCE, check=False)
             self.assertEqual((done.stdout.decode(), done.stderr), (f"2 {status}", b""), size)
 
-    def test_W12_the_discarded_rest_of_a_body_is_bounded(self):
+    def test_the_discarded_rest_of_a_body_is_bounded(self):
         self.listen(file("out"), max_body_bytes=1000)
         client = http2.Client(self.connect())
         stream = client.begin(("content-length", str(1 << 30)))
@@ -41,7 +41,7 @@ class Probes(web.Case):
     def statuses(self, *methods, headers=None):
         return [self.post(None, headers, method=method).status for method in methods]
 
-    def test_W22_a_preflight_gets_the_headers_of_the_route_that_it_asks_about(self):
+    def test_a_preflight_gets_the_headers_of_the_route_that_it_asks_about(self):
         origin = "access-control-allow-origin"
         routes = {
             method: route(self.listener(method=method, bearer_token="token", custom_headers={origin: method}), file(method))
@@ -56,17 +56,17 @@ class Probes(web.Case):
             self.assertEqual(set(response.headers["allow"].split(", ")), {"POST", "PUT"})
         self.assertEqual(self.statuses("HEAD"), [405])
 
-    def test_W22_a_route_for_get_responds_to_head(self):
+    def test_a_route_for_get_responds_to_head(self):
         self.listen(web.envelopes(), method="GET", bearer_token="token")
         self.assertEqual(self.statuses("HEAD"), [401])
         response = self.post(None, {"authorization": "Bearer token"}, method="HEAD")
         self.assertEqual((response.status, response.headers["content-length"], self.lines()), (200, None, []))
 
-    def test_W22_a_listener_for_any_method_responds_itself_on_request(self):
+    def test_a_listener_for_any_method_responds_itself_on_request(self):
         self.listen(web.envelopes(), answer_head_and_options=True)
         self.assertEqual((self.statuses("HEAD", "OPTIONS", "POST"), len(self.lines())), ([200, 204, 202], 1))
 
-    def test_W22_otherwise_they_are_messages_with_a_warning_unless_that_is_configured(self):
+    def test_otherwise_they_are_messages_with_a_warning_unless_that_is_configured(self):
         for options, warnings in (({}, 1), ({"answer_head_and_options": False}, 0)):
             running = self.listen(web.envelopes(), **options)
             self.assertEqual(self.statuses("HEAD", "OPTIONS"), [202, 202])

@@ -37,7 +37,7 @@ class Surface(edition_routes.Case):
 
 
 class Requests(edition_routes.Case):
-    def test_Q12_a_lookup_is_a_get_unless_it_has_a_payload_and_leaves_no_headers(self):
+    def test_a_lookup_is_a_get_unless_it_has_a_payload_and_leaves_no_headers(self):
         api = self.stub(lambda request: request.reply(200, b"1"))
         customer = {"from": {"http": {"url": api.url + "/customers/${payload:id}"}}, "into": "customer"}
         score = {"from": {"http": {"url": api.url + "/scores"}}, "into": "score", "payload": "${payload:id}"}
@@ -50,7 +50,7 @@ class Requests(edition_routes.Case):
         self.assertEqual([name for request in api.requests for name in request.headers if "." in name], [])
         self.assertNotIn("warn", running.text.lower())
 
-    def test_P01_the_headers_of_a_web_server_are_not_passed_on(self):
+    def test_the_headers_of_a_web_server_are_not_passed_on(self):
         source = self.stub(lambda request: request.reply(200, b"1", ("region", "EU")))
         target = self.stub()
         self.drain_file(self.write_route({"http": {"url": source.url, "mode": "poll"}}, {"http": {"url": target.url}}))

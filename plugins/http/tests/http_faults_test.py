@@ -38,16 +38,16 @@ class Refusals(web.Case):
         self.assertEqual((sorted(stored, key=int), self.dead_letters(running)), (numbers(200), []))
         self.assertIn(f"status {refusal[0]}", running.text)
 
-    def test_W13_throttling_slows_the_whole_output(self):
+    def test_throttling_slows_the_whole_output(self):
         self.outage(429)
         self.outage(503, b"", ("retry-after", "1"))
         self.outage(507, burst=40)
 
-    def test_W13_a_refused_login_blames_no_message(self):
+    def test_a_refused_login_blames_no_message(self):
         for status in (401, 403, 308):
             self.outage(status, state="reconnecting", bearer_token="t0ken")
 
-    def test_W13_a_backlog_with_templated_urls_or_credentials_is_not_blamed(self):
+    def test_a_backlog_with_templated_urls_or_credentials_is_not_blamed(self):
         self.outage(403, burst=40, state="reconnecting", path="/${message:id}")
         self.outage(401, burst=40, state="reconnecting", custom_headers={"authorization": "Bearer ${message:id}"})
 
@@ -70,11 +70,11 @@ class Refusals(web.Case):
         running.close()
         return len(failed)
 
-    def test_Y03_a_run_of_messages_for_a_refused_url_holds_up_no_others(self):
+    def test_a_run_of_messages_for_a_refused_url_holds_up_no_others(self):
         for status in (403, 404, 503):
             self.pass_failing_url(lambda h, status=status: h.reply(status), ["bad"] * 120 + ["good"] * 40)
 
-    def test_Y03_a_throttled_url_holds_up_no_others(self):
+    def test_a_throttled_url_holds_up_no_others(self):
         requests = self.pass_failing_url(lambda h: h.reply(429, b"", ("retry-after", "3600")), ["bad", "good"] * 100, batch_concurrency=8)
         self.assertLess(requests, 50)
 
@@ -87,7 +87,7 @@ class Refusals(web.Case):
         running = self.send([f'{{"n":{n}}}' for n in (0, 0, 1, 2)], {"http": {"url": stub.url + "/${payload:n}"}}, max_deliveries=1)
         self.assertEqual(running.ledgers()["r"]["delivered"], 4)
 
-    def test_Y13_a_template_can_follow_a_list_of_hosts(self):
+    def test_a_template_can_follow_a_list_of_hosts(self):
         down, up = self.stub(lambda h: h.reply(503)), self.stub()
         self.send(['{"n":7}'], {"http": {"url": f"{down.url},127.0.0.1:{up.server_port}/${{payload:n}}"}})
         self.assertEqual([request.target for request in up.requests], ["/7"])
@@ -97,7 +97,7 @@ class Refusals(web.Case):
         self.send("1", {"http": {"url": f"{stub.url}/?to=a,{stub.url}/b"}})
         self.assertEqual(stub.requests[0].target, f"/?to=a,{stub.url}/b")
 
-    def test_Y03_with_wait_in_outage_the_first_message_of_an_outage_is_kept(self):
+    def test_with_wait_in_outage_the_first_message_of_an_outage_is_kept(self):
         statuses = [200, 502, 503]
         target = {"http": {"url": self.stub(lambda h: h.reply(statuses.pop())).url, "wait_in_outage": True}}
         self.assertEqual(self.send("1", target, max_deliveries=1, require=["ordered"]).ledgers()["r"]["delivered"], 1)
@@ -115,10 +115,10 @@ class Refusals(web.Case):
         shown = [self.bridge("dlq", "show", str(letter["id"]), "--state-dir", running.state) for letter in self.dead_letters(running)]
         self.assertEqual(["ended without a response" in result.stdout for result in shown], [True] * 3)
 
-    def test_Y03_a_url_that_cuts_connections_holds_up_no_others(self):
+    def test_a_url_that_cuts_connections_holds_up_no_others(self):
         self.pass_failing_url(lambda h: setattr(h, "close_connection", True), ["bad"] * 120 + ["good"] * 40)
 
-    def test_Y03_a_url_that_times_out_does_not_occupy_all_requests(self):
+    def test_a_url_that_times_out_does_not_occupy_all_requests(self):
         requests = self.pass_failing_url(lambda h: h.rfile.read(1), ["bad", "good"] * 200, request_timeout_ms=1000, batch_concurrency=8)
         self.assertLess(requests, 150)
 
@@ -132,7 +132,7 @@ class Refusals(web.Case):
         self.listen(target)
         self.assertEqual(self.post(b'{"token":"wrong"}').status, 422)
 
-    def test_W13_a_route_that_is_held_up_names_the_option_that_releases_it(self):
+    def test_a_route_that_is_held_up_names_the_option_that_releases_it(self):
         for status in (401, 403):
             statuses = [407]  # an earlier outage must not hide the advice
             stub = self.stub(lambda h, first=statuses, later=status: h.reply(first.pop() if first else later))
@@ -142,18 +142,18 @@ class Refusals(web.Case):
             released = self.send("1", {"http": {"url": stub.url, "reject_statuses": [status]}}, require=["ordered"])
             self.assertEqual(len(self.dead_letters(released)), 1)
 
-    def test_W13_refused_tokens_do_not_flood_the_issuer(self):
+    def test_refused_tokens_do_not_flood_the_issuer(self):
         issuer = self.stub(lambda h: h.reply(200, b'{"access_token":"t%d"}' % len(issuer.requests)))
         began = time.monotonic()
         self.outage(401, burst=40, oauth2={"token_url": issuer.url, "client_id": "id", "client_secret": "s3cret"})
         self.assertLessEqual(len(issuer.requests), 9 + time.monotonic() - began)
 
-    def test_W13_a_refused_login_or_throttling_uses_no_delivery_attempt(self):
+    def test_a_refused_login_or_throttling_uses_no_delivery_attempt(self):
         statuses = [401, 429, 200]
         stub = self.stub(lambda h: h.reply(statuses.pop(0)))
         self.assertEqual(self.send("1", {"http": {"url": stub.url}}, max_deliveries=1).ledgers()["r"]["delivered"], 1)
 
-    def test_Y03_a_url_that_keeps_refusing_the_login_uses_attempts(self):
+    def test_a_url_that_keeps_refusing_the_login_uses_attempts(self):
         stub = self.stub(lambda h: h.reply(401 if h.path == "/1" else 200))
         running = self.send([f'{{"n":{n}}}' for n in range(5)], {"http": {"url": stub.url + "/${payload:n}"}}, max_deliveries=1)
         self.assertEqual((running.ledgers()["r"]["delivered"], len(self.dead_letters(running))), (4, 1))
@@ -163,7 +163,7 @@ class Refusals(web.Case):
         running = self.send("123", {"http": {"url": stub.url, "wait_in_outage": True, "batch_concurrency": 1}}, max_deliveries=2)
         self.assertEqual(running.ledgers()["r"]["delivered"], 3)
 
-    def test_Y08_a_success_that_admits_dropped_items_is_reported(self):
+    def test_a_success_that_admits_dropped_items_is_reported(self):
         stub = self.stub(lambda h: h.reply(200, h.seen.body))
         partial = ['{"took":1,"errors": true}', '{"partialSuccess":{"rejectedSpans":"2"}}']
         whole = ['{"errors":false}', '{"partialSuccess":{}}', '{"partialSuccess":{"rejectedSpans":"0"}}', '"errors"']
@@ -191,7 +191,7 @@ class Refusals(web.Case):
         self.stop(running)
         self.assertRegex(running.text, "1 message was dead-lettered.*status 410")
 
-    def test_W13_a_listener_recovers_after_its_output_was_refused(self):
+    def test_a_listener_recovers_after_its_output_was_refused(self):
         statuses = [401, 401]
         stub = self.stub(lambda h: h.reply(statuses.pop() if statuses else 200))
         running = self.listen({"http": {"url": stub.url + "/in", "method": "POST", "bearer_token": "t0ken"}})
@@ -207,7 +207,7 @@ class Callers(web.Case):
             response = self.post(b"refused")
             self.assertEqual((response.status, response.headers["retry-after"]), (503, "1"))
 
-    def test_N11_a_paused_route_responds_with_503(self):
+    def test_a_paused_route_responds_with_503(self):
         running = self.listen(file("out"))
         self.bridge("pause", "r", "--state-dir", running.state)
         self.until_state(running, "paused")
@@ -216,7 +216,7 @@ class Callers(web.Case):
         self.until(lambda: self.post(b"taken").status == 202)
         self.assertEqual(self.lines(), ["taken"])
 
-    def test_N11_a_route_without_its_broker_responds_with_503(self):
+    def test_a_route_without_its_broker_responds_with_503(self):
         server = self.enterContext(servers.Nats())
         self.listen(server.output(self.name))
         self.assertEqual(self.post().status, 202)
@@ -233,7 +233,7 @@ class Callers(web.Case):
         link.shutdown(socket.SHUT_WR)
         self.assertTrue(web.read_to_end(link).endswith(b"late"))
 
-    def test_S03_nothing_is_read_for_a_caller_that_has_gone(self):
+    def test_nothing_is_read_for_a_caller_that_has_gone(self):
         def close_connection():
             link = self.connect()
             link.sendall(REQUEST)
@@ -253,7 +253,7 @@ class Callers(web.Case):
             self.append([call.__name__])
             self.assertEqual(self.post().body.decode(), call.__name__)
 
-    def test_S03_nothing_is_read_for_a_request_that_has_timed_out(self):
+    def test_nothing_is_read_for_a_request_that_has_timed_out(self):
         running = self.listen({"reader": self.append([])}, request_timeout_ms=500)
         self.assertEqual(self.post().status, 504)
         self.until(lambda: self.status(running)["in_flight"] == 0)

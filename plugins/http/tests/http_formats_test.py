@@ -126,7 +126,7 @@ class Poll(web.Case):
         self.assertEqual([request.headers["if-none-match"] for request in stub.requests[:4]], [None, "a", "a", "b"])
         self.assertIn("the response is not valid csv", running.text)
 
-    def test_Y07_a_file_that_grows_is_reported_once(self):
+    def test_a_file_that_grows_is_reported_once(self):
         steps = [(200, b"id\n" + b"1\n" * count) for count in (1, 2, 3)]
         stub = self.stub(lambda handler: handler.reply(*(steps.pop(0) if steps else (304,))))
         running = self.host(r=route(poll(stub), file("out")))

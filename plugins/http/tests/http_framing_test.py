@@ -15,14 +15,14 @@ class Framing(web.Case):
         source = {"url": self.stub(endless).url, "mode": "poll", "receive_streamable": True} | options
         return self.host(r=route({"http": source}, file("out")))
 
-    def test_P04_an_endless_body_is_read_as_lines(self):
+    def test_an_endless_body_is_read_as_lines(self):
         self.poll(stream_format="lines")
         self.until(lambda: self.lines()[:2] == ['{"n":1}', '{"n":2}'])
 
-    def test_P04_the_timeout_names_the_option(self):
+    def test_the_timeout_names_the_option(self):
         self.assertTrue(self.poll(request_timeout_ms=2000).wait_for("stream_format: lines"))
 
-    def test_H06_a_listener_joins_records(self):
+    def test_a_listener_joins_records(self):
         self.listen(file("out"), format="raw", delimiter="||", record_start="^[0-9]")
         self.post(b"1||a||2")
         self.until(lambda: self.lines() == ["1||a", "2"])

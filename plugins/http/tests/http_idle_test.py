@@ -32,7 +32,7 @@ class Idle(web.Case):
 
         self.until(has_slept)
 
-    def test_O05_a_sleeping_listener_and_output_use_the_current_secret(self):
+    def test_a_sleeping_listener_and_output_use_the_current_secret(self):
         stub = self.stub()
         token = self.secret("old-key")
         output = {"http": {"url": stub.url, "bearer_token": token}}
@@ -48,13 +48,13 @@ class Idle(web.Case):
         self.assertEqual((post("old-key"), post("new-key")), (401, 200))
         self.assertEqual(stub.requests[-1].headers["authorization"], "Bearer new-key")
 
-    def test_O05_a_sleeping_listener_keeps_its_time_limits(self):
+    def test_a_sleeping_listener_keeps_its_time_limits(self):
         running = self.listen(header_read_timeout_ms=200, idle_timeout_ms=2000)
         self.until_asleep(running)
         self.assertEqual(web.statuses_in(self.exchange(b"POST / HT")), [408])
         self.assertEqual(self.exchange(b""), b"")
 
-    def test_O05_polling_inputs_sleep_between_requests(self):
+    def test_polling_inputs_sleep_between_requests(self):
         stub = self.stub(lambda request: request.reply(200, b'{"items":[]}'))
         poll = {"url": stub.url, "mode": "poll", "interval_ms": 3_600_000}
         pages = poll | {"pages": {"items": "/items", "cursor": {"link": True}}}
@@ -62,7 +62,7 @@ class Idle(web.Case):
         self.until(lambda: len(stub.requests) == 2)
         self.until_asleep(running)
 
-    def test_O05_a_listener_without_descriptors_accepts_later(self):
+    def test_a_listener_without_descriptors_accepts_later(self):
         running = self.listen()
         self.until_asleep(running)
         limits = resource.prlimit(running.process.pid, resource.RLIMIT_NOFILE)
@@ -77,13 +77,13 @@ class Idle(web.Case):
 
 
 class Budget(web.Case):
-    def test_O03_bodies_beyond_the_budget_wait_and_pass(self):
+    def test_bodies_beyond_the_budget_wait_and_pass(self):
         self.until_state(self.host(r=route(self.listener(limit_read_ahead=True), web.ECHO, max_in_flight_bytes="256KiB")))
         body = b"x" * 400_000
         with concurrent.futures.ThreadPoolExecutor(16) as pool:
             self.assertTrue(all(pool.map(lambda _: self.post(body).body == body, range(48))))
 
-    def test_O03_a_blocked_route_stops_reading_bodies(self):
+    def test_a_blocked_route_stops_reading_bodies(self):
         output = {"http": {"url": self.stub(web.Handler.hang).url}}
         self.until_state(self.host(r=route(self.listener(limit_read_ahead=True), output, max_in_flight_bytes="256KiB")))
         head = b"POST / HTTP/1.1\r\nhost: h\r\ncontent-length: %d\r\n\r\n"

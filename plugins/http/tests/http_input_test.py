@@ -26,7 +26,7 @@ ID = "01234567-89ab-cdef-0123-456789abcdef"
 
 
 class Requests(web.Case):
-    def test_S15_a_path_may_omit_its_leading_slash(self):
+    def test_a_path_may_omit_its_leading_slash(self):
         self.listen(envelopes(), path="test")
         self.assertEqual([self.post(b"{}", {}, path).status for path in ("/test", "/other")], [202, 404])
         client = route({"static": {"body": "x", "count": 1}}, {"http": {"url": f"http://127.0.0.1:{self.port}", "path": "test"}})
@@ -126,12 +126,12 @@ class Requests(web.Case):
         self.assertEqual([self.post(body).status for body in (b"notjson", b'{"a":1}')], [422, 202])
         self.assertEqual(len(self.dead_letters(running)), 1)
 
-    def test_C095_deep_nesting_is_a_dead_letter(self):
+    def test_deep_nesting_is_a_dead_letter(self):
         running = self.listen(with_middlewares(file("out"), {"filter": "a > 0"}))
         self.assertEqual([self.post(body).status for body in (b"[" * 100000 + b"]" * 100000, b'{"a":1}')], [422, 202])
         self.assertIn("nested deeper than 1000 levels", self.dead_letters(running)[0]["error"])
 
-    def test_C076_a_failing_request_does_not_block_the_others(self):
+    def test_a_failing_request_does_not_block_the_others(self):
         stub = self.stub(lambda h: h.hang() if h.seen.body == b"hang" else h.reply(500 if h.seen.body == b"fail" else 200, h.seen.body))
         self.listen({"http": {"url": stub.url, "request_timeout_ms": 600000}}, request_timeout_ms=600000)
         stuck = self.connect()
@@ -145,7 +145,7 @@ class Requests(web.Case):
             )
         self.assertEqual(stub.bodies().count("fail"), 150)
 
-    def test_C077_only_the_delivered_messages_of_a_batch_succeed(self):
+    def test_only_the_delivered_messages_of_a_batch_succeed(self):
         stub = self.stub(lambda h: h.reply(200 if int(h.seen.body) % 2 else 503, b"", ("retry-after", "7")))
         self.listen({"http": {"url": stub.url}}, pass_through_status=True)
         client = http2.Client(self.connect())
@@ -176,7 +176,7 @@ class Requests(web.Case):
         self.assertEqual(sorted(map(int, stub.bodies())), list(range(50)))
         self.assertIn("at most once", running.text)
 
-    def test_C109_a_stop_refuses_new_connections_and_answers_the_waiting_request(self):
+    def test_a_stop_refuses_new_connections_and_answers_the_waiting_request(self):
         stub = self.stub(web.Handler.hang)
         running = self.until_state(self.host(r=route(self.listener(), {"http": {"url": stub.url}}, shutdown_timeout_ms=3000)))
         idle, waiting, client = self.connect(), self.connect(), http2.Client(self.connect())
@@ -354,7 +354,7 @@ class Compression(web.Case):
         self.assertEqual(self.post(body, {"accept-encoding": "gzip;q=0"}).body, body)
         self.assertEqual(self.post(body, {"content-encoding": "br"}).status, 415)
 
-    def test_C067_members_padding_garbage_and_truncation(self):
+    def test_members_padding_garbage_and_truncation(self):
         running = self.listen()
         both = gzip.compress(b"hello\n") + gzip.compress(b"world\n")
         seen = [

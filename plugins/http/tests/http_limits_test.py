@@ -32,7 +32,7 @@ def sockets_of(running):
 
 
 class Malformed(web.Case):
-    def test_C079_expect_and_the_body_limit(self):
+    def test_expect_and_the_body_limit(self):
         running = self.listen(max_body_bytes=MIB)
         for size in (2000, MIB):
             link = self.connect()
@@ -49,7 +49,7 @@ class Malformed(web.Case):
         self.assertEqual(self.post(iter([bytes(MIB), b"x"])).status, 413)
         self.assertEqual(http2.Client(self.connect()).post(bytes(2 * MIB)).status, 413)
 
-    def test_C080_chunked_bodies_and_contradicting_lengths(self):
+    def test_chunked_bodies_and_contradicting_lengths(self):
         running = self.listen(file("out"))
         data = self.exchange(CHUNKED + b"\r\n1\r\na\r\n1;ext=1\r\nb\r\n2\r\ncd\r\n0\r\nx-trailer: 1\r\n\r\n" + NEXT)
         self.assertEqual(web.statuses_in(data), [202, 202])
@@ -89,7 +89,7 @@ class Malformed(web.Case):
         client = http2.Client(self.connect())
         self.assertEqual([client.post(b"x", *[("x", "y")] * count).status for count in (201, 150)], [431, 200])
 
-    def test_C098_compression_bombs(self):
+    def test_compression_bombs(self):
         limit = 32 * MIB
         running = self.listen(max_body_bytes=limit)
         bombs = {
@@ -181,7 +181,7 @@ class Overload(web.Case):
         self.assertEqual([client.response(one).status for one in streams[:5]], [200] * 5)
         self.assertEqual(sorted(self.backend.bodies()), list("01234"))
 
-    def test_C077_a_timeout_gives_504_and_a_vanished_client_does_no_harm(self):
+    def test_a_timeout_gives_504_and_a_vanished_client_does_no_harm(self):
         running = self.listen(self.blocked_output(), request_timeout_ms=2000, concurrency_limit=1)
         with self.connect() as gone:
             gone.sendall(POST + b"content-length: 4\r\n\r\ngone")

@@ -31,7 +31,7 @@ class Links(edition_routes.Case):
         running = self.drain_file(self.write_route(self.source_of(*(json.dumps({"link": link}) for link in links)), steps=[step]))
         return {row["link"]: row.get("text") for row in self.messages()}, [letter["error"] for letter in self.dead_letters(running)]
 
-    def test_P10_listed_hosts_are_fetched_and_only_the_configured_one_gets_credentials(self):
+    def test_listed_hosts_are_fetched_and_only_the_configured_one_gets_credentials(self):
         wanted = {
             self.own.url + "/a?x=1%202#part": "/a?x=1%202",
             "/b": "/b",
@@ -48,7 +48,7 @@ class Links(edition_routes.Case):
         self.assertRegex(self.own.requests[0].headers["authorization"], "^Basic ")
         self.assertEqual([(one.target, one.headers["authorization"]) for one in self.listed.requests], [("/a?x=1", None)])
 
-    def test_P10_any_other_url_fails_its_message_alone(self):
+    def test_any_other_url_fails_its_message_alone(self):
         other = self.other.url.removeprefix("http://")
         unlisted = [self.other.url, f"//{other}/", f"{self.listed.url}@{other}/", f"/to?{self.other.url}"]
         unlisted += [self.listed.url.replace("http:", "https:"), f"{self.other.url}#@{self.listed.url}"]
@@ -57,7 +57,7 @@ class Links(edition_routes.Case):
         self.assertEqual((texts, len(errors), self.other.requests), ({"/good": "/good"}, len(unlisted + invalid), []))
         self.assertEqual(sum("is not in allowed_hosts" in error for error in errors), len(unlisted), errors)
 
-    def test_P10_a_host_that_is_down_does_not_affect_the_others(self):
+    def test_a_host_that_is_down_does_not_affect_the_others(self):
         down = f"http://127.0.0.1:{servers.free_port()}"
         wanted = {down: None, self.listed.url + "/status?503": None} | {f"/{n}": f"/{n}" for n in range(30)}
         self.assertEqual(self.look_up(wanted, {"on_error": "pass"}, allowed_hosts=[down, self.listed.url], concurrency=1), (wanted, []))

@@ -170,7 +170,7 @@ class Requests(Case):
 
 
 class Failures(Case):
-    def test_C082_which_answers_are_retried(self):
+    def test_which_answers_are_retried(self):
         def reset(handler):
             handler.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             handler.rfile.close()
@@ -301,7 +301,7 @@ class Failures(Case):
             ],
         )
 
-    def test_C109_a_stop_cancels_requests_that_are_never_answered(self):
+    def test_a_stop_cancels_requests_that_are_never_answered(self):
         stub = self.stub(web.Handler.hang)
         running = self.host(r=route(self.append(numbers(50)), http(stub, request_timeout_ms=600000), shutdown_timeout_ms=3000))
         self.until(lambda: len(stub.requests) == 20)

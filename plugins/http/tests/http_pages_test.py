@@ -41,7 +41,7 @@ class Styles(listings.Case):
         parameters, cursor = STYLES[style]
         return poll(f"{self.api.url}/products{parameters}", {"items": "/items", "cursor": cursor, "cursor_id": style} | options)
 
-    def test_G05_every_style_resumes_after_a_failure_and_follows_the_end(self):
+    def test_every_style_resumes_after_a_failure_and_follows_the_end(self):
         for style in STYLES:
             with self.subTest(style):
                 source = self.source(style, on_end="follow")
@@ -52,14 +52,14 @@ class Styles(listings.Case):
                 self.rows = rows(8)
                 self.assertEqual(self.read(source), rows(8)[5:])
 
-    def test_G05_whole_pages_can_be_split_and_each_poll_reads_them_all(self):
+    def test_whole_pages_can_be_split_and_each_poll_reads_them_all(self):
         source = poll(self.api.url, {"cursor": {"next_url": "/next"}}) | {"middlewares": [{"split": {"path": "items"}}]}
         target = self.stub()
         self.host(r=route(source, {"http": {"url": target.url, "batch_concurrency": 1}}))
         self.until(lambda: len(target.requests) >= 10)
         self.assertEqual([json.loads(body) for body in target.bodies()[:10]], rows(5) * 2)
 
-    def test_G05_a_kill_inside_a_page_resumes_at_the_first_unsettled_item(self):
+    def test_a_kill_inside_a_page_resumes_at_the_first_unsettled_item(self):
         target = self.stub(lambda handler: handler.hang() if handler.seen.body == b'{"id":4}' else handler.reply())
         running = self.host_with_files(route(self.source("link"), {"http": {"url": target.url}}, batch_size=1))
         self.until(lambda: any('after=2\\\\\\",\\\\\\"read' in path.read_text() for path in self.folder.rglob("positions.json")))
@@ -84,7 +84,7 @@ class Styles(listings.Case):
 
 
 class Requests(listings.Case):
-    def test_G05_a_cursor_cannot_change_the_url_or_the_body(self):
+    def test_a_cursor_cannot_change_the_url_or_the_body(self):
         token = 'a&b=/"{limit}\n+'
         stub = self.script(page({"i": [10**30, 'a \\" b'], "c": token}), page({"i": [], "c": 2**70}), page({}))
         cursor = {"response": "/c", "end_when_missing": True}
@@ -95,7 +95,7 @@ class Requests(listings.Case):
         self.assertEqual([json.loads(text) for text in stub.bodies()], [{"c": c, "q": f'"{c or ""}', "n": 7} for c in (None, token, 2**70)])
         self.assertEqual({(seen.method, seen.headers["content-type"]) for seen in stub.requests}, {("POST", "application/json")})
 
-    def test_G05_since_moves_after_the_last_page_and_repeats_no_item(self):
+    def test_since_moves_after_the_last_page_and_repeats_no_item(self):
         old, new, tied = ({"id": n, "t": f"2026-01-01T00:00:05{end}"} for n, end in enumerate(("Z", ".5Z", ".5Z")))
         stub = self.script(page([new], link("/2")), (403,), page([old]), page([tied, new]))
         source = poll(stub.url + "/?s={since}", BY_LINK | {"since": {"item": "/t", "start": "2020"}})
@@ -116,13 +116,13 @@ class Requests(listings.Case):
             stub = self.script(page([1, 3], link("/2")), page([2, 2]), page([]))
             self.assertIn(text, self.drain(poll(f"{stub.url}/?a={parameter}", BY_LINK | options), None).text)
 
-    def test_W19_link_headers_are_read_by_their_syntax(self):
+    def test_link_headers_are_read_by_their_syntax(self):
         first = ("link", '</no>; title="a, </no>; rel=next"; rel=prev, <../b/c?f=1,2&p[n]=a b#x>; REL="last Next"')
         stub = self.script(page([1], ("link", "</no>; rel=next-archive"), first), page([2], ("link", "<d>;rel=next")), page([3]))
         self.assertEqual(self.read(poll(stub.url + "/a/a", BY_LINK)), [1, 2, 3])
         self.assertEqual(self.targets(stub), ["/a/a", "/b/c?f=1,2&p[n]=a%20b", "/b/d"])
 
-    def test_W19_credentials_follow_no_link_to_another_origin(self):
+    def test_credentials_follow_no_link_to_another_origin(self):
         other = self.script(page([2], link("/more")), page([3]))
         stub = self.script(page([1], link(other.url + "/?api_key=s3cret&p=2")))
         source = poll(stub.url + "/?api_key=s3cret", BY_LINK, bearer_token="s3cret", custom_headers={"X-Own": "s3cret"})
@@ -142,7 +142,7 @@ class Requests(listings.Case):
 
 
 class Failures(listings.Case):
-    def test_W19_a_loop_ends_the_poll_with_an_error(self):
+    def test_a_loop_ends_the_poll_with_an_error(self):
         for text, targets in (
             ("links to itself", ["/"]),
             ("links to itself", ["/2", "#x"]),

@@ -42,7 +42,7 @@ class Parquet(web.Case):
         self.drain(self.poll(as_parquet(ROWS)), file("out"))
         self.assertTrue(self.messages() == ROWS)
 
-    def test_Y01_types_pass_from_a_poll_to_a_request(self):
+    def test_types_pass_from_a_poll_to_a_request(self):
         rows, stub = [{"bytes": b"\xff"}], self.stub()
         source = self.poll(as_parquet(rows))
         source["http"]["source_types"] = True

@@ -6,7 +6,7 @@ from routes import route
 
 
 class Paths(web.Case):
-    def test_G09_the_most_specific_pattern_gets_the_request(self):
+    def test_the_most_specific_pattern_gets_the_request(self):
         targets = {
             "/hooks/**": ["/hooks/", "/hooks/7/8/9", "/hooks/7/log"],
             "/*/7/log": ["/jobs/7/log"],

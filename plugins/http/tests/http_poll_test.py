@@ -107,7 +107,7 @@ class Positions(web.Case):
     def ids(self, stub):
         return [request.headers["last-event-id"] for request in stub.requests]
 
-    def test_W07_an_id_without_data_sets_the_position(self):
+    def test_an_id_without_data_sets_the_position(self):
         stub = self.feed(b"id: 6\ndata: 6\n\nid: 7\n\n", b"id: 8\n\n")
         self.read(stub.url + "/feed")
         self.host_with_files(route(source(stub, "sse"), file("out")))
@@ -120,26 +120,26 @@ class Positions(web.Case):
         self.until(lambda: backend.requests)
         running.close()
 
-    def test_O02_a_run_without_a_position_is_resumed_after_its_first_event(self):
+    def test_a_run_without_a_position_is_resumed_after_its_first_event(self):
         stub = self.feed(b"id: 1\ndata: 1\n\n", b"id: 3\ndata: 3\n\n", b"id: 2\ndata: 2\n\nid: 3\ndata: 3\n\n")
         self.kill_before_the_first_settlement(stub)
         self.assertIn("may be missing", self.read(stub.url + "/feed"))
         self.assertNotIn("may be missing", self.read(stub.url + "/feed"))
         self.assertEqual((self.ids(stub), self.lines()), ([None, None, "1", "3"], ["2", "3"]))
 
-    def test_O02_a_server_that_repeats_the_first_event_leaves_no_gap(self):
+    def test_a_server_that_repeats_the_first_event_leaves_no_gap(self):
         stub = self.feed(b"id: 1\ndata: 1\n\n", b"id: 1\ndata: 1\n\n")
         self.kill_before_the_first_settlement(stub)
         self.assertNotIn("may be missing", self.read(stub.url + "/feed"))
         self.assertEqual((self.ids(stub), self.lines()), ([None, None], ["1"]))
 
-    def test_W07_the_position_survives_a_new_token(self):
+    def test_the_position_survives_a_new_token(self):
         stub = self.feed(b"id: 1\ndata: 1\n\n")
         for token in ("old-token", "new-token"):
             self.read(f"{stub.url}/e?k={self.secret(token)}&access_token={token}")
         self.assertEqual(self.ids(stub), [None, "1"])
 
-    def test_W07_status_204_ends_the_input(self):
+    def test_status_204_ends_the_input(self):
         stub = self.stub(lambda h: h.reply(204))
         running = self.host(r=route(source(stub, "sse"), None))
         self.until(lambda: running.process.poll() is not None or len(stub.requests) > 1)
@@ -148,7 +148,7 @@ class Positions(web.Case):
         self.host(r=route(source(stub, "sse", reconnect_after_204=True), None))
         self.until(lambda: len(stub.requests) > 3)
 
-    def test_W07_a_foreign_or_damaged_position_stops_the_route_until_it_is_replaced(self):
+    def test_a_foreign_or_damaged_position_stops_the_route_until_it_is_replaced(self):
         def checkpoint(action, *options):
             done = self.bridge("checkpoint", action, "r", "routes.json", "--state-dir", "state", *options)
             self.assertEqual(done.returncode, 0, done.stderr)
@@ -166,7 +166,7 @@ class Positions(web.Case):
         self.read(stub.url + "/b")
         self.assertEqual(self.ids(stub), [None, "event-5", None])
 
-    def test_W07_a_position_in_the_older_form_is_adopted_or_reported(self):
+    def test_a_position_in_the_older_form_is_adopted_or_reported(self):
         older_form = "4473c93d-b455-453e-d577-b031305fa0ea\n1\n"  # as the release wrote it for the token `one`
         proxy = self.feed(b"id: 1\ndata: 1\n\n")
 

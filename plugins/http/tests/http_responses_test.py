@@ -18,7 +18,7 @@ def redirect(target, status=307):
 
 
 class Redirects(listings.Case):
-    def test_W19_redirects_keep_credentials_only_within_the_origin(self):
+    def test_redirects_keep_credentials_only_within_the_origin(self):
         for options, response in (
             ({}, page(1)),
             ({"mode": "sse"}, (200, b"id: 1\ndata: 1\n\n", SSE)),
@@ -56,25 +56,25 @@ class Redirects(listings.Case):
             self.assertIn(text, self.drain(poll(stub.url, tls=tls), None, 1).text)
             self.assertEqual(other.requests, [])
 
-    def test_W19_an_unread_next_page_gives_a_warning(self):
+    def test_an_unread_next_page_gives_a_warning(self):
         for response in (page([1], link("/2")), page({"items": [1], "next": "/2"})):
             self.assertIn("only the first page is read", self.drain(poll(self.script(response).url), None).text)
         self.assertNotIn("first page", self.drain(poll(self.script(page({"next": "Monday"})).url), None).text)
 
 
 class Compression(listings.Case):
-    def test_W06_compressed_lines_survive_backpressure(self):
+    def test_compressed_lines_survive_backpressure(self):
         lines = [f"{number:0500}" for number in range(20000)]
         stub = self.script((200, gzip.compress("\n".join(lines).encode(), 1), NDJSON, GZIP))
         self.assertTrue(self.received(poll(stub.url, receive_streamable=True)) == lines)
 
-    def test_W06_an_output_relays_compressed_lines(self):
+    def test_an_output_relays_compressed_lines(self):
         lines = [f"{number:0500}" for number in range(2000)]
         stub = self.script((200, gzip.compress("\n".join(lines).encode()), NDJSON, GZIP))
         self.drain(self.from_messages(("x", {})), {"http": {"url": stub.url, "stream_response_to": file("out")}})
         self.assertTrue(self.lines() == [*lines, ""])
 
-    def test_W06_compressed_events_arrive_while_the_stream_is_open(self):
+    def test_compressed_events_arrive_while_the_stream_is_open(self):
         def respond(handler):
             handler.reply(200, b"", SSE, GZIP, length=False)
             encoder = zlib.compressobj(wbits=31)
@@ -83,12 +83,12 @@ class Compression(listings.Case):
 
         self.assertEqual(self.read(poll(self.stub(respond).url, mode="sse")), list(range(20)))
 
-    def test_W06_a_body_that_is_not_split_is_decoded_and_a_cut_one_is_repeated(self):
+    def test_a_body_that_is_not_split_is_decoded_and_a_cut_one_is_repeated(self):
         stub = self.script((200, gzip.compress(b"[1]")[:-4], GZIP), (200, gzip.compress(b"[2]"), GZIP))
         [message] = self.received(poll(stub.url, receive_streamable=True), "json")
         self.assertEqual((message["payload"], message["metadata"].get("content-encoding")), ([2], None))
 
-    def test_W06_a_body_that_cannot_be_decoded_fails_the_route(self):
+    def test_a_body_that_cannot_be_decoded_fails_the_route(self):
         for response, text in (
             ((200, b"1\n", NDJSON, ("content-encoding", "br")), "Content-Encoding .br."),
             ((200, b"not compressed\n", NDJSON, GZIP), "not valid gzip"),

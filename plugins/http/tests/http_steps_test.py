@@ -11,7 +11,7 @@ RETRY = {"retry": {"max_attempts": 3, "initial_interval_ms": 1, "on_exhausted": 
 
 
 class Steps(web.Case):
-    def test_Q02_requests_are_spread_whatever_the_batch_size(self):
+    def test_requests_are_spread_whatever_the_batch_size(self):
         for side in ("input", "output"):
             stub = self.stub()
             ends = {"input": self.append(numbers(20), side), "output": {"http": {"url": stub.url}}}
@@ -20,14 +20,14 @@ class Steps(web.Case):
             self.assertCountEqual(stub.bodies(), numbers(20))
             self.assertGreater(stub.requests[-1].at - stub.requests[0].at, 1, side)
 
-    def test_Q05_the_third_failure_makes_a_dead_letter(self):
+    def test_the_third_failure_makes_a_dead_letter(self):
         stub = self.stub(lambda handler: handler.reply(500 if handler.seen.body == b"b" else 200))
         running = self.send("abc", {"http": {"url": stub.url}, "steps": [RETRY]})
         self.assertCountEqual(stub.bodies(), "abbbc")
         (letter,) = self.dead_letters(running)
         self.assertRegex(letter["error"], "after 3 attempts.*status 500")
 
-    def test_Q05_an_outage_uses_no_attempts(self):
+    def test_an_outage_uses_no_attempts(self):
         self.append("abc")
         retry = {"retry": {"max_attempts": 2, "initial_interval": "1ms"}}
         target = {"http": {"url": f"http://127.0.0.1:{self.port}"}, "steps": [retry]}

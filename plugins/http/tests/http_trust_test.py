@@ -24,14 +24,14 @@ class Credentials(web.Case):
             self.assertEqual({name: metadata[name] for name in headers if name in metadata}, kept)
             self.assertEqual(metadata["http_method"], "POST")
 
-    def test_W04_a_verified_credential_is_not_stored(self):
+    def test_a_verified_credential_is_not_stored(self):
         running = self.listen({"http": {"url": self.stub(lambda h: h.reply(400)).url}}, bearer_token=SECRET)
         self.assertEqual(self.post(b"the payload", {"authorization": f"Bearer {SECRET}"}).status, 422)
         self.stop(running)
         stored = b"".join(path.read_bytes() for path in (self.folder / running.state).glob("letters.db*"))
         self.assertEqual((b"the payload" in stored, SECRET.encode() in stored), (True, False))
 
-    def test_W04_credentials_do_not_reach_an_output(self):
+    def test_credentials_do_not_reach_an_output(self):
         stub = self.stub()
         running = self.listen({"fanout": [{"http": {"url": stub.url + "/orders"}}, envelopes()]})
         self.post(b"1", CREDENTIALS, f"/hook?a=1&Token={SECRET}&page_token=2")
@@ -41,7 +41,7 @@ class Credentials(web.Case):
         self.assertEqual(self.messages()[0]["metadata"]["http_query"], "a=1&Token=***&page_token=2")
         self.assertTrue(running.wait_for("add the name to keep_names"))
 
-    def test_W04_a_proxy_keeps_its_query_and_headers_and_warns(self):
+    def test_a_proxy_keeps_its_query_and_headers_and_warns(self):
         stub = self.stub()
         for options, forwards, warns in (
             ({}, True, True),
@@ -55,7 +55,7 @@ class Credentials(web.Case):
             self.assertEqual((request.target, request.headers["token"]), (f"/p?token={SECRET}", SECRET) if forwards else ("/p", None))
             self.assertEqual((request.headers["api_key"], "forward_credentials" in running.text), (None, warns))
 
-    def test_W04_credentials_that_a_reverse_proxy_adds_reach_only_a_proxy_output(self):
+    def test_credentials_that_a_reverse_proxy_adds_reach_only_a_proxy_output(self):
         stub = self.stub()
         headers = {"cf-access-jwt-assertion": SECRET, "x-original-uri": f"/p?a=1&token={SECRET}"}
         for path, expected in (("/orders", [None, "/p?a=1&token=***"]), ("", list(headers.values()))):
@@ -64,7 +64,7 @@ class Credentials(web.Case):
             self.stop(running)
             self.assertEqual([stub.requests[-1].headers[name] for name in headers], expected)
 
-    def test_W17_a_caller_cannot_switch_off_persistence_and_its_reply_address_is_reported(self):
+    def test_a_caller_cannot_switch_off_persistence_and_its_reply_address_is_reported(self):
         running = self.listen(envelopes())
         for value in ("false", "true"):
             self.post(b"1", {"persistent": value, "reply_to": "other"})
@@ -72,7 +72,7 @@ class Credentials(web.Case):
         self.assertEqual(seen, [(None, "other"), ("true", "other")])
         self.assertTrue(running.wait_for('"reply_to" lets a caller choose'))
 
-    def test_W05_a_blank_credential_gives_a_warning_or_an_error(self):
+    def test_a_blank_credential_gives_a_warning_or_an_error(self):
         for name in ("bearer_token", "basic_auth", "hmac"):
             done = self.check(self.listener(**{name: None}), None)
             self.assertEqual(done.returncode, 0)
@@ -81,7 +81,7 @@ class Credentials(web.Case):
             self.assertEqual((done.returncode, "the listener has none" in done.stderr), (2, True))
         self.assertEqual(self.check(self.listener(require_credentials=True, hmac={"secret": SECRET}), None).returncode, 0)
 
-    def test_W05_an_empty_password_matches_no_request(self):
+    def test_an_empty_password_matches_no_request(self):
         running = self.listen(basic_auth=["u", ""])
         self.assertEqual([self.post(b"x", {"authorization": value}).status for value in ("Basic dTo=", "Basic ", "")], [401] * 3)
         self.stop(running)
@@ -89,7 +89,7 @@ class Credentials(web.Case):
 
 
 class Control(web.Case):
-    def test_W03_check_warns_if_callers_choose_the_method(self):
+    def test_check_warns_if_callers_choose_the_method(self):
         stub = self.stub()
         orders = {"url": stub.url + "/orders"}
         for source, options, warnings in (
@@ -108,7 +108,7 @@ class Control(web.Case):
         self.post(method="DELETE")
         self.assertEqual(stub.requests[0].method, "POST")
 
-    def test_D08_a_header_deletes_a_row_only_if_the_listener_keeps_its_name(self):
+    def test_a_header_deletes_a_row_only_if_the_listener_keeps_its_name(self):
         database = self.enterContext(contextlib.closing(sqlite3.connect(self.folder / "data.db")))
         database.executescript("CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT); INSERT INTO t (id) VALUES (1), (2)")
         table = {"sqlx": {"url": f"sqlite://{self.folder}/data.db", "table": "t", "columns": "auto", "key": "id"}}
@@ -120,7 +120,7 @@ class Control(web.Case):
             self.assertEqual([row[0] for row in database.execute("SELECT id FROM t ORDER BY id")], rows)
             database.executescript("DELETE FROM t WHERE id = 9")
 
-    def test_Y01_only_a_trusted_caller_sets_types_and_no_response_has_them(self):
+    def test_only_a_trusted_caller_sets_types_and_no_response_has_them(self):
         steps = [{"transform": "[meta['mqb.types']]"}, {"types": {"a": "int8"}}]
         for options, body in (({}, b"[null]"), ({"keep_names": ["mqb.types"]}, b'["{}"]')):
             running = self.listen({"response": {}, "steps": steps}, **options)
@@ -128,7 +128,7 @@ class Control(web.Case):
             self.assertEqual((response.body, response.headers.get("mqb.types")), (body, None))
             self.stop(running)
 
-    def test_W17_names_that_expire_or_delete_data_get_a_prefix(self):
+    def test_names_that_expire_or_delete_data_get_a_prefix(self):
         names = ("timestamp", "expiry", "amqp.expiration", "mqtt.retain", "kafka.header.postgres.operation")
         names += ("mysql.operation", "cdc.position", "__debezium.oldkey")
         names += ("amqp1.ttl", "amqp1.annotation.x-opt-delivery-time")
@@ -141,7 +141,7 @@ class Control(web.Case):
             self.assertEqual({(metadata.get(name), metadata.get("http.header." + name)) for name in names}, {(None, "1")})
             self.assertEqual((metadata["key"], metadata.get("x-hop")), ("k", None))
 
-    def test_W17_a_digest_is_forwarded_only_with_its_body(self):
+    def test_a_digest_is_forwarded_only_with_its_body(self):
         body, stub = b'{"a":1}', self.stub()
         md5, sha256 = (base64.b64encode(hashlib.new(name, body).digest()).decode() for name in ("md5", "sha256"))
         headers = {"content-md5": md5, "content-digest": f"sha-256=:{sha256}:", "timestamp": "1"}

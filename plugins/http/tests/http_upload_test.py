@@ -55,23 +55,23 @@ class Uploads(web.Case):
         (letter,) = self.dead_letters(running)
         self.assertIn("status 413", json.dumps(letter))
 
-    def test_TP6_a_small_request_expects_continue_on_request(self):
+    def test_a_small_request_expects_continue_on_request(self):
         stub = self.expectant()
         for is_on in (True, False):
             self.send(["x"], {"http": {"url": stub.url, "expect_continue": is_on}})
         self.assertEqual([(seen.headers["expect"], seen.body) for seen in stub.requests], [("100-continue", b"x"), (None, b"x")])
         self.assert_check_refuses("http", [("output", {"url": stub.url, "custom_headers": {"Expect": "100-continue"}}, "expect_continue")])
 
-    def test_TP6_a_refusal_instead_of_continue_decides_the_outcome(self):
+    def test_a_refusal_instead_of_continue_decides_the_outcome(self):
         self.assert_too_large({"http": {"url": self.expectant(413).url, "expect_continue": True}})
 
-    def test_TP6_an_unsupported_expectation_blames_no_message(self):
+    def test_an_unsupported_expectation_blames_no_message(self):
         stub = self.expectant(417)
         running = self.send(["x"], {"http": {"url": stub.url, "expect_continue": True}})
         self.assertEqual(stub.bodies(), ["x"])
         self.assertIn("remove expect_continue", running.text)
 
-    def test_W12_a_refusal_that_a_reset_hides_is_one_dead_letter(self):
+    def test_a_refusal_that_a_reset_hides_is_one_dead_letter(self):
         def refuse(connection, stream):
             connection.send_headers(stream, [(":status", "413")])
             connection.send_data(stream, b"too large", end_stream=True)
@@ -79,7 +79,7 @@ class Uploads(web.Case):
 
         self.assert_too_large(self.http2_output(refuse, lambda request: request.reply(413)))
 
-    def test_W12_a_server_without_http1_is_reached_again_after_a_reset(self):
+    def test_a_server_without_http1_is_reached_again_after_a_reset(self):
         attempts = []
 
         def fail_once(connection, stream):

@@ -35,7 +35,7 @@ class Clients(web.Case):
         self.stop(running)
         self.assertEqual((running.ledgers()["r"]["delivered"], self.accepted[-1]), (3, "new-key"))
 
-    def test_G03_a_custom_header(self):
+    def test_a_custom_header(self):
         for prefix in ("", "${payload:n}:"):
             stub = self.guarded(lambda h: h.headers["x-api-key"])
             self.rotate({"http": {"url": stub.url, "custom_headers": {"X-Api-Key": prefix + self.secret("old-key")}}})
@@ -56,21 +56,21 @@ class Clients(web.Case):
                 self.assertIn("<***>", text)
                 self.assertNotIn("renewed", text)
 
-    def test_G03_a_key_in_the_url(self):
+    def test_a_key_in_the_url(self):
         for path in ("/hooks/", "/${payload:n}?key="):
             stub = self.guarded(lambda h: h.path, 404)
             self.rotate({"http": {"url": stub.url + path + self.secret("old-key")}})
 
-    def test_G03_the_password_of_a_proxy(self):
+    def test_the_password_of_a_proxy(self):
         stub = self.guarded(lambda h: base64.b64decode(h.headers["proxy-authorization"][6:]).decode(), 407)
         proxy = stub.url.replace("//", f"//ada:{self.secret('old-key')}@")
         self.rotate({"http": {"url": stub.url, "proxy": proxy, "no_proxy": ""}})
 
-    def test_G03_the_headers_of_a_collector(self):
+    def test_the_headers_of_a_collector(self):
         stub = self.guarded(lambda h: h.headers["x-api-key"])
         self.rotate(with_middlewares(file("out"), {"otel": {"endpoint": stub.url, "headers": "x-api-key=" + self.secret("old-key")}}))
 
-    def test_G03_a_polling_input(self):
+    def test_a_polling_input(self):
         stub = self.guarded(lambda h: h.headers["x-api-key"])
         options = {"url": stub.url, "mode": "poll", "interval_ms": 100, "custom_headers": {"x-api-key": self.secret("old-key")}}
         self.host_with_files(route({"http": options}, None))
@@ -80,7 +80,7 @@ class Clients(web.Case):
         self.until(lambda: len(stub.requests) > seen + 3)
         self.assertEqual(self.accepted[-1], "new-key")
 
-    def test_G03_a_client_certificate_despite_a_pooled_connection(self):
+    def test_a_client_certificate_despite_a_pooled_connection(self):
         names = []
         stub = self.stub(lambda h: (names.append(h.connection.getpeercert()["subject"][0][0][1]), h.reply()), self.server_tls())
         tls = {"ca_file": "ca.pem", "cert_file": "client.both", "key_file": "client.both"}
@@ -91,7 +91,7 @@ class Clients(web.Case):
         self.until(lambda: len(names) == 3)
         self.assertEqual((names, stub.requests[0].port), (["client", "client", "server"], stub.requests[1].port))
 
-    def test_G03_a_certificate_authority(self):
+    def test_a_certificate_authority(self):
         stub = self.stub(tls=self.server_tls())
         tls = self.certificates("client") | {"ca_file": "stranger.pem"}
         running = self.host("--drain", r=route(self.append("1"), {"http": {"url": stub.url, "tls": tls}}))
@@ -101,7 +101,7 @@ class Clients(web.Case):
 
 
 class Listeners(web.Case):
-    def test_G03_a_token_and_a_signing_secret(self):
+    def test_a_token_and_a_signing_secret(self):
         def status(key):
             return self.post(
                 b"x", {"authorization": f"Bearer {key}", "x-hub-signature-256": hmac.digest(key.encode(), b"x", "sha256").hex()}
@@ -119,7 +119,7 @@ class Listeners(web.Case):
             self.assertTrue(running.wait_for("is empty; the previous secret stays in use"))
             self.stop(running)
 
-    def test_G03_the_password_of_a_key(self):
+    def test_the_password_of_a_key(self):
         def subject():
             with self.client_tls().wrap_socket(self.connect(), server_hostname="localhost") as link:
                 return link.getpeercert()["subject"][0][0][1]
@@ -134,13 +134,13 @@ class Listeners(web.Case):
 
 
 class WebSockets(websocket_test.Case):
-    def test_G03_the_token_of_a_server(self):
+    def test_the_token_of_a_server(self):
         self.until_state(self.host_with_files(route(self.listener(bearer_token=self.secret("old-key")), ECHO)))
         self.secret("new-key")
         self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Bearer old-key"})
         self.assertEqual(self.ask(self.dial(extra_headers={"authorization": "Bearer new-key"}), "x"), "x")
 
-    def test_G03_a_client_waits_for_the_key_of_its_new_certificate(self):
+    def test_a_client_waits_for_the_key_of_its_new_certificate(self):
         links = []
 
         async def handler(link):
@@ -159,7 +159,7 @@ class WebSockets(websocket_test.Case):
         self.until(lambda: len(links) == 2)
         self.stop(running)
 
-    def test_G03_a_custom_header_of_a_client(self):
+    def test_a_custom_header_of_a_client(self):
         keys = []
 
         async def handler(link):

@@ -86,7 +86,7 @@ class Output(routes.Case):
 
 
 class OnBothServers:
-    def test_TP4_each_item_is_delivered_retried_or_dead_lettered_by_its_own_status(self):
+    def test_each_item_is_delivered_retried_or_dead_lettered_by_its_own_status(self):
         self.create_index(n="long")
         self.server.call("PUT", f"/{self.name}-full")
         documents = [{"id": 1, "to": self.name}, {"id": 2, "to": self.name, "n": "x"}, {"id": 3, "to": f"{self.name}-full"}]
@@ -141,7 +141,7 @@ class OnBothServers:
         self.deliver([({"id": 1}, {"v": "5"})], version_field="${metadata:v}", version_type="external_gte")
         self.assert_stored(rows(1))
 
-    def test_Y13_a_time_is_a_version(self):
+    def test_a_time_is_a_version(self):
         times = ["2026-01-31T10:00:00Z", "2026-01-31 10:00:00.000000001", "2026-01-31T10:30:00+01:00", "2026-02-01", "9999-01-01T00:00:00Z"]
         self.deliver([{"id": 1, "v": "text"}])  # maps the field as text
         self.deliver([{"id": 1, "v": time} for time in times], ["version_field"] * 2, version_field="v")
@@ -243,12 +243,12 @@ class OpenSearch(OnBothServers, Output):
         self.deliver(messages, format="debezium")
         self.assert_stored([{"id": 2, "large": "L"}])
 
-    def test_H04_the_values_of_a_captured_event_are_decoded(self):
+    def test_the_values_of_a_captured_event_are_decoded(self):
         encodings = {"cdc.encodings": '{"id":"plain","day":"date","price":"decimal(2)"}'}
         self.deliver([event("c", {"id": 1}, {"id": 1, "day": 19724, "price": "BNI="}, **encodings)], format="debezium", decode_values=True)
         self.assert_stored([{"id": 1, "day": "2024-01-02", "price": 12.34}])
 
-    def test_H08_the_placeholder_in_a_flattened_record(self):
+    def test_the_placeholder_in_a_flattened_record(self):
         rows = [{"id": 1, "txt": "long"}, {"id": 1, "txt": "__debezium_unavailable_value", "n": 2}]
         self.assertIn("flattened: true", self.deliver(rows, id_field="id").text)
         self.deliver(rows, id_field="id", format="debezium", flattened=True)

@@ -70,7 +70,7 @@ class Options(Case):
             (SOURCE, endpoint("elasticsearch", index="i", id_field="sku")),
         )
 
-    def test_Y02_check_names_the_field_that_merges_messages(self):
+    def test_check_names_the_field_that_merges_messages(self):
         for target in (endpoint("opensearch", index="i"), endpoint("meilisearch"), endpoint("typesense", collection="c")):
             self.assertIn("`id`", self.assert_check(self.route_file(target=target, edition=1)))
         self.assert_check(self.route_file(target=endpoint("opensearch", index="i", mode="create"), edition=1), "field `id`")
@@ -93,7 +93,7 @@ class Listing(Case, web.Case):
     def listing(self, **options):
         return endpoint("http_bulk", url=self.url, read={"path": "/?offset={cursor}&limit={limit}", "items": "/results"} | options)
 
-    def test_Q08_a_listing_saves_its_position(self):
+    def test_a_listing_saves_its_position(self):
         self.assert_reads_all_once(self.listing(), self.insert)
 
     def test_an_upgraded_listing_continues(self):
@@ -114,7 +114,7 @@ class OpenSearch(Case):
     def setUpClass(cls):
         cls.server = cls.enterClassContext(search_servers.OpenSearch.shared())
 
-    def test_H01_Y02_messages_merge_by_a_declared_key_or_are_counted(self):
+    def test_messages_merge_by_a_declared_key_or_are_counted(self):
         self.addCleanup(self.server.request, "DELETE", f"/{self.name}*")
         unkeyed = [*EVENTS, {"id": None}]
         rows = [

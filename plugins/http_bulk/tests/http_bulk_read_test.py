@@ -65,7 +65,7 @@ class Read(listings.Case):
         stub = self.stub(respond)
         self.assertEqual(self.read(source(stub, "/", stream="ndjson")), rows(2))
 
-    def test_W06_compressed_lines_resume_after_the_last_item(self):
+    def test_compressed_lines_resume_after_the_last_item(self):
         body = b"\n".join(b'{"id":%d,"x":"%s"}' % (number, b"x" * 4000) for number in range(3000))
         stub = self.script((200, gzip.compress(body), ("content-encoding", "gzip")), (200,))
         lines = source(stub, "/?s={cursor}", stream="ndjson", cursor={"item": "/id"}, cursor_id="c")

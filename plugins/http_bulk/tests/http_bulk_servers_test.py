@@ -20,13 +20,13 @@ class OnOpenSearch(bulk.Case):
         self.server.call("PUT", f"/{self.name}", {"mappings": {"properties": {"n": {"type": "integer"}}}})
         self.output = bulk.search_output(self.server.url(), self.name)
 
-    def test_TP4_only_bad_documents_are_dead_letters(self):
+    def test_only_bad_documents_are_dead_letters(self):
         deletes = [change("delete", {"id": key}) for key in (1, 99)]
         messages = [*rows(2), {"id": 2, "n": "x"}, '{"id":3}\n{"delete":{"_id":"0"}}', '{\n"id":4}', *deletes]
         self.deliver(messages, self.output, "failed to parse field", "${payload:id}")
         self.assertEqual(self.server.documents(self.name), {"0": {"id": 0}, "4": {"id": 4}})
 
-    def test_TP4_the_429_of_an_item_is_retried(self):
+    def test_the_429_of_an_item_is_retried(self):
         with self.server.blocked(self.name):
             running = self.host("--drain", r=route(self.source(rows(3)), self.output))
             self.assertTrue(running.wait_for("429"))

@@ -76,20 +76,20 @@ class Requests(bulk.Case):
 
 
 class Results(bulk.Case):
-    def test_TP4_each_item_is_delivered_retried_or_dead_lettered(self):
+    def test_each_item_is_delivered_retried_or_dead_lettered(self):
         stored = {"index": {"status": 201}}
         refused, throttled = ({"index": {"status": status, "error": {"reason": f"reason {status}"}}} for status in (400, 429))
         stub = self.answering({"errors": True, "items": [stored, refused, throttled]}, {"items": [stored]})
         self.deliver(rows(3), bulk.search_output(stub.url, "i"), "reason 400")
         self.assertEqual(stub.bodies()[1:], ['{"index":{"_id":"2"}}\n{"id":2}\n'])
 
-    def test_TP4_errors_are_noticed_without_the_right_result_option(self):
+    def test_errors_are_noticed_without_the_right_result_option(self):
         stub = self.answering({"errors": True, "items": [{"create": {"status": 409, "error": {"reason": "it exists"}}}]})
         self.deliver(rows(1), output(stub), "set result.items")
         self.deliver(rows(1), output(stub, {"result": bulk.items("/index/error")}), "it exists")
         self.deliver(rows(1), output(stub, {"result": bulk.items("/create/error", accepted_statuses=[409])}))
 
-    def test_Y11_errors_are_noticed_after_a_byte_order_mark(self):
+    def test_errors_are_noticed_after_a_byte_order_mark(self):
         self.deliver(rows(1), output(self.answering(b'\xef\xbb\xbf{"errors":true}')), "set result.items")
 
     def test_a_retried_item_does_not_overtake_later_changes(self):

@@ -7,7 +7,7 @@ from listings import poll
 
 
 class SearchAfter(listings.Case):
-    def test_G05_an_index_is_read_and_resumed_with_exact_sort_values(self):
+    def test_an_index_is_read_and_resumed_with_exact_sort_values(self):
         server = self.enterContext(search_servers.OpenSearch.shared())
         documents = [{"id": 2**60 + number} for number in range(12)]
         pages = {

@@ -27,7 +27,7 @@ class PartialWrites(Output):
     def source(self, events):
         return routes.file(self.write("events", "".join(json.dumps(event) + "\n" for event in events)))
 
-    def test_H03_other_indexes_continue_while_a_late_event_waits(self):
+    def test_other_indexes_continue_while_a_late_event_waits(self):
         running = self.launch(self.events({0, 31}, "n"), {"batch_size": 3}, index=self.index)
         self.until(lambda: len(self.server.hits(f"{self.name}-new")) == 58)
         self.server.call("PUT", f"/{self.name}-old/_settings", {"index.blocks.write": None})
@@ -35,11 +35,11 @@ class PartialWrites(Output):
         self.assert_written_once(58)
         self.assertEqual(len(self.server.hits(f"{self.name}-old")), 2)
 
-    def test_H03_reject_statuses_applies_to_items(self):
+    def test_reject_statuses_applies_to_items(self):
         self.deliver(self.events({5}), ["status 403"], index=self.index, reject_statuses=[403])
         self.assert_written_once(59)
 
-    def test_H03_retry_and_dlq_take_only_the_late_event(self):
+    def test_retry_and_dlq_take_only_the_late_event(self):
         source = self.source(self.events({5}))
         steps = [{"dlq": {"endpoint": routes.file("failed")}}, {"retry": {"max_attempts": 2, "initial_interval_ms": 1}}]
         self.finish(
@@ -48,15 +48,15 @@ class PartialWrites(Output):
         self.assertEqual([json.loads(line)["id"] for line in self.lines("failed")], [5])
         self.assert_written_once(59)
 
-    def test_Y03_only_late_events_use_attempts(self):
+    def test_only_late_events_use_attempts(self):
         self.deliver(self.events({1, 5, 59}), ["status 403"] * 3, index=self.index, route={"max_deliveries": 3, "batch_size": 1})
         self.assert_written_once(57)
 
-    def test_Y03_a_probe_shows_that_a_late_first_event_is_no_outage(self):
+    def test_a_probe_shows_that_a_late_first_event_is_no_outage(self):
         self.deliver(self.events({0}), ["status 403"], index=self.index, max_request_bytes=1, route={"max_deliveries": 1})
         self.assertEqual(sorted(hit["_version"] for hit in self.server.hits(f"{self.name}-new")), [1] * 58 + [2])
 
-    def test_Y03_http_bulk_stores_the_others_once(self):
+    def test_http_bulk_stores_the_others_once(self):
         source = self.source(self.events({5}))
         upsert = {"path": "/_bulk", "action": json.dumps({"index": {"_index": self.index}}), "result": bulk.items("/index/error")}
         output = {"http_bulk": {"url": self.server.url(), "upsert": upsert}}
@@ -87,7 +87,7 @@ class PartialWrites(Output):
         self.deliver(documents, url=self.gateway(fail_first_item).url)
         self.assert_stored(documents[1:])
 
-    def test_Y08_a_mirror_reports_an_alias_that_has_rolled_over(self):
+    def test_a_mirror_reports_an_alias_that_has_rolled_over(self):
         def roll_over(call):
             self.server.call("POST", f"/{self.name}/_rollover")
             self.server.relay(call)
@@ -101,7 +101,7 @@ class PartialWrites(Output):
             self.assertIn("has 2 indexes", running.text)
             self.assertEqual(self.counts(running)["aliases_with_several_indexes"], 1)
 
-    def test_Y08_a_document_in_the_failure_store_is_reported(self):
+    def test_a_document_in_the_failure_store_is_reported(self):
         def divert(call):
             is_asked = "items.*.failure_store" in urllib.parse.unquote(call.path)
             call.reply({"items": [{"create": {"status": 201} | ({"failure_store": "used"} if is_asked else {})}]})

@@ -62,7 +62,7 @@ class Case(ibm_manager.Case):
 
 
 class Fields(Case):
-    def test_S04_an_input_reads_the_whole_correlation_id_and_the_type(self):
+    def test_an_input_reads_the_whole_correlation_id_and_the_type(self):
         for identifier in (UUID, "x" + "ü" * 20, id_text(b"\1\2"), b"bytes"):
             self.put_jms("x", correlation_id=identifier, type="order", encoding=546)
         rows, _ = self.read()
@@ -71,7 +71,7 @@ class Fields(Case):
             [(identifier, "order") for identifier in (UUID, "x" + "ü" * 20, id_text(b"\1\2"), "bytes")],
         )
 
-    def test_S04_jms_reads_what_an_output_writes_for_it(self):
+    def test_jms_reads_what_an_output_writes_for_it(self):
         identifiers = [UUID, "order-17", "<&>" + "ü" * 20, id_text(b"\1\2")]
         for properties in (True, False):
             metadata = [{"correlation_id": identifier, "type": "order", "region": "EU"} for identifier in identifiers]
@@ -88,7 +88,7 @@ class Fields(Case):
         self.publish("x", {"amqp1.body_type": "bytes"}, target="jms")
         self.assertEqual(self.get_jms()["body"], b"x")
 
-    def test_S04_other_programs_get_no_new_header_and_a_lost_id_is_reported(self):
+    def test_other_programs_get_no_new_header_and_a_lost_id_is_reported(self):
         self.publish("x", {"correlation_id": "order-17"})
         self.assertEqual(pick(self.get(), "format", "correlation", "data"), (b"", b"order-17", b"x"))
         self.assertIn("target: jms", self.publish("x", {"correlation_id": UUID}).text)
@@ -99,16 +99,16 @@ class Fields(Case):
         self.assertIn("only 24 bytes", self.forward(properties=False).text)
         self.assertEqual(pick(self.get(), "correlation", "data"), (UUID[:24].encode(), b"x"))
 
-    def test_S04_the_id_of_another_provider_does_not_make_a_message_unreadable(self):
+    def test_the_id_of_another_provider_does_not_make_a_message_unreadable(self):
         identifier = f"ID:{UUID}:1:1-1"
         self.assertIn('"JMSCorrelationID" was dropped', self.publish("x", {"correlation_id": identifier}, target="jms").text)
         self.assertEqual(self.get_jms()["properties"]["correlation_id"], identifier)
 
-    def test_S04_a_stored_message_with_a_cut_id_keeps_the_whole_one(self):
+    def test_a_stored_message_with_a_cut_id_keeps_the_whole_one(self):
         self.publish("x", {"correlation_id": UUID[:24], "ibmmq.property.jms.Cid": UUID})
         self.assertEqual(self.get_jms()["correlation_id"], UUID)
 
-    def test_S05_changed_metadata_replaces_the_jms_copy(self):
+    def test_changed_metadata_replaces_the_jms_copy(self):
         stale = {
             "ibmmq.property.jms." + name: value for name, value in {"Cid": UUID, "Rto": "queue:///OLD", "Pri": "7", "Dlv": "2"}.items()
         }
@@ -136,7 +136,7 @@ class Fields(Case):
         properties = ("JMSXGroupID", "JMSXGroupSeq", "note", "type", "correlation_id")
         self.assertEqual(pick(actual["properties"], *properties), pick(expected["properties"], *properties))
 
-    def test_S10_metadata_does_not_depend_on_propctl(self):
+    def test_metadata_does_not_depend_on_propctl(self):
         results = []
         for forces_rfh2 in (0, 1):
             self.alter(forces_rfh2=forces_rfh2)
@@ -184,7 +184,7 @@ class Fields(Case):
         self.publish("x", {"amqp1.group_id": UUID, "amqp1.group_sequence": "2"}, target="jms")
         self.assertEqual(pick(self.get_jms()["properties"], "JMSXGroupID", "JMSXGroupSeq"), (UUID, 2))
 
-    def test_S10_forwarding_keeps_the_jms_fields(self):
+    def test_forwarding_keeps_the_jms_fields(self):
         messages = [
             self.complete_message(),
             self.complete_message() | {"correlation": b"another"},
@@ -198,7 +198,7 @@ class Fields(Case):
             for message in messages:
                 self.assert_same_jms_message(self.get(), message)
 
-    def test_S10_the_backout_queue_gets_the_jms_fields(self):
+    def test_the_backout_queue_gets_the_jms_fields(self):
         self.alter(backout_queue=OUT, backout_threshold=1)
         self.program.put(self.name, **self.complete_message())
         self.program.get(self.name, mqi.SYNCPOINT)
@@ -227,33 +227,33 @@ class Replies(Case):
             r=route(self.server.input(self.name, **input_options), service), replies=route(self.server.input(REPLIES), requester)
         )
 
-    def test_S05_a_direct_reply_follows_the_report_options(self):
+    def test_a_direct_reply_follows_the_report_options(self):
         expected = [self.request(), UUID]
         self.request(report=PASS_CORREL_ID)
         host = self.drain(self.source, STATIC_REPLY)
         self.assertEqual([self.get_jms(BACK)["correlation_id"] for _ in expected], expected)
         self.assertIn("reply_correlation: correlation_id", host.text)
 
-    def test_S05_a_direct_reply_can_prefer_the_correlation_id(self):
+    def test_a_direct_reply_can_prefer_the_correlation_id(self):
         expected = [self.request(correlation_id=None), UUID, id_text(b"bytes")]
         self.request()
         self.request(correlation_id=b"bytes")
         self.drain(self.server.input(self.name, reply_correlation="correlation_id"), STATIC_REPLY)
         self.assertEqual([self.get_jms(BACK)["correlation_id"] for _ in expected], expected)
 
-    def test_S05_an_echo_keeps_both_ids(self):
+    def test_an_echo_keeps_both_ids(self):
         message_id = self.request()
         self.drain(self.source, {"response": {}})
         reply = self.get(BACK)
         self.assertEqual((id_text(reply["correlation"]), self.oracle.read_jms(reply)["correlation_id"]), (message_id, UUID))
 
-    def test_S05_request_reply_reaches_a_jms_service(self):
+    def test_request_reply_reaches_a_jms_service(self):
         self.host(r=route(self.source, self.server.output(OUT, request_reply=True)))
         self.request(report=PASS_CORREL_ID)
         self.serve()
         self.assertEqual(pick(self.get_jms(BACK), "correlation_id", "body"), (UUID, "done"))
 
-    def test_S05_an_association_restores_the_correlation_id(self):
+    def test_an_association_restores_the_correlation_id(self):
         for options, report in (({}, PASS_CORREL_ID), ({"reply_correlation": "correlation_id"}, 0)):
             host = self.start_association(options)
             for field in ("correlation_id", "message_id"):
@@ -265,7 +265,7 @@ class Replies(Case):
             self.assertEqual(self.get_jms(BACK)["correlation_id"], message_id)
             self.stop(host)
 
-    def test_S08_the_reply_of_an_association_has_the_format_of_its_request(self):
+    def test_the_reply_of_an_association_has_the_format_of_its_request(self):
         for options, text in (({}, b"done"), ({"reply_format": "request"}, "done"), ({"target": "jms"}, "done")):
             host = self.start_association({}, **options)
             for request, reply, expected in (("text", b"done", text), (b"bytes", b"done", b"done"), ("text", b"\xff", b"\xff")):
@@ -277,7 +277,7 @@ class Replies(Case):
 
 
 class Text(Case):
-    def test_S06_newlines_and_byte_order_marks_on_input(self):
+    def test_newlines_and_byte_order_marks_on_input(self):
         text = '{\n"a":1\n}'
         unchanged = [text.replace("\n", "\x85"), "\ufeff" + text, text]
         for options, expected in (
@@ -293,7 +293,7 @@ class Text(Case):
             self.assertEqual([row["payload"] for row in rows], expected)
             self.assertEqual([fix in host.text for fix in ("ebcdic_newline: lf", "byte_order_mark: remove")], [not options] * 2)
 
-    def test_S06_newlines_on_output(self):
+    def test_newlines_on_output(self):
         self.assertIn("ebcdic_newline: lf", self.publish("a\nb", format="MQSTR", ccsid=1047).text)
         self.assertEqual(self.get()["data"], b"\x81\x25\x82")
         for options in (
@@ -304,14 +304,14 @@ class Text(Case):
             self.publish("a\nb", **options)
             self.assertEqual(self.get_jms()["body"], "a\nb")
 
-    def test_S08_ccsid_without_a_format_is_reported(self):
+    def test_ccsid_without_a_format_is_reported(self):
         self.assertIn("needs format: MQSTR", self.check({"static": "x"}, self.server.output(OUT, ccsid=37)).stderr)
         self.assertIn("is sent unconverted", self.publish("ü", ccsid=37).text)
         self.assertEqual(pick(self.get(), "ccsid", "data"), (1208, "ü".encode()))
         self.assertNotIn("needs format", self.publish("ü", ccsid=37, format="MQSTR").text)
         self.assertEqual(pick(self.get(), "ccsid", "data"), (37, self.oracle.encode("ü", 37)))
 
-    def test_S09_an_unknown_code_page_is_named(self):
+    def test_an_unknown_code_page_is_named(self):
         self.put(b"\xc1", format=b"MQSTR", ccsid=9)
         self.put(b"\xc1", format=b"MQSTR", ccsid=500)
         rows, host = self.read()
@@ -319,7 +319,7 @@ class Text(Case):
         self.assertIn("code page 9", host.text)
         self.assertIn("code page 9", rows[0]["metadata"]["ibmmq.unconverted_reason"])
 
-    def test_S09_the_queue_manager_converts(self):
+    def test_the_queue_manager_converts(self):
         self.sql("INSERT INTO conversion_exits VALUES ('SITE')")
         text = "ü" * 60000
         ebcdic = self.oracle.encode(text, 500)
@@ -330,7 +330,7 @@ class Text(Case):
         self.assertEqual(["ibmmq.unconverted" in row["metadata"] for row in rows], [False, False, True, False])
         self.assertIn("MQRC_FORMAT_ERROR", rows[2]["metadata"]["ibmmq.unconverted_reason"])
 
-    def test_S09_a_map_message_becomes_json(self):
+    def test_a_map_message_becomes_json(self):
         plain = {"a & b": " <\r\n\0😀", "empty": "", "blank": " ", "null": None, "flag": True, "long": -(2**63), "double": 1e30}
         typed = {"char": Typed("char", "<"), "float": Typed("float", 0.1), "short": Typed("short", -5), "nan": Typed("double", "NaN")}
         self.put_jms(plain | typed | {"bytes": b"\xff\0"})
@@ -351,7 +351,7 @@ class Headers(Case):
         usual = {"Reason": 2053, "DestQName": "ORDERS", "DestQMgrName": "QM1", "Format": "MQSTR", "Encoding": 785, "CodedCharSetId": 500}
         return self.oracle.write_header("MQDLH", encoding, ccsid, **usual | fields)
 
-    def test_S09_each_header_becomes_metadata(self):
+    def test_each_header_becomes_metadata(self):
         headers = [
             (
                 "MQDLH",
@@ -396,7 +396,7 @@ class Headers(Case):
             self.assertEqual((row["payload"], {key: row["metadata"].get("ibmmq." + key) for key in expected}), ("Grüße", expected))
         self.assertNotIn("SECRET", str(rows))
 
-    def test_S09_a_chain_is_followed_as_far_as_it_is_selected(self):
+    def test_a_chain_is_followed_as_far_as_it_is_selected(self):
         text = self.oracle.encode("ü", 500)
         cics = self.oracle.write_header("MQCIH", 785, 500, Format="MQSTR") + text
         rfh2 = self.oracle.write_header(
@@ -414,7 +414,7 @@ class Headers(Case):
                 (payload_of(row), pick(row["metadata"], "ibmmq.format", "ibmmq.unconverted", "correlation_id")), (payload, metadata)
             )
 
-    def test_S09_a_malformed_chain_affects_one_message_and_keeps_its_bytes(self):
+    def test_a_malformed_chain_affects_one_message_and_keeps_its_bytes(self):
         def looping(length):
             header = self.oracle.write_header("MQCIH", Format="MQCICS")
             return self.dlh(Format="MQCICS", Encoding=546, CodedCharSetId=1208) + header[:8] + struct.pack("<i", length) + header[12:]
@@ -451,7 +451,7 @@ class Headers(Case):
         self.get(queue)
         self.assertEqual((self.depth("ORDERS"), self.depth(queue)), (2, 0))
 
-    def test_S09_the_gallery_example_requeues_dead_letters(self):
+    def test_the_gallery_example_requeues_dead_letters(self):
         queue = "SYSTEM.DEAD.LETTER.QUEUE"
         self.alter(queue)
         self.alter("ORDERS")
@@ -481,7 +481,7 @@ class Headers(Case):
 
 
 class Connecting(Case):
-    def test_S15_a_selector_leaves_other_messages(self):
+    def test_a_selector_leaves_other_messages(self):
         for region in ("US", "EU", "US"):
             self.put_jms(region, properties={"region": region})
         rows, _ = self.read(selector="region = 'EU'")
@@ -490,14 +490,14 @@ class Connecting(Case):
             "not a valid message selector", self.drain(self.server.input(self.name, selector="region ="), file("out"), code=1).text
         )
 
-    def test_S15_a_subscription_has_a_selector(self):
+    def test_a_subscription_has_a_selector(self):
         topic = {"queue": None, "topic": "prices"}
         subscription = topic | {"subscription": "eu", "selector": "region = 'EU'"}
         self.read(**subscription)
         self.publish("x", {"region": "US"}, {"region": "EU", "correlation_id": UUID}, target="jms", **topic)
         self.assertEqual([pick(row["metadata"], "region", "correlation_id") for row in self.read(**subscription)[0]], [("EU", UUID)])
 
-    def test_S15_application_name_and_token(self):
+    def test_application_name_and_token(self):
         self.sql("UPDATE manager SET token = 'right.token'")
         self.publish("x", application_name="billing", token="right.token")
         self.assertEqual(self.get()["application"], b"billing")
@@ -505,7 +505,7 @@ class Connecting(Case):
         self.assertIn("MQRC_NOT_AUTHORIZED", host.text)
         self.assertNotIn("wrong.token", host.text)
 
-    def test_S15_the_library_variable_of_mq_bridge(self):
+    def test_the_library_variable_of_mq_bridge(self):
         with mock.patch.dict(os.environ):
             os.environ["MQB_IBM_MQ_LIB"] = os.environ.pop("MQB_IBMMQ_LIBRARY")
             self.publish("x")

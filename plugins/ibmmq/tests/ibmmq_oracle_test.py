@@ -160,11 +160,11 @@ class JmsCase(ibm_manager.Case):
 class QueueManager(JmsCase):
     """Without the plugin. A failure on a real queue manager shows that the simulated one is wrong."""
 
-    def test_S10_jms_reads_what_jms_wrote(self):
+    def test_jms_reads_what_jms_wrote(self):
         sent = self.put_every_kind(PROPERTIES | NARROW_PROPERTIES)
         self.assert_same_for_jms(self.program.receive_all(IN), sent)
 
-    def test_S10_mqinqmp_returns_jms_names_and_decoded_values(self):
+    def test_mqinqmp_returns_jms_names_and_decoded_values(self):
         self.put_jms("text", correlation_id=UUID, reply_to="BACK", type="order", priority=7, timestamp=5, properties=PROPERTIES)
         message = self.program.receive_with_properties(IN)
         self.assertEqual((message["format"], message["data"]), (b"MQSTR", b"text"))
@@ -172,7 +172,7 @@ class QueueManager(JmsCase):
             "mcd.Msd": "jms_text", "JMSCorrelationID": UUID, "JMSReplyTo": "queue:///BACK", "JMSType": "order", "JMSPriority": 7,
             "JMSTimestamp": 5, "JMSDeliveryMode": 2, "JMSDestination": "queue:///" + IN})
 
-    def test_S10_only_five_jms_names_can_be_set(self):
+    def test_only_five_jms_names_can_be_set(self):
         names = {"JMSCorrelationID": UUID, "JMSReplyTo": "queue:///BACK", "JMSType": "order", "JMSXGroupID": "g", "JMSXGroupSeq": "2"}
         self.program.put_with_properties(IN, b"x", names | {"mcd.Msd": "jms_text", "jms.Dst": "queue:///D"}, format=b"MQSTR")
         view = self.oracle.read_jms(self.program.receive(IN))
@@ -245,19 +245,19 @@ class QueueManager(JmsCase):
 
 
 class Plugin(JmsCase):
-    def test_S10_a_forwarded_message_is_the_same_for_jms(self):
+    def test_a_forwarded_message_is_the_same_for_jms(self):
         for options in ({}, {"target": "jms"}):
             with self.subTest(options):
                 sent = self.put_every_kind(PROPERTIES)
                 self.drain(self.server.input(IN, byte_order_mark="remove"), self.server.output(OUT, **options))
                 self.assert_same_for_jms(self.program.receive_all(OUT), sent)
 
-    def test_S04_the_whole_correlation_id_is_read(self):
+    def test_the_whole_correlation_id_is_read(self):
         self.put_jms("text", correlation_id=UUID, properties={"text": PROPERTIES["text"]})
         (row,) = self.received(self.server.input(IN), "text")
         self.assertEqual((row["payload"], row["metadata"]["correlation_id"], row["metadata"]["text"]), ("text", UUID, PROPERTIES["text"]))
 
-    def test_S09_the_text_behind_each_header_is_converted(self):
+    def test_the_text_behind_each_header_is_converted(self):
         for form, name in ((b"MQDEAD", "MQDLH"), (b"MQCICS", "MQCIH"), (b"MQIMS", "MQIIH"), (b"MQHRF", "MQRFH")):
             header = self.oracle.write_header(name, 785, 500, Format="MQSTR", Encoding=785, CodedCharSetId=500)
             self.program.put(IN, header + self.oracle.encode("Grüße", 500), format=form, encoding=785, ccsid=500)
@@ -310,14 +310,14 @@ class CodePages(ibm_manager.Case):
                 self.assertNotIn("ibmmq.unconverted", row["metadata"])
                 self.assert_same_text(payload_of(row).decode(), text)
 
-    def test_S14_what_ibm_writes_is_read(self):
+    def test_what_ibm_writes_is_read(self):
         self.assertGreater(len(self.texts), 200)
         self.assert_read({ccsid: text for ccsid, text in self.texts.items() if ccsid not in (1200, 13488, 17584)})
 
-    def test_S06_lines_are_read_in_every_page(self):
+    def test_lines_are_read_in_every_page(self):
         self.assert_read(dict.fromkeys(self.texts, "A\nB"), ebcdic_newline="lf", byte_order_mark="remove")
 
-    def test_S14_jms_reads_what_is_written(self):
+    def test_jms_reads_what_is_written(self):
         pages = list(self.texts) if LONG else [*self.first_of_charset, 5026, 5035, 5050]
         # The manual names these three characters of CCSID 954.
         texts = self.texts | {954: re.sub(r"[\\~№]", "", self.texts[954])}
@@ -336,7 +336,7 @@ class CodePages(ibm_manager.Case):
             with self.subTest(ccsid):
                 self.assert_same_text(self.oracle.read_jms(messages[ccsid])["body"], texts[ccsid] + "\n")
 
-    def test_S14_a_missing_character_is_not_replaced(self):
+    def test_a_missing_character_is_not_replaced(self):
         (letter,) = self.dead_letters(self.send(["café", "cafe"], self.server.output(OUT, format="MQSTR", ccsid=939)))
         self.assertIn("code page 939 has no character U+00E9", letter["error"])
         self.assertEqual([self.oracle.read_jms(message)["body"] for message in self.program.receive_all(OUT)], ["cafe"])

@@ -31,7 +31,7 @@ class WaitingCallers(Case):
             callers.append(caller)
         return callers
 
-    def test_S07_waiting_gets_hold_up_nothing_else(self):
+    def test_waiting_gets_hold_up_nothing_else(self):
         self.serve(max_wait_ms=FOREVER_MS)
         callers = self.start_waits(20)
         self.until(lambda: self.status(self.running)["received"] == 20)
@@ -46,7 +46,7 @@ class WaitingCallers(Case):
             self.program.put("IN", b"%d" % number)
         self.assertEqual(sorted(int(json.load(caller.getresponse())["parameters"]) for caller in callers), list(range(20)))
 
-    def test_S07_max_waiting_refuses_only_waits(self):
+    def test_max_waiting_refuses_only_waits(self):
         self.serve(max_wait_ms=FOREVER_MS, max_connections=1, max_waiting=2)
         callers = self.start_waits(2)
         self.assertTrue(self.running.wait_for("further waits are queued"))
@@ -58,7 +58,7 @@ class WaitingCallers(Case):
         self.until(lambda: self.status(self.running)["in_flight"] == 0)
         self.assert_error(self.rpc("call", parameters="accepted", wait_ms=1), 504, "timeout")
 
-    def test_S07_a_backout_ends_the_wait_of_its_conversation(self):
+    def test_a_backout_ends_the_wait_of_its_conversation(self):
         self.serve(max_wait_ms=FOREVER_MS)
         conversation = self.open()
         [caller] = self.start_waits(1, **conversation)
@@ -70,7 +70,7 @@ class WaitingCallers(Case):
 class Records(Case):
     FIELDS = ({"name": "n", "length": 8}, {"name": "v", "length": 5, "type": "integer"})
 
-    def test_S11_lengths_in_bytes_and_integers(self):
+    def test_lengths_in_bytes_and_integers(self):
         self.serve(fields=self.FIELDS, length_unit="bytes")
         for value, record in ((42, "Müller 00042"), (-42, "Müller -0042"), (0, "Müller 00000"), (None, "Müller      ")):
             self.ok("send", parameters={"n": "Müller", "v": value})
@@ -89,7 +89,7 @@ class Records(Case):
             self.assert_error(response, 502, "unreadable_message", error)
             self.assertEqual(base64.b64decode(response["body_base64"]), record.encode())
 
-    def test_S11_each_field_has_its_own_shift_bytes(self):
+    def test_each_field_has_its_own_shift_bytes(self):
         self.serve(fields=[{"name": "a", "length": 6}, {"name": "b", "length": 5}], length_unit="bytes", ccsid=939)
         record = ibm_oracle.shared().encode("日本", 939) + ibm_oracle.shared().encode("語 ", 939)
         self.ok("send", parameters={"a": "日本", "b": "語"})
@@ -97,13 +97,13 @@ class Records(Case):
         self.assertEqual((message["data"], message["ccsid"]), (record, 939))
         self.assertEqual(self.received_parameters(record, format=b"MQSTR", ccsid=939), {"a": "日本", "b": "語"})
 
-    def test_S11_lengths_still_count_characters_but_with_a_warning(self):
+    def test_lengths_still_count_characters_but_with_a_warning(self):
         self.serve(fields=[{"name": "n", "length": 8}, {"name": "v", "length": 5}])
         self.assertEqual(self.received_parameters("Müller 00042".encode()), {"n": "Müller 0", "v": "0042"})
         self.stop(self.running)
         self.assertIn("set length_unit: bytes", self.running.text)
 
-    def test_S11_text_without_a_format(self):
+    def test_text_without_a_format(self):
         self.serve()
         for text, codec, ccsid in (
             ("Grüße", "cp500", 500),
@@ -117,7 +117,7 @@ class Records(Case):
         self.program.put("IN", b"\xff", ccsid=9)
         self.assert_error(self.rpc("receive"), 502, "unreadable_message", "code page 9")
 
-    def test_S11_xml_without_a_format(self):
+    def test_xml_without_a_format(self):
         self.serve(payload="xml")
         for name, codec in (
             ("windows-1252", "cp1252"),
@@ -179,7 +179,7 @@ class RemoteRequester(Case):
 
 
 class Replies(Case):
-    def test_S15_a_caller_answers_a_request(self):
+    def test_a_caller_answers_a_request(self):
         self.server.queue("APP.REPLIES")
         self.serve(reply_queues=["APP.*"])
         for report, expected in ((0, b"its id"), (MQRO_PASS_CORREL_ID, b"\xff\x01")):
@@ -199,7 +199,7 @@ class Replies(Case):
         self.stop(self.running)
         self.assertEqual(self.counts(self.running)["replies_undeliverable"], 2)
 
-    def test_S15_only_listed_queues_take_replies(self):
+    def test_only_listed_queues_take_replies(self):
         for queue, options in ((b"OUT", {}), (b"SYSTEM.ADMIN.COMMAND.QUEUE", {"reply_queues": ["*"]})):
             self.serve(**options)
             self.program.put("IN", b"q", type=MQMT_REQUEST, reply_to=queue)
@@ -216,7 +216,7 @@ class Jms(Case):
     def jms_get(self):
         return ibm_oracle.shared().read_jms(self.program.get("OUT", wait_ms=PATIENCE_MS))
 
-    def test_S04_a_uuid_is_sent_and_matched_whole(self):
+    def test_a_uuid_is_sent_and_matched_whole(self):
         self.serve()
         self.ok("send", parameters="sent", correlation_id=UUID)
         message = self.jms_get()
@@ -230,7 +230,7 @@ class Jms(Case):
         other = self.ok("receive")
         self.assertEqual((other["correlation_id"], other["backout_count"]), (similar, 0))
 
-    def test_S04_jms_services(self):
+    def test_jms_services(self):
         self.serve(target="jms", max_wait_ms=PATIENCE_MS)
         self.ok("send", parameters="sent", correlation_id="order-17")
         self.assertEqual(self.jms_get()["correlation_id"], "order-17")
@@ -242,7 +242,7 @@ class Jms(Case):
             self.jms_put(returned, correlation_id=request[returned])
             self.assertEqual(call.result()["parameters"], returned)
 
-    def test_S04_jms_requesters(self):
+    def test_jms_requesters(self):
         self.serve(reply_queues=["OUT"])
         for correlation_id in (UUID, "order-17", None):
             own = {"correlation_id": correlation_id} if correlation_id else {}
@@ -253,7 +253,7 @@ class Jms(Case):
             reply = self.jms_get()
             self.assertEqual((reply["body"], reply["correlation_id"]), ("reply", correlation_id or request["message_id"]))
 
-    def test_S06_line_ends_and_byte_order_marks(self):
+    def test_line_ends_and_byte_order_marks(self):
         self.serve(ccsid=1047, ebcdic_newline="lf", byte_order_mark="remove")
         self.ok("send", parameters="A\nü")
         self.assertEqual(self.jms_get()["body"], "A\nü")

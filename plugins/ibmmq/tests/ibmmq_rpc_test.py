@@ -104,7 +104,7 @@ class DepartedCallers(Case):
             self.until(lambda: self.status(self.running)["received"] > before)
         self.until(lambda: self.status(self.running)["in_flight"] == 0)
 
-    def test_S03_receive_and_call_take_nothing_for_a_caller_that_has_gone(self):
+    def test_receive_and_call_take_nothing_for_a_caller_that_has_gone(self):
         self.serve(max_wait_ms=600_000)
         self.hang_up("receive")
         self.hang_up("call", parameters="question")
@@ -115,7 +115,7 @@ class DepartedCallers(Case):
         self.assertEqual(self.counts(self.running)["rpc_abandoned"], 2)
         self.assertEqual([self.running.ledgers()["r"][name] for name in ("discarded", "delivered", "replied")], [1, 1, 1])
 
-    def test_S03_a_conversation_whose_receive_was_abandoned_cannot_be_committed(self):
+    def test_a_conversation_whose_receive_was_abandoned_cannot_be_committed(self):
         self.serve(max_wait_ms=600_000)
         conversation = self.open()
         self.ok("send", parameters="uncommitted", **conversation)

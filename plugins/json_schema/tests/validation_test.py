@@ -11,7 +11,7 @@ MINIMUM = {"properties": {"qty": {"type": "integer", "minimum": 0}}}
 
 
 class Validation(Case):
-    def test_U21_check_lists_the_keywords_that_are_not_enforced(self):
+    def test_check_lists_the_keywords_that_are_not_enforced(self):
         schema = {"title": "t", "properties": {"qty": {"minimum": 0}, "maximum": {"items": {"pattern": "a", "default": {"const": 1}}}}}
         self.write("schema.json", json.dumps(schema))
         for option in ({"schema": schema}, {"schema_file": "schema.json"}):
@@ -24,7 +24,7 @@ class Validation(Case):
         self.assertNotIn("enforced", self.check({"transform": {"schema": {"type": "object", "additionalProperties": True}}}))
         self.assertIn("not enforced: format. ", self.check({"transform": {"schema": {"format": "date", "minimum": 1}, "validate": True}}))
 
-    def test_U21_validate_enforces_the_schema_after_coercion(self):
+    def test_validate_enforces_the_schema_after_coercion(self):
         rows, valid = ["qty", "3", "-5", "0"], ['{"qty":3}', '{"qty":0}']
         for side in ("input", "output"):
             with self.subTest(side):
@@ -36,7 +36,7 @@ class Validation(Case):
                 self.assertEqual(self.drain(rows, {"transform": transform | {"on_error": "drop"}}, side=side, source="csv"), valid)
                 self.assertEqual((self.ledger["discarded"], self.ledger["dead_lettered"]), (1, 0))
 
-    def test_U21_without_validate_the_message_is_delivered_with_a_warning(self):
+    def test_without_validate_the_message_is_delivered_with_a_warning(self):
         self.assertEqual(self.drain(['{"qty":-5}'], {"transform": {"schema": MINIMUM}}), ['{"qty":-5}'])
         self.assertEqual(self.log.count("not enforced: minimum"), 1, self.log)
 

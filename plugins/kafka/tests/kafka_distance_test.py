@@ -125,7 +125,7 @@ class Distance(routes.Case):
         self.assertRegex(crash(), "from 32 to at most 128 batches.*at most 40000")
         self.assertNotIn("40000", crash(max_uncommitted=500))
 
-    def test_O03_fetches_follow_a_small_budget(self):
+    def test_fetches_follow_a_small_budget(self):
         sent = records(20, 100_000)
         self.produce(sent, batch_size=110_000)
         source = self.source(consumer_options={"debug": "protocol"})
@@ -134,7 +134,7 @@ class Distance(routes.Case):
         self.assert_all(self.lines(), sent)
         self.assertLess(max(map(int, re.findall(r"Received FetchResponse \(v\d+, (\d+) bytes", running.text))), 128 << 10)
 
-    def test_O05_fetches_wait_longer_only_while_the_input_is_quiet(self):
+    def test_fetches_wait_longer_only_while_the_input_is_quiet(self):
         waits = []
 
         def note_wait(data):

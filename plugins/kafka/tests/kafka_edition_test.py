@@ -68,14 +68,14 @@ class Records(edition_routes.Case):
             consumer.assign([confluent_kafka.TopicPartition(self.name, 0, 0)])
             return consumer.consume(count, bridge.PATIENCE)
 
-    def test_Q03_a_key_that_names_no_metadata_is_reported_and_counted(self):
+    def test_a_key_that_names_no_metadata_is_reported_and_counted(self):
         source = self.source_of('{"id":1}', '{"id":1}')
         running = self.drain_file(self.write_route(source, self.endpoint(partition_key="id"), edition=1, require=["ordered"]))
         self.assertEqual(running.text.count("write ${payload:id}"), 1, running.text)
         self.assertEqual(running.ledgers()[self.name]["counts"]["keys_missing"], 2)
         self.assertEqual([len(record.key()) for record in self.records(2)], [16, 16])
 
-    def test_P01_a_key_is_a_field_or_null(self):
+    def test_a_key_is_a_field_or_null(self):
         self.drain_file(self.write_route(self.source_of('{"id":1}', "{}"), self.endpoint(key="id", compression="zstd")))
         self.assertEqual([(record.key(), record.headers()) for record in self.records(2)], [(b"1", None), (None, None)])
 
@@ -87,7 +87,7 @@ class Records(edition_routes.Case):
         self.assertEqual(len(self.dead_letters(running)), 1)
         self.assertEqual(self.records(1)[0].key(), b"1")
 
-    def test_Q08_a_group_resumes_after_an_upgrade_and_logs_where_it_starts(self):
+    def test_a_group_resumes_after_an_upgrade_and_logs_where_it_starts(self):
         first, last = self.assert_resumes_after_upgrade(self.endpoint(group_id=f"{self.name}-g", start="earliest"), self.produce)
         self.assertIn("has no saved position, so the input starts at earliest", first)
         self.assertIn("resumes at its saved position, which overrides start", last)

@@ -169,7 +169,7 @@ class Transactions(Case):
         self.assert_committed(42, {out: numbers(40), dead: ["without a key", "x" * 20000]})
         self.assertGreater(self.counts(running)["transactions_aborted"], 0)
 
-    def test_W22_timeouts_above_that_of_the_transaction_are_shortened_and_named(self):
+    def test_timeouts_above_that_of_the_transaction_are_shortened_and_named(self):
         self.topic()
         out = self.topic(".out")
         self.produce(numbers(3))

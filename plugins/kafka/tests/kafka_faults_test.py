@@ -204,7 +204,7 @@ class Faults(exactly_once.Case):
         self.assert_in_order(out, [line for line in numbers(1700) if line not in refused])
         self.assertEqual([letter["class"] for letter in self.dead_letters(running)], ["refused"] * 3)
 
-    def test_W08_each_record_without_a_key_is_one_dead_letter(self):
+    def test_each_record_without_a_key_is_one_dead_letter(self):
         self.topic()
         out, count = self.topic(".out", cleanup_policy="compact"), 300 if LONG else 60
         for line in numbers(count):
@@ -215,7 +215,7 @@ class Faults(exactly_once.Case):
         self.assertEqual(len(self.dead_letters(running)), count // 10)
         self.assertLess(self.counts(running)["transactions_aborted"], 5)
 
-    def test_W08_progress_is_committed_before_the_next_refusal(self):
+    def test_progress_is_committed_before_the_next_refusal(self):
         self.topic()
         out = self.topic(".out", message_timestamp_before_max_ms="3600000")
         for line in numbers(20):
@@ -225,7 +225,7 @@ class Faults(exactly_once.Case):
         self.assert_committed(20, {out: [line for line in numbers(20) if not line.endswith("5")]})
         self.assertEqual(self.lines("dead"), ["5", "15"])
 
-    def test_W08_an_abort_does_not_store_an_earlier_dead_letter_again(self):
+    def test_an_abort_does_not_store_an_earlier_dead_letter_again(self):
         self.topic()
         out = self.topic(".out", cleanup_policy="compact", max_message_bytes="2000")
         self.produce(["x" * 3000, "good"])
@@ -234,7 +234,7 @@ class Faults(exactly_once.Case):
         self.assert_committed(3, {out: ["good"]})
         self.assertEqual(len(self.dead_letters(running)), 2)
 
-    def test_W14_a_slow_route_commits(self):
+    def test_a_slow_route_commits(self):
         count, options = (5000, {}) if LONG else (250, {"transaction_timeout_ms": 2000})
         self.topic()
         out = self.topic(".out")
@@ -245,14 +245,14 @@ class Faults(exactly_once.Case):
             self.until(lambda offset=offset: running.wait_a_moment() and self.committed() > offset)
         self.assert_committed(count, {out: numbers(count)})
 
-    def test_N12_check_reports_the_topic_that_it_creates(self):
+    def test_check_reports_the_topic_that_it_creates(self):
         outputs = [self.check({"static": "x"}, self.target(self.name), "--connect").stdout for _ in range(2)]
         self.assertEqual([f"the topic '{self.name}'" in output for output in outputs], [True, False], outputs)
 
     def start_with_secrets(self, **routes):
         return self.start("run", self.write("routes.json", json.dumps(routes)), "--state-dir", "state")
 
-    def test_G03_transactions_and_replies_use_a_replaced_password(self):
+    def test_transactions_and_replies_use_a_replaced_password(self):
         self.topic()
         out, replies = self.topic(".out"), self.topic(".replies")
         login = self.proxied(password=f"${{file:{self.write('password', 'sesame-1')}}}")
@@ -294,7 +294,7 @@ class Faults(exactly_once.Case):
         self.until(lambda: self.committed() == 10 and self.status(running).get("lag") == {"messages": 0})
         return running
 
-    def test_N01_a_recreated_topic_is_one_gap_and_is_read_from_its_beginning(self):
+    def test_a_recreated_topic_is_one_gap_and_is_read_from_its_beginning(self):
         running = self.reading(2)
         for gaps, lines in enumerate((numbers(30, 100), numbers(4, 200)), 1):
             with self.frozen(running):
@@ -313,7 +313,7 @@ class Faults(exactly_once.Case):
             link.sendall(struct.pack(">i", len(request)) + request)
             self.assertEqual(response.read(int.from_bytes(response.read(4), "big"))[-2:], b"\0\0", "the error code")
 
-    def test_N01_a_late_commit_into_a_recreated_topic_skips_nothing(self):
+    def test_a_late_commit_into_a_recreated_topic_skips_nothing(self):
         running = self.reading(2, consumer_options=LONG_SESSION)
         with self.frozen(running):
             self.recreate([])
@@ -322,7 +322,7 @@ class Faults(exactly_once.Case):
         self.until(lambda: self.lines()[-1] == "129")
         self.assertEqual(self.lines()[10:], numbers(30, 100))
 
-    def test_N01_a_group_whose_offset_is_restored_under_a_member_continues_there(self):
+    def test_a_group_whose_offset_is_restored_under_a_member_continues_there(self):
         running = self.reading(1, consumer_options=LONG_SESSION)
         with self.frozen(running):
             self.commit_as_member(4)
@@ -330,7 +330,7 @@ class Faults(exactly_once.Case):
         self.until(lambda: self.lines()[-1] == "10")
         self.assertEqual(self.lines(), numbers(10) + numbers(7, 4))
 
-    def test_N01_a_recreated_topic_is_read_although_its_leader_epoch_is_lower(self):
+    def test_a_recreated_topic_is_read_although_its_leader_epoch_is_lower(self):
         self.topic()
         self.server.stop()  # a restart raises the epoch
         self.server.start()
@@ -344,7 +344,7 @@ class Faults(exactly_once.Case):
             self.until(lambda path=path: running.wait_a_moment() and self.lines(path) == numbers(14))
             self.assertEqual(self.status(running, name)["counts"], {"source_gaps": 1})
 
-    def test_N01_a_topic_that_is_recreated_while_the_host_is_down_is_one_gap(self):
+    def test_a_topic_that_is_recreated_while_the_host_is_down_is_one_gap(self):
         running = self.reading(2)
         self.stop(running)
         self.recreate(numbers(4, 10))
@@ -353,7 +353,7 @@ class Faults(exactly_once.Case):
             self.assertEqual((again.end(), self.counts(again)), (0, counts), again.text)
         self.assert_all(self.lines(), numbers(14))
 
-    def test_N01_retention_overtakes_a_paused_reader_that_then_skips_to_the_end(self):
+    def test_retention_overtakes_a_paused_reader_that_then_skips_to_the_end(self):
         options = [["queued.min.messages", "1"], ["fetch.message.max.bytes", "1"], ["auto.offset.reset", "latest"]]
         running = self.reading(1, start="earliest", consumer_options=options)
         self.assertEqual(self.bridge("pause", "r", "--state-dir", running.state).returncode, 0)
@@ -366,7 +366,7 @@ class Faults(exactly_once.Case):
         self.stop(running)
         self.assertEqual(self.counts(running), {"source_gaps": 1, "messages_missed": 100 - len(self.lines())})
 
-    def test_N01_an_abort_does_not_report_a_gap_again(self):
+    def test_an_abort_does_not_report_a_gap_again(self):
         self.stop(self.reading(1))
         self.produce(numbers(10, 10))
         self.server.delete_records(self.name, 15)

@@ -98,20 +98,20 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.append([line])
         self.until(lambda: line in self.lines())
 
-    def test_M16_W02_scram(self):
+    def test_scram(self):
         self.assert_round_trip(self.login(username="ada", password="sesame", **properties(sasl_mechanism="SCRAM-SHA-512")))
 
-    def test_Q10_the_option_sasl_mechanism(self):
+    def test_the_option_sasl_mechanism(self):
         self.assert_round_trip(self.login(username="ada", password="sesame", sasl_mechanism="scram-sha-512"))
 
-    def test_W02_the_oidc_properties_of_librdkafka(self):
+    def test_the_oidc_properties_of_librdkafka(self):
         self.assert_round_trip(self.oidc())
         self.assert_fails(self.oidc("hush"), "invalid_client")
         unreachable = self.oidc(url=f"https://localhost:{servers.free_port()}/token") | {"connect_timeout_ms": 500}
         running = self.host(r=route(self.append([]), self.server.output(self.name, **unreachable)))
         self.assertTrue(running.wait_for("cannot reach any broker.*Failed to acquire"), running.text)
 
-    def test_W02_oauth2_also_in_transactions(self):
+    def test_oauth2_also_in_transactions(self):
         login = self.oauth2(scope="read write")
         self.assert_round_trip(login)
         self.assertEqual(self.authority.requests[0], {"grant_type": "client_credentials", "scope": "read write"})
@@ -121,7 +121,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.assert_fails(self.oauth2(client_secret="hush"), "oauth2: .*status 401: invalid_client")
         self.assert_fails(self.oauth2(ca_file=f"{self.server.folder}/stranger.pem"), "certificate.*check oauth2.ca_file")
 
-    def test_W02_routes_outlive_their_tokens_a_rotated_secret_and_an_outage_of_the_issuer(self):
+    def test_routes_outlive_their_tokens_a_rotated_secret_and_an_outage_of_the_issuer(self):
         self.authority.lifetime, self.authority.is_down = 6, True
         self.prepare()
         secret, token = self.write("secret", "sesame"), self.folder / "token"
@@ -144,7 +144,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.assert_passes("last")
         self.stop(running)
 
-    def test_W02_a_token_file(self):
+    def test_a_token_file(self):
         def login(token):
             return self.login(token_file=str(self.write("token", token)))
 
@@ -153,7 +153,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.assert_fails(login(self.authority.jwt(-10)), "check the token's expiry")
         self.assert_fails(login("Bearer hush"), "must contain only the token")
 
-    def test_W02_msk_tokens_equal_those_of_the_signer_of_aws(self):
+    def test_msk_tokens_equal_those_of_the_signer_of_aws(self):
         keys = {"region": REGION, "access_key": "AKIDLASTING", "secret_key": AWS_KEYS["AKIDLASTING"][0]}
         self.assert_round_trip(self.login("IAM", msk_iam=keys, sasl_extensions={"logicalCluster": "lkc-1", "identityPoolId": "pool-2"}))
         self.assertEqual(self.authority.extensions, {"{identityPoolId=pool-2, logicalCluster=lkc-1}"})
@@ -165,7 +165,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.assertEqual(self.authority.accepted_keys, {"AKIDLASTING", "ASIAFIRST"})
 
     @unittest.skipUnless(routes.LONG, "runs with MQB_LONG=1")
-    def test_W02_msk_sessions_continue_with_renewed_credentials(self):
+    def test_msk_sessions_continue_with_renewed_credentials(self):
         os.environ.update(AWS_REGION=REGION, AWS_CONTAINER_CREDENTIALS_FULL_URI=self.authority_url + "/role")
         login = self.login("IAM", msk_iam={})
         self.host(writer=route(self.append([]), self.server.output(self.name, **login)),
@@ -175,7 +175,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.until(lambda: "ASIASECOND" in self.authority.accepted_keys)
         self.assert_passes("last")
 
-    def test_W02_check_refuses_a_login_that_cannot_work(self):
+    def test_check_refuses_a_login_that_cannot_work(self):
         token = {"token_file": "token"}
         self.assert_refused((side, fields, text) for side in ("input", "output") for fields, text in (
             (properties(security_protocol="SASL_SSL", sasl_mechanisms="OAUTHBEARER"), "needs a token; set oauth2"),

@@ -50,7 +50,7 @@ class Clusters(bridge.Case):
 
 
 class Mirror(Clusters):
-    def test_TP2_topics_keep_their_partitions_settings_and_records(self):
+    def test_topics_keep_their_partitions_settings_and_records(self):
         copied = {"cleanup.policy": "compact", "max.message.bytes": "4000000"}
         self.a.create("src.wide", 12, copied | {"segment.ms": "9000000", "message.timestamp.type": "LogAppendTime"})
         for name in ("src.old", "src.empty", "src.tmp1", "src.x.internal"):
@@ -69,7 +69,7 @@ class Mirror(Clusters):
         self.assertTrue(self.b.records("a.src.wide") == self.a.records("src.wide"))
         self.assertEqual(self.b.records("src-new"), self.a.records("src.old"))
 
-    def test_TP2_a_template_that_keeps_the_partition_gets_a_warning(self):
+    def test_a_template_that_keeps_the_partition_gets_a_warning(self):
         route = {"input": self.a.input("t", source_metadata=True)}
         route["output"] = {"kafka": {"url": self.b.url(), "topic": "t", "partition": "${metadata:mqb.src.kafka_partition}"}}
         result = self.bridge("check", self.write("r.json", json.dumps({"r": route})))
@@ -217,7 +217,7 @@ class Mirror(Clusters):
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         self.assertNotIn("checked", self.b.topics())
 
-    def test_H07_a_connection_check_does_not_depend_on_which_end_finishes_first(self):
+    def test_a_connection_check_does_not_depend_on_which_end_finishes_first(self):
         """The pause lets the input finish; the test passes however long that takes."""
         self.a.create("paired")
         route = self.route("paired") | {"startup_timeout_ms": 60_000}
@@ -228,7 +228,7 @@ class Mirror(Clusters):
         result = self.bridge("check", "--connect", self.write("r.json", json.dumps({"r": route})))
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
 
-    def test_X01_a_target_that_loses_records_is_reported(self):
+    def test_a_target_that_loses_records_is_reported(self):
         self.fill("lossy", b"1", b"2", b"3")
         running = self.run_routes(r=self.route("lossy", **QUICK))
         self.until(lambda: "lossy" in self.b.topics() and len(self.b.values("lossy")) == 3)
@@ -242,7 +242,7 @@ class Mirror(Clusters):
         self.until(is_reported)
         running.wait_for('"lossy", partition 0, offsets 0 to')
 
-    def test_X01_a_recreated_target_has_lost_every_copy_although_it_has_records(self):
+    def test_a_recreated_target_has_lost_every_copy_although_it_has_records(self):
         counts = {"refilled.partly": 2, "refilled.beyond": 5}
         for topic in (*counts, "refilled.never"):
             self.fill(topic, b"1", b"2", b"3")
@@ -258,7 +258,7 @@ class Mirror(Clusters):
         self.assertCountEqual(losses, [(topic, "offsets 0 to 2", "offset 0") for topic in counts])
         self.assertNotIn("has lost", self.drain(route).text)
 
-    def test_X01_a_truncated_target_stops_the_mirror_until_the_loss_is_accepted(self):
+    def test_a_truncated_target_stops_the_mirror_until_the_loss_is_accepted(self):
         """One restart of the broker serves three routes. In `cut`, the source's offsets are one above the target's."""
         for topic in ("cut", "live", "expired"):
             self.fill(topic, b"0", b"1", b"2")

@@ -77,7 +77,7 @@ class Kafka(reply_routes.Case):
         self.assertEqual(got.pop(b"standard")[1], {"correlation_id": b"id"})
         self.assertEqual(got, {b"%d" % n: (n % 3, {"kafka_correlationId": b"\xff\0%d" % n}) for n in range(6)})
 
-    def test_S15_a_reply_creates_no_topic(self):
+    def test_a_reply_creates_no_topic(self):
         running = self.start_association()
         for topic in (self.name + "-missing", self.inbox):
             self.produce(self.name, b"q", reply_to=topic, correlation_id=b"\xff")
@@ -87,7 +87,7 @@ class Kafka(reply_routes.Case):
         self.assertNotIn(self.name + "-missing", self.topics())
         self.assert_dead_letters(running, "a reply creates no topic")
 
-    def test_S15_a_deleted_reply_topic_stays_deleted(self):
+    def test_a_deleted_reply_topic_stays_deleted(self):
         running = self.start_association()
         for _ in range(2):
             self.produce(self.name, b"q", reply_to=self.inbox)

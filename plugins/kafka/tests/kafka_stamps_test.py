@@ -215,7 +215,7 @@ class Stamps(kafka_exactly_once_test.Case):
         self.assertIn("set it to compact", self.drain(source, self.target(out), code=1, **ONCE).text)
         self.assert_values(out, [payment(1)])
 
-    def test_X08_another_group_stops_the_route_or_skips_what_is_written(self):
+    def test_another_group_stops_the_route_or_skips_what_is_written(self):
         self.topic()
         out = self.topic(".out")
         self.produce(numbers(5))
@@ -230,7 +230,7 @@ class Stamps(kafka_exactly_once_test.Case):
         self.drain(self.source(group_id=self.name + "/3", start="10"), self.target(out, exactly_once_scope="s"), **ONCE)
         self.assert_values(out, numbers(11))
 
-    def test_X01_a_cluster_that_is_restored_under_an_idle_route_gets_the_lost_records(self):
+    def test_a_cluster_that_is_restored_under_an_idle_route_gets_the_lost_records(self):
         out = self.topic()
         source = file("in", mode="group_subscribe", group_id="g")
         self.append(numbers(5))
@@ -252,7 +252,7 @@ class Stamps(kafka_exactly_once_test.Case):
         self.assertTrue(running.wait_for("reading these messages again"), running.text)
         self.assert_values(out, numbers(10))
 
-    def test_X01_a_partition_that_loses_its_tail_is_reported(self):
+    def test_a_partition_that_loses_its_tail_is_reported(self):
         out = self.topic()
         self.append(numbers(20))
         running = self.host(r=route(file("in", mode="group_subscribe", group_id="g"), self.target(out), **ONCE))
@@ -265,7 +265,7 @@ class Stamps(kafka_exactly_once_test.Case):
         self.append(["20"])
         self.assertTrue(running.wait_for(f'"{out}", partition 0, offsets '), running.text)
 
-    def test_X01_a_tail_that_is_lost_while_the_route_is_stopped_is_reported(self):
+    def test_a_tail_that_is_lost_while_the_route_is_stopped_is_reported(self):
         """Another producer writes behind the route in the topics `refilled` and `intact`."""
         self.topic()
         self.produce(numbers(5))
@@ -285,7 +285,7 @@ class Stamps(kafka_exactly_once_test.Case):
         log = self.drain_again(first).text
         self.assertCountEqual(re.findall(rf'lost confirmed records.*"{self.name}(\w+)"', log), ["cut", "refilled", "within"], log)
 
-    def test_O02_a_replay_keeps_its_timestamp_unless_retention_would_soon_remove_it(self):
+    def test_a_replay_keeps_its_timestamp_unless_retention_would_soon_remove_it(self):
         self.topic()
         two_hours_ago = int(time.time() - 7200) * 1000
         self.produce(["event"], timestamp=two_hours_ago)

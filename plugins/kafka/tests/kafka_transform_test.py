@@ -42,13 +42,13 @@ class Kafka(bridge.Case):
         consumer.assign([confluent_kafka.TopicPartition(target, 0, 0)])
         return [(record.key(), record.value()) for record in consumer.consume(self.ledger["delivered"], bridge.PATIENCE)]
 
-    def test_T14_debezium_events_are_unwrapped_and_the_tombstone_is_filtered(self):
+    def test_debezium_events_are_unwrapped_and_the_tombstone_is_filtered(self):
         expression = 'merge(payload.after ?? payload.before, {__deleted: payload.op == "d"})'
         got = self.transfer([UPDATE, DELETE, None], {"transform": {"expression": expression, "on_tombstone": "filter"}})
         self.assertEqual(got, [(KEY, b'{"id":1,"n":2,"__deleted":false}'), (KEY, b'{"id":1,"n":2,"__deleted":true}')])
         self.assertEqual((self.ledger["filtered"], self.ledger["dead_lettered"]), (1, 0))
 
-    def test_T14_tombstones_and_bytes_are_written(self):
+    def test_tombstones_and_bytes_are_written(self):
         key = "len($bytes) == 1 ? $bytes : 'gone'"
         options = {"expression": "$bytes", "format": "bytes", "tombstone": "len($bytes) > 1", "on_tombstone": "pass"}
         got = self.transfer([b"\xfe", b"delete", None], {"transform": options | {"metadata": {"key": key}}})
@@ -57,7 +57,7 @@ class Kafka(bridge.Case):
     def test_a_text_key_that_replaces_a_binary_one_is_not_decoded(self):
         self.assertEqual(self.transfer([b"1234"], {"metadata": {"set": {"key": "${message:payload}"}}}), [(b"1234", b"1234")])
 
-    def test_G09_a_failed_key_expression_is_named(self):
+    def test_a_failed_key_expression_is_named(self):
         got = self.transfer([b'{"a":"X"}', b"{}"], {"filter": "true"}, partition_key="${expr:lower(a)}")
         self.assertEqual(got, [(b"x", b'{"a":"X"}')])
         self.assertIn("${expr:lower(a)} cannot be evaluated", self.bridge("dlq", "list", "--json").stdout)

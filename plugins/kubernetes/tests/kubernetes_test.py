@@ -71,7 +71,7 @@ class Kubernetes(failover.Case):
     def test_failover(self):
         self.assert_failover(10)
 
-    def test_O10_routes_are_balanced(self):
+    def test_routes_are_balanced(self):
         self.assert_balanced_without_a_state_server()
 
     def test_a_thawed_holder_starts_no_new_read(self):
@@ -132,7 +132,7 @@ class Chart(bridge.Case):
         self.assertEqual(done.returncode, 0, done.stderr)
         return {one["kind"]: one for one in yaml.safe_load_all(done.stdout)}
 
-    def test_O01_local_state_of_replicas_is_refused_only_in_edition_2(self):
+    def test_local_state_of_replicas_is_refused_only_in_edition_2(self):
         totals = {"aggregate": {"store": "sums", "key": "${payload:k}", "into": "t", "fields": {"n": "count"}}}
         definitions = {"r": {"input": {"static": "{}"}, "steps": [totals], "output": {"null": {}}}}
         for edition, code in ((1, 0), (2, 2)):
@@ -141,7 +141,7 @@ class Chart(bridge.Case):
             self.assertEqual(done.returncode, code, done.stderr)
             self.assertIn("replicas do not share", done.stderr)
 
-    def test_O02_pods_without_volumes_need_a_state_server(self):
+    def test_pods_without_volumes_need_a_state_server(self):
         diskless = {"persistent": False, "urlSecret": "database"}
         objects = self.objects(routes={"r": IDLE}, state=diskless)
         written = yaml.safe_load(objects["ConfigMap"]["data"]["routes.yaml"])

@@ -23,7 +23,7 @@ class HeldLease(http.server.BaseHTTPRequestHandler):
 
 
 class Access(operations.Case):
-    def test_W11_a_refused_standby_is_not_ready_until_its_token_is_replaced(self):
+    def test_a_refused_standby_is_not_ready_until_its_token_is_replaced(self):
         server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), HeldLease))
         server.token = "first"
         threading.Thread(target=server.serve_forever).start()

@@ -174,14 +174,14 @@ class Delivery(Case):
         self.send(["a"], self.endpoint)
         self.assertEqual((self.received(self.endpoint), self.sql("SELECT sum(times) FROM faults")), (["a"], [(0,)]))
 
-    def test_N02_a_multireader_queue_is_not_ordered(self):
+    def test_a_multireader_queue_is_not_ordered(self):
         self.put("created", "paid")
         self.program.attach(self.name)
         self.program.get(confirms=False)
         self.assertIn("not ordered", self.drain(self.endpoint, file("out"), require=["ordered"]).text)
         self.assertEqual(self.lines(), ["paid"])
 
-    def test_N02_a_secondary_queue_waits_for_the_old_attachment(self):
+    def test_a_secondary_queue_waits_for_the_old_attachment(self):
         self.queue = self.server.define("SECONDARY", pams.SECONDARY)
         self.program.attach("SECONDARY", pams.SECONDARY)
         self.put("created", "paid")

@@ -70,12 +70,12 @@ class Deletions(Case):
         statements = ("INSERT INTO t VALUES (1, 'a'), (2, 'a')", "UPDATE t SET v = 'b'", "DELETE FROM t WHERE id = 1")
         self.assert_deletes_everywhere(capture, lambda: server.sql(*statements), "id")
 
-    def test_G04_a_delete_from_postgres(self):
+    def test_a_delete_from_postgres(self):
         server = self.enterContext(databases.Postgres())
         common = {"url": server.url(), "publication": "p", "create_publication": True}
         self.assert_sql_deletes(server, lambda name, **options: {"postgres_cdc": common | {"slot_name": name} | options})
 
-    def test_G04_a_delete_from_mysql(self):
+    def test_a_delete_from_mysql(self):
         server = self.enterContext(databases.MariaDb(BINLOG))
 
         def capture(name, **options):
@@ -84,7 +84,7 @@ class Deletions(Case):
 
         self.assert_sql_deletes(server, capture)
 
-    def test_G04_a_delete_from_mongodb(self):
+    def test_a_delete_from_mongodb(self):
         operations = [pymongo.InsertOne({"_id": 1, "v": "a"}), pymongo.InsertOne({"_id": 2, "v": "b"}), pymongo.DeleteOne({"_id": 1})]
         self.assert_deletes_everywhere(
             lambda name, **options: self.mongodb.input(self.name, cursor_id=name, **options),
@@ -92,16 +92,16 @@ class Deletions(Case):
             "_id",
         )
 
-    def test_G04_one_output_writes_values_and_tombstones_in_order(self):
+    def test_one_output_writes_values_and_tombstones_in_order(self):
         self.send(CUSTOMERS * 20, self.topic(self.name), steps=[TOMBSTONES], require=["ordered"])
         self.assertEqual(self.records(self.name), [("1", CUSTOMERS[0]), ("2", CUSTOMERS[1]), ("1", None)] * 20)
 
-    def test_G04_null_an_empty_string_and_the_marker_remain_values(self):
+    def test_null_an_empty_string_and_the_marker_remain_values(self):
         step = {"transform": {"expression": "v", "metadata": {"key": "'1'", "mqb.kafka.tombstone": "'true'"}}}
         self.send(['{"v":null}', '{"v":""}'], self.topic(self.name), steps=[step], require=["ordered"])
         self.assertEqual(self.records(self.name), [("1", "null"), ("1", '""')])
 
-    def test_G04_a_tombstone_from_kafka_is_recognized_and_deletes(self):
+    def test_a_tombstone_from_kafka_is_recognized_and_deletes(self):
         self.send(CUSTOMERS[:2], self.topic(self.name), steps=[TOMBSTONES])
         producer = confluent_kafka.Producer({"bootstrap.servers": self.kafka.url()})
         producer.produce(self.name + ".t", None, "1")
@@ -120,14 +120,14 @@ class Deletions(Case):
         self.assertEqual(self.documents[self.name].distinct("_id"), [2])
         self.assertEqual(self.retained(self.name), [self.name + "/2", "end"])
 
-    def test_G04_mqtt_3_clears_a_retained_message_or_warns(self):
+    def test_mqtt_3_clears_a_retained_message_or_warns(self):
         for envelope in (True, False):
             target = self.mqtt.output(self.name + "/${metadata:key}", retain="always", protocol="v3", envelope=envelope)
             running = self.send(CUSTOMERS, target, steps=[TOMBSTONES], require=["ordered"])
             self.assertEqual("retained as an envelope" in running.text, envelope)
         self.assertEqual(self.retained(self.name), [self.name + "/2", "end"])
 
-    def test_G04_a_cache_deletes_or_warns(self):
+    def test_a_cache_deletes_or_warns(self):
         marked, captured = ("", {"mqb.kafka.tombstone": "true"}), ('{"id":1}', {"mysql.operation": "delete"})
         condition = {"when": "${expr:v != null}", "field": "v"}
         cases = ((marked, {}, 0), (marked, condition, 0), (captured, {}, 1), (captured, condition | {"on_delete": "delete"}, 0))

@@ -66,7 +66,7 @@ class Changes(Case):
             log = self.apply(lines, mirror=True, collection="${metadata:postgres.table}").text
             self.assertEqual("omits the source's schema" in log, schema == "shop", log)
 
-    def test_H04_the_values_of_a_captured_event_are_decoded(self):
+    def test_the_values_of_a_captured_event_are_decoded(self):
         row = {"id": 1, "at": 1704164645000, "price": "BNI=", "doc": "[1]"}
         encodings = {"id": "plain", "at": "timestamp(3)", "price": "decimal(2)", "doc": "json"}
         lines = [message({"op": "c", "after": row}, key={"id": 1}, **{"cdc.encodings": encodings})]
@@ -75,7 +75,7 @@ class Changes(Case):
         self.assertNotIn("of a Debezium event", self.apply(lines, format="debezium", decode_values=True).text)
         self.assertEqual(self.documents(), [{"_id": 1, "at": "2024-01-02 03:04:05", "price": 12.34, "doc": [1]}])
 
-    def test_H08_the_placeholder_in_a_flattened_record(self):
+    def test_the_placeholder_in_a_flattened_record(self):
         rows = [{"id": 1, "txt": "long"}, {"id": 1, "txt": UNAVAILABLE, "n": 2}]
         lines = [message(row, key={"id": 1}) for row in rows]
         self.assertIn("flattened: true", self.apply(lines, mirror=True).text)
@@ -83,7 +83,7 @@ class Changes(Case):
         self.assertEqual(self.documents(), [{"_id": 1, "txt": "long", "n": 2}])
         self.assertIn("flattened: true", self.apply([message({"schema": None, "payload": rows[1]})], format="connect").text)
 
-    def test_G04_a_tombstone_deletes_only_with_on_delete(self):
+    def test_a_tombstone_deletes_only_with_on_delete(self):
         self.collection.insert_many({"_id": key} for key in (1, 2, "3", "a", {"a": 1, "b": 2}, "kept"))
         tombstones = [message(None, key=key) for key in ({"id": 1}, "2", "3", "a", {"b": 2, "a": 1}, {"id": {"$ne": 0}})]
         self.assertIn("set on_delete", json.dumps(self.dead_letters(self.apply(tombstones, format="raw"))))
@@ -188,7 +188,7 @@ class Changes(Case):
         decimals = map(bson.Decimal128, ("18446744073709551615", "0.12345678901234567890"))
         self.assertEqual(self.documents(), [{"_id": 1, "v": [1.5, 9007199254740993, *decimals, "1e999", "1" * 35], "j": {"$date": 1}}])
 
-    def test_G04_a_collection_is_mirrored_in_each_format(self):
+    def test_a_collection_is_mirrored_in_each_format(self):
         variants = [({}, {}), ({"deletes": "tombstone"}, {"on_delete": "delete"})]
         variants += [({"format": "debezium", "connect_schema": schema}, {"format": "debezium"}) for schema in (False, True)]
         for step in (workload.fill, workload.change):

@@ -43,17 +43,17 @@ class Editions(Case):
         self.assert_defaults("output", outputs)
         self.assert_upgradable((unnamed, self.endpoint(format="raw", id_field="id")), (SOURCE, self.endpoint(ttl_seconds=5)))
 
-    def test_Q08_the_input_saves_its_position(self):
+    def test_the_input_saves_its_position(self):
         self.assert_reads_all_once(self.endpoint(), self.insert)
 
-    def test_Q08_a_capture_takes_the_snapshot_that_it_omitted(self):
+    def test_a_capture_takes_the_snapshot_that_it_omitted(self):
         self.assert_takes_omitted_snapshot(lambda **options: self.endpoint(cursor_id="c", **options), self.insert)
 
     def test_an_upgraded_capture_continues(self):
         self.insert(1)
         self.assert_continues_after_upgrade(self.endpoint(cursor_id="c", consume="capture_new"), self.insert)
 
-    def test_H01_messages_merge_only_by_a_declared_key(self):
+    def test_messages_merge_only_by_a_declared_key(self):
         events = [{"id": 7, "state": "created"}, {"id": 7, "state": "paid"}]
         for options, expected in (({}, events), ({"key": "id"}, events[1:])):
             self.collection.delete_many({})

@@ -19,7 +19,7 @@ class Order(Case):
         super().setUp()
         self.collection = self.database[self.name]
 
-    def test_N02_the_claims_of_a_crashed_host_come_first(self):
+    def test_the_claims_of_a_crashed_host_come_first(self):
         claim = {"claim_token": "crashed", "locked_until": int(time.time()) + 3600}
         self.collection.insert_many([{"_id": 0}, {"_id": 1} | claim, {"_id": 2}])
         running = self.host("--drain", r=route(self.server.input(self.name), file("out"), require=["ordered"]))
@@ -51,7 +51,7 @@ class Order(Case):
         self.assertNotIn("despite format: raw", self.drain(source, target | remedy).text)
         self.assertEqual(self.collection.count_documents({"n": 1}), 1)
 
-    def test_N02_an_older_version_or_a_replay_never_wins(self):
+    def test_an_older_version_or_a_replay_never_wins(self):
         update = '{"$set": {"state": "${payload:state}", "v": ${payload:v}}, "$inc": {"writes": 1}}'
         target = self.server.output(self.name, find='{"order": 1}', update=update, version_field="v")
         changes = [("new", 1), ("paid", 10), ("created", 2), ("again", 10), ("invalid", [11])]

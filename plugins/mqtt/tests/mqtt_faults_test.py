@@ -13,14 +13,14 @@ class Mosquitto(broker_faults.Case):
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Mosquitto())
 
-    def test_D05_a_session_that_was_lost_between_runs_is_reported_once(self):
+    def test_a_session_that_was_lost_between_runs_is_reported_once(self):
         source = self.server.input(self.name)
         self.assertEqual(self.drain_again(source), ([], {}))
         subprocess.run(["mosquitto_pub", "-L", f"{self.server.url()}/{self.name}", "-i", self.name, "-q", "1", "-m", "lost"], check=True)
         self.assertEqual(self.drain_again(source), ([], {"source_gaps": 1}))
         self.assertEqual(self.drain_again(source), ([], {}))
 
-    def test_N02_pending_messages_come_first_except_in_a_shared_subscription(self):
+    def test_pending_messages_come_first_except_in_a_shared_subscription(self):
         source, target = self.server.input(self.name), self.server.output(self.name, protocol="v3", envelope=False)
         self.drain_again(source)
         self.send(numbers(300), target, require=["ordered"])

@@ -43,7 +43,7 @@ class JetStream(broker_faults.Case):
     def source(self, **options):
         return self.server.input(self.name, durable="d", ack_wait_ms=600_000, **options)
 
-    def test_N01_retention_overtakes_a_connected_reader(self):
+    def test_retention_overtakes_a_connected_reader(self):
         target = self.enterContext(servers.Nats())
         running = self.resume(self.source(stream_max_messages=50, prefetch_count=5), target.output(self.name), max_in_flight_bytes=1)
         self.until_state(running)
@@ -62,7 +62,7 @@ class JetStream(broker_faults.Case):
         self.assertEqual(counts, {"source_gaps": 1, "messages_missed": 200 - len(arrived)})
         self.assertEqual(self.drain_again(self.source()), ([], {}))
 
-    def test_N01_messages_in_flight_that_retention_removes_before_a_crash_are_counted(self):
+    def test_messages_in_flight_that_retention_removes_before_a_crash_are_counted(self):
         self.create(max_msgs=10)
         self.publish(numbers(10))
         running = self.stall(self.source(), 10)
@@ -71,7 +71,7 @@ class JetStream(broker_faults.Case):
         self.publish(numbers(10, 10))
         self.assertEqual(self.drain_again(self.source()), (numbers(10, 10), {"source_gaps": 1, "messages_missed": 10}))
 
-    def test_N01_other_subjects_and_other_hosts_cause_no_gap(self):
+    def test_other_subjects_and_other_hosts_cause_no_gap(self):
         self.create(max_msgs=20)
         for payload in "ab":
             self.publish(numbers(15), "other")
@@ -82,7 +82,7 @@ class JetStream(broker_faults.Case):
             self.assertEqual(self.received(self.source()), numbers(15))
         self.assertEqual(self.drain_again(self.source()), ([], {}))
 
-    def test_O05_an_idle_input_passes_other_subjects_before_they_are_purged(self):
+    def test_an_idle_input_passes_other_subjects_before_they_are_purged(self):
         self.create()
         link = self.enterContext(Proxy())
         traffic = bytearray()
@@ -100,7 +100,7 @@ class JetStream(broker_faults.Case):
         self.stop(running)
         self.assertEqual(self.counts(running), {})
 
-    def test_N01_a_recreated_stream_is_reported_once_and_read_from_its_start(self):
+    def test_a_recreated_stream_is_reported_once_and_read_from_its_start(self):
         source = self.source(start="latest")
         self.drain_again(source)
         self.publish(numbers(3))
@@ -111,7 +111,7 @@ class JetStream(broker_faults.Case):
         self.assertEqual(self.drain_again(source), (numbers(5, 3), {"source_gaps": 1}))
         self.assertEqual(self.drain_again(source), ([], {}))
 
-    def test_N01_a_restored_stream_is_reported_although_it_has_grown_again(self):
+    def test_a_restored_stream_is_reported_although_it_has_grown_again(self):
         self.server = self.enterContext(servers.Nats())
         self.create()
         self.publish(["kept"])
@@ -126,13 +126,13 @@ class JetStream(broker_faults.Case):
         self.publish(numbers(5, 3))
         self.assertEqual(self.drain_again(self.source()), (numbers(5, 3), {"source_gaps": 1}))
 
-    def test_N01_check_names_the_limit(self):
+    def test_check_names_the_limit(self):
         for options, text in (({}, "keeps 1000000 messages"), ({"stream_retention": "work_queue"}, "refuses writes")):
             done = self.check({"static": "x"}, {"nats": {"url": "nats://localhost", "stream": "s"} | options})
             self.assertEqual((done.returncode, done.stderr), (0, ""))
             self.assertIn(text, done.stdout)
 
-    def test_N01_a_full_work_queue_refuses_writes_and_no_message_is_blamed(self):
+    def test_a_full_work_queue_refuses_writes_and_no_message_is_blamed(self):
         target = self.server.output(self.name, stream_retention="work_queue", stream_max_messages=50)
         writer = self.host("--drain", r=route(self.append(numbers(200)), target, max_deliveries=1))
         self.assertTrue(writer.wait_for("maximum messages exceeded"), writer.text)
@@ -142,13 +142,13 @@ class JetStream(broker_faults.Case):
         self.stop(reader)
         self.assertEqual((sorted(self.lines(), key=int), self.counts(reader)), (numbers(200), {}))
 
-    def test_N01_an_existing_stream_is_not_altered(self):
+    def test_an_existing_stream_is_not_altered(self):
         self.create()
         running = self.send(["x"], self.server.output(self.name, stream_retention="work_queue"))
         self.assertIn("stream_retention has no effect", running.text)
         self.assertEqual(self.ask(lambda api: api.stream_info(self.name)).config.retention, "limits")
 
-    def test_N02_the_newest_value_is_delivered_last_after_a_crash(self):
+    def test_the_newest_value_is_delivered_last_after_a_crash(self):
         self.create()
         self.publish(["created"])
         self.stall(self.source(), 1).close()
@@ -186,7 +186,7 @@ class JetStream(broker_faults.Case):
         self.assertNotIn("0", self.lines())
         self.assertRegex(running.text, "another client reads.*pending_first: false")
 
-    def test_N02_pending_messages_come_first_after_each_crash(self):
+    def test_pending_messages_come_first_after_each_crash(self):
         self.create()
         self.publish(numbers(300))
         self.stall(self.source(), 300).close()
@@ -197,7 +197,7 @@ class JetStream(broker_faults.Case):
         self.assertEqual(self.lines(), numbers(305))
         self.assertIn("not ordered", self.check(self.source(), file("out")).stdout)
 
-    def test_N02_the_order_survives_a_redelivery_to_a_dead_pull(self):
+    def test_the_order_survives_a_redelivery_to_a_dead_pull(self):
         """NATS 2.9 then reports a delivered sequence below the last pending message."""
         self.create()
         self.publish(numbers(4))
@@ -220,7 +220,7 @@ class JetStream(broker_faults.Case):
         self.until_delivered(running, "5")
         self.assertEqual(self.lines(), numbers(6))
 
-    def test_N02_messages_that_expire_while_the_host_is_suspended_do_not_follow_later_ones(self):
+    def test_messages_that_expire_while_the_host_is_suspended_do_not_follow_later_ones(self):
         target = self.enterContext(servers.Nats())
         source = self.server.input(self.name, durable="d", ack_wait_ms=500, connect_timeout_ms=60_000)
         running = self.until_state(self.resume(source, target.output(self.name), require=["ordered"]))
@@ -240,7 +240,7 @@ class JetStream(broker_faults.Case):
         self.stop(running)
         self.assertEqual(self.received(target.input(self.name)), numbers(5))
 
-    def test_N12_check_connect_reports_a_missing_stream_and_what_it_creates(self):
+    def test_check_connect_reports_a_missing_stream_and_what_it_creates(self):
         target = self.server.output(self.name, stream=None)
         done = self.check({"static": "x"}, target, "--connect")
         self.assertEqual(done.returncode, 1)

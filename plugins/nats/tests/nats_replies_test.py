@@ -98,25 +98,25 @@ class SubscriptionLimit(Case):
 
 
 class Nats(Case):
-    def test_S02_a_service_responds_to_the_reply_subject_and_the_header_stays(self):
+    def test_a_service_responds_to_the_reply_subject_and_the_header_stays(self):
         requests = self.start_service()
         running = self.start_association()
         self.assert_replies(200)
         self.assertEqual([request.reply for request in requests], [request.headers["reply_to"] for request in requests])
         self.assert_dead_letters(running)
 
-    def test_S02_no_responders_returns_the_request(self):
+    def test_no_responders_returns_the_request(self):
         running = self.start_association()
         self.assert_replies(200, "returned")
         self.assertEqual(self.status(running, "replies")["received"], 0)
 
-    def test_S02_requests_can_share_a_reply_subject(self):
+    def test_requests_can_share_a_reply_subject(self):
         self.start_association("all")
         self.assert_replies(20, "returned")
         self.start_service()
         self.assert_replies(20)
 
-    def test_S02_the_acknowledgement_of_a_stream_is_not_taken_for_the_reply(self):
+    def test_the_acknowledgement_of_a_stream_is_not_taken_for_the_reply(self):
         self.call(self.client.jetstream(timeout=bridge.PATIENCE).add_stream(name=self.name, subjects=[self.service]))
         requests = self.start_service(uses_header=True)
         running = self.start_association()
@@ -148,7 +148,7 @@ class Nats(Case):
         self.assertEqual(self.call(allowed.next_msg(bridge.PATIENCE)).data, b"Q")
         self.assert_dead_letters(running, *["may not publish"] * len(forbidden))
 
-    def test_S02_a_plain_copy_gets_a_reply_subject_only_with_the_option(self):
+    def test_a_plain_copy_gets_a_reply_subject_only_with_the_option(self):
         copies = self.call(self.client.subscribe(self.service))
         for fields, expected in (({}, ""), ({"reply_subject": "never"}, ""), ({"reply_subject": "always"}, "back")):
             running = self.run_routes(r=route(self.core(self.name), self.core(self.service, **fields)))
@@ -157,7 +157,7 @@ class Nats(Case):
             self.stop(running)
             self.assertEqual((copy.reply, copy.headers["reply_to"], "only as a header" in running.text), (expected, "back", not fields))
 
-    def test_S02_a_user_that_may_only_publish_works_and_a_forbidden_reply_fails_alone(self):
+    def test_a_user_that_may_only_publish_works_and_a_forbidden_reply_fails_alone(self):
         self.start_service()
         running = self.start_association(username="writer", password="writer", reply_subject="always")
         self.assert_replies(3)

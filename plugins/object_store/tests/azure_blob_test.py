@@ -113,7 +113,7 @@ class Blobs(durable.Served, Case):
         self.assertEqual(list(self.server.objects(self.name).values()), [b'{"app": "web"}\n'])
 
     @unittest.skipUnless(LONG, "runs in ./dev ci long")
-    def test_D27_one_blob_or_a_pattern(self):
+    def test_one_blob_or_a_pattern(self):
         for key in ("a.txt", "a.txt.bak", "b/c.txt"):
             self.server.put(f"{self.name}/{key}", key)
         for name, keys in (("a.txt", ["a.txt"]), ("**/*.txt", ["a.txt", "b/c.txt"])):

@@ -48,7 +48,7 @@ class Objects(bridge.Case):
             self.assertEqual(result.returncode, 2)
             self.assertIn(advice, result.stderr)
 
-    def test_Q08_a_partitioned_archive_is_read_back_once(self):
+    def test_a_partitioned_archive_is_read_back_once(self):
         self.write("in.jsonl", '{"n":"5%25"}\n')
         archive = self.store(key_prefix="part=${payload:n}", compression="gzip")
         self.assertNotIn("warning", self.drain(self.routes({"file": {"path": "in.jsonl"}}, archive)).stderr)

@@ -40,7 +40,7 @@ class Directory(Case):
             ids += [message["message_id"] for message in messages]
         self.assertEqual(len(ids), len(set(ids)))
 
-    def test_Y07_each_format_continues_after_its_last_record(self):
+    def test_each_format_continues_after_its_last_record(self):
         first, second = gzip.compress(b"a\n"), gzip.compress(b"b\n")
         self.assert_versions(("a\n", ["a"]), ("a\n", []), ("a\nb\n", ["b"]), ("a\nc\nd\n", list("acd")), ("a\n", ["a"]))
         self.assert_versions(("n\n", []), ("n\n1\n", ['{"n":"1"}']), ("n\n1\n2\n", ['{"n":"2"}']), format="csv")
@@ -49,7 +49,7 @@ class Directory(Case):
         self.assert_versions(("1\n".encode("utf-16"), ["1"]), ("1\n2\n".encode("utf-16"), ["2"]), format="jsonl")
         self.assert_versions((b"\x01a", ["a"]), (b"\x01a\x01b", ["b"]), format="counted")
 
-    def test_Y07_a_last_record_is_delivered_again_only_if_it_has_grown(self):
+    def test_a_last_record_is_delivered_again_only_if_it_has_grown(self):
         self.assert_versions(("a", ["a"]), ("a\nb", ["b"]), ("a\nbc\nd", ["bc", "d"]), ("a\nbc\nd\n", []), ("a\nbc\nd\nd", ["d"]))
         self.assert_versions(('1\n{"a"', ["1"]), ('1\n{"a":2}\n3\n', ['{"a":2}', "3"]), format="jsonl")
 
@@ -58,7 +58,7 @@ class Directory(Case):
         edited = [*lines[:20], "x" * 99999, *lines[21:], "new"]
         self.assert_versions((text_of(lines), lines), (text_of([*lines, "new"]), ["new"]), (text_of(edited), edited))
 
-    def test_Y07_a_redelivery_from_a_longer_version_keeps_its_id(self):
+    def test_a_redelivery_from_a_longer_version_keeps_its_id(self):
         self.put("a\nb\nc\n")
         original = self.received(self.source(cursor_id="other", checkpoint_store="other.json"), "text")
         running = self.host(r=route(self.source(), self.scripted({}, *[{"answer": "again"}] * 1000), batch_size=1, send_window=1))
@@ -109,7 +109,7 @@ class Directory(Case):
             self.assertEqual(self.warns_of_repeat(), warns, content)
         self.assertEqual(self.lines(), list("xaxyz"))
 
-    def test_Y07_edition_1_reads_a_rewritten_object_again_and_warns(self):
+    def test_edition_1_reads_a_rewritten_object_again_and_warns(self):
         source = self.source()
         del source["object_store"]["on_change"]
         self.put("a\n")
@@ -131,7 +131,7 @@ class Azure(Case):
         blob.create_append_blob()
         return blob
 
-    def test_Y07_ten_appends_of_ten_lines_are_100_messages(self):
+    def test_ten_appends_of_ten_lines_are_100_messages(self):
         blob = self.append_blob()
         running = self.host(r=route(self.server.input(self.name, format="jsonl"), file("out")))
         for first in range(0, 100, 10):
@@ -141,7 +141,7 @@ class Azure(Case):
         self.stop(running)
         self.assertEqual((self.lines(), self.counts(running)), (numbers(100), {}))
 
-    def test_Y07_an_append_blob_continues_at_its_offset_until_it_is_replaced(self):
+    def test_an_append_blob_continues_at_its_offset_until_it_is_replaced(self):
         traffic = []
         front = self.enterContext(proxy.Proxy())
         front.target = self.server.port
@@ -157,7 +157,7 @@ class Azure(Case):
         self.append_blob().append_block(text_of([json.dumps("y" * 1000)] * 1001))
         self.assertEqual(len(self.received(source)), 1001)
 
-    def test_Y07_a_change_of_metadata_repeats_nothing(self):
+    def test_a_change_of_metadata_repeats_nothing(self):
         source = self.server.input(self.name, format="raw")
         self.append_blob().append_block("a\n")
         self.server.put(f"{self.name}/block", "b\n")

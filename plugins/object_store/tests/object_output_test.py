@@ -54,12 +54,12 @@ class Partitions(Local):
         self.assertTrue(self.rows() == sorted(rows))
         return running
 
-    def test_D28_each_of_300_prefixes_gets_one_object(self):
+    def test_each_of_300_prefixes_gets_one_object(self):
         self.cycle(3000, 300)
         self.assertEqual(len(self.objects()), 300)
 
     @unittest.skipUnless(LONG, "runs in ./dev ci long")
-    def test_D28_most_objects_stay_open_beyond_the_limit(self):
+    def test_most_objects_stay_open_beyond_the_limit(self):
         self.assertIn("more than 10,000 objects are open", self.cycle(30300, 10100).text)
         self.assertLess(len(self.objects()), 11000)
 
@@ -68,7 +68,7 @@ class Partitions(Local):
         options = {"url": "s3://bucket/p", "endpoint_url": stub.url, "key_prefix": "${payload:}"} | databases.Aws.login
         return self.send(numbers(count), self.output(**options | more))
 
-    def test_D28_objects_are_uploaded_concurrently_up_to_the_limit(self):
+    def test_objects_are_uploaded_concurrently_up_to_the_limit(self):
         together, connections = threading.Barrier(4, timeout=20), set()
 
         def put(call):

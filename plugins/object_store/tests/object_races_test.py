@@ -66,7 +66,7 @@ class LateUploads(Case):
 
 
 class Listings(Case):
-    def test_Y07_an_object_that_one_listing_omits_is_not_read_again(self):
+    def test_an_object_that_one_listing_omits_is_not_read_again(self):
         server, key, overwrites = self.enterContext(databases.Minio()), f"{self.name}/a", []
 
         def script(call):

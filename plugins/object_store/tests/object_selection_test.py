@@ -15,7 +15,7 @@ class Selection:
         for key in keys:
             self.put(key, key.encode())
 
-    def test_D27_one_object_or_a_pattern(self):
+    def test_one_object_or_a_pattern(self):
         self.put_all(*JOB)
         for name, keys in {
             "part-0.json": ["part-0.json"],
@@ -29,7 +29,7 @@ class Selection:
                 self.assertEqual(self.received(self.source(name)), keys)
         self.assertIn("there are no objects", self.drain(self.source("part"), None).text)
 
-    def test_D27_hidden_objects_below_a_prefix_are_reported_or_skipped(self):
+    def test_hidden_objects_below_a_prefix_are_reported_or_skipped(self):
         self.put_all(*JOB, "_mqbridge/parquet-schema.1", "t/_mqbridge/positions/part-0")
         self.assertEqual(self.drain(self.source(""), file("out")).text.count("set skip_hidden: true"), 1)
         self.assertEqual(self.lines(), list(JOB))

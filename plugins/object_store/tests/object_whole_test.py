@@ -23,7 +23,7 @@ class Whole:
     def content(self, prefix):
         return self.server.objects(f"{self.name}/{prefix}")
 
-    def test_P02_objects_are_copied_under_their_names_and_moved(self):
+    def test_objects_are_copied_under_their_names_and_moved(self):
         self.put(OBJECTS)
         archive = self.place("done")["object_store"]["url"]
         for options, left in (({}, OBJECTS), ({"move_to": archive} | self.removal, {})):
@@ -33,7 +33,7 @@ class Whole:
         self.assertTrue(self.content("done") == OBJECTS)
         self.assertIn("overlaps url", self.check(self.place("done", move_to=archive + "old/"), None).stderr)
 
-    def test_P02_an_equal_upload_is_read_again_and_an_oversized_one_is_kept(self):
+    def test_an_equal_upload_is_read_again_and_an_oversized_one_is_kept(self):
         self.put({"large": b"12345"})
         source = self.place("in", delete=True, max_record_bytes=4, polling_interval_ms=20, **self.removal)
         running = self.host(r=route(source, file("out")))
@@ -44,7 +44,7 @@ class Whole:
         self.assertEqual(self.content("in"), {"large": b"12345"})
         self.assertEqual(len(self.dead_letters(running)), 1)
 
-    def test_P02_a_name_cannot_leave_its_prefix(self):
+    def test_a_name_cannot_leave_its_prefix(self):
         source = self.append(json.dumps({"name": name}) for name in ("../a", "/a", "a/", "a/../../b", "good"))
         running = self.host("--drain", r=route(source, self.place("out", object_name="${payload:name}")))
         running.end()
@@ -62,14 +62,14 @@ class S3(Whole, Case):
     def count_left(self):
         return self.server.client("s3").list_objects_v2(Bucket="bucket", Prefix=f"{self.name}/in/")["KeyCount"]
 
-    def test_P02_nothing_is_deleted_on_a_service_that_ignores_conditions(self):
+    def test_nothing_is_deleted_on_a_service_that_ignores_conditions(self):
         self.put({"a": b"1"})
         running = self.host("--drain", r=route(self.place("in", delete=True), file("out")))
         self.assertNotEqual(running.end(), 0)
         self.assertIn("unique_keys: true", running.text)
         self.assertEqual(self.content("in"), {"a": b"1"})
 
-    def test_P02_an_overwrite_despite_unique_keys_fails_the_route(self):
+    def test_an_overwrite_despite_unique_keys_fails_the_route(self):
         """The join withholds the first acknowledgement until a second message arrives."""
         self.put({"a": b"1"})
         join = {"weak_join": {"group_by": "none", "expected_count": 2, "timeout_ms": 600_000}}

@@ -25,7 +25,7 @@ class Otel(web.Case):
         source = web.with_middlewares(self.listener(), {"otel": {"endpoint": collector.url}})
         return self.until_state(self.host(r=route(source, file("out"))))
 
-    def test_W21_rejected_spans_are_counted_reported_and_not_repeated(self):
+    def test_rejected_spans_are_counted_reported_and_not_repeated(self):
         responses = [b"\x0a\x0b\x08\x01\x12\x07too\nold", b"\x0a\x7f cut short"]
         collector = self.stub(lambda request: request.reply(200, responses.pop(0) if responses else b""))
         running = self.serve(collector)
@@ -37,7 +37,7 @@ class Otel(web.Case):
         self.assertEqual(self.counts(running)["otel.dropped_spans"], 1)
         self.assertEqual([request.body.count(b"process r") for request in collector.requests], [1, 1, 1])
 
-    def test_W21_a_retry_waits_for_retry_after(self):
+    def test_a_retry_waits_for_retry_after(self):
         collector = self.stub(lambda request: request.reply(429, b"", ("retry-after", "2")))
         self.serve(collector)
         self.post()
@@ -46,13 +46,13 @@ class Otel(web.Case):
         self.assertGreaterEqual(second.at - first.at, 2)
         self.assertEqual(first.body, second.body)
 
-    def test_W21_the_endpoint_may_be_the_full_url(self):
+    def test_the_endpoint_may_be_the_full_url(self):
         collector = self.stub()
         for path in ("/v1/traces", "/v1/traces/", "/otlp?tenant=1"):
             self.trace([{}], {}, endpoint=collector.url + path)
         self.assertEqual([request.target for request in collector.requests], ["/v1/traces", "/v1/traces", "/otlp/v1/traces?tenant=1"])
 
-    def test_W21_samplers(self):
+    def test_samplers(self):
         parents = [parent("01", "f" * 32), parent("00", "1" * 32)]
         for sampler, options, expected, warns in (
             ("always_off", {}, ["00", "00"], False),
@@ -69,7 +69,7 @@ class Otel(web.Case):
                 exported = sum(request.body.count(b"process r") for request in collector.requests)
                 self.assertEqual((flags, exported, "parent_based" in log), (expected, expected.count("01"), warns))
 
-    def test_W21_a_malformed_variable_is_only_a_warning(self):
+    def test_a_malformed_variable_is_only_a_warning(self):
         for name, value, exports in (
             ("OTEL_RESOURCE_ATTRIBUTES", ",a=b", 1),
             ("OTEL_EXPORTER_OTLP_HEADERS", "key", 1),

@@ -40,7 +40,7 @@ class Types(bridge.Case):
     def objects(self, **options):
         return {"object_store": {"url": f"file://{self.lake}", "format": "parquet", "name_by": "write_time"} | options}
 
-    def test_Y01_the_types_of_duckdb_pass_a_filter(self):
+    def test_the_types_of_duckdb_pass_a_filter(self):
         values = [value for value in DUCKDB_VALUES if not value.endswith("JSON")]
         values += ["'[1.10]'::JSON", "'10:00:00+00'::TIMETZ", "NULL::DECIMAL(9,3)", "NULL::STRUCT(a DATE[])", "'infinity'::TIMESTAMP_NS"]
         values += ["MAP {DATE '2026-01-31': MAP {true: 0.0::DOUBLE}}", "MAP {1.5: 1}", "[]::UUID[]", "{'*': 1}", "3.4028235e38::FLOAT"]
@@ -48,7 +48,7 @@ class Types(bridge.Case):
         self.assertNotIn("warn", self.convert().lower())
         self.assertEqual(self.described(self.target), self.described(self.source))
 
-    def test_Y01_the_types_of_pyarrow_pass_a_filter(self):
+    def test_the_types_of_pyarrow_pass_a_filter(self):
         arrays = [
             pa.array([Decimal("-" + "9" * 70 + ".000001"), Decimal(0)], pa.decimal256(76, 6)),
             pa.array([struct.pack("<e", value) for value in (2**-24, -65504)], pa.binary(2)).view(pa.float16()),
@@ -64,7 +64,7 @@ class Types(bridge.Case):
         self.assertEqual(pq.read_schema(self.target), pq.read_schema(self.source))
         self.assertTrue(pq.read_table(self.target).equals(pq.read_table(self.source)))
 
-    def test_Y01_int96_gets_the_unit_that_its_values_need(self):
+    def test_int96_gets_the_unit_that_its_values_need(self):
         table = pa.table({"id": [0, 1], "far": [datetime.datetime.max] * 2, "fine": pa.array([1000, 1001], pa.timestamp("ns"))})
         pq.write_table(table, self.source, use_deprecated_int96_timestamps=True)
         self.convert()
@@ -80,7 +80,7 @@ class Types(bridge.Case):
         self.create("MAP {[1]: 2} AS m, 1::VARIANT AS v")
         self.assertIn('columns "m.key", "v.metadata" are passed on as', self.convert())
 
-    def test_Y01_a_changed_schema_widens_each_partition_and_outlasts_a_restart(self):
+    def test_a_changed_schema_widens_each_partition_and_outlasts_a_restart(self):
         outputs = {
             "o": self.objects(key_prefix="o${payload:id}"),
             "f": {"file": {"path": "lake/f${payload:id}/rows.parquet"}},
@@ -118,12 +118,12 @@ class Types(bridge.Case):
         self.convert(output={"file": {"path": "out", "format": "envelope"}})
         self.assertNotIn("mqb.types", (self.folder / "out").read_text())
 
-    def test_Y01_a_copy_that_passes_no_row_keeps_the_types(self):
+    def test_a_copy_that_passes_no_row_keeps_the_types(self):
         self.create("INTERVAL 1 DAY AS v, MAP {1: 1.5} AS m")
         self.succeed("copy", "in.parquet", "out.parquet", "--filter", "id > 5")
         self.assertEqual(query(f"DESCRIBE '{self.target}'"), query(f"DESCRIBE '{self.source}'"))
 
-    def test_H10_whole_prices_can_be_inferred_as_fractions(self):
+    def test_whole_prices_can_be_inferred_as_fractions(self):
         for price in (20, 19.99):
             self.write("in.jsonl", json.dumps({"id": 1, "price": price}) + "\n")
             self.convert({"file": {"path": "in.jsonl", "resume": False}}, self.objects(format_options={"infer_fractions": True}))

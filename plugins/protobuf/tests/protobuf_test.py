@@ -39,7 +39,7 @@ class Protobuf(conversion.Case):
         self.drain(file("in", format="normal") | {"steps": steps}, file("out"))
         return json.loads(self.messages()[-1]["t"])
 
-    def test_P09_both_directions_agree_with_python(self):
+    def test_both_directions_agree_with_python(self):
         subprocess.run(["protoc", "-I.", "-Ilib", "--include_imports", "-oshop.pb", "shop.proto"], cwd=self.folder, check=True)
         files = descriptor_pb2.FileDescriptorSet.FromString((self.folder / "shop.pb").read_bytes()).file
         record = json_format.ParseDict(ORDER, message_factory.GetMessages(files)["shop.Order"]()).SerializeToString()
@@ -51,7 +51,7 @@ class Protobuf(conversion.Case):
         self.write("state.proto", 'syntax = "proto3"; enum State { NEW = 0; } message Row { State state = 1; }')
         self.assert_converts([('{"state":"7"}', b"\x08\7")], to="protobuf", schema_file="state.proto", record_name="Row")
 
-    def test_Y12_each_option_changes_one_thing(self):
+    def test_each_option_changes_one_thing(self):
         for options, result in (
             ({}, '{"id":7,"stock":0,"in_stock":false}'),
             ({"default_values": False}, '{"id":7}'),
@@ -60,14 +60,14 @@ class Protobuf(conversion.Case):
         ):
             self.assert_converts([(b"\x08\7", result)], to="json", **ITEM, **options)
 
-    def test_P09_bad_records_fail_alone_and_unknown_fields_are_reported(self):
+    def test_bad_records_fail_alone_and_unknown_fields_are_reported(self):
         zeros = '{"id":0,"stock":0,"in_stock":false}'
         rows = [(b"\x08", Rejected("truncated")), (b"\0\0\0\0\1\0", Rejected("schema_registry")), (b"", zeros), (b"\x78\1", zeros)]
         self.assert_converts(rows, to="json", **ITEM)
         self.assertIn("omits fields that shop.Item lacks", self.log)
         self.assert_converts([('{"stock":1.5}', Rejected("/stock: expected an integer")), ("{", Rejected("JSON"))], to="protobuf", **ITEM)
 
-    def test_P09_check_names_the_fault_in_a_schema(self):
+    def test_check_names_the_fault_in_a_schema(self):
         self.write("bad.proto", 'syntax = "proto3";\nmessage {')
         self.write("loop.proto", 'import "loop.proto";')
         for options, text in (
@@ -79,7 +79,7 @@ class Protobuf(conversion.Case):
         ):
             self.assert_check_reports(2, text, to="json", **(SCHEMA | options))
 
-    def test_P09_messages_have_the_types_of_their_schema(self):
+    def test_messages_have_the_types_of_their_schema(self):
         types = {"id": "uint64", "raw": "binary", "prices": [{"cents": "int64"}], "rates": {"*(int64)": "float"}}
         types |= {"paid_at": "timestamp(ns)", "rank": "int32", "boxed": "int64", "extra": "json", "parent": "json", "total": "string"}
         self.assertEqual(self.types(**SCHEMA), types)
@@ -87,7 +87,7 @@ class Protobuf(conversion.Case):
         self.write("tree.proto", f'edition = "2023"; {levels} message M40 {{}}')
         self.assertLess(len(str(self.types(schema_file="tree.proto", record_name="M0"))), 16000)
 
-    def test_P09_an_encoded_value_takes_the_form_of_its_field(self):
+    def test_an_encoded_value_takes_the_form_of_its_field(self):
         types = {"id": "timestamp(ms) as ms", "paid_at": "timestamp(ms) as ms", "raw": "binary as hex", "total": "decimal(9,2)"}
         self.write("in", '{"id":1000,"paid_at":1000,"raw":"00ff","total":1.50,"rates":{"1":"inf"}}\n')
         steps = [{"types": types}, {"protobuf": SCHEMA | {"to": "protobuf"}}, {"protobuf": SCHEMA | {"to": "json"}}]

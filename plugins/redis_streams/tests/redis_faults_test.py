@@ -41,14 +41,14 @@ class Redis(broker_faults.Case):
         self.add(numbers(2))
         self.assertEqual(self.drain_again(self.source()), (numbers(2), {}))
 
-    def test_D05_a_stream_that_was_deleted_between_runs_is_read_from_its_start(self):
+    def test_a_stream_that_was_deleted_between_runs_is_read_from_its_start(self):
         self.read_two()
         self.client.delete(self.name)
         self.add(numbers(5, 2))
         self.assertEqual(self.drain_again(self.source()), (numbers(5, 2), {"source_gaps": 1}))
         self.assertEqual(self.drain_again(self.source()), ([], {}))
 
-    def test_D05_a_restored_stream_is_reported_although_it_has_grown_again(self):
+    def test_a_restored_stream_is_reported_although_it_has_grown_again(self):
         self.read_two()
         backup = self.client.dump(self.name)
         self.add(["lost"])
@@ -65,19 +65,19 @@ class Redis(broker_faults.Case):
             counts.append(drain())
         self.assertEqual(counts, [{"source_gaps": 1, "messages_missed": 90}] * 3 + [{}])
 
-    def test_D05_each_gap_is_counted_once_by_a_user_without_scripts(self):
+    def test_each_gap_is_counted_once_by_a_user_without_scripts(self):
         source = self.source(**self.login("-eval"))
         self.assert_counts_each_gap_once(lambda: self.drain_again(source)[1])
 
-    def test_D05_each_gap_is_counted_once_by_different_hosts(self):
+    def test_each_gap_is_counted_once_by_different_hosts(self):
         self.assert_counts_each_gap_once(lambda: self.counts(self.drain(self.source(), None)))
 
-    def test_D05_a_new_group_on_a_trimmed_stream_has_no_gap(self):
+    def test_a_new_group_on_a_trimmed_stream_has_no_gap(self):
         self.add(numbers(100), maxlen=10)
         source, _ = self.prepare()
         self.assertEqual(self.drain_again(source), (numbers(10, 90), {}))
 
-    def test_D05_a_restart_of_the_server_is_no_gap(self):
+    def test_a_restart_of_the_server_is_no_gap(self):
         self.create_group()
         for _ in range(3):
             self.add(numbers(40), maxlen=50)
@@ -88,7 +88,7 @@ class Redis(broker_faults.Case):
         self.assertEqual(self.counts(self.drain(self.source(), None)), {})
         self.assertEqual(self.drain_again(self.source()), ([], {}))
 
-    def test_N01_trimming_overtakes_a_waiting_reader(self):
+    def test_trimming_overtakes_a_waiting_reader(self):
         running = self.resume(self.source(block_ms=500))
         self.until(lambda: self.client.info("clients")["blocked_clients"] == 1)
         self.add(numbers(100), maxlen=10)
@@ -97,7 +97,7 @@ class Redis(broker_faults.Case):
         self.stop(running)
         self.assertEqual(self.counts(running), {"source_gaps": 1, "messages_missed": 90})
 
-    def test_N01_a_stalled_reader_warns_and_counts_what_a_crash_then_loses(self):
+    def test_a_stalled_reader_warns_and_counts_what_a_crash_then_loses(self):
         self.create_group()
         self.add(numbers(50))
         running = self.stall(self.source(), 1, batch_size=5, max_in_flight_bytes=1)
@@ -107,7 +107,7 @@ class Redis(broker_faults.Case):
         running.close()
         self.assertEqual(self.drain_again(self.source()), (numbers(50, 1), {"source_gaps": 1, "messages_missed": 1}))
 
-    def test_N02_the_entries_of_a_dead_member_come_first(self):
+    def test_the_entries_of_a_dead_member_come_first(self):
         self.create_group()
         self.add(numbers(100))
         for member in ("dead", "also dead"):
@@ -141,7 +141,7 @@ class Redis(broker_faults.Case):
         self.command("resume", "r")
         self.until_delivered(running, "x")
 
-    def test_D24_an_input_starts_on_a_full_server(self):
+    def test_an_input_starts_on_a_full_server(self):
         self.create_group()
         for login in ({}, self.login("-xinfo")):
             self.client.config_set("maxmemory", 0)
@@ -149,7 +149,7 @@ class Redis(broker_faults.Case):
             self.fill_memory()
             self.assertEqual(self.drain_again(self.source(**login)), (numbers(5), {}))
 
-    def test_N12_check_connect_reports_what_it_creates(self):
+    def test_check_connect_reports_what_it_creates(self):
         self.assert_reports_creating(self.source(), None, f"the stream '{self.name}'", "the group 'g'")
 
     def test_order_survives_a_full_server_and_no_message_is_blamed(self):

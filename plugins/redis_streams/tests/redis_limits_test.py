@@ -78,7 +78,7 @@ class Limits(routes.Case):
                 f"send_window_ceiling: {text}", self.bridge("check", self.route_file(1, send_window_ceiling=20, **options)).stderr
             )
 
-    def test_O03_a_small_budget_reads_large_entries_one_by_one(self):
+    def test_a_small_budget_reads_large_entries_one_by_one(self):
         client = self.enterContext(redis.Redis(port=self.server.port))
         for _ in range(40):
             client.xadd(self.name, {"payload": "x" * 100_000})

@@ -20,7 +20,7 @@ class Structures(Case):
     def channel(self, **options):
         return {"redis_pubsub": {"url": self.server.url(), "channel": self.name} | options}
 
-    def test_p03_the_payload_field_is_named_on_both_sides(self):
+    def test_the_payload_field_is_named_on_both_sides(self):
         self.send(["a"], self.server.output(self.name, payload_field="body"))
         fields = self.client.xrange(self.name)[0][1]
         self.assertEqual((fields["body"], fields.get("payload")), ("a", None))
@@ -28,14 +28,14 @@ class Structures(Case):
         self.assertEqual(self.received(self.server.input(self.name, payload_field="body")), ["a", "b"])
         self.assert_refused([("output", {"payload_field": "mqb_message_id"}, "holds the message id")])
 
-    def test_p03_a_list_is_a_queue_from_either_end(self):
+    def test_a_list_is_a_queue_from_either_end(self):
         for push, stored in (("right", ["a", "a", "b"]), ("left", ["b", "a", "a"])):
             self.send(["a", "a", "b"], self.queue(push=push))
             self.assertEqual(self.client.lrange(self.name, 0, -1), stored)
             self.assertEqual(self.received(self.queue(push=push)), ["a", "a", "b"])
             self.assertEqual(self.client.keys(f"*{self.name}*"), [])
 
-    def test_p03_another_host_gets_the_elements_of_a_killed_one_in_order(self):
+    def test_another_host_gets_the_elements_of_a_killed_one_in_order(self):
         self.client.rpush(self.name, *numbers(30))
         first = self.host(r=route(self.queue(redelivery_timeout_ms=1000), STALLED))
         self.until(lambda: self.client.llen(self.name) == 0)
@@ -45,25 +45,25 @@ class Structures(Case):
         self.drain(self.queue(), file("out"), require=["ordered"])
         self.assertEqual(self.lines(), numbers(31))
 
-    def test_p03_a_full_server_can_be_emptied(self):
+    def test_a_full_server_can_be_emptied(self):
         self.client.rpush(self.name, "a")
         self.addCleanup(self.client.config_set, "maxmemory", 0)
         self.client.config_set("maxmemory", 1)
         self.assertEqual(self.received(self.queue()), ["a"])
 
-    def test_p03_a_refused_command_leaves_the_element_in_the_list(self):
+    def test_a_refused_command_leaves_the_element_in_the_list(self):
         self.client.rpush(self.name, "a")
         self.client.execute_command("ACL", "SETUSER", "limited", "on", ">secret", "~*", "+@all", "-hset")
         self.drain(self.queue(username="limited", password="secret"), file("out"), code=1)
         self.assertEqual(self.client.lrange(self.name, 0, -1), ["a"])
 
-    def test_p03_patterns_select_channels(self):
+    def test_patterns_select_channels(self):
         self.until_state(self.host(r=route(self.channel(channel=["a.*", "b"], patterns=True), file("out"))))
         for name in ("a.1", "c", "b"):
             self.client.publish(name, name)
         self.until(lambda: self.lines() == ["a.1", "b"])
 
-    def test_p03_a_message_without_a_subscriber_is_reported(self):
+    def test_a_message_without_a_subscriber_is_reported(self):
         running = self.send(["a", "b"], self.channel())
         self.assertEqual(self.counts(running), {"messages_without_subscriber": 2})
 

@@ -61,7 +61,7 @@ class Serializers(ConfluentCase):
         self.assertEqual(list(map(json.loads, self.decode([theirs]))), [fields])
         self.assertEqual(self.encode([json.dumps(fields)], topic=self.name, record_name=name), [theirs])
 
-    def test_W09_a_descriptor_imports_the_known_types(self):
+    def test_a_descriptor_imports_the_known_types(self):
         modules = [module.name for module in pkgutil.iter_modules(google.type.__path__, "google.type.")]
         modules += [f"confluent_kafka.schema_registry.confluent.{name}_pb2" for name in ("meta", "type.decimal", "type.variant")]
         imports = [importlib.import_module(name).DESCRIPTOR.name for name in modules]
@@ -76,13 +76,13 @@ class Serializers(ConfluentCase):
         value = {"day": {"year": 2026, "month": 1, "day": 2}, "price": {"value": "BNI=", "precision": 4, "scale": 2}}
         self.assert_protobuf("Sale.Line", value, syntax="proto3", dependency=imports, message_type=[sale])
 
-    def test_W09_an_edition(self):
+    def test_an_edition(self):
         fields = [{"name": name, "number": number, "type": "TYPE_INT32"} for number, name in enumerate(("zero", "absent", "list"), 1)]
         fields[2] |= {"label": "LABEL_REPEATED", "options": {"features": {"repeated_field_encoding": "EXPANDED"}}}
         messages = [{"name": "Modern", "field": fields}]
         self.assert_protobuf("Modern", {"zero": 0, "list": [1, 2]}, syntax="editions", edition="EDITION_2023", message_type=messages)
 
-    def test_W09_bytes_have_no_length(self):
+    def test_bytes_have_no_length(self):
         values = [b"hello", b"\2x"]
         theirs = [self.serialize("bytes", value) for value in values]
         lines = self.decode(theirs)
@@ -92,7 +92,7 @@ class Serializers(ConfluentCase):
         self.assertEqual(self.decode(self.encode(lines, topic=self.name)), lines)
         self.assertIn("set avro_bytes_length", self.last.text)
 
-    def test_G06_keys_are_converted_also_of_tombstones(self):
+    def test_keys_are_converted_also_of_tombstones(self):
         value = {"n": 1, "text": "a"}
         records = [({"id": 1000}, value), ({"id": 1}, value), (None, value), ({"id": 1000}, None)]
         admin = AdminClient({"bootstrap.servers": self.kafka.url()})

@@ -34,7 +34,7 @@ class Sockets(web.Case):
         server.settimeout(bridge.PATIENCE)
         return server, {"socket": {"url": f"tcp://127.0.0.1:{server.getsockname()[1]}"}}
 
-    def test_P04_logger_reaches_every_kind_of_listener(self):
+    def test_logger_reaches_every_kind_of_listener(self):
         network = ["--server", "127.0.0.1", "--port", str(self.port)]
         local = ["--socket", str(self.folder / "log.sock"), "--socket-errors=on"]
         for count, (address, flags, text) in enumerate(
@@ -52,7 +52,7 @@ class Sockets(web.Case):
             self.assertRegex(self.records(count)[-1].decode(), rf"^<13>.* {text}\Z")
             self.stop(running)
 
-    def test_P04_pythons_syslog_handler_ends_messages_with_nul(self):
+    def test_pythons_syslog_handler_ends_messages_with_nul(self):
         expected = []
         for scheme, kind in (("tcp", socket.SOCK_STREAM), ("udp", socket.SOCK_DGRAM)):
             running = self.collect(listen=f"{scheme}://127.0.0.1:{self.port}", format="syslog", max_message_bytes=100)
@@ -64,7 +64,7 @@ class Sockets(web.Case):
             handler.close()
             self.stop(running)
 
-    def test_P04_rsyslog_relays_from_the_output_to_the_input(self):
+    def test_rsyslog_relays_from_the_output_to_the_input(self):
         if not os.path.exists(RSYSLOGD):
             self.skipTest("needs rsyslog")
         self.collect(format="syslog")
@@ -86,7 +86,7 @@ class Sockets(web.Case):
         self.host(r=route(self.append(messages), {"socket": {"url": f"tcp://127.0.0.1:{port}", "format": "syslog"}}))
         self.assertCountEqual([record.decode() for record in self.records(100)], messages)
 
-    def test_P04_a_client_drains_a_server(self):
+    def test_a_client_drains_a_server(self):
         server, endpoint = self.remote()
         endpoint["socket"]["on_partial_record"] = "pass"
         running = self.host("--drain", r=route(endpoint, file("out")))
@@ -95,7 +95,7 @@ class Sockets(web.Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(self.lines(), ["a", "b"])
 
-    def test_P04_a_client_keeps_its_records_and_reconnects_after_a_close(self):
+    def test_a_client_keeps_its_records_and_reconnects_after_a_close(self):
         server, endpoint = self.remote()
         self.host(r=route(endpoint, file("out")))
         for data in (b"a\nb\n", b"c\n"):
@@ -103,7 +103,7 @@ class Sockets(web.Case):
                 link.sendall(data)
         self.until(lambda: self.lines() == ["a", "b", "c"])
 
-    def test_P04_an_output_rejects_what_does_not_fit_into_a_datagram(self):
+    def test_an_output_rejects_what_does_not_fit_into_a_datagram(self):
         server = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
         server.bind(("127.0.0.1", 0))
         server.settimeout(bridge.PATIENCE)
@@ -112,7 +112,7 @@ class Sockets(web.Case):
         self.assertCountEqual([server.recv(100), server.recv(100)], [b"a", b"b"])
         self.until_rejected(running, 1)
 
-    def test_P04_an_output_does_not_divide_a_payload(self):
+    def test_an_output_does_not_divide_a_payload(self):
         server, endpoint = self.remote()
         self.write("in", "a;b\nc;d;")
         running = self.host(r=route(file("in", delimiter=";"), endpoint))
@@ -121,7 +121,7 @@ class Sockets(web.Case):
             self.assertEqual(stream.read(4), b"a\nd\n")
             self.until_rejected(running, 1)
 
-    def test_P04_tls_requires_the_client_certificate(self):
+    def test_tls_requires_the_client_certificate(self):
         running = self.collect(tls=self.certificates("server") | {"ca_file": "ca.pem"})
         self.enterContext(self.client_tls().wrap_socket(self.connect(), server_hostname="localhost"))
         self.assertTrue(running.wait_for("a connection was cut"))
@@ -130,27 +130,27 @@ class Sockets(web.Case):
         self.send(["ours"], {"socket": {"url": f"tls://localhost:{self.port}", "tls": self.certificates("client") | {"ca_file": "ca.pem"}}})
         self.assertCountEqual(self.records(2), [b"python", b"ours"])
 
-    def test_H06_connections_are_joined_separately(self):
+    def test_connections_are_joined_separately(self):
         self.collect(record_start="^[0-9]", record_timeout_ms=100)
         self.connect().sendall(b"1\n a\n")
         self.connect().sendall(b" b\n2\n c\n")
         self.assertCountEqual(self.records(3), [b"1\n a", b" b", b"2\n c"])
 
-    def test_P04_long_and_truncated_frames_are_dead_letters(self):
+    def test_long_and_truncated_frames_are_dead_letters(self):
         running = self.collect(format="rdw", length_prefix="uint32", length_includes_rdw=False, max_message_bytes=100)
         with self.connect() as link:
             link.sendall(b"\0\x10\0\0" + bytes(1 << 20) + b"\0\0\0\2ok\0\0\0\5cut")
         self.until_rejected(running, 2)
         self.assertEqual(self.records(1), [b"ok"])
 
-    def test_P04_half_a_line_is_a_dead_letter(self):
+    def test_half_a_line_is_a_dead_letter(self):
         running = self.collect()
         with self.connect() as link:
             link.sendall(b"whole\nhal")
         self.until_rejected(running, 1)
         self.assertEqual(self.records(1), [b"whole"])
 
-    def test_P04_a_connection_over_the_limit_waits(self):
+    def test_a_connection_over_the_limit_waits(self):
         running = self.collect(max_connections=1)
         with self.connect() as first:
             self.connect().sendall(b"second\n")
@@ -158,11 +158,11 @@ class Sockets(web.Case):
             first.sendall(b"first\n")
         self.assertEqual(self.records(2), [b"first", b"second"])
 
-    def test_P04_an_idle_connection_is_closed(self):
+    def test_an_idle_connection_is_closed(self):
         self.collect(idle_timeout_ms=100)
         self.assertEqual(web.read_to_end(self.connect()), b"")
 
-    def test_P04_datagrams_that_the_kernel_drops_are_counted(self):
+    def test_datagrams_that_the_kernel_drops_are_counted(self):
         running = self.collect(listen=f"udp://127.0.0.1:{self.port}", format="datagram")
         running.process.send_signal(signal.SIGSTOP)
         os.waitpid(running.process.pid, os.WUNTRACED)
@@ -174,7 +174,7 @@ class Sockets(web.Case):
         self.stop(running)
         self.assertGreater(self.counts(running)["datagrams_dropped"], 0)
 
-    def test_P04_both_sides_are_at_most_once(self):
+    def test_both_sides_are_at_most_once(self):
         for ends in ((self.listener(), file("out")), (self.append(["a"]), self.remote()[1])):
             self.assertIn("at most once", self.check(*ends, "--json").stdout)
 

@@ -25,7 +25,7 @@ class Case(bridge.Case):
 
 
 class Split(Case):
-    def test_F06_each_element_is_a_message_as_it_was_written(self):
+    def test_each_element_is_a_message_as_it_was_written(self):
         elements = ['{"n": 1, "a": [2]}', '"a \\" ]"', "1e999", "123456789012345678901234567890", "null", "[]"]
         batch = ('{"order": {"items": [ ' + " ,\n".join(elements) + " ]}}", {"tenant": "t"})
         got = self.run_through([batch], {"split": {"path": "order.items"}}, batch_size=4)
@@ -33,7 +33,7 @@ class Split(Case):
         self.assertEqual((len({row["message_id"] for row in got}), self.ledger["delivered"]), (len(elements), 1))
         self.assertEqual(self.run_through([batch], {"split": {"path": "order.items"}}), got)
 
-    def test_F06_an_empty_array_is_filtered_and_anything_else_is_a_dead_letter(self):
+    def test_an_empty_array_is_filtered_and_anything_else_is_a_dead_letter(self):
         got = self.run_through(["[]", '{"a":1}', "[1,", "7", "[1] [2]", "", "[8]"], {"split": {}})
         self.assertEqual(([row["payload"] for row in got], self.ledger["filtered"], self.ledger["dead_lettered"]), (["8"], 1, 5))
         self.assertIn("split: the payload is not a JSON array", [bridge.without_step(error) for error in self.errors()])
@@ -47,7 +47,7 @@ class Split(Case):
         got = self.run_through(["a\r\n\nb\nc", "\n"], {"split": {"format": "lines"}})
         self.assertEqual(([row["payload"] for row in got], self.ledger["filtered"]), (["a", "b", "c"], 1))
 
-    def test_H06_lines_are_joined_into_records(self):
+    def test_lines_are_joined_into_records(self):
         got = self.run_through(["1\n a\n2\n"], {"split": {"format": "lines", "record_start": "^[0-9]"}})
         self.assertEqual([row["payload"] for row in got], ["1\n a", "2"])
 
@@ -78,7 +78,7 @@ class Split(Case):
         for error, reason in zip(self.errors(), ["truncated", "raise format_options.max_record_bytes"], strict=True):
             self.assertIn(reason, error)
 
-    def test_F06_the_source_message_is_settled_after_its_last_element(self):
+    def test_the_source_message_is_settled_after_its_last_element(self):
         self.write("script.json", json.dumps([{}, {"answer": "refused"}, {}]))
         self.run_through(["[1,2,3]"], {"split": {}}, output={"scripted": {"script": "script.json", "log": "script.log"}}, batch_size=1)
         self.assertEqual((self.ledger["delivered"], self.ledger["dead_lettered"]), (0, 1))
@@ -123,16 +123,16 @@ class LargeResults(Case):
         if not os.environ.get("MQB_SANITIZED"):
             self.assertLess(peak_kib, 100 << 10)
 
-    def test_E12_lookup(self):
+    def test_lookup(self):
         for side in ("input", "output"):
             self.assert_bounded({"lookup": {"from": {"static": self.LARGE}, "into": "found"}}, side)
 
-    def test_E12_aggregate(self):
+    def test_aggregate(self):
         options = {"key": "${payload:k}", "into": "all", "expression": f"[{','.join(['part'] * 100)}]", "consistency": "single_writer"}
         for side in ("input", "output"):
             self.assert_bounded({"aggregate": options}, side, json.dumps({"k": 1, "part": self.LARGE[:5000]}))
 
-    def test_E12_weak_join(self):
+    def test_weak_join(self):
         join = {"group_by": "none", "expected_count": 10, "timeout_ms": 1000}
         self.assert_bounded({"weak_join": join}, "input", f'"{self.LARGE[:50000]}"', 4000)
 

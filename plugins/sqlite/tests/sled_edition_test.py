@@ -23,7 +23,7 @@ class Start(bridge.Case):
         self.write("in", line)
         self.assertEqual(self.bridge("copy", "in", "sled:queues").returncode, 0)
 
-    def test_Q08_only_edition_2_reads_existing_messages_by_default(self):
+    def test_only_edition_2_reads_existing_messages_by_default(self):
         self.put("1\n")
         for edition, options, expected in ((1, {}, ""), (1, {"start": "earliest"}, "1\n"), (2, {}, "1\n"), (2, {"start": "latest"}, "")):
             result = self.drain(self.routes({"sled": {"path": "queues"} | options}, PRINT, edition))

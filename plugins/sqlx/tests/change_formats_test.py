@@ -36,7 +36,7 @@ class RecordedDebezium(debezium_comparison.Comparison):
         self.assertIn(f"a truncate of {self.schema}.pairs was skipped", running.text)
         return odd, running.text
 
-    def test_TP3_events_from_postgres_equal_those_of_debezium(self):
+    def test_events_from_postgres_equal_those_of_debezium(self):
         odd, log = self.compare(databases.Postgres())
         row, exact = odd["plain"][0]
         wanted = [11, None, "DA==", [[1, 2], [3, 4]], 2146033979, "-0043-03-15T00:00:00.000000Z", -63517824000000000]
@@ -46,7 +46,7 @@ class RecordedDebezium(debezium_comparison.Comparison):
         self.assertEqual([values["c2"] for values in odd["schemas"][0]], [None, "{{1,2},{3,4}}"])
         self.assertIn('cannot hold a value of the column "c0" of public.odd, so the event has null', log)
 
-    def test_TP3_events_from_mariadb_equal_those_of_debezium(self):
+    def test_events_from_mariadb_equal_those_of_debezium(self):
         odd, log = self.compare(databases.MariaDb(debezium_workload.MARIADB_OPTIONS))
         row, exact = odd["plain"][0]
         self.assertEqual(list(row.values()), [11, 2**64 - 1, None, None, None, "a,b", '{"a": [1, 2.50]}'])
@@ -71,18 +71,18 @@ class Options(Case):
     def source(self, **options):
         return {"postgres_cdc": {"url": self.server.url(), "publication": self.name, "slot_name": self.name} | options}
 
-    def test_D21_a_change_has_its_old_row_and_its_transaction(self):
+    def test_a_change_has_its_old_row_and_its_transaction(self):
         [(transaction,)] = self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL", "UPDATE {t} SET n = 2 RETURNING xmin::text")
         [update] = self.received(self.source(old_row=True, transaction_id=True), "json")
         self.assertEqual(update["payload"], {"id": 1, "n": 2})
         self.assertEqual(update["metadata"]["postgres.old_row"], '{"id":1,"n":1.50}')
         self.assertEqual(update["metadata"]["postgres.transaction"], transaction)
 
-    def test_D21_an_old_row_that_the_server_does_not_log_is_reported(self):
+    def test_an_old_row_that_the_server_does_not_log_is_reported(self):
         self.sql("UPDATE {t} SET n = 2")
         self.assertIn("set REPLICA IDENTITY FULL", self.drain(self.source(old_row=True), file("out")).text)
 
-    def test_G04_a_deleted_key_and_a_replaced_key_become_tombstones(self):
+    def test_a_deleted_key_and_a_replaced_key_become_tombstones(self):
         self.sql("UPDATE {t} SET id = 2", "DELETE FROM {t}")
         messages = self.received(self.source(deletes="tombstone"), "json")
         found = [(message["metadata"]["key"], is_tombstone(message)) for message in messages]

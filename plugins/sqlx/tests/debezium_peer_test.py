@@ -22,10 +22,10 @@ class RealDebezium(debezium_comparison.Comparison):
         cls.target = cls.enterClassContext(databases.Postgres("timezone = UTC"))
         cls.connect = cls.enterClassContext(debezium.Connect(cls.kafka))
 
-    def test_TP3_postgres(self):
+    def test_postgres(self):
         self.compare(databases.Postgres())
 
-    def test_TP3_mariadb(self):
+    def test_mariadb(self):
         self.compare(databases.MariaDb(debezium_workload.MARIADB_OPTIONS))
 
     def compare(self, server):

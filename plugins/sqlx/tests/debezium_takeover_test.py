@@ -47,7 +47,7 @@ class Takeover(Case):
         partitions = collections.Counter(key for key, _ in {(record["key"], record["partition"]) for record in records()})
         self.assertEqual(set(partitions.values()), {1}, "each key stays in its partition")
 
-    def test_TP3_no_change_is_missing_after_debezium_is_stopped_or_killed(self):
+    def test_no_change_is_missing_after_debezium_is_stopped_or_killed(self):
         self.server = self.enterContext(databases.Postgres())
         self.server.sql("CREATE TABLE orders (id SERIAL PRIMARY KEY)")
         kafka = self.enterContext(servers.Kafka.shared())

@@ -57,20 +57,20 @@ class OwnEvents(Case):
                 self.assertNotIn("of a Debezium event", self.run_route(self.snapshot(server, "types", **options), target))
                 self.assertEqual(server.sql(query.format("copied")), server.sql(query.format("types")))
 
-    def test_H04_from_mariadb(self):
+    def test_from_mariadb(self):
         mariadb = self.enterContext(databases.MariaDb(workload.MARIADB_OPTIONS))
         self.create_source(mariadb, "datetime")
         self.run_route(self.snapshot(mariadb, "source"), self.mirror())
         self.assertEqual(self.rows(), [(1, MOMENT, PRICE)])
         self.assert_mirrors_each_type(mariadb, workload.MYSQL_TYPES, "CREATE TABLE copied LIKE types", "SELECT * FROM {} ORDER BY id")
 
-    def test_H04_from_postgres(self):
+    def test_from_postgres(self):
         self.server.sql(*(text for text in workload.POSTGRES.setup if text.split()[1] in ("EXTENSION", "TYPE", "DOMAIN")))
         columns = workload.POSTGRES_TYPES + workload.POSTGRES_ODD
         create_copy = "CREATE TABLE copied (LIKE types INCLUDING ALL)"
         self.assert_mirrors_each_type(self.server, columns, create_copy, "SELECT to_json(t) FROM {} t ORDER BY id")
 
-    def test_Y01_an_exact_mirror_of_intervals_and_bits_has_no_warning(self):
+    def test_an_exact_mirror_of_intervals_and_bits_has_no_warning(self):
         self.server.sql("CREATE TABLE spans (id int PRIMARY KEY, i interval, b bit(9))", "INSERT INTO spans VALUES (1, '1s', '000000001')")
         source = self.snapshot(self.server, "spans", publication=self.name)
         log = self.run_route(source, self.mirror(table="spans_copy", create=True), edition=2)
@@ -108,7 +108,7 @@ class OtherProducers(Case):
     def event(self, **row):
         return self.messages({"op": "c", "after": {"id": 1} | row, "source": {"connector": "mysql"}})
 
-    def test_H04_a_mirror_stops_at_a_suspect_time_until_it_is_declared(self):
+    def test_a_mirror_stops_at_a_suspect_time_until_it_is_declared(self):
         source = self.event(at=MOMENT_MS)
         self.assertIn('types: {after: {"at": "local_timestamp(ms) as ms"}}', self.run_route(source, self.mirror(), code=1))
         self.assertEqual(self.rows(), [])
@@ -116,7 +116,7 @@ class OtherProducers(Case):
         self.run_route(source, self.mirror(), {"types": {"after": {"at": "local_timestamp(ms) as ms"}}})
         self.assertEqual(self.rows(), [(1, MOMENT, None)])
 
-    def test_H04_in_edition_2_a_mirror_guesses_nothing(self):
+    def test_in_edition_2_a_mirror_guesses_nothing(self):
         for row in ({"at": MOMENT_MS * 1000}, {"price": "BNI="}):
             self.assertIn("must be the source's", self.run_route(self.event(**row), self.mirror()))
             self.assertIn("declare the source's type", self.run_route(self.event(**row), self.mirror(), edition=2, code=1))
@@ -130,7 +130,7 @@ class OtherProducers(Case):
         self.run_route(self.event(at=MOMENT_MS, price="BNI="), target, {"types": {"after": declared}}, edition=2)
         self.assertEqual(self.rows(), [(1, MOMENT, PRICE)])
 
-    def test_H08_the_placeholder_in_a_flattened_record(self):
+    def test_the_placeholder_in_a_flattened_record(self):
         self.server.sql(f"ALTER TABLE {self.name} DROP at, DROP price, ADD txt text NOT NULL, ADD doc jsonb, ADD n int")
         omitted = dict.fromkeys(("txt", "doc"), "__debezium_unavailable_value")
         source = self.messages({"id": 1, "txt": "long", "doc": "[1]", "n": 1}, *({"id": 1, "n": n} | omitted for n in (2, 3)))
@@ -142,7 +142,7 @@ class OtherProducers(Case):
 
 
 class ThroughKafka(Case):
-    def test_H04_the_encodings_pass_with_plain_headers(self):
+    def test_the_encodings_pass_with_plain_headers(self):
         kafka = self.enterContext(servers.Kafka.shared())
         self.create_source(self.server, "timestamp(0)")
         self.run_route(self.snapshot(self.server, "source"), kafka.output(self.name, partitions=1, plain_headers=True))

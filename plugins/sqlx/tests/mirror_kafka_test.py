@@ -67,7 +67,7 @@ class Guide(Case):
         for query in ("* FROM parent", "* FROM child", "* FROM history", "* FROM unused", "id, b, c FROM t"):
             self.assertCountEqual(self.target.sql("SELECT " + query), self.source.sql("SELECT " + query), query)
 
-    def test_X04_postgres_ends_equal_and_verify_repairs_the_pair(self):
+    def test_postgres_ends_equal_and_verify_repairs_the_pair(self):
         self.prepare_pair(Postgres)
         self.source.sql("ALTER TABLE history REPLICA IDENTITY FULL")
         self.drain_route("capture")
@@ -94,7 +94,7 @@ class Guide(Case):
         self.drain_route("capture")
         self.assertIn("is cut over", self.drain_route(self.name, code=1))
 
-    def test_X04_mysql_ends_equal_although_the_capture_repeats_its_changes(self):
+    def test_mysql_ends_equal_although_the_capture_repeats_its_changes(self):
         self.prepare_pair(MySql)
         self.write("mirror.yaml", self.pair.replace(", key_metadata: cdc.schema", ""))
         self.assertIn("set key_metadata: cdc.schema", self.drain_route("capture", code=2))
@@ -171,12 +171,12 @@ class KeyedByRow(Case):
         parents = [line for line in lines if json.loads(line)["metadata"]["cdc.table"] == "parent"]
         return parents, [line for line in lines if line not in parents]
 
-    def test_X04_the_first_row_of_a_table_without_a_key_does_not_remove_the_others(self):
+    def test_the_first_row_of_a_table_without_a_key_does_not_remove_the_others(self):
         self.source.sql("CREATE TABLE history (n INT)", "INSERT INTO history VALUES (1), (2), (3)")
         lines = self.capture("history")
         self.assert_stops(lines[1:], lines[:1], "history has no key")
 
-    def test_X04_a_repeated_row_without_a_key_leaves_a_doubt(self):
+    def test_a_repeated_row_without_a_key_leaves_a_doubt(self):
         self.source.sql("CREATE TABLE visits (n INT)")
         self.capture("visits")
         self.source.sql("INSERT INTO visits VALUES (1), (2)")
@@ -184,7 +184,7 @@ class KeyedByRow(Case):
         log = self.load_until(lines, lines, "SELECT count(*) FROM visits", [(4,)])
         self.assertRegex(log, "in doubt.*has repeated a change.*trust_topic_order")
 
-    def test_X04_so_does_one_that_is_repeated_after_a_restart(self):
+    def test_so_does_one_that_is_repeated_after_a_restart(self):
         self.source.sql("CREATE TABLE clicks (n INT)")
         self.capture("clicks")
         self.source.sql("INSERT INTO clicks VALUES (1)")
@@ -208,7 +208,7 @@ class KeyedByRow(Case):
         folded = int.from_bytes((number >> 64 ^ number % 2**64).to_bytes(8, "big"), "little")
         self.assertIn(f'"partition":{folded}', str(self.target.sql("SELECT * FROM mqb_mirror_positions")))
 
-    def test_X04_a_row_behind_a_truncate_leaves_a_doubt_also_after_a_restart(self):
+    def test_a_row_behind_a_truncate_leaves_a_doubt_also_after_a_restart(self):
         self.source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
         self.capture("t")
         self.source.sql("TRUNCATE t")
@@ -216,7 +216,7 @@ class KeyedByRow(Case):
         log = self.load_until(lines[1:], lines[:1], "SELECT id FROM t", [(1,)], restarts=True)
         self.assertRegex(log, "in doubt.*t was truncated.*key_metadata: cdc.schema")
 
-    def test_X04_a_child_that_outlives_its_parent_leaves_a_doubt_also_after_a_restart(self):
+    def test_a_child_that_outlives_its_parent_leaves_a_doubt_also_after_a_restart(self):
         self.create_family()
         self.delete_parents(self.source)
         log = self.load_until(*self.capture_family(), "SELECT count(*) FROM child", [(20,)], restarts=True)

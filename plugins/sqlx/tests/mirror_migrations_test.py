@@ -130,21 +130,21 @@ class Migrations:
         self.assert_equal(*stopped, *live)
         return {*stopped, *live, "beats"}
 
-    def test_X10_instant_migrations_read_no_rows(self):
+    def test_instant_migrations_read_no_rows(self):
         self.configure({"drop_columns": True})
         for table in self.migrate(EDITS):
             source_columns, target_columns = (maintenance_workload.read_table(server, table)[0] for server in (self.source, self.target))
             self.assertEqual(source_columns, target_columns, f"{table}\n{self.log}")
         self.assertNotIn("the snapshot", self.log)
 
-    def test_X03_other_migrations_are_repaired(self):
+    def test_other_migrations_are_repaired(self):
         self.configure({"drop_tables": True})
         self.assertEqual(self.migrate(REPAIRS), self.target_tables(), self.log)
 
-    def test_X05_partitions_come_and_go(self):
+    def test_partitions_come_and_go(self):
         self.migrate(self.partition_jobs, self.partitioned)
 
-    def test_X05_an_archive_keeps_a_dropped_partition(self):
+    def test_an_archive_keeps_a_dropped_partition(self):
         self.configure({"on_partition_drop": "keep"})
         self.apply("t", *self.partitioned)
         self.catch_up()
@@ -152,7 +152,7 @@ class Migrations:
         self.catch_up()
         self.assertEqual(self.target.sql("SELECT count(*) FROM t"), [(9,)])
 
-    def test_X03_tables_are_excluded_by_pattern(self):
+    def test_tables_are_excluded_by_pattern(self):
         self.configure(exclude_tables=["tmp_*"])
         for suffix in ("old", "new"):
             self.apply(f"tmp_{suffix}", PLAIN, FILL)
@@ -160,7 +160,7 @@ class Migrations:
             self.catch_up()
         self.assertEqual(self.target_tables(), {"t_old", "t_new"})
 
-    def test_X02_a_gap_is_repaired_but_a_rewound_source_deletes_nothing(self):
+    def test_a_gap_is_repaired_but_a_rewound_source_deletes_nothing(self):
         self.apply("t", PLAIN, FILL)
         self.catch_up()
         self.apply("t", "DELETE FROM t WHERE id = 9", WRITE)
@@ -173,7 +173,7 @@ class Migrations:
         self.assertIn("went back in time", self.log)
         self.assertEqual(self.target.sql("SELECT count(*) FROM t"), [(8,)])
 
-    def test_X13_check_warns_of_a_short_log_retention(self):
+    def test_check_warns_of_a_short_log_retention(self):
         self.apply("t", PLAIN)
         self.source.sql(*self.short_retention)
         checked = self.bridge("check", self.path, "--connect")
@@ -220,7 +220,7 @@ class Postgres(Migrations, routes.Case):
         self.source.stop()
         self.source.start()
 
-    def test_X06_one_transaction_hides_no_rows_from_a_route_without_repair(self):
+    def test_one_transaction_hides_no_rows_from_a_route_without_repair(self):
         source = self.source.capture(consume="capture_all", column_types=True)
         target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
         self.write("mirror.json", json.dumps({"r": {"input": source, "output": target, "require": ["ordered"]}}))
@@ -238,7 +238,7 @@ class Postgres(Migrations, routes.Case):
         self.assertNotRegex(self.log, "snapshot of .*quiet")
 
     @unittest.skipIf(servers.CURRENT, "pg_repack is installed for Debian's server")
-    def test_X03_pg_repack(self):
+    def test_pg_repack(self):
         self.apply("t", PLAIN, FILL, "CREATE EXTENSION pg_repack")
         running = self.launch()
         self.await_equal(running, "t")
@@ -247,7 +247,7 @@ class Postgres(Migrations, routes.Case):
         self.await_equal(running, "t")
         self.assertEqual(self.target_tables(), {"t"})
 
-    def test_X03_a_table_with_hidden_rows_or_columns_is_set_aside_until_they_are_visible(self):
+    def test_a_table_with_hidden_rows_or_columns_is_set_aside_until_they_are_visible(self):
         for table in ("t", "secured", "partial"):
             self.apply(table, PLAIN, FILL)
         self.catch_up()
@@ -265,7 +265,7 @@ class Postgres(Migrations, routes.Case):
         self.catch_up()
         self.assert_equal("secured", "partial", "later")
 
-    def test_X03_a_target_from_a_schema_dump(self):
+    def test_a_target_from_a_schema_dump(self):
         for server in (self.source, self.target):
             server.sql("CREATE TYPE mood AS ENUM ('a')", "CREATE TABLE t (id INT PRIMARY KEY, m mood, n INT NOT NULL)")
         running = self.launch()
@@ -277,7 +277,7 @@ class Postgres(Migrations, routes.Case):
             self.source.sql(*statements)
             self.await_equal(running, "t")
 
-    def test_X03_a_replaced_table_joins_the_publication_if_the_user_may_add_it(self):
+    def test_a_replaced_table_joins_the_publication_if_the_user_may_add_it(self):
         self.apply("t", PLAIN, FILL, "DROP PUBLICATION mirror", "CREATE PUBLICATION mirror FOR TABLE t")
         self.configure(tables=["t"])
         self.catch_up()
@@ -288,10 +288,10 @@ class Postgres(Migrations, routes.Case):
         self.catch_up()
         self.assert_equal("t")
 
-    def test_X02_restored_files_are_told_from_a_restart(self):
+    def test_restored_files_are_told_from_a_restart(self):
         self.restore_files("SELECT pg_switch_wal()", WRITE)
 
-    def test_X02_restored_files_are_noticed_after_they_have_passed_the_position(self):
+    def test_restored_files_are_noticed_after_they_have_passed_the_position(self):
         self.restore_files("SELECT pg_switch_wal()", WRITE, "CHECKPOINT", restarts=True)
 
     def test_a_write_of_checkpoints_is_no_evidence_of_a_restore(self):
@@ -341,7 +341,7 @@ class Postgres(Migrations, routes.Case):
         self.source.stop()
         self.source.start()
 
-    def test_X02_a_restored_source_drops_no_column(self):
+    def test_a_restored_source_drops_no_column(self):
         self.configure({"drop_columns": True})
         self.apply("t", PLAIN, FILL)
         self.catch_up()
@@ -349,7 +349,7 @@ class Postgres(Migrations, routes.Case):
         self.catch_up()
         self.assertEqual(self.target.sql("SELECT * FROM t WHERE id = 10"), [(10, 10, 7)], self.log)
 
-    def test_X02_a_delete_after_an_unnoticed_restore_is_reported(self):
+    def test_a_delete_after_an_unnoticed_restore_is_reported(self):
         self.apply("t", PLAIN, FILL)
         self.catch_up()
         (checkpoints,) = self.folder.glob("state/**/slots.json")
@@ -383,7 +383,7 @@ class Postgres(Migrations, routes.Case):
         self.assertIn("891 rows that the source lacks were kept", self.log)
         self.assertIn("later", self.target_tables())
 
-    def test_X05_a_partition_that_is_published_by_itself_leaves_a_doubt(self):
+    def test_a_partition_that_is_published_by_itself_leaves_a_doubt(self):
         self.apply("t", "ALTER PUBLICATION mirror SET (publish_via_partition_root = false)", *self.partitioned)
         self.catch_up()
         self.apply("t", *self.partition_jobs["widened"])
@@ -393,7 +393,7 @@ class Postgres(Migrations, routes.Case):
         self.catch_up()
         self.assertRegex(self.log, "in doubt.*publish_via_partition_root")
 
-    def test_X07_no_publication_makes_the_source_refuse_writes(self):
+    def test_no_publication_makes_the_source_refuse_writes(self):
         self.apply("t", "DROP PUBLICATION mirror", "CREATE TABLE t (id INT, n INT)", FILL)
         self.configure(url=self.source.url())
         self.catch_up(succeeds=False)
@@ -428,7 +428,7 @@ class MySql(Migrations, routes.Case):
     def look_restored(self):
         self.source.sql("RESET BINARY LOGS AND GTIDS" if servers.CURRENT else "RESET MASTER")
 
-    def test_H05_the_steps_of_gh_ost(self):
+    def test_the_steps_of_gh_ost(self):
         steps = [
             "CREATE TABLE _{t}_gho LIKE {t}",
             "ALTER TABLE _{t}_gho ADD flag INT NOT NULL DEFAULT 1",
@@ -438,7 +438,7 @@ class MySql(Migrations, routes.Case):
         ]
         self.assertEqual(self.migrate({"orders": steps}), self.target_tables())
 
-    def test_X03_pt_online_schema_change_of_a_parent(self):
+    def test_pt_online_schema_change_of_a_parent(self):
         self.apply("t", PLAIN, FILL)
         self.apply("child", PLAIN, FILL, ALTER + "ADD FOREIGN KEY (n) REFERENCES t (id) ON DELETE CASCADE")
         running = self.launch()
@@ -451,7 +451,7 @@ class MySql(Migrations, routes.Case):
             self.await_equal(running, "t", "child")
         self.assertEqual(self.target_tables(), {"t", "child"})
 
-    def test_X03_a_dump_file_and_a_dropped_key_column(self):
+    def test_a_dump_file_and_a_dropped_key_column(self):
         self.apply("t", PLAIN, FILL)
         self.catch_up()
         self.apply("p", *REPAIRS["late_key"])
@@ -466,7 +466,7 @@ class MySql(Migrations, routes.Case):
             self.catch_up()
             self.assert_equal("t")
 
-    def test_X03_a_table_with_hidden_columns_is_set_aside_until_they_are_visible(self):
+    def test_a_table_with_hidden_columns_is_set_aside_until_they_are_visible(self):
         self.configure(tables=["t", "part", "hidden"])
         for table in ("t", "part", "hidden"):
             self.apply(table, PLAIN, FILL)

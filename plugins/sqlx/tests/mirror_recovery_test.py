@@ -117,7 +117,7 @@ class FromMySql(Mirror):
         self.replica.sql("STOP REPLICA")
         self.source = self.replica
 
-    def test_X09_a_failover_inside_a_transaction_repeats_no_row(self):
+    def test_a_failover_inside_a_transaction_repeats_no_row(self):
         self.prepare_replica()
         self.catch_up()
         self.target.sql("CREATE TABLE a (n INT)", "CREATE TRIGGER t BEFORE INSERT ON a WHEN new.n = 300 BEGIN SELECT raise(ABORT, ''); END")
@@ -130,7 +130,7 @@ class FromMySql(Mirror):
         self.insert(10, "b")
         self.assertNotIn("records as applied", self.assert_in_step())
 
-    def test_X09_the_parts_of_a_change_are_written_once(self):
+    def test_the_parts_of_a_change_are_written_once(self):
         self.middlewares = [{"split": {"path": "items"}}, {"transform": {"expression": "{items: [{n: n}, {n: n + 10}]}"}}]
         self.prepare_replica()
         self.catch_up()
@@ -143,7 +143,7 @@ class FromMySql(Mirror):
         self.assertEqual(self.mirrored(), [0, 1, 2, 10, 11, 12])
 
     @unittest.skipIf(IS_MYSQL, "only MariaDB has domains")
-    def test_X09_a_replica_may_log_transactions_in_another_order(self):
+    def test_a_replica_may_log_transactions_in_another_order(self):
         self.prepare_replica()
         self.catch_up()
         with self.unacknowledged():
@@ -155,7 +155,7 @@ class FromMySql(Mirror):
         self.source = self.replica
         self.assert_in_step()
 
-    def test_X01_the_capture_goes_back_across_a_failover(self):
+    def test_the_capture_goes_back_across_a_failover(self):
         self.prepare_replica()
         self.catch_up()
         self.insert(10)
@@ -171,7 +171,7 @@ class FromMySql(Mirror):
         self.assertIn(LOSS, self.assert_in_step())
         self.assertNotIn(LOSS, self.assert_in_step())
 
-    def test_X01_a_running_mirror_repairs_its_target(self):
+    def test_a_running_mirror_repairs_its_target(self):
         self.insert(10)
         self.input_options["consume"] = "capture_all"
         self.catch_up()
@@ -184,7 +184,7 @@ class FromMySql(Mirror):
         self.assertEqual(self.mirrored(), list(range(30)))
         running.wait_for(LOSS)
 
-    def test_X01_another_host_repairs_one_of_two_mirrors(self):
+    def test_another_host_repairs_one_of_two_mirrors(self):
         second = self.enterContext(databases.Sqlite())
         self.other_outputs = [self.mirror_into(second)]
         self.input_options["checkpoint_store"] = f"file://{self.folder}/checkpoints.json"
@@ -193,13 +193,13 @@ class FromMySql(Mirror):
         self.assert_in_step()
         self.assertEqual(self.mirrored(second), self.mirrored())
 
-    def test_X01_it_stops_if_another_output_would_get_repeats(self):
+    def test_it_stops_if_another_output_would_get_repeats(self):
         self.other_outputs = [routes.file("out")]
         self.lose_changes()
         self.assert_stops_before_writing("would get them twice")
         self.assertEqual(len(self.lines()), self.written)
 
-    def test_X01_it_stops_if_only_the_positions_may_be_lost(self):
+    def test_it_stops_if_only_the_positions_may_be_lost(self):
         self.catch_up()
         self.insert(10)
         self.catch_up()
@@ -210,12 +210,12 @@ class FromMySql(Mirror):
         self.output_options["read_again_until"] = re.search(r'accept_loss_until.*read_again_until: "(.*?)"', log)[1]
         self.assert_in_step()
 
-    def test_X01_it_stops_if_the_log_has_expired(self):
+    def test_it_stops_if_the_log_has_expired(self):
         self.lose_changes()
         self.source.purge_logs(self.until)
         self.assert_stops_before_writing("the binary log does not continue")
 
-    def test_X01_it_stops_if_snapshot_rows_are_lost(self):
+    def test_it_stops_if_snapshot_rows_are_lost(self):
         self.insert(10)
         self.input_options["consume"] = "capture_all"
         with self.lost_in_target():
@@ -249,18 +249,18 @@ class FromPostgres(Mirror):
         self.insert(5)
         self.assert_in_step()
 
-    def test_X01_a_new_snapshot_into_a_restored_target_warns_of_lost_deletions(self):
+    def test_a_new_snapshot_into_a_restored_target_warns_of_lost_deletions(self):
         self.lose_changes()
         self.input_options = {"consume": "capture_all", "slot_name": "later_copy"}
         self.assertIn("does not remove what was deleted", self.catch_up())
 
-    def test_X01_a_host_without_marks_reports_the_range_that_it_cannot_verify(self):
+    def test_a_host_without_marks_reports_the_range_that_it_cannot_verify(self):
         self.lose_changes()
         shutil.rmtree(self.folder / "state")
         self.insert(1)
         self.assertIn("but the input continues at", self.catch_up())
 
-    def test_X01_it_stops_because_a_slot_cannot_go_back(self):
+    def test_it_stops_because_a_slot_cannot_go_back(self):
         self.lose_changes()
         self.assert_stops_before_writing("a replication slot cannot go back")
 

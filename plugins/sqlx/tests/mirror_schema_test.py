@@ -58,7 +58,7 @@ class Mirror(routes.Case):
 
 
 class EachTarget:
-    def test_X10_X11_tables_and_columns_follow_without_rows(self):
+    def test_tables_and_columns_follow_without_rows(self):
         self.options = {"drop_columns": True, "drop_tables": True}
         self.migrate(
             "CREATE TABLE unused (id int PRIMARY KEY, note text)",
@@ -77,7 +77,7 @@ class EachTarget:
         self.assert_rows("SELECT * FROM @t WHERE code = 1 AND b = 7", (1, 7, True, "é's \\", -1.5, None))
         self.copy("CREATE TABLE @unused (id int)")
 
-    def test_X03_X11_types_keys_and_exchanged_names_follow_and_nothing_is_dropped(self):
+    def test_types_keys_and_exchanged_names_follow_and_nothing_is_dropped(self):
         tables = ("types", "rekeyed", "swapped", "gone")
         definition = "CREATE TABLE {0} (id int PRIMARY KEY, a int, b text); INSERT INTO {0} VALUES (1, 0, 'x'), (2, 5, 'yy')"
         self.migrate(*map(definition.format, tables))
@@ -93,7 +93,7 @@ class EachTarget:
         self.assert_rows("SELECT id, a FROM @swapped", (5, 1), (5, 2))
         self.assert_rows("SELECT id FROM @gone", (1,), (2,))
 
-    def test_X03_X11_a_dropped_required_column_and_the_cut_over(self):
+    def test_a_dropped_required_column_and_the_cut_over(self):
         self.copy(f"CREATE TABLE @dumped (id {self.numbered_key}, a int)", "CREATE TABLE @t (id int PRIMARY KEY, a int NOT NULL)")
         self.migrate(
             "CREATE TABLE dumped (id serial PRIMARY KEY, a int NOT NULL DEFAULT 4); CREATE INDEX by_a ON dumped (a)",
@@ -116,7 +116,7 @@ class ToPostgres(EachTarget, Mirror):
         cls.source = cls.postgres
         cls.target = cls.enterClassContext(databases.Postgres())
 
-    def test_X03_a_new_label_keeps_its_place(self):
+    def test_a_new_label_keeps_its_place(self):
         mood = "CREATE TYPE public.mood AS ENUM ('low', 'high')"
         self.copy(mood)
         self.migrate(mood, "CREATE TABLE t (id int PRIMARY KEY, m public.mood)", "INSERT INTO t VALUES (1, 'high')")
@@ -151,7 +151,7 @@ class ToPostgres(EachTarget, Mirror):
         self.assert_rows("SELECT c, b FROM @t", (1, 0), (2, 0))
 
     @unittest.skipUnless(routes.LONG, "runs in the long form")
-    def test_X07_more_than_a_thousand_tables(self):
+    def test_more_than_a_thousand_tables(self):
         self.migrate(*(f"CREATE TABLE t{n} (id int PRIMARY KEY); INSERT INTO t{n} VALUES (1)" for n in range(1050)))
         self.assert_rows("SELECT count(*) FROM pg_tables WHERE starts_with(tablename, '@')", (1050,))
         self.assert_rows("SELECT * FROM @t999", (1,))
@@ -264,15 +264,15 @@ class FromMySql(Mirror):
         self.migrate("ALTER TABLE staff DROP FOREIGN KEY staff_ibfk_1", "UPDATE store SET id = 12")
         self.assert_rows("SELECT store FROM @staff", (11,), (11,))
 
-    def test_X07_tables_that_refer_to_each_other_need_no_privilege(self):
+    def test_tables_that_refer_to_each_other_need_no_privilege(self):
         self.mirror_cycle()
 
-    def test_X07_tables_that_refer_to_each_other_in_sqlite(self):
+    def test_tables_that_refer_to_each_other_in_sqlite(self):
         self.target = self.enterContext(databases.Sqlite())
         self.options = {}
         self.mirror_cycle()
 
-    def test_X07_check_lists_what_would_stop_the_run(self):
+    def test_check_lists_what_would_stop_the_run(self):
         self.sql(
             "CREATE TABLE posts (id int PRIMARY KEY, posted datetime NOT NULL DEFAULT '0000-00-00 00:00:00')",
             "INSERT INTO posts (id) VALUES (1)",

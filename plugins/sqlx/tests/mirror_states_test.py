@@ -79,7 +79,7 @@ class Mirror(routes.Case):
 
 
 class States(Mirror):
-    def test_X03_a_refusing_table_is_set_aside_while_the_others_continue(self):
+    def test_a_refusing_table_is_set_aside_while_the_others_continue(self):
         self.catch_up()
         self.target.sql("ALTER TABLE a ADD CONSTRAINT small CHECK (n < 5)")
         self.source.sql("INSERT INTO a VALUES (11, 9)", "INSERT INTO b VALUES (11, 9)", "DELETE FROM a WHERE id < 9")
@@ -91,7 +91,7 @@ class States(Mirror):
             self.await_states(a="in_step", b="in_step")
         self.assertEqual(self.ids(), [9, 10, 11])
 
-    def test_X02_a_lost_position_is_repaired_without_emptying_a_table(self):
+    def test_a_lost_position_is_repaired_without_emptying_a_table(self):
         self.source.sql("CREATE TABLE c AS SELECT id FROM a")
         if self.source.is_postgres:
             self.source.sql("ALTER TABLE c REPLICA IDENTITY FULL")
@@ -102,7 +102,7 @@ class States(Mirror):
         self.catch_up()
         self.assertEqual((self.ids(), self.ids("c"), self.ids("c WHERE own = 1")), (TEN[1:],) * 3)
 
-    def test_X02_another_source_is_refused(self):
+    def test_another_source_is_refused(self):
         self.catch_up()
         self.source = self.new_source(f"{self.name}_other")
         self.source.sql("UPDATE a SET id = 11 WHERE id = 1")
@@ -112,7 +112,7 @@ class States(Mirror):
         self.command(1, "verify", "--repair", "--allow-mass-delete")
         self.assertEqual(self.ids(), TEN)
 
-    def test_X11_a_cut_over_keeps_later_writes_until_an_operator_resumes(self):
+    def test_a_cut_over_keeps_later_writes_until_an_operator_resumes(self):
         self.catch_up()
         with self.running() as host:
             self.await_states(a="in_step", b="in_step")
@@ -128,7 +128,7 @@ class States(Mirror):
         self.command(0, "verify", "--repair")
         self.assertEqual(self.ids(), TEN)
 
-    def test_X05_no_cast_changes_a_row_that_only_the_target_has(self):
+    def test_no_cast_changes_a_row_that_only_the_target_has(self):
         self.options = {"on_delete": "ignore"}
         self.source.sql("CREATE TABLE c (id INT PRIMARY KEY, price TEXT)", "INSERT INTO c VALUES (1, '1.26'), (2, '2.5')")
         self.catch_up()
@@ -138,7 +138,7 @@ class States(Mirror):
         self.assertCountEqual(self.target.sql("SELECT price FROM c"), [("1.26",), ("2.5",)])
         self.assertIn("a cast could change the rows that only the target has", log)
 
-    def test_X02_a_repair_keeps_the_default_of_an_omitted_field(self):
+    def test_a_repair_keeps_the_default_of_an_omitted_field(self):
         self.steps = [{"transform": 'id % 2 == 0 ? $root : omit($root, ["n"])'}]
         self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT DEFAULT -7)")
         self.target.sql("CREATE TABLE b (id INT PRIMARY KEY, n INT DEFAULT (extract(YEAR FROM now())))")
@@ -153,7 +153,7 @@ class StatesOfMySql(States):
     source_type = mirror_test.MySql
     target_type = mirror_test.MySql
 
-    def test_X02_a_corrected_url_resumes_the_mirror(self):
+    def test_a_corrected_url_resumes_the_mirror(self):
         self.catch_up()
         first, self.source = self.source, self.new_source(f"{self.name}_other")
         self.catch_up(code=1)
@@ -162,7 +162,7 @@ class StatesOfMySql(States):
         self.assertNotIn("several sources", self.catch_up())
         self.assertEqual(self.ids(), TEN[1:])
 
-    def test_X03_a_child_gets_the_cascades_that_its_parent_has_missed(self):
+    def test_a_child_gets_the_cascades_that_its_parent_has_missed(self):
         self.source.sql("ALTER TABLE b ADD FOREIGN KEY (id) REFERENCES a (id) ON DELETE CASCADE")
         self.catch_up()
         self.target.sql("ALTER TABLE a ADD CONSTRAINT small CHECK (n < 5)")
@@ -197,7 +197,7 @@ class WorkTables(Mirror):
 class Guards(Mirror):
     target_type = databases.Sqlite
 
-    def test_X02_a_doubt_lasts_until_a_comparison_clears_it(self):
+    def test_a_doubt_lasts_until_a_comparison_clears_it(self):
         self.options["repair"] = False
         self.catch_up()
         self.target.sql("DELETE FROM a WHERE id = 1")
@@ -210,7 +210,7 @@ class Guards(Mirror):
             self.command(0, "verify")
             self.await_states(a="in_step", b="in_step")
 
-    def test_X02_a_dropped_table_and_a_missing_row_are_repaired(self):
+    def test_a_dropped_table_and_a_missing_row_are_repaired(self):
         self.source.sql("CREATE TABLE c AS SELECT id FROM a", "ALTER TABLE c REPLICA IDENTITY FULL")
         self.catch_up()
         self.target.sql("DROP TABLE a", "DELETE FROM c WHERE id < 3")
@@ -219,7 +219,7 @@ class Guards(Mirror):
         self.assertEqual((self.ids(), self.ids("c")), (TEN, TEN[1:]))
         self.assertFalse(self.target.sql("SELECT name FROM sqlite_master WHERE name LIKE 'mqb_work%'"))
 
-    def test_X01_a_restored_target_is_repaired_once(self):
+    def test_a_restored_target_is_repaired_once(self):
         self.catch_up()
         with databases.Sqlite() as backup, contextlib.closing(backup.session()) as copy, contextlib.closing(self.target.session()) as live:
             live.backup(copy)
@@ -230,7 +230,7 @@ class Guards(Mirror):
         self.assertEqual((self.ids(), self.ids("c")), (TEN[1:], [1]))
         self.assertNotIn("lost commits", self.catch_up())
 
-    def test_X02_only_an_operator_deletes_rows_from_before_the_mirror(self):
+    def test_only_an_operator_deletes_rows_from_before_the_mirror(self):
         self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT)", f"INSERT INTO a VALUES {rows(21, '({}, 0)')}")
         self.assertIn("held rows before", self.catch_up())
         self.source.sql("ALTER TABLE a ALTER n TYPE BIGINT USING n + 1")
@@ -243,7 +243,7 @@ class Guards(Mirror):
         self.command(0, "verify", "--repair", "--allow-mass-delete")
         self.assertEqual(self.ids(), TEN)
 
-    def test_X02_a_table_of_several_sources_is_not_repaired(self):
+    def test_a_table_of_several_sources_is_not_repaired(self):
         self.catch_up()
         first = self.source
         self.source, self.route_name = self.new_source(f"{self.name}_other"), "other"
@@ -262,7 +262,7 @@ class Guards(Mirror):
         self.catch_up()
         self.assertEqual(self.ids("b"), TEN)
 
-    def test_X02_no_repair_deletes_if_deletes_are_ignored(self):
+    def test_no_repair_deletes_if_deletes_are_ignored(self):
         self.options = {"on_delete": "ignore", "drop_tables": True}
         self.catch_up()
         self.target.sql("DELETE FROM a WHERE id = 1")
@@ -271,7 +271,7 @@ class Guards(Mirror):
         self.command(0, "verify", "--repair", "--allow-mass-delete")
         self.assertEqual((self.ids(), self.ids("b")), (TEN, TEN))
 
-    def test_X05_an_archive_keeps_extra_rows_only_where_rows_were_removed(self):
+    def test_an_archive_keeps_extra_rows_only_where_rows_were_removed(self):
         self.options = {"on_truncate": "ignore", "on_partition_drop": "keep"}
         self.source.sql("CREATE TABLE c (id INT PRIMARY KEY) PARTITION BY RANGE (id)", "CREATE TABLE c1 PARTITION OF c DEFAULT")
         self.source.sql("INSERT INTO c SELECT id FROM a")
@@ -282,7 +282,7 @@ class Guards(Mirror):
         self.command(0, "verify", "--repair", "--allow-mass-delete")
         self.assertEqual([self.ids(table) for table in "abc"], [TEN] * 3)
 
-    def test_X05_a_requested_repair_keeps_a_partition_that_was_just_dropped(self):
+    def test_a_requested_repair_keeps_a_partition_that_was_just_dropped(self):
         self.options = {"on_partition_drop": "keep"}
         self.source.sql("CREATE TABLE c (id INT PRIMARY KEY) PARTITION BY LIST (id)", "CREATE TABLE c1 PARTITION OF c FOR VALUES IN (1)")
         self.source.sql("CREATE TABLE c2 PARTITION OF c DEFAULT", "INSERT INTO c SELECT id FROM a")
@@ -294,7 +294,7 @@ class Guards(Mirror):
             host.wait_for("was repaired")
         self.assertEqual(self.ids("c"), TEN)
 
-    def test_X02_a_row_that_a_step_rejects_is_not_deleted(self):
+    def test_a_row_that_a_step_rejects_is_not_deleted(self):
         self.steps = [{"transform": "{id: id, n: 100 % (n - 5)}"}]
         self.route_options = {"on_error": "dead_letter"}
         self.catch_up()
@@ -303,7 +303,7 @@ class Guards(Mirror):
         self.assertEqual((self.ids(), self.ids("b")), (TEN, TEN))
         self.assertIn("rows of a pass have not arrived", log)
 
-    def test_X02_only_an_operator_deletes_the_rows_of_a_known_other_writer(self):
+    def test_only_an_operator_deletes_the_rows_of_a_known_other_writer(self):
         self.catch_up()
         self.target.sql("INSERT INTO a VALUES (11, 0)")
         self.command(3, "verify")
@@ -314,7 +314,7 @@ class Guards(Mirror):
         self.command(0, "verify", "--repair")
         self.assertEqual(self.ids(), TEN)
 
-    def test_X02_maintenance_that_removes_no_rows_deletes_none_and_other_deletes_are_listed(self):
+    def test_maintenance_that_removes_no_rows_deletes_none_and_other_deletes_are_listed(self):
         self.source.sql("CREATE TABLE c (id INT PRIMARY KEY)", "INSERT INTO c SELECT id FROM a")
         self.catch_up()
         self.target.sql("INSERT INTO a VALUES (11, 0)", "INSERT INTO b VALUES (11, 0)")
@@ -325,7 +325,7 @@ class Guards(Mirror):
         self.assertRegex(self.catch_up(), r'deletes 2 rows of the table public.c .*: {"id":1}, {"id":2}\n')
         self.assertEqual((self.ids(), self.ids("b"), self.ids("a WHERE n = 1")), ([*TEN, 11], [*TEN, 11], TEN))
 
-    def test_X05_a_rewrite_without_a_key_is_repaired_but_does_not_double_an_archive(self):
+    def test_a_rewrite_without_a_key_is_repaired_but_does_not_double_an_archive(self):
         rewrite = "ALTER TABLE c ALTER n TYPE INT USING n + 1"
         self.source.sql("CREATE TABLE c AS TABLE a", "ALTER TABLE c REPLICA IDENTITY FULL")
         self.catch_up()
@@ -340,7 +340,7 @@ class Guards(Mirror):
         self.target.sql("UPDATE c SET n = 2")
         self.command(0, "verify")
 
-    def test_X07_a_working_route_without_repair_passes_its_check(self):
+    def test_a_working_route_without_repair_passes_its_check(self):
         self.options = {"repair": False, "max_columns": 2}
         self.source.sql("CREATE TABLE unused (id INT PRIMARY KEY, a INT, b INT)")
         self.catch_up()

@@ -95,7 +95,7 @@ class Case(routes.Case):
 
 
 class AnyTypes:
-    def test_X02_no_type_gives_a_false_difference_or_hides_one(self):
+    def test_no_type_gives_a_false_difference_or_hides_one(self):
         values = self.source_type.workload.values
         if self.source.is_postgres:
             self.source.sql(*mirror_columns.POSTGRES_TYPES)
@@ -121,7 +121,7 @@ class AnyTypes:
 
 
 class AnyTarget(AnyTypes):
-    def test_X02_damage_is_listed_and_repaired_and_changes_in_flight_are_not_damage(self):
+    def test_damage_is_listed_and_repaired_and_changes_in_flight_are_not_damage(self):
         self.target.sql("CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(9) UNIQUE, own INT)", "CREATE TABLE bag (v VARCHAR(9), own INT)")
         self.create("t", "id INT PRIMARY KEY, v VARCHAR(9)", rows(100, "({0}, 'a{0}')"))
         self.create("bag", "v VARCHAR(9)", "('a'), ('a'), ('A'), ('a '), (''), (NULL), ('x'), ('y')")
@@ -147,7 +147,7 @@ class AnyTarget(AnyTypes):
         self.assert_same("SELECT id, v FROM t", "SELECT v FROM bag")
         self.assertEqual(self.target.sql("SELECT count(own) FROM t UNION ALL SELECT count(own) FROM bag"), [(89,), (6,)])
 
-    def test_X02_a_repair_does_not_cascade_into_rows_that_the_source_has(self):
+    def test_a_repair_does_not_cascade_into_rows_that_the_source_has(self):
         child = "id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE"
         self.target.sql("CREATE TABLE parent (id INT PRIMARY KEY)", f"CREATE TABLE child ({child})")
         self.create("parent", "id INT PRIMARY KEY", rows(10, "({0})"))
@@ -164,7 +164,7 @@ class AnyTarget(AnyTypes):
             keys = self.target.sql("SELECT convalidated, obj_description(oid) FROM pg_constraint WHERE contype = 'f'")
             self.assertEqual(keys, [(True, None)])
 
-    def test_X02_rows_are_matched_by_a_key_that_the_target_has_lost(self):
+    def test_rows_are_matched_by_a_key_that_the_target_has_lost(self):
         self.create("t", "id INT PRIMARY KEY, v INT", rows(10, "({0}, 0)"))
         self.mirror()
         self.target.sql("DROP TABLE t", "CREATE TABLE t (id INT, v INT)", f"INSERT INTO t VALUES {rows(8, '({0}, 0)')}, (9, 1), (11, 0)")
@@ -174,7 +174,7 @@ class AnyTarget(AnyTypes):
         self.verify(0, "--repair")
         self.assert_same("SELECT * FROM t")
 
-    def test_X02_the_own_columns_survive_a_new_key(self):
+    def test_the_own_columns_survive_a_new_key(self):
         self.create("t", "code INT PRIMARY KEY", rows(10, "({0})"))
         self.mirror(repair=True)
         self.target.sql("ALTER TABLE t ADD own INT", "UPDATE t SET own = code")
@@ -185,7 +185,7 @@ class AnyTarget(AnyTypes):
 
 
 class PostgresToPostgres(AnyTarget, Case):
-    def test_X02_equal_rows_are_not_written_and_no_work_table_stays(self):
+    def test_equal_rows_are_not_written_and_no_work_table_stays(self):
         self.create("t", "id INT PRIMARY KEY, v INT", rows(10, "({0}, 0)"))
         self.mirror()
         self.target.sql("UPDATE t SET v = 1 WHERE id = 1", "CREATE TABLE heir () INHERITS (t)", "INSERT INTO heir VALUES (11, 0)")
@@ -195,7 +195,7 @@ class PostgresToPostgres(AnyTarget, Case):
         self.assertCountEqual(self.target.sql(versions), before)
         self.assertEqual(self.target.sql("SELECT tablename FROM pg_tables WHERE tablename LIKE 'mqb_work%'"), [])
 
-    def test_X02_a_missing_table_or_column_is_a_difference(self):
+    def test_a_missing_table_or_column_is_a_difference(self):
         for name in ("a", "b"):
             self.create(name, "id INT PRIMARY KEY, v INT", "(1, 1)")
         self.mirror()
@@ -206,7 +206,7 @@ class PostgresToPostgres(AnyTarget, Case):
         self.verify(0, "--repair")
         self.assert_same("SELECT * FROM a", "SELECT * FROM b")
 
-    def test_X02_ignored_deletes_are_kept(self):
+    def test_ignored_deletes_are_kept(self):
         self.create("t", "id INT PRIMARY KEY", rows(10, "({0})"))
         self.mirror(on_delete="ignore")
         self.source.sql("DELETE FROM t WHERE id = 1")
@@ -216,7 +216,7 @@ class PostgresToPostgres(AnyTarget, Case):
         self.verify(0, "--repair")
         self.assertEqual(self.target.sql("SELECT count(*) FROM t"), [(10,)])
 
-    def test_X02_only_what_the_steps_produce_is_compared(self):
+    def test_only_what_the_steps_produce_is_compared(self):
         self.create("t", "id INT PRIMARY KEY, v INT, secret INT", rows(10, "({0}, {0}, 1)"))
         self.mirror(steps=[{"transform": {"expression": "{id: id, doubled: v * 2}"}}])
         self.target.sql("ALTER TABLE t ADD secret INT DEFAULT 7", "UPDATE t SET doubled = 0 WHERE id = 3")
@@ -224,7 +224,7 @@ class PostgresToPostgres(AnyTarget, Case):
         self.verify(0, "--repair")
         self.assertEqual(self.target.sql("SELECT sum(doubled), sum(secret) FROM t"), [(110, 70)])
 
-    def test_X02_hidden_rows_and_several_sources_cannot_be_compared(self):
+    def test_hidden_rows_and_several_sources_cannot_be_compared(self):
         self.create("t", "id INT PRIMARY KEY", "(1)")
         self.mirror()
         self.target.sql("ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY")
@@ -249,7 +249,7 @@ class PostgresToSqlite(AnyTarget, Case):
 class PostgresToMySql(AnyTypes, Case):
     target_type = mirror_test.MySql
 
-    def test_X02_keys_that_the_collation_merges_are_a_difference(self):
+    def test_keys_that_the_collation_merges_are_a_difference(self):
         self.target.sql("CREATE TABLE t (id VARCHAR(9) PRIMARY KEY)")
         self.create("t", "id VARCHAR(9) PRIMARY KEY", "('a'), ('A')")
         self.mirror()

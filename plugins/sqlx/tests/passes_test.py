@@ -78,7 +78,7 @@ class Passes:
         self.target = self.enterContext(databases.Sqlite())
         return self.target.table("t", columns="auto", mirror=True, auto_create_table=True, **options)
 
-    def test_X11_each_table_is_announced_once_and_after_its_parent(self):
+    def test_each_table_is_announced_once_and_after_its_parent(self):
         self.sql("CREATE TABLE {t}a (id INT PRIMARY KEY)", "CREATE TABLE {t}b (id INT PRIMARY KEY)")
         self.sql("ALTER TABLE {t}a ADD FOREIGN KEY (id) REFERENCES {t}b (id)")
         for _ in range(2):
@@ -88,7 +88,7 @@ class Passes:
         positions = [metadata["cdc.position"] for _, metadata, _ in self.messages()]
         self.assertEqual(positions, sorted(set(positions)))
 
-    def test_X04_without_column_types_a_migration_leaves_a_doubt_until_a_snapshot(self):
+    def test_without_column_types_a_migration_leaves_a_doubt_until_a_snapshot(self):
         self.create(2)
         self.finish()
         self.sql("ALTER TABLE {t} ADD c INT NOT NULL DEFAULT 7")
@@ -105,7 +105,7 @@ class Passes:
         self.finish(repair=True)
         self.assertEqual([marker and marker.get("kind", "define") for _, _, marker in self.messages()], [None, None, "define"])
 
-    def test_X02_a_killed_repair_resumes_under_its_id(self):
+    def test_a_killed_repair_resumes_under_its_id(self):
         self.create(3000)
         # The status can be 100 ms ahead of the saved progress, so wait beyond the limiter's first burst.
         self.kill_a_repair(lambda running: self.table_status(running).get("rows_read", 0) > 256)
@@ -115,7 +115,7 @@ class Passes:
         copies = collections.Counter(self.since_last_begin())
         self.assertEqual((len(copies), copies[0, 0]), (3000, 1))
 
-    def test_X02_a_killed_repair_without_a_key_begins_again(self):
+    def test_a_killed_repair_without_a_key_begins_again(self):
         self.create(3000, key="")
         self.sql(self.full_identity)
         self.kill_a_repair(lambda _: len(self.lines()) > 60)
@@ -154,7 +154,7 @@ class Passes:
             else:
                 self.assertEqual(len(keys), 300)
 
-    def test_X02_a_lost_state_directory_leaves_no_deleted_row(self):
+    def test_a_lost_state_directory_leaves_no_deleted_row(self):
         self.create(100)
         target = self.mirror(repair=True)
         self.finish(target=target)
@@ -164,7 +164,7 @@ class Passes:
         self.finish(target=target)
         self.assertCountEqual(self.target.sql("SELECT * FROM t"), self.sql("SELECT * FROM {t}"))
 
-    def test_X02_a_schedule_outlasts_restarts_and_repairs(self):
+    def test_a_schedule_outlasts_restarts_and_repairs(self):
         self.create(10)
         options = {"target": self.mirror(repair=True), "verify_interval": "1s"}
         self.finish(**options)
@@ -201,7 +201,7 @@ class Postgres(Passes, routes.Case):
     def capture(self, tables, **options):
         return self.server.capture(slot_name=self.name, publication=self.name, publication_tables=tables, **options)
 
-    def test_X03_a_snapshot_forms_no_deadlock_with_a_migration_of_two_tables(self):
+    def test_a_snapshot_forms_no_deadlock_with_a_migration_of_two_tables(self):
         for suffix in "ab":
             self.sql(f"CREATE TABLE {{t}}{suffix} (id INT PRIMARY KEY)", f"INSERT INTO {{t}}{suffix} VALUES (1)")
         self.sql("CREATE PUBLICATION {t} FOR TABLE {t}a, {t}b")

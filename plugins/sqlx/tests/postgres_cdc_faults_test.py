@@ -32,7 +32,7 @@ class Capture(Faults, Case):
         self.until(lambda: self.status(running).get("delivered") == 1)
         return running
 
-    def test_D01_a_paused_capture_lets_the_server_shut_down(self):
+    def test_a_paused_capture_lets_the_server_shut_down(self):
         running = self.capture_first_row()
         self.command("pause", running)
         self.until_state(running, "paused")
@@ -54,7 +54,7 @@ class Capture(Faults, Case):
         self.server = self.enterContext(self.kind())
         self.create()
 
-    def test_D03_a_replaced_server_is_a_lost_slot(self):
+    def test_a_replaced_server_is_a_lost_slot(self):
         self.replace_server()
         self.sql("INSERT INTO {t} VALUES (2)")
         self.assertRegex(self.resume(self.source(), code=1).text, "upgraded.*on_slot_lost: recreate.*mqbridge checkpoint reset r")
@@ -66,7 +66,7 @@ class Capture(Faults, Case):
         self.until(lambda: not self.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
         self.sql("SELECT pg_drop_replication_slot('{t}')")
 
-    def test_D03_a_slot_that_another_client_has_recreated_is_one_gap(self):
+    def test_a_slot_that_another_client_has_recreated_is_one_gap(self):
         self.resume(self.source())
         self.drop_slot()
         self.sql("INSERT INTO {t} VALUES (1)", "SELECT pg_create_logical_replication_slot('{t}', 'pgoutput')", "INSERT INTO {t} VALUES (2)")
@@ -79,7 +79,7 @@ class Capture(Faults, Case):
         self.assertEqual(self.check(source, None, "--connect").returncode, 0)
         self.assertEqual(self.gaps(self.resume(source)), 1)
 
-    def test_D03_a_restored_server_may_reuse_confirmed_positions(self):
+    def test_a_restored_server_may_reuse_confirmed_positions(self):
         self.resume(self.source())
         data, backup = self.server.folder / "private/data", self.server.folder / "private/backup"
         with self.server.down():
@@ -95,7 +95,7 @@ class Capture(Faults, Case):
         self.until(lambda: 3 in self.delivered())
         self.assertEqual(self.delivered(), [1, 2, 3])
 
-    def test_D06_changes_without_a_publication_are_not_skipped_silently(self):
+    def test_changes_without_a_publication_are_not_skipped_silently(self):
         running = self.capture_first_row()
         self.sql("DROP PUBLICATION {t}", "INSERT INTO {t} VALUES (2)", "CREATE PUBLICATION {t} FOR TABLE {t}", "INSERT INTO {t} VALUES (3)")
         if self.kind is databases.Postgres:
@@ -118,7 +118,7 @@ class Capture(Faults, Case):
         self.until(lambda: self.delivered() == [1])
         self.stop(running)
 
-    def test_D06_a_table_that_a_migration_replaces_is_one_gap(self):
+    def test_a_table_that_a_migration_replaces_is_one_gap(self):
         running = self.capture_first_row(create_publication=True, publication_tables=[self.name])
         self.sql("CREATE TABLE {t}_new (LIKE {t} INCLUDING ALL)", "DROP TABLE {t}", "ALTER TABLE {t}_new RENAME TO {t}")
         self.assertTrue(running.wait_for("is no longer in the publication"))
@@ -127,14 +127,14 @@ class Capture(Faults, Case):
         self.stop(running)
         self.assertEqual(self.gaps(running), 1)
 
-    def test_D06_a_table_that_left_the_publication_between_runs_is_one_gap(self):
+    def test_a_table_that_left_the_publication_between_runs_is_one_gap(self):
         self.resume(self.source())
         self.sql("ALTER PUBLICATION {t} SET TABLE {t} WHERE (id > 0)")
         self.assertEqual(self.gaps(self.resume(self.source())), 0)
         self.sql("ALTER PUBLICATION {t} DROP TABLE {t}")
         self.assertEqual([self.gaps(self.resume(self.source())) for _ in range(2)], [1, 0])
 
-    def test_G01_only_the_named_table_reaches_a_mirror(self):
+    def test_only_the_named_table_reaches_a_mirror(self):
         self.sql("DROP PUBLICATION {t}", "CREATE PUBLICATION {t} FOR ALL TABLES", "CREATE TABLE {t}_other (LIKE {t} INCLUDING ALL)")
         self.sql("INSERT INTO {t}_other VALUES (1), (2)")
         sources = [
@@ -153,7 +153,7 @@ class Capture(Faults, Case):
             self.assertIn("are skipped, because the route names only", running.text)
         self.assertIn("can overwrite or delete each other's rows", self.drain(self.source(), mirror).text)
 
-    def test_G01_a_named_table_includes_its_partitions(self):
+    def test_a_named_table_includes_its_partitions(self):
         partition = "CREATE TABLE {t}_p%d PARTITION OF {t}_p FOR VALUES IN (%d)"
         self.sql("CREATE TABLE {t}_p (id INT PRIMARY KEY) PARTITION BY LIST (id)", partition % (1, 1))
         source = self.server.table(self.name + "_p", publication=self.name, slot_name=self.name)

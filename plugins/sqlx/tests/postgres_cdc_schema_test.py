@@ -78,7 +78,7 @@ class Capture(Capturing, Case):
             start = f"public.{self.name} {message['metadata']['postgres.operation']}{message['metadata']['postgres.lsn']}"
             self.assertEqual(message["message_id"].replace("-", ""), hashlib.sha256(start.encode() + row + ending).hexdigest()[:32])
 
-    def test_D07_a_truncate_names_children_before_their_parents(self):
+    def test_a_truncate_names_children_before_their_parents(self):
         self.sql("CREATE TABLE {t}_b (id INT PRIMARY KEY REFERENCES {t}); CREATE TABLE {t}_c (id INT PRIMARY KEY REFERENCES {t}_b)")
         self.sql("ALTER PUBLICATION {t} ADD TABLE {t}_b, {t}_c")
         self.read()
@@ -87,7 +87,7 @@ class Capture(Capturing, Case):
         self.assertEqual([message["metadata"]["postgres.table"].removeprefix(self.name) for message in messages], ["_c", "_b", ""])
         self.assert_increasing(messages)
 
-    def test_D21_old_rows_transactions_and_logical_messages_are_delivered(self):
+    def test_old_rows_transactions_and_logical_messages_are_delivered(self):
         options = {"logical_messages": True, "old_row": True, "transaction_id": True}
         self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL; INSERT INTO {t} VALUES (1, 'a')")
         self.read(**options)
@@ -102,7 +102,7 @@ class Capture(Capturing, Case):
         self.assert_increasing(messages)
         self.assertEqual(self.read(**options), [])
 
-    def test_G02_only_the_added_table_gets_a_snapshot(self):
+    def test_only_the_added_table_gets_a_snapshot(self):
         options = {"consume": "capture_all", "create_publication": True, "publication_tables": [self.name]}
         self.sql("INSERT INTO {t} VALUES (9); CREATE TABLE {t}_b (id INT PRIMARY KEY); INSERT INTO {t}_b VALUES (1), (2), (3)")
         self.read(**options)
@@ -112,7 +112,7 @@ class Capture(Capturing, Case):
         self.assertEqual({row["id"] for row in self.payloads(**options)}, {1, 2, 3, 4, 5})
         self.assertEqual(self.read(**options), [])
 
-    def test_G02_a_table_is_read_unless_the_stream_had_it_from_its_creation(self):
+    def test_a_table_is_read_unless_the_stream_had_it_from_its_creation(self):
         self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} SET TABLES IN SCHEMA {t}; INSERT INTO {t} VALUES (1)")
         self.read(consume="capture_all")
         self.sql("CREATE TABLE {t}.new (id INT PRIMARY KEY)", "INSERT INTO {t}.new VALUES (2)", "ALTER TABLE {t} SET SCHEMA {t}")
@@ -131,7 +131,7 @@ class Capture(Capturing, Case):
             self.assertEqual([row["id"] for row in self.payloads(**options)], ids)
             self.assertEqual("_b; grant SELECT" in self.log, ids == [4], self.log)
 
-    def test_G02_check_connect_names_what_is_left_out(self):
+    def test_check_connect_names_what_is_left_out(self):
         self.assertNotIn("warning", self.findings(create_publication=True, publication_tables=[self.name]))
         self.sql(
             "ALTER TABLE {t} ADD g INT GENERATED ALWAYS AS (id) STORED; CREATE TABLE {t}_keyless (v INT); CREATE TABLE {t}_other ()",
@@ -284,7 +284,7 @@ class Capture(Capturing, Case):
 class Capture18(Capture):
     kind = databases.Postgres18
 
-    def test_D18_the_snapshot_has_the_generated_columns_of_the_stream(self):
+    def test_the_snapshot_has_the_generated_columns_of_the_stream(self):
         self.sql("ALTER TABLE {t} DROP v, ADD g INT GENERATED ALWAYS AS (id * 2) STORED, ADD h INT GENERATED ALWAYS AS (id) VIRTUAL")
         self.sql("ALTER PUBLICATION {t} SET (publish_generated_columns = stored)")
         for key in (1, 2):
@@ -292,7 +292,7 @@ class Capture18(Capture):
             self.assertEqual(self.payloads(consume="capture_all"), [{"id": key, "g": 2 * key}])
         self.assertIn(f"generated columns {self.name}.h;", self.log)
 
-    def test_D22_a_transaction_timeout_does_not_end_a_snapshot(self):
+    def test_a_transaction_timeout_does_not_end_a_snapshot(self):
         source = self.source(url=self.create_user("SUPERUSER"), consume="capture_all")
         self.sql("ALTER USER bob SET transaction_timeout = '1s'; INSERT INTO {t} SELECT generate_series(1, 9000)")
         self.drain(source | {"middlewares": [{"limiter": {"messages_per_second": 3000}}]}, file("out"), batch_size=50)
@@ -303,7 +303,7 @@ class Capture18(Capture):
 class Standby18(Capturing, Case):
     kind = databases.Postgres18
 
-    def test_D19_the_slot_continues_on_a_promoted_standby(self):
+    def test_the_slot_continues_on_a_promoted_standby(self):
         self.sql("SELECT pg_create_physical_replication_slot('standby', true)", "INSERT INTO {t} VALUES (1)")
         standby = databases.standby_of(self.server)
         with open(standby.folder / "private/data/postgresql.auto.conf", "a") as settings:

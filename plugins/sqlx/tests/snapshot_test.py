@@ -113,7 +113,7 @@ class Snapshots:
             for session in sessions:
                 session.result()
 
-    def test_D22_a_killed_snapshot_resumes_with_the_same_ids(self):
+    def test_a_killed_snapshot_resumes_with_the_same_ids(self):
         self.create("", 5000)
         self.interrupt(self.source(""), 900, kills=True)
         self.finish(self.source(""))
@@ -121,7 +121,7 @@ class Snapshots:
         self.assertEqual(self.ids().count(0), 1)
         self.assertEqual(len({metadata["id"] for _, metadata in self.messages()}), 5000)
 
-    def test_G02_a_table_that_is_added_later_gets_its_rows(self):
+    def test_a_table_that_is_added_later_gets_its_rows(self):
         self.create("a", 2)
         self.create("b", 3)
         self.finish(self.source("a"))
@@ -131,7 +131,7 @@ class Snapshots:
         self.finish(self.source("a", "b"))
         self.assertEqual((self.ids("a"), set(self.ids("b"))), ([0, 1], set(range(5))))
 
-    def test_D29_a_run_of_wide_rows_takes_little_memory(self):
+    def test_a_run_of_wide_rows_takes_little_memory(self):
         self.create("a", 1520, f"id INT PRIMARY KEY, v {self.long_text}")
         self.sql("UPDATE {t}a SET v = repeat('x', 1000000) WHERE id >= 1400", "CREATE TABLE {t}b AS SELECT * FROM {t}a ORDER BY id")
         running = self.run_route(self.source("a", "b"), target={"null": {}})
@@ -235,7 +235,7 @@ class Postgres(Snapshots, routes.Case):
         self.sql("ALTER PUBLICATION {t} ADD TABLE {t}" + suffix)
 
     @routes.only_current
-    def test_D22_a_transaction_timeout_does_not_end_a_snapshot(self):
+    def test_a_transaction_timeout_does_not_end_a_snapshot(self):
         self.create("", 5000, "id INT, v INT")
         self.sql("ALTER DATABASE postgres SET transaction_timeout = '2s'")
         self.addCleanup(self.sql, "SET transaction_timeout = 0", "ALTER DATABASE postgres RESET transaction_timeout")

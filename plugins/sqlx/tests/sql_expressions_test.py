@@ -8,7 +8,7 @@ from message_case import Case
 
 
 class Statements(Case):
-    def test_G09_results_are_bound_with_their_types(self):
+    def test_results_are_bound_with_their_types(self):
         path = self.folder / "shop.db"
         database = self.enterContext(contextlib.closing(sqlite3.connect(path)))
         database.execute("CREATE TABLE t (name, twice INTEGER, note, n INTEGER)")

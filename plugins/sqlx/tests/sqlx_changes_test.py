@@ -62,19 +62,19 @@ class Changes:
             "INSERT INTO {t}c VALUES (7, 1)",
         )
 
-    def test_D07_a_key_change_keeps_dependent_rows_and_can_be_repeated(self):
+    def test_a_key_change_keeps_dependent_rows_and_can_be_repeated(self):
         self.create_family()
         changes = [change("insert", "t", {"id": 1}), change("update", "t", {"id": 2}, old_key={"id": 1})]
         self.apply(changes * 2, self.table(key="id"))
         self.assertEqual((self.rows(), self.rows("c")), ([(2, "own")], [(7, 2)]))
 
-    def test_D07_a_key_change_that_arrives_as_delete_and_create(self):
+    def test_a_key_change_that_arrives_as_delete_and_create(self):
         self.create_family()
         events = [event("d", 1, before={"id": 1}, newkey=2), tombstone(1), event("c", 2, after={"id": 2}, oldkey=1)]
         self.apply(events, self.table(format="debezium", on_delete="delete"))
         self.assertEqual((self.rows(), self.rows("c")), ([(2, "own")], [(7, 2)]))
 
-    def test_D07_a_key_that_changes_only_in_case(self):
+    def test_a_key_that_changes_only_in_case(self):
         self.sql("CREATE TABLE {t} (id VARCHAR(9) PRIMARY KEY, note TEXT)", "INSERT INTO {t} VALUES ('a', 'own')")
         self.apply([change("update", "t", {"id": "A"}, old_key={"id": "a"})], self.table(key="id"))
         self.assertEqual(self.rows(), [("A", "own")])
@@ -90,7 +90,7 @@ class Changes:
         self.apply([change("truncate", "t", {}, "mysql"), change("insert", "t", {"id": 1}, "mysql")], self.table(mirror=True))
         self.assertEqual((self.rows(), self.rows("c")), ([(1, None)], [(7, 1)]))
 
-    def test_D20_each_table_has_its_own_key_and_any_name(self):
+    def test_each_table_has_its_own_key_and_any_name(self):
         keys = {"": "id", "-items": "sku", ".v2; it's": "n"}
         changes = []
         for suffix, key in keys.items():
@@ -102,7 +102,7 @@ class Changes:
         self.send(['{"sku":1,"v":3}'], self.table(self.name + "-items", key="sku"))
         self.assertEqual(self.rows("-items"), [(1, 3)])
 
-    def test_D20_a_tombstone_deletes_only_with_on_delete(self):
+    def test_a_tombstone_deletes_only_with_on_delete(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)")
         self.apply([tombstone(1)], self.table(key="id", on_delete="delete"))
         self.assertIn("on_delete: delete", self.errors(self.send_envelopes([tombstone(2)], self.table(key="id")))[0])
@@ -140,7 +140,7 @@ class Changes:
         self.assertIn("another row's value", self.apply([creation], self.table(format="debezium")).text)
         self.assertEqual(self.rows(), [(2, "own")])
 
-    def test_N15_a_partial_row_updates_its_columns(self):
+    def test_a_partial_row_updates_its_columns(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, customer TEXT NOT NULL, total INT)", "INSERT INTO {t} VALUES (1, 'ada', 1)")
         for key, total in (("id", 98), (["id"], 99)):
             running = self.send([json.dumps({"id": 1, "total": total}), '{"id":1}', '{"id":2,"total":1}'], self.table(key=key))
@@ -166,7 +166,7 @@ class Changes:
         self.assertEqual(self.rows(), [(1, 2)])
         self.assertEqual(self.counts(running)["foreign_key_checks_skipped"], 1)
 
-    def test_D17_a_mirror_stops_at_a_refused_change(self):
+    def test_a_mirror_stops_at_a_refused_change(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, e VARCHAR(9) UNIQUE)", "INSERT INTO {t} VALUES (9, 'b')")
         rows = [json.dumps({"id": key, "e": unique}) for key, unique in enumerate("abc")]
         running = self.send(rows, self.table(mirror=True), code=1)
@@ -178,7 +178,7 @@ class Changes:
 
 
 class ServerChanges(Changes):
-    def test_Y01_debezium_bits_are_exact_or_refused(self):
+    def test_debezium_bits_are_exact_or_refused(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, b BIT(16))")
         marks = [{"__debezium.context.connectorName": "mysql"}, {"mqb.types": '{"b":"binary"}'}]
         rows = [{"metadata": mark, "payload": json.dumps({"id": key, "b": "AQI="})} for key, mark in enumerate(marks)]
@@ -190,7 +190,7 @@ class ServerChanges(Changes):
         self.assertIn("byte order", self.apply(rows, self.table(key="id")).text)
         self.assertNotIn("byte order", self.apply(rows, self.table(key="id", on_unknown_encoding="guess")).text)
 
-    def test_D30_rows_with_different_fields_share_statements(self):
+    def test_rows_with_different_fields_share_statements(self):
         names = [f"c{bit}" for bit in range(9)]
         self.sql(f"CREATE TABLE {{t}} (id {self.serial}, n INT, {', '.join(f'{name} INT DEFAULT 7' for name in names)})")
         objects = [{"n": n} | {name: n % 3 or None for bit, name in enumerate(names) if n >> bit & 1} for n in range(512)]
@@ -209,7 +209,7 @@ class PostgreSql(ServerChanges, Case):
     def watch_inserts(self):
         return lambda: self.sql("SELECT count(DISTINCT (xmin::text, cmin::text)) FROM {t}")[0][0]
 
-    def test_Y01_debezium_intervals_are_exact_or_refused(self):
+    def test_debezium_intervals_are_exact_or_refused(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, i INTERVAL)")
         row = {"metadata": {"__debezium.context.connectorName": "postgresql"}, "payload": '{"id":1,"i":1000000}'}
         self.apply([row], self.table(format="debezium", flattened=True, key="id"))
@@ -217,12 +217,12 @@ class PostgreSql(ServerChanges, Case):
         running = self.send_envelopes([row], self.table(key="id", on_unknown_encoding="reject"))
         self.assertEqual(["without a unit" in error for error in self.errors(running)], [True])
 
-    def test_D20_an_upsert_leaves_an_identity_column_alone(self):
+    def test_an_upsert_leaves_an_identity_column_alone(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, n INT GENERATED ALWAYS AS IDENTITY, v INT)")
         self.send(['{"id":1,"n":5,"v":1}', '{"id":1,"n":5,"v":2}'], self.table(key="id"))
         self.assertEqual(self.rows(), [(1, 5, 2)])
 
-    def test_N15_an_invalid_value_names_its_column(self):
+    def test_an_invalid_value_names_its_column(self):
         self.sql("CREATE TABLE {t} (id INT, total NUMERIC, address INET)")
         errors = self.errors(self.send(['{"id":1,"total":"abc"}', '{"id":1,"address":"abc"}'], self.table()))
         self.assertEqual(sorted(('"total"' in error, '"address"' in error) for error in errors), [(False, True), (True, False)])
@@ -378,7 +378,7 @@ class PostgreSql(ServerChanges, Case):
         self.drain(self.capture(split_key_change=True) | {"middlewares": [{"filter": "id < 5"}]}, self.table("m" + self.name, key="id"))
         self.assertEqual(self.sql("TABLE m{t}"), [(1,)])
 
-    def test_D07_changes_that_the_cascade_of_the_mirror_has_applied(self):
+    def test_changes_that_the_cascade_of_the_mirror_has_applied(self):
         for prefix in ("{t}", "m{t}"):
             self.sql(
                 f"CREATE TABLE {prefix} (id INT PRIMARY KEY)",
@@ -409,7 +409,7 @@ class PostgreSql(ServerChanges, Case):
             with contextlib.closing(running):
                 self.assertTrue(running.wait_for("both captures and writes"))
 
-    def test_D17_a_mirror_skips_redelivered_changes(self):
+    def test_a_mirror_skips_redelivered_changes(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, e TEXT UNIQUE)", "CREATE TABLE m{t} (LIKE {t} INCLUDING ALL)")
         self.sql("CREATE TABLE {t}k (n INT)", "ALTER TABLE {t}k REPLICA IDENTITY FULL", "CREATE PUBLICATION {t} FOR TABLE {t}, {t}k")
         self.drain(self.capture(), None)
@@ -424,7 +424,7 @@ class PostgreSql(ServerChanges, Case):
         self.assertEqual(self.counts(running)["changes_already_applied"], 7)
         self.assertRegex(running.text, "warning .*skipping changes")
 
-    def test_D17_a_replay_does_not_undo_later_changes(self):
+    def test_a_replay_does_not_undo_later_changes(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "CREATE TABLE m{t} (id INT PRIMARY KEY)", "CREATE PUBLICATION {t} FOR TABLE {t}")
         self.drain(self.capture(), None)
         self.sql("INSERT INTO {t} VALUES (1)", "DELETE FROM {t}")
@@ -436,7 +436,7 @@ class PostgreSql(ServerChanges, Case):
         self.assertIn("has later changes", replay.stdout + replay.stderr)
         self.assertEqual((self.sql("TABLE m{t}"), len(self.errors(running))), ([], 1))
 
-    def test_D17_check_warns_of_a_filter_on_captured_rows(self):
+    def test_check_warns_of_a_filter_on_captured_rows(self):
         for expression, warns in (("total > 100", True), ("meta['postgres.operation'] == 'delete' || total > 100", False)):
             done = self.check(self.capture() | {"middlewares": [{"filter": expression}]}, self.table(key="id"))
             self.assertEqual((done.returncode, "only the key" in done.stderr), (0, warns), done.stderr)
@@ -491,7 +491,7 @@ class FromKafka(Case):
     def keys(self):
         return [key for (key,) in self.database.sql("SELECT id FROM t ORDER BY 1")]
 
-    def test_D17_a_mirror_skips_only_what_it_has_applied(self):
+    def test_a_mirror_skips_only_what_it_has_applied(self):
         for operation, key in (("c", 1), ("d", 1), ("c", 2)):
             self.produce(0, operation, key, "a")
         self.produce(1, "c", 3, "b", "8")

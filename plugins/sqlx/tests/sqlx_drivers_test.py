@@ -58,7 +58,7 @@ class Tables:
         self.append([json.dumps(row)])
         self.until(lambda: self.sql(f"SELECT 1 FROM {{t}} WHERE id = {row['id']}"))
 
-    def test_N15_a_drain_reads_a_plain_table_or_view_once(self):
+    def test_a_drain_reads_a_plain_table_or_view_once(self):
         self.sql("CREATE TABLE {t} (k INT NOT NULL, id INT NOT NULL, PRIMARY KEY (k, id))", "CREATE VIEW {t}_v AS SELECT k AS id FROM {t}")
         self.insert(f"{n % 2}, {n}" for n in range(2500))
         done = self.bridge("copy", f"{self.server.url()}?table={self.name}", "d.csv", "--drain")
@@ -68,7 +68,7 @@ class Tables:
         self.assertEqual(running.end(), 0, running.text)
         self.assertCountEqual(self.lines(), ['{"id":0}', '{"id":1}'] * 1250)
 
-    def test_D11_a_column_is_used_as_soon_as_it_is_added(self):
+    def test_a_column_is_used_as_soon_as_it_is_added(self):
         self.sql("CREATE TABLE {t} (id INT)")
         self.host(r=route(self.append([]), self.table(columns="auto"), reconnect_interval_ms=50))
         self.write_row(id=1, v=1)
@@ -79,7 +79,7 @@ class Tables:
 
 
 class PostgresTables(Tables):
-    def test_D11_a_row_after_alter_table_is_stored_in_full(self):
+    def test_a_row_after_alter_table_is_stored_in_full(self):
         query = "INSERT INTO {table} VALUES (${payload:id}, ${payload:at}, ${payload:n}, ${payload:b})"
         ways = (({"columns": "auto"}, "XHg0MQ=="), ({"columns": "auto", "bulk_copy": True}, "XHg0MQ=="), ({"insert_query": query}, r"\x41"))
         for options, encoded in ways:
@@ -95,7 +95,7 @@ class PostgresTables(Tables):
             self.assertEqual(self.sql("SELECT encode(b, 'hex') FROM {t} WHERE id = 3"), [("5c783431",)])
             self.stop(running)
 
-    def test_D12_the_defaults_of_the_server_change_no_value(self):
+    def test_the_defaults_of_the_server_change_no_value(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, i INTERVAL, x XML, a TEXT[], f FLOAT8, at TIMESTAMPTZ, b BYTEA)")
         row = {"id": 1, "i": "-1 days -02:00:00", "x": "text", "a": "{NULL}", "f": 0.1 + 0.2, "at": "2026-03-04 01:00:00+00", "b": "AP8="}
         self.send([json.dumps(row)], self.table(columns="auto"))
@@ -115,7 +115,7 @@ class PostgresTables(Tables):
             self.insert([row])
             self.assertEqual("JSON null" in self.drain(self.cursor(), None).text, warns)
 
-    def test_D13_domains_are_written_as_their_base_type(self):
+    def test_domains_are_written_as_their_base_type(self):
         self.sql("CREATE DOMAIN {t}_1 AS bytea", "CREATE DOMAIN {t}_2 AS {t}_1", "CREATE TABLE {t} (a {t}_1, b {t}_2)")
         for copies in (False, True):
             self.send([json.dumps({"a": text, "b": text}) for text in ("AP8=", "XHg0MQ==")], self.table(columns="auto", bulk_copy=copies))
@@ -128,7 +128,7 @@ class PostgreSql(PostgresTables, Case):
     def setUpClass(cls):
         cls.server = cls.enterClassContext(databases.Postgres(POSTGRES_SETTINGS))
 
-    def test_D29_a_run_of_wide_rows_takes_bounded_memory(self):
+    def test_a_run_of_wide_rows_takes_bounded_memory(self):
         self.sql(
             "CREATE TABLE {t} (id INT PRIMARY KEY, v TEXT COMPRESSION lz4)",
             "INSERT INTO {t} SELECT n, repeat('x', CASE WHEN n > 1400 THEN 1000000 ELSE 1 END) FROM generate_series(1, 1550) n",
@@ -142,11 +142,11 @@ class PostgreSql(PostgresTables, Case):
             if not is_sanitized:
                 self.assertLess(int(peak[1]), 150 << 10)
 
-    def test_D29_a_page_that_is_cut_short_keeps_all_ties(self):
+    def test_a_page_that_is_cut_short_keeps_all_ties(self):
         self.sql("CREATE TABLE {t} AS SELECT n / 2 AS id, round(n / 6, n % 3) AS tie, repeat('x', 1000000) FROM generate_series(0, 13) n")
         self.assertEqual(self.ids(self.cursor("tie")), [n // 2 for n in range(14)])
 
-    def test_N15_reading_once_continues_after_a_lost_connection(self):
+    def test_reading_once_continues_after_a_lost_connection(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} SELECT generate_series(1, 3000)")
         source = self.table(read_once=True) | {"middlewares": [{"limiter": {"messages_per_second": 2000}}]}
         running = self.host(r=route(source, file("out"), batch_size=50))
@@ -231,7 +231,7 @@ class PgBouncer(PostgresTables, Case):
                 cursor.execute("COMMIT")
             return states
 
-    def test_D15_each_route_writes_to_its_own_table(self):
+    def test_each_route_writes_to_its_own_table(self):
         tables = {f"{self.name}_{n}": list(range(1000 * n, 1000 * n + 200)) for n in range(3)}
         routes = {}
         for number, (name, ids) in enumerate(tables.items()):
@@ -243,7 +243,7 @@ class PgBouncer(PostgresTables, Case):
         self.assertEqual({name: [n for (n,) in self.sql(f"SELECT id FROM {name} ORDER BY 1")] for name in tables}, tables)
         self.assertEqual(self.session_states(), self.states)
 
-    def test_D15_inputs_lookups_and_stores_leave_nothing_in_the_pool(self):
+    def test_inputs_lookups_and_stores_leave_nothing_in_the_pool(self):
         source, target = self.prepare()
         deduplication = {
             "deduplication": {"store": f"{self.server.url()}/{self.name}_seen", "key": "${message:payload}", "ttl_seconds": 600}
@@ -258,7 +258,7 @@ class PgBouncer(PostgresTables, Case):
         self.assertEqual(self.received(source), numbers(50))
         self.assertEqual(self.session_states(), self.states)
 
-    def test_D15_a_timeout_ends_only_the_transaction_of_the_route(self):
+    def test_a_timeout_ends_only_the_transaction_of_the_route(self):
         self.sql("CREATE TABLE {t} (id INT)")
         with contextlib.closing(self.server.session()) as other:
             other.cursor().execute(f"BEGIN; LOCK {self.name} IN SHARE MODE")
@@ -267,7 +267,7 @@ class PgBouncer(PostgresTables, Case):
             other.cursor().execute("COMMIT")
         self.assertEqual((running.end(), self.sql("SELECT * FROM {t}")), (0, [(1,)]))
 
-    def test_D15_a_capture_names_the_pooler(self):
+    def test_a_capture_names_the_pooler(self):
         for pooler in (self.server, self.enterContext(Pooler(self.postgres, "ignore_startup_parameters = replication"))):
             source = {"postgres_cdc": {"url": pooler.url(), "publication": self.name, "create_publication": True}}
             self.addCleanup(self.sql, "DROP PUBLICATION IF EXISTS {t}")
@@ -292,7 +292,7 @@ class MariaDb(Tables, Case):
             finally:
                 session.cursor().execute("SET " + ", ".join(f"GLOBAL {name} = DEFAULT" for name in settings))
 
-    def test_D12_the_defaults_of_the_server_change_no_value(self):
+    def test_the_defaults_of_the_server_change_no_value(self):
         self.sql("CREATE TABLE {t} (id INT AUTO_INCREMENT PRIMARY KEY, v CHAR(9))")
         rows = [{"id": 0, "v": "unknown"}, {"id": 1, "v": ""}]
         with self.server_defaults(sql_select_limit=1, sql_safe_updates=1, completion_type=2):
@@ -306,7 +306,7 @@ class MariaDb(Tables, Case):
         self.send(["7", "8"], self.table(insert_query='INSERT INTO {table} ("id", "v") VALUES (0, ${message:payload})'))
         self.assertEqual(self.sql("SELECT * FROM {t}"), [(1, 7), (2, 8)])
 
-    def test_D14_floats_bits_and_invisible_columns_are_read(self):
+    def test_floats_bits_and_invisible_columns_are_read(self):
         self.sql(
             "CREATE TABLE {t} (id INT AUTO_INCREMENT PRIMARY KEY INVISIBLE, f FLOAT, b BIT(1), n BIT(10), d DOUBLE, t TIME(1))",
             "INSERT INTO {t} VALUES (1234567, 1, 1023, 0.30000000000000004, '-00:00:00.1'), (52.520008, 0, 5, -1e300, '838:59:59')",
@@ -320,7 +320,7 @@ class MariaDb(Tables, Case):
         for source in (self.cursor(bits="number"), self.table(bits="number"), self.table(bits="number", delete_after_read=True)):
             self.assertEqual(self.read(source), expected)
 
-    def test_D14_a_vector_and_the_columns_after_it_are_read(self):
+    def test_a_vector_and_the_columns_after_it_are_read(self):
         if not self.sql("SELECT version()")[0][0].startswith("9."):
             self.skipTest("does not apply: this server has no VECTOR type")
         self.sql("CREATE TABLE {t} (v VECTOR(2), id INT PRIMARY KEY)")
@@ -340,7 +340,7 @@ class MariaDb(Tables, Case):
         self.assertEqual(ids[:2], ["8f1e47a1-9a63-7ace-94ff-084e085f421a", "970d5796-ef3f-1862-7007-b970f68d8a18"])
         self.assertEqual(ids[2:], ["86827323-fe98-34e0-1692-7bdd7c241cf7", "8aea61ff-a59d-6a07-ae33-b070d4d13a2c"])
 
-    def test_D16_pages_follow_the_order_of_each_type_of_key(self):
+    def test_pages_follow_the_order_of_each_type_of_key(self):
         keys = {
             "ENUM('web','it''s','1','😀','app')": ["'web'", "'it''s'", "'1'", "'😀'", "'app'"],
             "SET('z','a')": ["0", "'z'", "'a'", "'z,a'"],
@@ -361,7 +361,7 @@ class MariaDb(Tables, Case):
         done = self.check({"static": "x"}, self.table(url=url, lookup_query="SELECT ${payload:n}"), "--connect")
         return done.stdout + done.stderr if done.returncode else "connected"
 
-    def test_D23_the_tls_modes_are_those_of_mysql(self):
+    def test_the_tls_modes_are_those_of_mysql(self):
         """The certificate is not for the address 127.0.0.1."""
         outcomes = {
             "?ssl-mode=VERIFY_CA&ssl-ca=DIR/ca.pem": "^connected",
@@ -381,13 +381,13 @@ class MariaDb(Tables, Case):
         target = self.table(url=f"{self.server.url()}?ssl-ca={self.server.folder}/stranger.pem", columns="auto")
         self.assertIn("ssl-ca has no effect", self.send(['{"id":1}'], target).text)
 
-    def test_D12_an_insert_query_warns_of_a_zero_that_may_be_renumbered(self):
+    def test_an_insert_query_warns_of_a_zero_that_may_be_renumbered(self):
         self.sql("CREATE TABLE {t} (id INT AUTO_INCREMENT PRIMARY KEY, paid INT)")
         for column in ("id", "paid"):
             running = self.send(['{"n":0}'], self.table(insert_query=f"INSERT INTO {{table}} ({column}) VALUES (${{payload:n}})"))
             self.assertEqual("AUTO_INCREMENT" in running.text, column == "id")
 
-    def test_D23_required_tls_sends_no_login_to_a_server_without_it(self):
+    def test_required_tls_sends_no_login_to_a_server_without_it(self):
         with databases.MariaDb("--skip-ssl --general-log --log-output=TABLE") as plain:
             for parameters in ("?ssl-mode=required", "?ssl-mode=verify_ca&ssl-ca=DIR/ca.pem"):
                 self.assertIn("does not support TLS", self.connect(parameters, plain))
@@ -397,7 +397,7 @@ class MariaDb(Tables, Case):
 
 class MySql(MariaDb):
     kind, modes = databases.MySql, ""
-    test_D23_required_tls_sends_no_login_to_a_server_without_it = None
+    test_required_tls_sends_no_login_to_a_server_without_it = None
 
 
 class Sqlite(Tables, Case):
@@ -405,14 +405,14 @@ class Sqlite(Tables, Case):
     def setUpClass(cls):
         cls.server = cls.enterClassContext(databases.Sqlite())
 
-    def test_D16_a_null_in_the_primary_key_skips_no_row(self):
+    def test_a_null_in_the_primary_key_skips_no_row(self):
         self.sql("CREATE TABLE {t} (k TEXT, id INT, ts INT, PRIMARY KEY (k, id))")
         self.insert(f"{n % 2 or 'NULL'}, {n}, 7" for n in range(100))
         self.assertEqual(self.ids(self.cursor("ts")), list(range(100)))
 
 
 class Redaction(Case):
-    def test_X12_a_user_name_stays_in_errors_and_a_password_does_not(self):
+    def test_a_user_name_stays_in_errors_and_a_password_does_not(self):
         server = self.enterContext(databases.Postgres())
         for login, shown in ("capture", "capture"), ("capture:capture", "***"):
             source = {"postgres": {"url": f"postgres://{login}@127.0.0.1:{server.port}/postgres", "table": "t", "read_once": True}}

@@ -80,11 +80,11 @@ class Options(Case):
             (SOURCE, table(table="${payload:t}", columns="auto")),
         )
 
-    def test_Q08_a_cursor_without_a_position_gets_a_hint(self):
+    def test_a_cursor_without_a_position_gets_a_hint(self):
         rows = [(table(cursor_column="id"), "resume: true"), (table(cursor_column="id", resume=True), {"cursor_id": "r"})]
         self.assert_defaults("input", rows, edition=1)
 
-    def test_Q01_one_slot_cannot_serve_two_publications(self):
+    def test_one_slot_cannot_serve_two_publications(self):
         routes = {name: {"input": postgres_cdc(publication=name), "output": None} for name in "ab"}
         self.assert_check(self.write("two.json", json.dumps(routes)), "mq_bridge_slot")
 
@@ -101,16 +101,16 @@ class OnServer:
     def cursor(self, **options):
         return self.server.table(self.name, cursor_column="id", single_writer=True, **options)
 
-    def test_Q08_a_cursor_saves_its_position(self):
+    def test_a_cursor_saves_its_position(self):
         self.assert_reads_all_once(self.cursor(), self.insert)
 
-    def test_Q08_a_capture_needs_only_its_tables(self):
+    def test_a_capture_needs_only_its_tables(self):
         self.assert_reads_all_once(self.capture(), self.insert)
 
-    def test_Q08_a_capture_takes_the_snapshot_that_it_omitted(self):
+    def test_a_capture_takes_the_snapshot_that_it_omitted(self):
         self.assert_takes_omitted_snapshot(self.capture, self.insert)
 
-    def test_Q08_a_requested_snapshot_counts_only_for_its_table(self):
+    def test_a_requested_snapshot_counts_only_for_its_table(self):
         row, other = self.insert(1), self.name + "_other"
         self.server.sql(f"CREATE TABLE {other} (n INT PRIMARY KEY)", f"INSERT INTO {other} VALUES (7)")
         running = self.start("run", self.route_file(self.capture(tables=[self.name, other], start="latest")), "--state-dir", "state")

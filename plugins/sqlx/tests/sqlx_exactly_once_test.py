@@ -178,7 +178,7 @@ class Stamps:
         self.sql("DELETE FROM {t}", "INSERT INTO {t} SELECT * FROM {t}d")
         self.sql("DELETE FROM mqb_exactly_once", "INSERT INTO mqb_exactly_once SELECT * FROM {t}s")
 
-    def test_X01_a_loss_that_cannot_be_read_again_stops_the_route_until_it_is_accepted(self):
+    def test_a_loss_that_cannot_be_read_again_stops_the_route_until_it_is_accepted(self):
         self.load(records(1))
         self.back_up()
         self.load(records(2))
@@ -196,7 +196,7 @@ class Stamps:
         self.assertIn("reading these messages again", self.load([], accept_loss_until=accepted).text)
         self.assertEqual(self.values(), [1, 3])
 
-    def test_X01_going_back_repeats_no_dead_letter_and_a_filtered_tail_is_no_gap(self):
+    def test_going_back_repeats_no_dead_letter_and_a_filtered_tail_is_no_gap(self):
         small = {"filter": "n < 9"}
         self.load(records(1), small)
         self.back_up()
@@ -207,7 +207,7 @@ class Stamps:
         self.assertIn("reading these messages again", running.text)
         self.assertEqual((self.values(), len(self.errors(running))), ([1, 2], 2))
 
-    def test_X01_a_target_without_positions_is_written_again_only_if_it_is_empty_or_on_request(self):
+    def test_a_target_without_positions_is_written_again_only_if_it_is_empty_or_on_request(self):
         def resume(objects, code=0, **options):
             definition = self.definition(objects, **options)
             definition["input"]["file"] |= {"mode": "group_subscribe", "group_id": "g"}
@@ -437,7 +437,7 @@ class Sqlite(Stamps, DeferredKeys, Case):
         self.load(records(1), query="INSERT INTO {t} SELECT ${payload:n}, synchronous FROM pragma_synchronous")
         self.assertEqual(self.values(), [3])
 
-    def test_X01_a_loss_during_a_drain_is_repaired_before_it_ends(self):
+    def test_a_loss_during_a_drain_is_repaired_before_it_ends(self):
         """The trigger restores the backup once, when a commit has stored the positions of the message 1."""
         self.load(records(0))
         self.back_up()

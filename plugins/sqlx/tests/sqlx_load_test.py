@@ -31,7 +31,7 @@ class Loads:
         self.assertIn(reason, self.drain(source, target, code=1, batch_size=1, send_window=1).text)
         self.assertEqual(self.stored(), [1])
 
-    def test_p08_statements_run_before_the_first_write(self):
+    def test_statements_run_before_the_first_write(self):
         self.name += "_new"
         statements = ["SELECT 1", f"CREATE TABLE IF NOT EXISTS {self.name} (id INTEGER NOT NULL)"]
         query = f"INSERT INTO {self.name} (id) VALUES (${{payload:id}})"
@@ -39,7 +39,7 @@ class Loads:
             self.drain(self.rows(number), self.server.table(self.name, init_statements=statements, insert_query=query))
         self.assertEqual(self.stored(), [2, 3])
 
-    def test_p08_a_refused_statement_is_named(self):
+    def test_a_refused_statement_is_named(self):
         self.assert_unchanged(self.rows(2), self.target("append", init_statements=["SELECT 1", "CREATE TABEL t"]), "init_statements[1]")
 
     def test_a_complete_run_commits(self):
@@ -95,7 +95,7 @@ class Loads:
 class PostgreSql(Loads, Case):
     kind = databases.Postgres
 
-    def test_p08_a_function_that_another_host_creates_at_the_same_time_is_replaced(self):
+    def test_a_function_that_another_host_creates_at_the_same_time_is_replaced(self):
         statement = f"CREATE OR REPLACE FUNCTION {self.name}() RETURNS int LANGUAGE sql AS 'SELECT 1'"
         with contextlib.closing(self.server.session()) as other:
             other.cursor().execute(f"BEGIN; {statement}")
@@ -104,7 +104,7 @@ class PostgreSql(Loads, Case):
             other.cursor().execute("COMMIT")
         self.assertEqual((running.end(), self.stored()), (0, [1, 2]), running.text)
 
-    def test_p08_an_error_within_a_transaction_is_named(self):
+    def test_an_error_within_a_transaction_is_named(self):
         statement = f"BEGIN; CREATE OR REPLACE VIEW {self.name}_v AS SELECT 1; CREATE TABLE {self.name} (id INT); COMMIT"
         self.assert_unchanged(self.rows(2), self.target("append", init_statements=[statement]), "already exists")
 
@@ -164,7 +164,7 @@ class Sqlite(Loads, Case):
         target = self.server.table(self.name, load_mode="replace", insert_query=f"UPDATE {self.name} SET id = ${{payload:id}}")
         self.assert_unchanged(self.rows(2), target, "no row has reached")
 
-    def test_p08_check_warns_of_a_queue_table_for_other_columns(self):
+    def test_check_warns_of_a_queue_table_for_other_columns(self):
         for column, warns in (("name", True), ("payload", False)):
             target = self.server.table("t", auto_create_table=True, insert_query=f"INSERT INTO t ({column}) VALUES (${{payload:id}})")
             self.assertEqual("init_statements" in self.check(self.rows(2), target).stderr, warns)

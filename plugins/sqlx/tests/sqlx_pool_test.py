@@ -15,7 +15,7 @@ GROWTH = "beyond pool_size"
 
 
 class Options(Case):
-    def test_O05_outputs_share_connections_unless_they_need_their_session(self) -> None:
+    def test_outputs_share_connections_unless_they_need_their_session(self) -> None:
         def table(**options: object) -> Config:
             return {"sqlx": {"url": "postgres://127.0.0.1:1/d", "table": "t"} | options}
 
@@ -87,7 +87,7 @@ class PostgreSql(Case):
             self.until(lambda: self.running.wait_a_moment() and len(self.sessions(self.is_blocked)) == len(routes))
             yield
 
-    def test_O05_a_hundred_routes_need_ten_connections(self) -> None:
+    def test_a_hundred_routes_need_ten_connections(self) -> None:
         self.server.sql(self.connection_limit)
         self.feed(range(100))
         running = self.run_routes([self.name] * 100)
@@ -96,7 +96,7 @@ class PostgreSql(Case):
         if GROWTH not in running.text:  # a busy machine can stall the server
             self.assertNotRegex(running.text, "too many connections|max_user_connections")
 
-    def test_O05_ten_blocked_routes_do_not_block_another(self) -> None:
+    def test_ten_blocked_routes_do_not_block_another(self) -> None:
         self.run_routes([self.other] * 10 + [self.name])
         self.feed(range(10))
         self.until_rows(self.other, 10)
@@ -106,7 +106,7 @@ class PostgreSql(Case):
         self.until_rows(self.other, 20)
         self.until(lambda: len(self.sessions()) <= 10)
 
-    def test_O05_routes_that_wait_for_the_pool_stop_without_loss(self) -> None:
+    def test_routes_that_wait_for_the_pool_stop_without_loss(self) -> None:
         self.feed(range(20), id=100)
         running = self.run_routes([self.other] * 20, shutdown_timeout="100ms", pool_size=1)
         self.until_rows(self.other, 20)
@@ -118,7 +118,7 @@ class PostgreSql(Case):
         self.run_routes([self.other] * 20, pool_size=1)
         self.until(lambda: self.server.sql(f"SELECT count(DISTINCT id) FROM {self.other}") == [(21,)])
 
-    def test_O05_a_refused_row_affects_no_other_route(self) -> None:
+    def test_a_refused_row_affects_no_other_route(self) -> None:
         self.feed([0, 1], id=-1)
         self.feed(range(4))
         running = self.run_routes([self.name] * 4, pool_size=1)
@@ -126,7 +126,7 @@ class PostgreSql(Case):
         self.stop(running)
         self.assertEqual(len(self.dead_letters(running)), 2)
 
-    def test_O05_every_session_forgets_the_types_of_an_altered_table(self) -> None:
+    def test_every_session_forgets_the_types_of_an_altered_table(self) -> None:
         self.run_routes([self.other] * 3 + [self.name], pool_size=3)
         self.feed(range(4), ratio=0.5)
         self.until_rows(self.other, 3)
@@ -139,7 +139,7 @@ class PostgreSql(Case):
         self.until_rows(self.other, 7)
         self.assertEqual(self.server.sql(f"SELECT min(ratio) FROM {self.other}"), [(0.123456789012,)])
 
-    def test_O05_a_new_session_uses_a_rotated_password(self) -> None:
+    def test_a_new_session_uses_a_rotated_password(self) -> None:
         self.feed(range(3))
         running = self.run_routes([self.name] * 3, pool_size=1)
         self.until(lambda: all(self.status(running, f"r{n}").get("delivered") for n in range(3)))
@@ -152,7 +152,7 @@ class PostgreSql(Case):
         self.until_rows(self.name, 6)
         self.stop(running)
 
-    def test_O03_rows_that_exceed_the_budget_pass_in_order(self) -> None:
+    def test_rows_that_exceed_the_budget_pass_in_order(self) -> None:
         table = self.name + "_large"
         self.server.sql(f"CREATE TABLE {table} (id INT PRIMARY KEY, a TEXT, b TEXT, c TEXT)")
         rows = [{"id": n} | dict.fromkeys("abc", "x" * (60_000 if n % 7 == 0 else 5000)) for n in range(50)]

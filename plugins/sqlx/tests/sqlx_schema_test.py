@@ -52,7 +52,7 @@ class Tables:
         for pattern in patterns:
             self.assertRegex("\n".join(errors), pattern)
 
-    def test_N15_records_create_and_extend_a_table(self):
+    def test_records_create_and_extend_a_table(self):
         rows = [{"id": 1, "n": 7, "late": None}, {"id": 2, "n": 1.25, "late": "007", "ok": True}, {"id": 1, "n": 2**53 + 1}]
         running = self.write_rows(rows, auto_create_table=True, key="id")
         self.assert_rejected(running)
@@ -131,13 +131,13 @@ class Tables:
         self.assertEqual((self.rows(suffix="_p"), self.rows(suffix="_c")), ([(8, 0)], [(1, None), (3, 8)]))
         self.assertIn("needs that foreign key", self.apply([child(1, None)], code=1, mirror=True).text)
 
-    def test_D13_json_null_differs_from_null(self):
+    def test_json_null_differs_from_null(self):
         messages = [change({"id": key, "doc": None}, {"id": "integer", "doc": "jsonb"}) for key in (1, 2)]
         messages[0]["metadata"]["cdc.json_nulls"] = '["doc"]'
         self.apply(messages)
         self.assertEqual(self.rows("id, doc IS NULL"), [(1, False), (2, True)])
 
-    def test_N07_date_order_reads_other_dates(self):
+    def test_date_order_reads_other_dates(self):
         self.create("id INT, born DATE")
         rows = [{"id": key, "born": text} for key, text in enumerate(["03.04.2026", "3/4/26", "2026-04-03", "04/13/2026"])]
         self.assert_rejected(self.write_rows(rows, date_order="dmy"), '"born".*date_order')
@@ -147,18 +147,18 @@ class Tables:
 class Servers(Tables):
     datetime = "DATETIME"
 
-    def test_N07_an_ambiguous_date_gives_a_warning(self):
+    def test_an_ambiguous_date_gives_a_warning(self):
         self.create("id INT, born DATE")
         self.assertNotIn("date_order", self.write_rows([{"id": 1, "born": "2026-04-03"}]).text)
         self.assertRegex(self.write_rows([{"id": 2, "born": "03.04.26"}]).text, '"born".*set date_order')
 
-    def test_D13_an_offset_is_converted_to_utc(self):
+    def test_an_offset_is_converted_to_utc(self):
         self.create(f"id INT, at {self.datetime}")
         texts = ["2026-01-01T12:00:00+02:00", "2026-01-01 15:45+0545", "2025-12-31 23:00:00-11", "2026-01-01T10:00:00Z"]
         self.write_rows([{"id": 1, "at": text} for text in texts])
         self.assertEqual(self.texts("at"), ["2026-01-01 10:00:00"] * 4)
 
-    def test_D13_N15_an_integer_column_takes_only_whole_numbers(self):
+    def test_an_integer_column_takes_only_whole_numbers(self):
         self.create("n BIGINT")
         running = self.write_rows([f'{{"n":{text}}}' for text in ("3.0", "4e2", "9007199254740993.0", "1.5", '"abc"', "1e19")])
         self.assertEqual(self.rows(), [(3,), (400,), (2**53 + 1,)])
@@ -247,7 +247,7 @@ class PostgreSql(Servers, Case):
     def test_migration_to_another_kind_of_type_gives_a_warning(self):
         self.assertIn("is boolean, but integer in the source", self.migrate(("boolean", True), ("integer", 1)).text)
 
-    def test_D13_domains_are_read_as_their_base_types(self):
+    def test_domains_are_read_as_their_base_types(self):
         self.server.sql("CREATE DOMAIN image AS bytea", "CREATE DOMAIN icon AS image", "CREATE DOMAIN timezone_name AS text")
         self.create("a image, b icon, z timezone_name, list bytea[]")
         self.write_rows([{"a": "XHg0MQ==", "b": "AP8=", "z": "", "list": ["AP8="]}])
@@ -355,7 +355,7 @@ class MariaDb(Servers, Case):
         self.migrate(("timestamp(3)", "2026-01-02 03:04:05.678"), dialect="mysql")
         self.assertEqual(self.texts("v"), ["2026-01-02 03:04:05.678000"])
 
-    def test_D14_bits_take_booleans_numbers_and_base64(self):
+    def test_bits_take_booleans_numbers_and_base64(self):
         self.create("id INT, b BIT(1)")
         running = self.write_rows([{"id": key, "b": bit} for key, bit in enumerate([True, 1, "AQ==", "1", False, 2])])
         self.assertEqual(self.texts("b + 0"), ["1", "1", "1", "1", "0"])

@@ -84,7 +84,7 @@ class Tables:
     def insert_source(self, key):
         self.server.sql(f"INSERT INTO {self.name} VALUES ({key}, {', '.join(row[1] for row in self.sources)})")
 
-    def test_Y01_a_created_table_has_the_types_of_the_message(self):
+    def test_a_created_table_has_the_types_of_the_message(self):
         types, row = ({f"c{n}": case[part] for n, case in enumerate(TARGETS)} for part in (0, 1))
         self.assertEqual(self.write_typed((types, row), auto_create_table=True), [])
         self.assertEqual(list(self.columns(self.name).values()), [case[2].split("|")[self.index] for case in TARGETS])
@@ -103,7 +103,7 @@ class Tables:
         self.assertIn("has no offset", error)
         self.assertEqual(len(self.texts(self.name)), 1)
 
-    def test_Y01_nested_values_have_the_forms_of_their_types(self):
+    def test_nested_values_have_the_forms_of_their_types(self):
         types = {"id": "int32", "h": {"n": ["int32"], "b": "boolean", "s": "string"}}
         values = {"n": ["1", " 007", ""], "b": "0", "s": "1"}, "", {"n": ["1.5"]}
         (error,) = self.write_typed(*((types, {"id": n, "h": value}) for n, value in enumerate(values)), auto_create_table=True)
@@ -111,7 +111,7 @@ class Tables:
         (_, full), (_, blank) = self.texts(self.name)
         self.assertEqual((json.loads(full), blank), ({"n": [1, 7, None], "b": False, "s": "1"}, "None"))
 
-    def test_Y01_a_field_that_is_never_set_gets_its_column(self):
+    def test_a_field_that_is_never_set_gets_its_column(self):
         types = {"id": "int32", "unset": "date", "unlisted": "date"}
         self.assertEqual(self.write_typed((types, {"id": 1}), auto_create_table=True, fields=["id", "unset"]), [])
         self.assertEqual(list(self.columns(self.name).items())[1:], [("unset", "date")])
@@ -139,7 +139,7 @@ class Servers(Tables):
         for error, pattern in zip(errors, patterns, strict=True):
             self.assertRegex(error, pattern)
 
-    def test_Y01_refusals_of_the_server_and_of_decoding_name_both_types(self):
+    def test_refusals_of_the_server_and_of_decoding_name_both_types(self):
         self.server.sql(f"CREATE TABLE {self.name} (d DATE)")
         cases = [("int64", 1704164645123), ("string", "soon"), ("timestamp", LOCAL), ("timestamp", 240102), ("timestamp as ms", True)]
         errors = self.write_typed(*(({"d": kind}, {"d": value}) for kind, value in cases))
@@ -159,7 +159,7 @@ class Servers(Tables):
         types = [json.loads(json.loads(line)["metadata"]["mqb.types"]) for line in self.lines("out")]
         self.assertEqual(types[:3], [expected, expected, expected | {"late": "date"}])
 
-    def test_Y01_edition_2_copies_a_table_with_its_types(self):
+    def test_edition_2_copies_a_table_with_its_types(self):
         self.create_source()
         copy = self.name + "_copy"
         self.run_edition_2(input=self.server.table(self.name, read_once=True), output=self.server.table(copy, create=True))

@@ -55,7 +55,7 @@ class Command(Mirror):
         super().setUp()
         del self.settings["admin"]
 
-    def test_X02_an_isolated_route_shows_a_difference_until_it_is_repaired(self):
+    def test_an_isolated_route_shows_a_difference_until_it_is_repaired(self):
         self.define(isolate=True)
         self.command(0, "run", "--drain")
         running = self.start("run", "routes.json")
@@ -71,7 +71,7 @@ class Command(Mirror):
         self.until_table_is("in_step")
         self.stop(running)
 
-    def test_X02_a_stopped_route_is_repaired_through_its_steps(self):
+    def test_a_stopped_route_is_repaired_through_its_steps(self):
         self.define(steps=[{"filter": "id > 7"}, {"transform": "{id: id, twice: n * 2}"}, {"limiter": {"messages_per_second": 1000}}])
         self.command(0, "run", "--drain")
         self.command(0, "verify", "--table", self.source)
@@ -102,7 +102,7 @@ class Command(Mirror):
             explanation = self.command(0, "explain", "--resolved").stdout
             self.assertEqual('"repair": true' in explanation, is_default, explanation)
 
-    def test_X02_a_repair_says_what_it_waits_for_and_can_be_interrupted(self):
+    def test_a_repair_says_what_it_waits_for_and_can_be_interrupted(self):
         self.define()
         ledger = self.drained_ledger()
         self.assertGreater(ledger["received"], 10)
@@ -119,12 +119,12 @@ class Command(Mirror):
         self.command(0, "verify", "--repair")
         self.assertEqual(self.server.sql(f"SELECT count(*) FROM {self.copy}"), [(10,)])
 
-    def test_X02_another_branch_gets_no_markers(self):
+    def test_another_branch_gets_no_markers(self):
         self.define(output={"fanout": [self.mirror, file("out")]})
         ledger = self.drained_ledger()
         self.assert_delivered(ledger, 10)
 
-    def test_X02_a_step_that_cannot_repeat_rows_prevents_automatic_repairs(self):
+    def test_a_step_that_cannot_repeat_rows_prevents_automatic_repairs(self):
         self.mirror["sqlx"]["repair"] = True
         join = {"weak_join": {"group_by": "a", "expected_count": 2, "timeout": "1s"}}
         for step, is_repeatable in (
@@ -140,7 +140,7 @@ class Command(Mirror):
         self.define(steps=[join])
         self.assertIn("would count twice", self.command(2, "check").stderr)
 
-    def test_X02_what_cannot_be_compared_is_named(self):
+    def test_what_cannot_be_compared_is_named(self):
         self.define()
         self.assertIn("run the route first", self.command(1, "verify").stderr)
         self.command(0, "run", "--drain")
@@ -160,7 +160,7 @@ class Command(Mirror):
 
 
 class Metrics(Mirror):
-    def test_X02_a_doubt_is_exported_and_its_reason_needs_the_token(self):
+    def test_a_doubt_is_exported_and_its_reason_needs_the_token(self):
         self.define()
         self.command(0, "run", "--drain")
         self.server.sql(f"DELETE FROM {self.copy} WHERE id = 1")

@@ -62,7 +62,7 @@ class Common:
     def saved_state(self):
         return {path: path.read_bytes() for path in (self.folder / "state").rglob("*.json")}
 
-    def test_x02_a_backlog_is_in_flight_and_stays_unread(self):
+    def test_a_backlog_is_in_flight_and_stays_unread(self):
         self.fill("items", "shelf VARCHAR(9), id INT, n INT, PRIMARY KEY (shelf, id)", "'it''s', {}, 0", 2600)
         self.fill("notes", "n INT", "{} % 3", 9)
         self.fill("emptied", "id INT PRIMARY KEY", "{}", 5)
@@ -77,7 +77,7 @@ class Common:
         self.assert_differences([("items", "different", "it's", 1000), ("items", "missing", "it's", 2501), ("notes", "extra", 2)])
         self.assertEqual(self.saved_state(), before)
 
-    def test_x02_a_commit_that_waits_for_a_standby_is_no_difference(self):
+    def test_a_commit_that_waits_for_a_standby_is_no_difference(self):
         self.fill("items", "id INT PRIMARY KEY", "{}", 3)
         self.copy()
         with concurrent.futures.ThreadPoolExecutor() as writers, contextlib.ExitStack() as standby:
@@ -90,7 +90,7 @@ class Common:
             self.assertIn("synchronous standby", self.verify(1)["items"]["reason"])
         self.verify(0)
 
-    def test_x02_digests_miss_no_value(self):
+    def test_digests_miss_no_value(self):
         for number, (declared, value, _) in enumerate(self.near_values):
             self.fill(f"t{number}", f"id INT PRIMARY KEY, v {declared}", f"1, {value}", 1)
         self.fill("swapped", "id INT PRIMARY KEY, v INT", "{0}, {0}", 2)
@@ -104,7 +104,7 @@ class Common:
         expected = [(f"t{number}", "different", 1) for number in range(len(self.near_values))]
         self.assert_differences([*expected, ("swapped", "different", 1), ("swapped", "different", 2)])
 
-    def test_x02_a_migration_or_a_lost_log_leaves_the_outcome_unknown(self):
+    def test_a_migration_or_a_lost_log_leaves_the_outcome_unknown(self):
         for name in ("altered", "written", "idle"):
             self.fill(name, "id INT PRIMARY KEY", "{}", 3)
         self.copy()
@@ -180,7 +180,7 @@ class PostgreSql(Common, routes.Case):
         self.target.sql(statement.format(key))
         return "pgbench_accounts", what, key
 
-    def test_x02_under_pgbench_comparisons_find_exactly_the_planted_differences(self):
+    def test_under_pgbench_comparisons_find_exactly_the_planted_differences(self):
         subprocess.run(["pgbench", "-i", "-Idtp", self.source.url()], check=True, capture_output=True)
         self.source.sql(f"INSERT INTO pgbench_accounts SELECT generate_series(1, {ACCOUNTS}), 1, 0, ''")
         self.source.sql("INSERT INTO pgbench_branches VALUES (1, 0)", "DROP TABLE pgbench_tellers")
@@ -198,7 +198,7 @@ class PostgreSql(Common, routes.Case):
             running.wait_a_moment()
         self.assertIsNone(writers.poll())
 
-    def test_x02_keys_in_another_order_partitions_and_row_filters_cause_no_difference(self):
+    def test_keys_in_another_order_partitions_and_row_filters_cause_no_difference(self):
         self.fill("words", "id TEXT PRIMARY KEY", "chr(65 + {0} % 2 * 32 + {0} % 25) || {0}", 3000)
         self.target.sql('CREATE TABLE words (id TEXT COLLATE "und-x-icu" PRIMARY KEY)')
         self.fill("filtered", "id INT PRIMARY KEY", "{}", 9)
@@ -210,7 +210,7 @@ class PostgreSql(Common, routes.Case):
         self.target.sql("DELETE FROM parts WHERE id = 2", "DELETE FROM words WHERE id = 'b1'")
         self.assert_differences([("parts", "missing", 2), ("words", "missing", "b1")])
 
-    def test_x02_it_waits_for_a_running_route_to_follow_a_migration(self):
+    def test_it_waits_for_a_running_route_to_follow_a_migration(self):
         self.fill("items", "id INT PRIMARY KEY, n INT", "{0}, {0}", 3)
         self.copy(repair=True)
         running = self.start("run", self.file)
@@ -219,7 +219,7 @@ class PostgreSql(Common, routes.Case):
         self.source.sql("ALTER TABLE items RENAME n TO amount")
         self.assert_differences([])
 
-    def test_x02_hidden_rows_leave_the_outcome_unknown(self):
+    def test_hidden_rows_leave_the_outcome_unknown(self):
         self.fill("secrets", "id INT PRIMARY KEY", "{}", 3)
         self.source.sql("CREATE USER bob REPLICATION PASSWORD 'builder'", "GRANT pg_read_all_data TO bob")
         self.source.sql("CREATE PUBLICATION mirror FOR TABLE secrets")
@@ -274,7 +274,7 @@ class MySql(Common, routes.Case):
                 session.cursor().execute(f"DELETE FROM parents WHERE id = {key}")
                 session.cursor().execute(f"INSERT INTO parents VALUES ({key})")
 
-    def test_x02_cascades_need_a_running_route(self):
+    def test_cascades_need_a_running_route(self):
         self.fill("parents", "id INT PRIMARY KEY", "{}", 200)
         for name, parent in (("children", "parents"), ("grandchildren", "children")):
             self.fill(name, f"id INT PRIMARY KEY, up INT, FOREIGN KEY (up) REFERENCES {parent} (id) {CASCADE}", "{0}, {0}", 200)

@@ -53,7 +53,7 @@ class Simulated(bridge.Case):
         result = self.run_tests(*cases)
         self.assertIn(f"{len(cases)} passed, 0 failed", result.stdout, result.stderr)
 
-    def test_T18_two_requests_around_a_weekend_and_a_clock_change(self):
+    def test_two_requests_around_a_weekend_and_a_clock_change(self):
         result = self.bridge("test", self.write("r.yaml", TEST_EXAMPLE))
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         result = self.bridge("test", self.write("r.yaml", TEST_EXAMPLE.replace("30T04", "30T05")))
@@ -189,7 +189,7 @@ class Live(bridge.Case):
     def set_checkpoint(self, timer, time):
         return self.bridge("checkpoint", "set", "r", self.configure(timer), "--to", time).returncode
 
-    def test_T18_a_url_is_requested_on_schedule(self):
+    def test_a_url_is_requested_on_schedule(self):
         endpoint, requests = self.serve(200)
         responses = self.drain(
             {"cron": "* * * * * *", "timezone": "Europe/Berlin", "count": 2}, {"request": {"to": endpoint, "forward_to": FILE}}
@@ -273,12 +273,12 @@ class DateWarnings(bridge.Case):
         timer = {"interval_ms": 1, "count": 3, "missed": "all", "body": '{"at": "2026-03-01T10:00:00.123456Z"}'}
         return self.write("r.yaml", json.dumps({"r": route(timer, FILE | {"middlewares": [{"transform": {"expression": expression}}]})}))
 
-    def test_T06_a_format_as_the_zone_gets_a_hint_at_load(self):
+    def test_a_format_as_the_zone_gets_a_hint_at_load(self):
         result = self.bridge("check", self.configure('d(at, "%d.%m.%Y")'))
         self.assertEqual(result.returncode, 0)
         self.assertRegex(result.stderr, "warning: .*parseDate")
 
-    def test_T07_the_cut_to_milliseconds_is_logged_once(self):
+    def test_the_cut_to_milliseconds_is_logged_once(self):
         result = self.bridge("run", self.configure("d(at)"))
         self.assertEqual(result.stderr.count("parseDate(x) keeps nanoseconds"), 1, result.stderr)
 

@@ -26,13 +26,13 @@ class Session(websocket_test.Case):
         self.serve(handle)
         return received
 
-    def test_G07_an_input_sends_heartbeats_and_discards_their_replies(self):
+    def test_an_input_sends_heartbeats_and_discards_their_replies(self):
         received = self.record("pong", "event")
         self.host(r=route(self.remote(mode="connect", on_connect=["subscribe"], heartbeat=HEARTBEAT), file("out")))
         self.until(lambda: len(self.lines()) >= 3)
         self.assertEqual((received[:3], self.lines()[:3]), (["subscribe", "ping", "ping"], ["event"] * 3))
 
-    def test_G07_heartbeats_continue_while_the_route_is_blocked(self):
+    def test_heartbeats_continue_while_the_route_is_blocked(self):
         received = self.record(*["event"] * 100)
         blocked = self.stub(web.Handler.hang)
         source = self.remote(mode="connect", heartbeat=HEARTBEAT, routed_queue_capacity=1)
@@ -42,7 +42,7 @@ class Session(websocket_test.Case):
         self.until(lambda: len(received) >= before + 5)
         self.assertEqual(set(received), {"ping"})
 
-    def test_G07_the_heartbeats_of_an_output_confirm_no_message(self):
+    def test_the_heartbeats_of_an_output_confirm_no_message(self):
         received = self.record("pong")
         source = file(self.write("in", "".join(f"{number}\n" for number in numbers(20))))
         target = web.with_middlewares(self.remote(heartbeat=HEARTBEAT), {"delay": {"delay_ms": 50}})
@@ -50,7 +50,7 @@ class Session(websocket_test.Case):
         self.assertIn("ping", received)
         self.assertEqual([message for message in received if message != "ping"], numbers(20))
 
-    def test_W22_a_client_logs_the_reason_of_a_close(self):
+    def test_a_client_logs_the_reason_of_a_close(self):
         async def refuse(link):
             await link.close(1008, "invalid api\nkey")
 
@@ -60,7 +60,7 @@ class Session(websocket_test.Case):
         self.stop(running)
         self.assertIn("code 1008: invalid api key", running.text)
 
-    def test_W22_a_server_keeps_the_query_and_masks_its_credentials(self):
+    def test_a_server_keeps_the_query_and_masks_its_credentials(self):
         self.listen(web.envelopes(), keep_names=["sig"])
         link = self.dial("/x?device=17&token=secret&sig=kept")
         self.wait(lambda: link.send("1"))

@@ -33,7 +33,7 @@ def results(*windows):
 
 
 class Results(StepCase):
-    def test_T17_count_and_average_for_each_sensor_and_minute(self):
+    def test_count_and_average_for_each_sensor_and_minute(self):
         readings = [{"s": "a", "at": f"2026-03-01T10:{time}Z", "v": value} for time, value in (("00:05", 1), ("00:50", 3), ("01:10", 8))]
         self.append(map(compact, readings), "readings.jsonl")
         self.run_readme_example("window")

@@ -31,7 +31,7 @@ class Records(web.Case):
     def errors(self):
         return "\n".join(letter["error"] for letter in self.dead_letters(self.last))
 
-    def test_Y10_copy_converts_in_both_directions(self):
+    def test_copy_converts_in_both_directions(self):
         (self.folder / "orders.xml.gz").write_bytes(gzip.compress(ORDERS.encode()))
         self.copy("orders.xml.gz", "orders.jsonl")
         self.assertEqual(self.messages("orders.jsonl"), ROWS)
@@ -48,7 +48,7 @@ class Records(web.Case):
         self.copy("whole.jsonl", "line.xml|xml?to=xml")
         self.assertEqual(self.lines("line.xml"), ["".join(ORDERS.split("\n")[1:])])
 
-    def test_Y10_a_path_selects_records_and_nothing_is_guessed_silently(self):
+    def test_a_path_selects_records_and_nothing_is_guessed_silently(self):
         feed = "<rss><channel><title>t</title><g:item><tag>a</tag></g:item><x><item>b</item></x></channel><item/></rss>"
         self.assertEqual(self.read(feed, record="item", arrays=["channel/g:item/tag"]), [{"tag": ["a"]}, {"#text": "b"}, {}])
         self.assertEqual(self.read(feed * 2, record="/rss/*/item"), [{"tag": "a"}] * 2)
@@ -57,12 +57,12 @@ class Records(web.Case):
         self.assertEqual(len(self.read(feed)), 2)
         self.assertRegex(self.last.text, "both .channel. and .item.")
 
-    def test_Y10_the_default_path_reports_skipped_attributes(self):
+    def test_the_default_path_reports_skipped_attributes(self):
         for attributes, options, warnings in (("day='1'", {}, 1), ("day='1'", {"record": "r"}, 0), ("xmlns='a=b' xsi:type='t'", {}, 0)):
             self.assertEqual(self.read(f"<l {attributes}><r/></l>", **options), [{}])
             self.assertEqual(self.last.text.count("attributes of the root"), warnings)
 
-    def test_Y10_a_route_stops_while_it_skips_data(self):
+    def test_a_route_stops_while_it_skips_data(self):
         self.write("r.yaml", "edition: 2\nroutes: {r: {input: {file: {path: sparse.xml}}, output: {file: {path: out.jsonl}}}}")
         self.write("sparse.xml", "<l>text<r>")
         os.truncate(self.folder / "sparse.xml", 1 << 38)
@@ -71,7 +71,7 @@ class Records(web.Case):
         run.process.send_signal(signal.SIGTERM)
         self.assertEqual(run.end(), 0, run.text)
 
-    def test_Y10_markup_and_characters_may_cross_blocks_in_each_encoding(self):
+    def test_markup_and_characters_may_cross_blocks_in_each_encoding(self):
         for encoding, text in (("UTF-8", "é😀"), ("UTF-16", "😀" * 20000), ("Shift_JIS", "表"), ("ISO-8859-1", "é"), ("IBM037", "é")):
             count = 3000 // len(text) + 4
             record = f"<r a='/>'><!-- </r> --><?p <r> ?><r><![CDATA[</r>]]>{text}</r ></r>\r\n"
@@ -79,19 +79,19 @@ class Records(web.Case):
             with self.subTest(encoding):
                 self.assertTrue(self.read(document.encode(encoding), ignore_doctype=True) == [{"@a": "/>", "r": "</r>" + text}] * count)
 
-    def test_Y10_a_truncated_file_delivers_its_complete_records(self):
+    def test_a_truncated_file_delivers_its_complete_records(self):
         for end, count, place in (("</orders>", 2, "line 5, column 1"), ("é", 1, "line 4, column 21"), ('2"', 1, "line 4, column 12")):
             self.assertEqual(self.read(ORDERS.partition(end)[0], code=1), ROWS[:count])
             self.assertRegex(self.last.text, f"truncated.* ends at {place}, inside")
 
-    def test_Y10_a_bad_record_fails_alone_with_its_place(self):
+    def test_a_bad_record_fails_alone_with_its_place(self):
         bad = ["a & b", "<b></c>", "1 < 2 it's", "x" * 300000]
         document = "<l>\n" + "".join(f"<r>{content}</r><r/>\n" for content in bad) + "</l>"
         self.assertEqual(self.read(document, max_bytes=1000), [{}] * 4)
         self.assertEqual(sorted(re.findall(r"line (\d)", self.errors())), list("2345"))
         self.assertIn("300007 bytes", self.errors())
 
-    def test_Y10_a_group_resumes_inside_a_file(self):
+    def test_a_group_resumes_inside_a_file(self):
         self.write("orders.xml", ORDERS)
         self.write("r.yaml", "edition: 2\nroutes: {r: {input: {file: {path: orders.xml}}, output: {file: {path: out.jsonl}}}}")
         for arguments in (["run", "r.yaml", "--drain"], ["checkpoint", "set", "r", "r.yaml", "--to", "1"], ["run", "r.yaml", "--drain"]):
@@ -99,7 +99,7 @@ class Records(web.Case):
             self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.messages("out.jsonl"), ROWS + ROWS[1:])
 
-    def test_Y10_the_writer_nests_records_and_refuses_bad_ones_alone(self):
+    def test_the_writer_nests_records_and_refuses_bad_ones_alone(self):
         self.write("in", '{"g:id":1}\n{"a b":2}\n[3]\n{"g:id":"<4>"}\n')
         options = {"record": "rss/channel/item", "root_attributes": {"xmlns:g": "urn:a/b&c"}}
         self.last = self.drain(file("in"), file("out.xml", format="xml", format_options=options))

@@ -45,12 +45,12 @@ def is_well_formed(document):
 class Xml(conversion.Case):
     middleware = "xml"
 
-    def test_H10_listed_elements_are_objects_without_attributes_too(self):
+    def test_listed_elements_are_objects_without_attributes_too(self):
         document = "<a><d>x</d><e>y</e></a>"
         self.assert_converts([(document, '{"d":{"#text":"x"},"e":"y"}')], to="json", root="a", objects=["a/d"])
         self.assert_converts([(document, '{"d":{"#text":"x"},"e":{"#text":"y"}}')], to="json", root="a", objects=["*"])
 
-    def test_T11_both_ways_on_both_sides(self):
+    def test_both_ways_on_both_sides(self):
         for side in ("input", "output"):
             self.assert_converts([("<order>", Rejected("xml: line 1")), (ORDER, ORDER_JSON)], side=side, to="json")
             self.assert_converts([("{", Rejected("not valid JSON")), (ORDER_JSON, ORDER)], side=side, to="xml")

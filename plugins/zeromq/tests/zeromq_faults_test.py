@@ -53,7 +53,7 @@ class Rotation(broker_faults.Case):
 
 
 class Topics(broker_faults.Case):
-    def test_TP1_a_template_can_yield_any_topic(self):
+    def test_a_template_can_yield_any_topic(self):
         server = self.enterContext(servers.ZeroMq())
         peer = self.enterContext(self.enterContext(zmq.Context()).socket(zmq.SUB))
         peer.subscribe(b"")

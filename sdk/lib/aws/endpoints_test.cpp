@@ -30,7 +30,7 @@ struct scratch_config {
 
 }  // namespace
 
-TEST_CASE("D25: the environment comes before the services section, and that before the profile's endpoint_url") {
+TEST_CASE("the environment comes before the services section, and that before the profile's endpoint_url") {
     const scratch_config config(
         "[default]\nendpoint_url = http://all\nservices = mine\n[services  mine]\ns3 =\n  endpoint_url = http://s3\n"
         "[profile lost]\nservices = none\n[profile ignoring]\nendpoint_url = http://all\nignore_configured_endpoint_urls = true\n");
@@ -44,7 +44,7 @@ TEST_CASE("D25: the environment comes before the services section, and that befo
     CHECK(resolver.custom_url("s3") == "http://variable");
 }
 
-TEST_CASE("D25: FIPS and dual-stack settings select their hosts") {
+TEST_CASE("FIPS and dual-stack settings select their hosts") {
     const scratch_config config("[profile fips]\nuse_fips_endpoint = True\n");
     CHECK(endpoint_resolver(std::nullopt).public_host("sqs", "cn-north-1") == "sqs.cn-north-1.amazonaws.com.cn");
     CHECK(endpoint_resolver("fips").public_host("sqs", "us-east-1") == "sqs-fips.us-east-1.amazonaws.com");

@@ -142,7 +142,7 @@ TEST_CASE_FIXTURE(change_fixture, "the metadata of a capture supplies types and 
     CHECK(warnings.empty());
 }
 
-TEST_CASE_FIXTURE(change_fixture, "H04 a capture's encodings override the column, unless that holds the encoded form") {
+TEST_CASE_FIXTURE(change_fixture, "a capture's encodings override the column, unless that holds the encoded form") {
     for (const auto& example : std::vector<std::array<std::string_view, 4>>{
              {"timestamp(3)", "1704164645000", "timestamp", R"("2024-01-02 03:04:05")"},
              {"timestamp(3)", "1704164645000", "bigint", "1704164645000"},
@@ -161,7 +161,7 @@ TEST_CASE_FIXTURE(change_fixture, "H04 a capture's encodings override the column
         for (const char* text : {"{", "[]", R"j({"v":"time(99)"})j"}) CHECK_THROWS_AS(read(update_of("1"), {{name, text}}), sdk::failure);
 }
 
-TEST_CASE_FIXTURE(change_fixture, "H04 a declaration decodes a row and the key of its tombstone") {
+TEST_CASE_FIXTURE(change_fixture, "a declaration decodes a row and the key of its tombstone") {
     for (const auto& example : examples{
              {"local_timestamp(ms) as ms", "1000", R"("1970-01-01 00:00:01")"},
              {"timestamp as s", "1", R"("1970-01-01T00:00:01Z")"},

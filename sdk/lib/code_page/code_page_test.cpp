@@ -18,7 +18,7 @@ std::string outcome(std::string_view text, const conversion& request) {
 
 }  // namespace
 
-TEST_CASE("S06: the newline option decides what NL means in both directions") {
+TEST_CASE("the newline option decides what NL means in both directions") {
     for (const int page : {37, 278, 500, 838, 930, 1047, 1140, 1399}) {
         CAPTURE(page);
         CHECK(outcome("\x15\x25", {page, 1208}) == "\xC2\x85\n");
@@ -31,7 +31,7 @@ TEST_CASE("S06: the newline option decides what NL means in both directions") {
     CHECK(outcome("\x85\n", {819, 1208, true, ebcdic_newline::line_feed}) == "\xC2\x85\n");
 }
 
-TEST_CASE("S06: a byte order mark decides the order") {
+TEST_CASE("a byte order mark decides the order") {
     for (const bool is_little_endian : {true, false}) {
         CHECK(outcome("\xFF\xFEx\0"s, {1200, 1208, is_little_endian}) == "x");
         CHECK(outcome("\xFE\xFF\0x"s, {13488, 1208, is_little_endian}) == "x");

@@ -20,7 +20,7 @@ std::string zeros(std::size_t count) {
 
 }  // namespace
 
-TEST_CASE("Y11: a fault has its cause and its position") {
+TEST_CASE("a fault has its cause and its position") {
     const std::pair<std::string, std::string> rows[] = {
         {"", "it is empty"},
         {"[1", "it ends before its value is complete at byte 2"},

@@ -53,14 +53,14 @@ class MySqlLedger(CaptureLedger, pair.Harness):
     def input(self):
         return {"mysql_cdc": {"url": self.server.url(), "tables": [self.source.name]}}
 
-    def test_X08_a_renamed_reader_repeats_no_posting(self):
+    def test_a_renamed_reader_repeats_no_posting(self):
         self.deliver(100)
         gtids = self.server.gtids()
         self.deliver(100)
         self.input_options |= {"group": "second", "start_gtids": gtids}
         self.assert_asks_before_skipping()
 
-    def test_X08_a_new_cursor_in_a_new_store_stops_before_it_repeats_postings(self):
+    def test_a_new_cursor_in_a_new_store_stops_before_it_repeats_postings(self):
         self.deliver(20)
         self.input_options |= {"group": "second", "checkpoint_store": f"file://{self.folder}/other.json"}
         self.launch("--drain")
@@ -69,7 +69,7 @@ class MySqlLedger(CaptureLedger, pair.Harness):
         self.input_options |= {"group": "third", "start_gtids": self.server.gtids()}
         self.deliver(20)
 
-    def test_X01_a_new_cursor_without_a_snapshot_does_not_hide_a_loss(self):
+    def test_a_new_cursor_without_a_snapshot_does_not_hide_a_loss(self):
         self.lose_postings()
         self.input_options |= {"group": "second", "start_gtids": self.server.gtids()}
         self.send(10)
@@ -79,11 +79,11 @@ class MySqlLedger(CaptureLedger, pair.Harness):
 class PostgresLedger(CaptureLedger, pair.Harness):
     source_kind = PostgresPostings
     # A slot cannot go back, and a table cannot hold the postings that the ledger's database refuses.
-    test_X01_the_balances_are_exact_after_a_lagging_standby_is_promoted = None
-    test_X01_the_balances_are_exact_after_a_dump_is_restored = None
-    test_X01_a_dump_from_before_the_first_posting_is_filled_again = None
-    test_X01_the_route_stops_and_names_what_retention_has_removed = None
-    test_X01_filtered_and_dead_lettered_postings_are_no_gap = None
+    test_the_balances_are_exact_after_a_lagging_standby_is_promoted = None
+    test_the_balances_are_exact_after_a_dump_is_restored = None
+    test_a_dump_from_before_the_first_posting_is_filled_again = None
+    test_the_route_stops_and_names_what_retention_has_removed = None
+    test_filtered_and_dead_lettered_postings_are_no_gap = None
 
     def setUp(self):
         super().setUp()
@@ -92,14 +92,14 @@ class PostgresLedger(CaptureLedger, pair.Harness):
     def input(self):
         return {"postgres_cdc": {"url": self.server.url(), "publication": self.source.name, "group": self.source.name}}
 
-    def test_X01_the_route_stops_on_any_host(self):
+    def test_the_route_stops_on_any_host(self):
         self.lose_postings()
         self.send(10)
         for name in ("first", "second"):
             self.host_name = name
             self.assert_stops_before_writing("a replication slot cannot go back")
 
-    def test_X08_a_renamed_reader_repeats_no_posting(self):
+    def test_a_renamed_reader_repeats_no_posting(self):
         self.server.sql(f"SELECT pg_copy_logical_replication_slot('{self.source.name}', 'copied')")
         self.deliver(100)
         self.input_options["group"] = "copied"

@@ -27,16 +27,16 @@ class FileLedger(Ledger, pair.Harness):
         self.assert_drain_is_exact(has_loss=True)
         self.deliver(10)
 
-    def test_X01_renamed_files_are_read_again(self):
+    def test_renamed_files_are_read_again(self):
         self.restore_after_rotations(shutil.move)
 
-    def test_X01_copies_of_a_truncated_file_are_read_again(self):
+    def test_copies_of_a_truncated_file_are_read_again(self):
         self.restore_after_rotations(shutil.copy)
 
-    def test_X01_the_files_of_a_pattern_are_read_again(self):
+    def test_the_files_of_a_pattern_are_read_again(self):
         self.input_options["path"] = f"{self.source.file}*"
         self.restore_after_rotations(shutil.move)
 
-    def test_X01_renamed_files_are_read_again_without_a_group(self):
+    def test_renamed_files_are_read_again_without_a_group(self):
         self.input_options["resume"] = False
         self.restore_after_rotations(shutil.move)

@@ -65,7 +65,7 @@ class JetStreamToSqlite(pair.Pair):
 class JetStreamHistory(History, pair.Harness):
     source_kind = JetStreamLog
 
-    def test_X08_a_wider_subject_stops_the_route_before_it_repeats_messages(self):
+    def test_a_wider_subject_stops_the_route_before_it_repeats_messages(self):
         self.prepare()
         self.deliver(20)
         self.options = {"input": self.source.config(stream=self.source.name, subject="*", on_new_subject="stop")}
@@ -76,7 +76,7 @@ class JetStreamHistory(History, pair.Harness):
         self.deliver(20)
         self.assertEqual(self.finish(), [])
 
-    def test_X08_another_subject_only_warns_in_edition_1(self):
+    def test_another_subject_only_warns_in_edition_1(self):
         self.prepare()
         source = self.source
         other = f"other.{source.name}"
@@ -121,7 +121,7 @@ class JetStreamLedger(Ledger, pair.Harness):
     def input(self):
         return self.source.config(stream=self.source.name)
 
-    def test_X01_a_work_queue_stops_the_route_and_keeps_its_messages(self):
+    def test_a_work_queue_stops_the_route_and_keeps_its_messages(self):
         source = self.source
         source.settings["retention"] = "workqueue"
         source.recreate()
@@ -130,7 +130,7 @@ class JetStreamLedger(Ledger, pair.Harness):
         self.assert_stops_before_writing("the stream now begins at sequence 201")
         self.assertEqual(source.run(source.streams().stream_info(source.name)).state.messages, 10)
 
-    def test_X08_a_new_consumer_keeps_the_identity_of_an_updated_stream(self):
+    def test_a_new_consumer_keeps_the_identity_of_an_updated_stream(self):
         source = self.source
         self.deliver(20)
         self.wait("another second", lambda: int(time.time()) > source.created)
@@ -140,7 +140,7 @@ class JetStreamLedger(Ledger, pair.Harness):
         self.input_options["group"] = "renamed"
         self.deliver(20)
 
-    def test_X01_a_user_who_may_not_create_the_consumer_does_not_delete_it(self):
+    def test_a_user_who_may_not_create_the_consumer_does_not_delete_it(self):
         source = self.source
         self.deliver(20)
         self.sink.back_up()

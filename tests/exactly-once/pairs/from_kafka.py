@@ -75,7 +75,7 @@ class KafkaLedger(Ledger, pair.Harness):
     def input(self):
         return {"kafka": {"url": self.source.server.url(), "topic": self.source.name, "group": self.source.name}}
 
-    def test_X01_compaction_and_transaction_markers_are_no_gap(self):
+    def test_compaction_and_transaction_markers_are_no_gap(self):
         producer = confluent_kafka.Producer(self.source.settings | {"transactional.id": self.source.name})
         producer.init_transactions(bridge.PATIENCE)
         filtered = json.dumps({"account": "a0", "cents": 0})
@@ -103,7 +103,7 @@ class KafkaLedger(Ledger, pair.Harness):
         self.sink.restore()
         self.assert_drain_is_exact(has_loss=True)
 
-    def test_X01_a_host_without_state_learns_of_the_loss_when_it_gets_the_partition(self):
+    def test_a_host_without_state_learns_of_the_loss_when_it_gets_the_partition(self):
         self.lose_postings()
         self.send(20)
         self.host_name = "second"

@@ -66,7 +66,7 @@ class RedisLedger(Ledger, pair.Harness):
     def input(self):
         return {"redis_streams": {"url": self.source.server.url(), "stream": self.source.name, "group": "g"}}
 
-    def test_X01_pending_entries_follow_the_lost_ones(self):
+    def test_pending_entries_follow_the_lost_ones(self):
         self.input_options |= {"consumer_name": "only"}
         self.lose_postings()
         self.send(20)
