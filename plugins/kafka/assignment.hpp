@@ -30,6 +30,7 @@ struct partition {
     sdk::log_position floor{};      // with stamps: the position of the last settled record
     std::string metadata{};         // of each commit
     bool has_new_metadata = false;  // which needs a commit even at the same offset
+    const std::string* replacement_id = nullptr;  // of its topic, in replaced_topics
 
     // Behind the markers too, so that no tool shows a lag for them (C014).
     std::int64_t position() const noexcept { return settled == given && !is_rewound && end >= 0 ? end : settled; }

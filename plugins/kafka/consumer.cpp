@@ -192,8 +192,8 @@ sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, 
         arrival_.text("mqb.src.kafka_topic", of.topic)
             .number("mqb.src.kafka_partition", of.number)
             .number("mqb.src.kafka_offset", from.offset);
-    if (const std::string_view id = replaced_ ? replaced_->replacement_id(of.topic) : ""; !id.empty())
-        arrival_.text("mqb.src.kafka_topic_id", id);
+    if (replaced_ && of.replacement_id == nullptr) of.replacement_id = &replaced_->replacement_id(of.topic);
+    if (replaced_ && !of.replacement_id->empty()) arrival_.text("mqb.src.kafka_topic_id", *of.replacement_id);
     if (names_source_ && !mirror_) arrival_.text(broker::keys::origin, of.topic);
     if (mirror_) arrival_.text("mqb.src.kafka_cluster", mirror_->cluster_id());
     const sdk::added_message message = arrival_.add_to(to, payload).lane(of.lane);

@@ -6,6 +6,7 @@
 
 #include <fstream>
 #include <set>
+#include <utility>
 
 namespace mqb::kafka {
 
@@ -18,19 +19,21 @@ void replaced_topics::assign(const client& consumer, const rd_kafka_topic_partit
     for (const std::string& name : names) refresh(consumer, name);
 }
 
+// Brokers that have never given an id are not asked again, because each attempt can hold up a rebalance until its timeout.
 void replaced_topics::refresh(const client& consumer, const std::string& topic) {
-    if (!can_fetch_topic_id) return;
-    const std::string id = fetch_topic_id(consumer, topic, timeout_ms_);
-    if (!is_topic_id(id)) return;
     topic_ids& ids = topics_[topic];
-    ids.current = id;
+    if (!can_fetch_topic_id || (ids.has_failed && ids.first.empty())) return;
+    std::string id;
+    try {
+        id = fetch_topic_id(consumer, topic, timeout_ms_);
+    } catch (const sdk::failure& error) {
+        if (!std::exchange(ids.has_failed, true))
+            host_.warning(error.what(), "; if the topic is recreated, only the timestamps of its records tell them from written ones. ",
+                          "Set `detect_replacement: false` to accept that");
+    }
+    if (!is_topic_id(id)) return;
     if (ids.first.empty()) ids.first = load_or_save_first(topic, id);
-}
-
-std::string_view replaced_topics::replacement_id(const std::string& topic) const {
-    const auto found = topics_.find(topic);
-    if (found == topics_.end() || found->second.current == found->second.first) return {};
-    return found->second.current;
+    ids.replacement = id == ids.first ? "" : id;
 }
 
 std::string replaced_topics::load_or_save_first(const std::string& topic, const std::string& current) const {

@@ -10,7 +10,7 @@
 
 namespace mqb::kafka {
 
-// Threads: one. Errors: disconnected if the brokers do not give a topic's id.
+// Threads: one. If the brokers do not give a topic's id, it warns and keeps what it knows.
 class replaced_topics {
 public:
     replaced_topics(const sdk::context& context, int timeout_ms);
@@ -19,13 +19,14 @@ public:
     void assign(const client& consumer, const rd_kafka_topic_partition_list_t& partitions);
     // Call it when a partition's offsets go back.
     void refresh(const client& consumer, const std::string& topic);
-    // Empty for the first topic of this name, and if the brokers have no ids.
-    [[nodiscard]] std::string_view replacement_id(const std::string& topic) const;
+    // Empty for the first topic of this name, and if the brokers have no ids. The reference stays valid and up to date.
+    [[nodiscard]] const std::string& replacement_id(const std::string& topic) { return topics_[topic].replacement; }
 
 private:
     struct topic_ids {
         std::string first;
-        std::string current;
+        std::string replacement;
+        bool has_failed = false;
     };
 
     std::string load_or_save_first(const std::string& topic, const std::string& current) const;
