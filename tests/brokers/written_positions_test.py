@@ -181,11 +181,20 @@ class ReplacedFiles:
 
     def test_a_damaged_checksum_repeats_the_file_once(self):
         self.copy(values("a", 2))
-        for entry in self.folder.glob("state/instances/*/input/contents/*"):
-            entry.write_text("damaged")
+        for entry in self.folder.glob("state/instances/*/input/contents"):
+            entry.write_text("damaged" * 10)
         for _ in range(2):
             self.copy(values("a", 2))
         self.assert_written(2 * values("a", 2))
+
+    def test_a_last_line_that_was_half_written_is_written_again_in_full(self):
+        lines = "".join(json.dumps({"value": name}) + "\n" for name in values("a", 3))
+        logs = []
+        for size in (lines.index("a1") + 1, lines.index("a1") + 2, len(lines) - 1, len(lines), len(lines)):
+            self.write("in", lines[:size])
+            logs.append(self.run_routes(self.source))
+        self.assert_written(values("a", 3))
+        self.assertEqual(["record 2 was incomplete" in log for log in logs], [False, True, True, False, False])
 
     def test_standard_input_is_a_new_source_in_each_run(self):
         for name, output in self.outputs().items():
@@ -196,6 +205,7 @@ class ReplacedFiles:
                 options = {"cwd": self.folder, "env": bridge.environment(), "timeout": bridge.PATIENCE}
                 done = subprocess.run(command, input=lines, capture_output=True, check=False, **options)
                 self.assertEqual(done.returncode, 0, done.stderr)
+                self.assertEqual(done.stderr.count(b"set `detect_replacement: false`"), 1, done.stderr)
         self.assert_written(values("a", 3) + values("b", 3))
 
 
@@ -287,6 +297,23 @@ class LocalToFiles(RecordTimes, ReplacedFiles, Files, Routes):
         self.copy_records(new)
         self.assert_written(values("a", 3) + values("b", 5))
 
+    def test_deleted_files_are_forgotten_and_their_paths_count_as_new(self):
+        route = {"input": file("*.in", source_metadata=True), "output": self.outputs()["jsonl"]}
+        self.write("routes.json", json.dumps({"r": route}))
+
+        def pass_through(names):
+            paths = [self.fill([name], f"{name[:4]}.in") for name in names]
+            self.assertEqual(self.bridge("run", "routes.json", "--drain").returncode, 0)
+            for path in paths:
+                path.unlink()
+
+        for names in (["path1"], values("a", 550), values("b", 550)):
+            pass_through(names)
+        (journal,) = (self.folder / "state").glob("instances/*/input/contents")
+        self.assertNotIn(b"path.in", journal.read_bytes())
+        pass_through(["path2"])
+        self.assertEqual(self.written()["jsonl"][-2:], ["path1", "path2"])
+
     def test_detect_replacement_says_when_it_has_no_effect(self):
         for has_metadata in (False, True):
             done = self.check(file("in", detect_replacement=True, source_metadata=has_metadata), file("out"))
@@ -298,7 +325,17 @@ class LocalToObjects(RecordTimes, ReplacedFiles, Objects, Routes):
 
 
 class KafkaToFiles(RecreatedTopics, Files, Routes):
-    pass
+    def test_brokers_that_give_no_topic_id_are_read_with_one_warning(self):
+        """librdkafka's mock cluster names a controller that does not exist, so a topic cannot be described."""
+        producer = self.kafka.Producer({"test.mock.num.brokers": 1})
+        for name in values("a", 3):
+            producer.produce(self.name, json.dumps({"value": name}), partition=0)
+        self.assertEqual(producer.flush(bridge.PATIENCE), 0)
+        (broker,) = producer.list_topics(timeout=bridge.PATIENCE).brokers.values()
+        self.options = {"url": f"127.0.0.1:{broker.port}", "resume": False, "connect_timeout": "2s"}
+        log = self.run_routes(self.source)
+        self.assert_written(values("a", 3))
+        self.assertEqual(log.count("cannot fetch the id of the topic"), len(self.outputs()), log)
 
 
 class KafkaToObjects(RecreatedTopics, Objects, Routes):

@@ -57,7 +57,8 @@ consumer::consumer(const sdk::context& made, config chosen)
     if (sdk::must_give_stamps(made) && record_stamps::are_possible(config_)) stamps_ = std::make_unique<record_stamps>(made, config_);
     if (stamps_ && config_.is_group()) marks_.emplace(config_, stamps_->directory());
     const bool rereads_files = config_.mode == read_mode::consume && !config_.remove;
-    if (config_.detect_replacement && rereads_files && !made.directory().empty()) contents_.emplace(made);
+    if (config_.detect_replacement && rereads_files && !made.directory().empty())
+        contents_.emplace(made, config_.is_array() ? " \t\r\n]" : "");
     for (const std::string& text : config_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", config_.path, "': ", text);
 }
 
@@ -114,6 +115,9 @@ void consumer::choose_epoch(std::uint64_t position) {
     began_ = std::max({host().wall() / 1'000'000, began_ + 1, epoch_ + 1});
     const bool is_first = readings_ == 0 || files_->current().is_first_of_path;
     const bool is_new_stream = config_.detect_replacement && !input().can_change();
+    if (is_new_stream && readings_ == 0)
+        host().info("standard input counts as a new source, so an output with `name_by: source_position` writes all its records; ",
+                    "if this run repeats the data of an earlier one, set `detect_replacement: false`");
     if (contents_) contents_->end_file();
     if (config_.mode != read_mode::consume || config_.remove || position > 0 || is_new_stream)
         epoch_ = began_;
@@ -183,7 +187,6 @@ sdk::status consumer::receive(sdk::receive_call& call) {
         if (batch->size() > 0) {
             note.file = files_->current().number;
             if (stamps_) note.stamped = stamps_->stamp(*batch, note.ends, input());
-            if (contents_) contents_->note_read(input(), packed_ ? input().position() : note.ends.back());
             files_->gave(batch->size());
             idle_.note_activity();
             return batches_.give(batch, call);
@@ -220,6 +223,7 @@ void consumer::note_waiting(const sdk::receive_call& call) {
 std::size_t consumer::read_into_block() {
     const std::span<char> room = block_.room();
     const std::size_t size = read(room.first(std::min(room.size(), most_read)));
+    if (contents_ && size > 0) contents_->note_read(input(), {room.data(), packed_ ? 0 : size});
     if (decoder_.converts())
         decode_into_block({room.data(), size});
     else
@@ -399,6 +403,8 @@ look consumer::take(bool at_end, sdk::batch& to, std::vector<std::uint64_t>& end
     if (const std::int64_t rows = intake_->take_lossy_rows(); rows > 0) host().count(lossy_rows_counter, rows);
     if (config_.source_metadata) name_source(to, before);
     records_ += to.size() - before;
+    if (contents_ && at_end && to.size() > before && seen.taken == block_.unread().size())
+        contents_->note_open_record(records_ - 1, sdk::view(to[to.size() - 1].payload));
     return seen;
 }
 
@@ -408,9 +414,10 @@ void consumer::name_source(sdk::batch& to, std::uint32_t from) {
 }
 
 // The number begins anew with each reading, of which an epoch tells.
-void consumer::name_source(sdk::added_message message, std::uint64_t number) const {
+void consumer::name_source(sdk::added_message message, std::uint64_t number) {
     message.text("mqb.src.file_path", files_->current().bytes.path()).number("mqb.src.file_record", static_cast<std::int64_t>(number));
-    if (epoch_ != content_epochs::no_epoch) message.number("mqb.src.file_epoch", static_cast<std::int64_t>(epoch_));
+    const std::uint64_t epoch = contents_ ? contents_->epoch_of(number, sdk::view(message.raw().payload), epoch_) : epoch_;
+    if (epoch != content_epochs::no_epoch) message.number("mqb.src.file_epoch", static_cast<std::int64_t>(epoch));
 }
 
 // Whether what the file begins with has been seen and passed.

@@ -81,7 +81,7 @@ private:
     std::size_t read(std::span<char> to) { return packed_ ? packed_->read(to) : input().read(to); }
     std::uint64_t position() noexcept { return packed_ ? packed_->position() : input().position(); }
 
-    bool needs_ends() const noexcept { return files_->keeps_place() || stamps_ || contents_; }
+    bool needs_ends() const noexcept { return files_->keeps_place() || stamps_; }
     void exchange_positions(sdk::control_call& call);
     void go_back(std::span<const sdk::position_gap> gaps);
     void begin_file();
@@ -107,7 +107,7 @@ private:
     bool put_aside(sdk::batch& to, std::vector<std::uint64_t>& ends, const sdk::receive_call& call);
     void choose_epoch(std::uint64_t position);
     void name_source(sdk::batch& to, std::uint32_t from);
-    void name_source(sdk::added_message message, std::uint64_t number) const;
+    void name_source(sdk::added_message message, std::uint64_t number);
     void pass_on_warnings();
     std::size_t read_into_block();
     void drop_from_block(std::size_t size);

@@ -146,4 +146,20 @@ void journal::clear() {
     size_ = 0;
 }
 
+void replace_journal(std::optional<journal>& current, const std::string& path, const std::vector<std::string>& records) {
+    current.reset();
+    {
+        journal staged(path + ".tmp");
+        check_write(staged.open(), staged.path());
+        staged.clear();
+        for (const std::string& record : records) staged.add(record);
+        staged.commit(true);
+        if (std::rename(staged.path().c_str(), path.c_str()) != 0) check_write(errno, path);
+    }
+    check_write(base::sync_directory_of(path), path);
+    const int error = current.emplace(path).open();
+    if (error != 0) current.reset();
+    check_write(error, path);
+}
+
 }  // namespace mqb::file::whole

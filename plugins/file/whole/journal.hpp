@@ -8,8 +8,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "held_file.hpp"
 
@@ -54,5 +56,8 @@ private:
     std::string block_;       // empty, or room for a header followed by the added records
     std::string notation_;    // in force at the end of a `block_` that is not empty
 };
+
+// Closes `current`, replaces the file durably with these records, and opens it again. After a failure, `current` is empty.
+void replace_journal(std::optional<journal>& current, const std::string& path, const std::vector<std::string>& records);
 
 }  // namespace mqb::file::whole

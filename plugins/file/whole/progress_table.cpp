@@ -1,11 +1,9 @@
 #include "progress_table.hpp"
 
-#include <cstdio>
 #include <sstream>
 
 #include <fcntl.h>
 
-#include <mqb/base/files.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include "checkpoint/read_mark.hpp"
@@ -61,26 +59,15 @@ void progress_table::lock() {
 }
 
 void progress_table::replace(const progress_map& files) {
-    journal_.reset();
-    const std::string staged_path = path_ + ".tmp";
-    {
-        journal staged(staged_path);
-        check_write(staged.open(), staged_path);
-        staged.clear();
-        staged.add(version_record);
-        for (const auto& [key, progress] : files) staged.add(record_of(key, progress));
-        staged.commit(true);
-    }
-    if (std::rename(staged_path.c_str(), path_.c_str()) != 0) check_write(errno, path_);
-    check_write(base::sync_directory_of(path_), path_);
-    journal_.emplace(path_);
+    std::vector<std::string> records{std::string(version_record)};
+    for (const auto& [key, progress] : files) records.push_back(record_of(key, progress));
+    replace_journal(journal_, path_, records);
     saves_ = 0;
 }
 
 void progress_table::save(const progress_map& files, const file_key& key) {
     constexpr std::uint64_t spare_records = 1000;
     if (!journal_ || saves_ > files.size() + spare_records) return replace(files);
-    check_write(journal_->open(), path_);
     journal_->add(record_of(key, files.at(key)));
     journal_->commit(true);
     ++saves_;

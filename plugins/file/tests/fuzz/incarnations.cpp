@@ -1,4 +1,5 @@
 // Reads any bytes as the records that identify a file and a WAL. What is accepted must survive saving.
+#include "checkpoint/content_epochs.hpp"
 #include "checkpoint/incarnation.hpp"
 #include "small_file.hpp"
 #include "sqlx/capture/wal_history.hpp"
@@ -24,6 +25,15 @@ void check_file_entry(const std::string& text) {
     std::filesystem::remove_all(directory);
 }
 
+void check_known_content(const std::string& text) {
+    using mqb::file::known_content;
+    const auto entry = known_content::parse(text);
+    if (!entry) return;
+    const std::string saved = entry->second.text(entry->first);
+    const auto again = known_content::parse(saved);
+    check(again && again->first == entry->first && again->second.text(again->first) == saved);
+}
+
 void check_wal_history(const std::string& text) {
     using mqb::sqlx::wal_history;
     wal_history history;
@@ -38,6 +48,7 @@ void check_wal_history(const std::string& text) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string text(data, data + size);
     check_file_entry(text);
+    check_known_content(text);
     check_wal_history(text);
     return 0;
 }

@@ -19,10 +19,11 @@ using sdk::metadata_entry;
 // The keys by which sources say where a message stood.
 struct keys {
     std::string_view kind, place, epoch, partition, number;
+    bool has_times = false;  // its messages have the time at which the source created them
 };
 constexpr std::array known{
     keys{"file", "mqb.src.file_path", "mqb.src.file_epoch", {}, "mqb.src.file_record"},
-    keys{"kafka", "mqb.src.kafka_topic", "mqb.src.kafka_topic_id", "mqb.src.kafka_partition", "mqb.src.kafka_offset"},
+    keys{"kafka", "mqb.src.kafka_topic", "mqb.src.kafka_topic_id", "mqb.src.kafka_partition", "mqb.src.kafka_offset", true},
 };
 
 std::optional<std::uint64_t> number_of(const std::optional<metadata_entry>& entry) {
@@ -88,7 +89,7 @@ std::optional<source_position> position_reader::look(sdk::metadata_view metadata
             source_ = name_for_files(of.kind, said,
                                      is_path ? std::filesystem::absolute(said).lexically_normal().string().append(epoch_text) : place_);
         }
-        return source_position{source_, *partition, *number, created_ms_of(metadata)};
+        return source_position{source_, *partition, *number, of.has_times ? created_ms_of(metadata) : 0};
     }
     return std::nullopt;
 }
