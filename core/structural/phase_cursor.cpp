@@ -15,7 +15,7 @@ result<std::size_t> phase_cursor::load(std::size_t count) const {
 result<std::size_t> phase_cursor::phase_of(const std::string& mark, std::size_t count) const {
     std::size_t phase = 0;
     if (mark.empty()) return phase;
-    const std::string remedy = "run `mqbridge checkpoint reset ROUTE ROUTE_FILE` to start over";
+    const std::string remedy = "run `mqbridge checkpoint reset ROUTE ROUTE_FILE` to start over, which delivers the finished inputs again";
     const auto read = std::from_chars(mark.data(), mark.data() + mark.size(), phase);
     const std::string name = "\"" + key() + "\" in " + store;
     if (read.ec != std::errc{} || read.ptr == mark.data() + mark.size() || *read.ptr != ' ')

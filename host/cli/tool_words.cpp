@@ -59,6 +59,7 @@ void add_verify(CLI::App& app, command_actions& to) {
     table->type_name("TABLE")->allow_extra_args(false);
     CLI::Option* repair = command.add_flag("--repair", into->repair, "Insert, update and delete the rows that differ");
     command.add_flag("--allow-mass-delete", into->allow_mass_delete, "Let the repair delete more than half of a table")->needs(repair);
+    command.add_flag("--no-save-rows", into->skips_saving, "Repair without saving the rows that are deleted or overwritten")->needs(repair);
     command.add_flag("--cut-over", into->cut_over, "Drain first; if the tables are equal, set the target's sequences")->excludes(table);
     command.add_option("--state-dir", into->state_dir, "State directory of the host")->type_name("DIR");
     add_plugin_options(command, into->plugins);

@@ -35,6 +35,7 @@ add_library(mqb_config STATIC
     option_text.cpp
     option_warnings.cpp
     order_key.cpp
+    other_writers.cpp
     overrides.cpp
     plan.cpp
     references.cpp

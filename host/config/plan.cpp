@@ -12,6 +12,7 @@
 #include "host/config/exactly_once.hpp"
 #include "host/config/load_checks.hpp"
 #include "host/config/metric_names.hpp"
+#include "host/config/other_writers.hpp"
 #include "host/config/replicas.hpp"
 #include "host/config/send_window.hpp"
 #include "host/config/shared_positions.hpp"
@@ -393,6 +394,9 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     refuse_shared(each.exclusive_uses(), to);
     refuse_split_resources(each.process_resources(), out, to);
     check_shared_positions(out, to);
+    auto planned = out.begin();
+    for (const route_file& file : set.files)
+        for (const route_shape& route : file.routes) name_other_writers(*planned++, route, out, types, to);
     warn_of_local_dead_letters(set, to);
     if (to.has_errors()) return out;
     for (const endpoint_shape* output : notes.omitted_outputs)

@@ -60,11 +60,14 @@ void report_sharing(const position_user& first, const reader_position& second, b
 
 bool is_local(const reader_position& reader) noexcept { return reader.source.starts_with(local_source_prefix); }
 
-std::string source_identity(const reader_position& reader) {
-    std::string source = reader.source.substr(is_local(reader) ? local_source_prefix.size() : 0);
+std::string without_credentials(std::string source) {
     erase_logins(source);
     erase_credential_parameters(source);
     return source;
+}
+
+std::string source_identity(const reader_position& reader) {
+    return without_credentials(reader.source.substr(is_local(reader) ? local_source_prefix.size() : 0));
 }
 
 void check_shared_positions(const std::vector<planned_route>& routes, findings& found) {

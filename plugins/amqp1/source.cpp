@@ -82,7 +82,7 @@ link_settings source::prepare_subscription() {
     if (was_read_ && record_.load() && record_.text("definition") != definition_of(config_))
         throw sdk::bad_config(description_,
                               " was read with another topic or selector, and changing them discards its messages; use a new subscription, "
-                              "or accept that with `mqbridge checkpoint reset`");
+                              "or accept their loss with `mqbridge checkpoint reset`");
     return settings;
 }
 

@@ -19,8 +19,8 @@ set_target_properties(clickhouse_parts PROPERTIES POSITION_INDEPENDENT_CODE ON C
 mqb_add_plugin(clickhouse SURFACE surface.json LIBS clickhouse_parts mqb::http_sink mqb::mirror mqb::support OpenSSL::Crypto
     SOURCES config.cpp plugin.cpp query_client.cpp responses.cpp input/consumer.cpp input/table_queries.cpp input/table_reader.cpp
     mirroring/catalog_check.cpp mirroring/incoming.cpp mirroring/mirrored_table.cpp mirroring/progress.cpp mirroring/publisher.cpp
-    mirroring/row_buffer.cpp mirroring/server.cpp mirroring/state_table.cpp mirroring/stored_table.cpp mirroring/table_diff.cpp
-    mirroring/table_editor.cpp mirroring/verifier.cpp mirroring/writer.cpp
+    mirroring/row_buffer.cpp mirroring/saved_rows.cpp mirroring/server.cpp mirroring/state_table.cpp mirroring/stored_table.cpp
+    mirroring/table_diff.cpp mirroring/table_editor.cpp mirroring/verifier.cpp mirroring/writer.cpp
     output/insert_batch.cpp output/publisher.cpp output/row_encoder.cpp output/row_reader.cpp output/sink.cpp output/table_changes.cpp)
 
 if(COMMAND mqb_add_fuzz)

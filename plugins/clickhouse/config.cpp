@@ -75,6 +75,7 @@ void check_mirror_options(const config& settings) {
         {"on_delete:", settings.ignores_deletes()},
         {"on_truncate:", settings.ignores_truncates()},
         {"repair:", settings.repair},
+        {"save_rows:", !settings.save_rows},
         {"on_partition_drop:", settings.on_partition_drop == mirror::partition_policy::keep},
         {"comparison:", settings.comparison.has_value()}};
     for (const auto& [subject, is_set] : dependents)

@@ -24,7 +24,8 @@ struct config : http_sink::settings {
     bool source_types = false, auto_create_table = false;
     bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false, portable_values = false;
     bool skip_unknown_fields = false, null_as_default = false, allow_precision_loss = false, single_writer = false;
-    bool is_mirror = false, repair = false, drop_columns = false, drop_tables = false;
+    bool is_mirror = false, repair = false, drop_columns = false, drop_tables = false, save_rows = true;
+    std::optional<std::vector<std::string>> other_writers;
     changes::format format = changes::format::row;
     removal_policy on_delete = removal_policy::apply, on_truncate = removal_policy::apply;
     mirror::partition_policy on_partition_drop = mirror::partition_policy::remove;
@@ -197,6 +198,7 @@ struct config : http_sink::settings {
             removal("on_truncate", &config::on_truncate).doc("What a mirror does with a captured truncate."),
             mirror::repair_option(&config::repair), mirror::on_partition_drop_option(&config::on_partition_drop),
             mirror::drop_columns_option(&config::drop_columns), mirror::drop_tables_option(&config::drop_tables),
+            mirror::save_rows_option(&config::save_rows), mirror::other_writers_option(&config::other_writers),
             mirror::output_comparison_option(&config::comparison));
     }
 

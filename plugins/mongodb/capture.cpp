@@ -324,7 +324,9 @@ void capture::describe(std::string_view operation, value id) {
 void capture::lose_history(const server_error& why) {
     if (config_.on_history_lost == lost_history::fail)
         throw sdk::bad_config("the changes of ", config_.name(), " since the stored position are lost: run `mqbridge checkpoint reset ",
-                              context_.route, " ROUTE_FILE` to start over, or set ", "on_history_lost: start_from_now; ", why.what());
+                              context_.route,
+                              " ROUTE_FILE` to start over, or set on_history_lost: start_from_now. Neither delivers the lost changes, ",
+                              "and documents that are read again overwrite any newer copies in the output; ", why.what());
     changes_.reset();
     read_ = position_now(*client_);
     const std::string description =

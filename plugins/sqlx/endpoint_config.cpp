@@ -75,6 +75,7 @@ void check_output(const config& with) {
     require_option(with.repair || !with.drop_columns, "drop_columns: needs mirror and repair");
     require_option(with.repair || !with.drop_tables, "drop_tables: needs mirror and repair");
     require_option(with.mirror || with.on_partition_drop == mirror::partition_policy::remove, "on_partition_drop: needs mirror");
+    require_option(with.mirror || with.save_rows, "save_rows: needs mirror");
     require_option(with.columns || !with.mirror, "mirror: needs columns: auto");
     require_option(with.columns || with.format == changes::format::row, "format: needs columns: auto");
     require_option(with.columns || !with.date_order, "date_order: needs columns: auto");

@@ -51,4 +51,6 @@ mqb_add_python_test(e2e.mirror_states mirror_states_test.py PLUGINS sqlx COST 20
 mqb_add_python_test(e2e.verify_command verify_command_test.py Command PLUGINS sqlx)
 mqb_add_python_test(e2e.table_metrics verify_command_test.py Metrics PLUGINS sqlx admin)
 mqb_add_python_test(chaos.mirror_maintenance mirror_maintenance_test.py PLUGINS sqlx COST 20)
+mqb_add_python_test(e2e.mirror_restore mirror_restore_test.py PLUGINS sqlx COST 40)
+mqb_add_python_test(chaos.mirror_restore mirror_maintenance_restore_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.sqlx_peek brokers/peek_test.py Tables PLUGINS sqlx)

@@ -1670,6 +1670,8 @@ export interface _OutputClickHouse {
   "on_partition_drop"?: "delete" | "keep" | Variable;
   "drop_columns"?: boolean | Variable;
   "drop_tables"?: boolean | Variable;
+  "save_rows"?: boolean | Variable;
+  "other_writers"?: ReadonlyArray<string>;
   "comparison"?: Record<string, unknown>;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
@@ -2187,6 +2189,8 @@ export interface _OutputMariadb {
   "on_partition_drop"?: "delete" | "keep" | Variable;
   "drop_columns"?: boolean | Variable;
   "drop_tables"?: boolean | Variable;
+  "save_rows"?: boolean | Variable;
+  "other_writers"?: ReadonlyArray<string>;
   "comparison"?: Record<string, unknown>;
   "trust_topic_order"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;

@@ -92,7 +92,8 @@ void deployment_member::watch_record() {
         if (!had_record || has_record_) return;
         log_.write(core::log_level::error, "", "",
                    fmt::format(R"(the state of the deployment "{}" has vanished from {}, and the routes continue without it. )"
-                               "Stop all hosts, and run `mqbridge state restore --force`",
+                               "Stop all hosts, and run `mqbridge state restore --force`, which discards the positions and dead letters "
+                               "that are newer than the backup",
                                server_->deployment(), server_->address()));
     };
     calls_.run([this] { return server_->get(state_notes_table, state_record_note); }, on_read);

@@ -74,7 +74,8 @@ void request_repair(supervisor& routes, const boost::json::value& request, const
                     const std::function<void(std::string)>& respond) {
     const boost::json::object control{{"action", "repair"},
                                       {"tables", table_report::items(request, "tables")},
-                                      {"allows_mass_delete", table_report::member(request, "allows_mass_delete") == true}};
+                                      {"allows_mass_delete", table_report::member(request, "allows_mass_delete") == true},
+                                      {"skips_saving", table_report::member(request, "skips_saving") == true}};
     const auto on_outcome = [clean, respond](const core::control_outcome& outcome) {
         if (outcome.answer == core::status::ok) return respond(boost::json::serialize(table_report::parse(outcome.text)));
         const bool is_transient = outcome.answer == core::status::retry || outcome.answer == core::status::disconnected;

@@ -221,7 +221,7 @@ void restore_state(workspace& site) {
     site.lock();
     const std::string occupied = check_sections(backup_reader{stream}, site);
     if (!occupied.empty() && !site.options.force && site.unfinished() != "restore")
-        throw checkpoint_error(occupied + " has state already; --force replaces it");
+        throw checkpoint_error(occupied + " has state already; --force replaces it, and its positions and dead letters are lost");
 
     site.begin_change("restore");
     backup_reader backup{stream};

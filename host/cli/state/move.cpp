@@ -184,13 +184,15 @@ private:
         const std::string named = letter_hint_for(site_.server.get());
         if (is_resumed_ || site_.options.force || home.empty() || home == named) return;
         if (is_working_copy() && site_.active.read_record()) return;
-        throw checkpoint_error(fmt::format(R"(the state of {} is on {}, not on {}; correct "state", or pass --force)",
-                                           site_.local.directory.string(), home, named));
+        throw checkpoint_error(
+            fmt::format(R"(the state of {} is on {}, not on {}; correct "state", or pass --force to leave the state on that server behind)",
+                        site_.local.directory.string(), home, named));
     }
 
     void conflict(const std::string& name) const {
         if (is_resumed_ || site_.options.force) return;
-        throw checkpoint_error(name + ": the destination has state already, and nothing was moved; --force replaces it");
+        throw checkpoint_error(name +
+                               ": the destination has state already, and nothing was moved; --force replaces it, and that state is lost");
     }
 
     void plan_table(const std::string& name, table_pointer source, table_pointer target) {

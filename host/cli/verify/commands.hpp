@@ -16,6 +16,7 @@ struct verify_options {
     std::string state_dir;
     bool repair = false;
     bool allow_mass_delete = false;
+    bool skips_saving = false;
     bool cut_over = false;
     bool json = false;
 };

@@ -49,6 +49,11 @@ std::string difference_lines(const verified_table& table, const scrubber& clean)
     const std::uint64_t total = table.count("missing") + table.count("extra") + table.count("different");
     if (shown != 0 && total > shown) lines += fmt::format("{}: and {} more\n", name, total - shown);
     if (!table.reason.empty()) lines += fmt::format("{}: {}\n", name, harmless(clean.clean(table.reason)));
+    for (const boost::json::value& saved : table.saved)
+        lines += fmt::format(
+            "{}: {} rows are saved in {}\n  to put them back, in place of the rows with their keys: {}\n  to discard them: {}\n", name,
+            table_report::number(saved, "rows"), harmless(table_report::text(saved, "table")),
+            harmless(table_report::text(saved, "restore")), harmless(table_report::text(saved, "remove")));
     return lines;
 }
 
@@ -67,6 +72,7 @@ std::string verified_table_json(const verified_table& table, const scrubber& cle
     members +=
         fmt::format(R"("outcome":{},"reason":{},)", config::json_string(table.outcome), config::json_string(clean.clean(table.reason)));
     for (const char* const key : verified_counts) members += fmt::format(R"("{}":{},)", key, table.count(key));
+    members += fmt::format(R"("saved":{},)", boost::json::serialize(table.saved));
     std::vector<std::string> rows;
     for (const boost::json::value& row : listed_rows(table)) rows.push_back(difference_json(row));
     return fmt::format(R"({{{}"listed":[{}]}})", members, fmt::join(rows, ","));
@@ -86,6 +92,7 @@ verified_table::verified_table(boost::json::value entry) : report(std::move(entr
     const boost::json::value& result = table_report::member(report, "result");
     outcome = reported_word(result, "outcome", "unknown");
     reason = table_report::text(result, "reason");
+    saved = table_report::items(result, "saved");
     if (outcome == "unknown" && reason.empty()) reason = reported_word(report, "reason", "the target has not compared it");
 }
 

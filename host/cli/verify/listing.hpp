@@ -19,6 +19,7 @@ struct verified_table {
     boost::json::value report;  // its entry in the report of a comparison; if it is repaired, of the one before
     std::string outcome;        // equal, repaired, different or unknown
     std::string reason;
+    boost::json::array saved;  // the tables with its saved rows
 
     [[nodiscard]] bool ends_equal() const { return outcome == "equal" || outcome == "repaired"; }
     // A member of the comparison's result.

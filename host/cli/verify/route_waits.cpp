@@ -122,12 +122,9 @@ void await_drain(const mirror_host& host, const std::string& route, verify_progr
 }
 
 std::map<std::string, boost::json::value> await_repair(const mirror_host& host, const mirror_routes& mirror,
-                                                       const boost::json::array& tables, bool allows_mass_delete,
-                                                       verify_progress& progress) {
+                                                       const boost::json::object& request, verify_progress& progress) {
     route_watch capture{host, mirror.capture_name()};
     route_watch load{host, mirror.load_name()};
-    const boost::json::object request{
-        {"do", "repair"}, {"route", mirror.capture_name()}, {"tables", tables}, {"allows_mass_delete", allows_mass_delete}};
     const std::map<std::string, std::string> passes = schedule_passes(host, capture, request);
     std::map<std::string, boost::json::value> results;
     std::uint64_t delivered = 0;

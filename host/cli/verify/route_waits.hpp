@@ -13,9 +13,8 @@ namespace mqb::host {
 void await_backlog(const mirror_host& host, const std::string& route, verify_progress& progress);
 // Until the route, which drains, has ended.
 void await_drain(const mirror_host& host, const std::string& route, verify_progress& progress);
-// Requests a pass for each of the tables, and returns the results by the tables' names.
+// Sends the request for a pass of each of its tables, and returns the results by the tables' names.
 [[nodiscard]] std::map<std::string, boost::json::value> await_repair(const mirror_host& host, const mirror_routes& mirror,
-                                                                     const boost::json::array& tables, bool allows_mass_delete,
-                                                                     verify_progress& progress);
+                                                                     const boost::json::object& request, verify_progress& progress);
 
 }  // namespace mqb::host

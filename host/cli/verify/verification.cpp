@@ -122,13 +122,19 @@ private:
         }
         if (names.empty()) return;
         start_routes();
-        auto passes = await_repair(host_, mirror_, unequal, options_.allow_mass_delete, progress_);
+        const boost::json::object request{{"do", "repair"},
+                                          {"route", mirror_.capture_name()},
+                                          {"tables", unequal},
+                                          {"allows_mass_delete", options_.allow_mass_delete},
+                                          {"skips_saving", options_.skips_saving}};
+        auto passes = await_repair(host_, mirror_, request, progress_);
         if (!mirror_.is_pair()) host_.stop();
         for (const verified_table& after : compare_tables(names)) {
             verified_table& table = listed(after);
             if (after.ends_equal()) {
                 table.outcome = "repaired";
                 table.reason.clear();
+                table.saved = after.saved;
                 continue;
             }
             table = after;

@@ -1,5 +1,6 @@
 #include "catalog_check.hpp"
 
+#include "state_table.hpp"
 #include "table_editor.hpp"
 
 namespace mqb::clickhouse::mirroring {
@@ -57,6 +58,8 @@ std::vector<mirror::finding> check_catalog(server& database, const mirror::repor
             if (!name) continue;
             if (!targets.insert(name->text()).second)
                 throw sdk::rejected("another table also goes to ", name->text(), "; use a template in `table` that tells them apart");
+            const std::string warning = mirror::other_writer_warning(repair_policy_of(database.settings()), name->text());
+            if (!warning.empty()) add(level::warning, warning);
             check_target(database, item, *name, request.has_steps);
         } catch (const sdk::failure& error) {
             if (error.answer != sdk::status::rejected) throw;

@@ -1,5 +1,6 @@
 #include "mirrored_table.hpp"
 
+#include "saved_rows.hpp"
 #include "table_diff.hpp"
 
 namespace mqb::clickhouse::mirroring {
@@ -152,7 +153,10 @@ void mirrored_table::truncate(mirror::destinations places) {
     if (context_.item.metadata("mqb.src.cdc").empty() && !subject_->record.is_announced)
         context_.follower.doubt(*subject_, "it was truncated, which is not ordered with the changes in other partitions of its topic");
     settle();
-    if (places.table && find_target() != nullptr) database_.alter("TRUNCATE TABLE " + name_.sql());
+    if (places.table && find_target() != nullptr) {
+        if (saves_changes()) save_for_changes("1");
+        database_.alter("TRUNCATE TABLE " + name_.sql());
+    }
     if (places.work_table) database_.execute("TRUNCATE TABLE " + work_name_.sql());
 }
 
@@ -189,11 +193,12 @@ void mirrored_table::prepare_commit() {
     progress_.witness.clear();
     progress_.has_moved_values = false;
     for (const bool is_work : {true, false})
-        flush_step(is_work, [this](row_buffer& buffer) {
+        flush_step(is_work, [this, is_work](row_buffer& buffer) {
             const completion result = buffer.complete();
             report_missing_rows(result.dropped_rows);
             if (result.has_moved_values) progress_.has_moved_values = true;
             if (buffer.is_empty()) return;
+            if (!is_work && saves_changes()) save_for_changes(buffer.replaced_rows());
             progress_.witness_version = buffer.last_version();
             progress_.witness = buffer.table().name.name;
         });
@@ -274,23 +279,38 @@ std::vector<std::string> mirrored_table::extra_keys(std::size_t max_keys) {
     return table_diff(database_, work_name_.with_suffix(diff_suffix)).extra_keys(max_keys);
 }
 
-void mirrored_table::repair(const mirror::marker& end, bool deletes) {
+void mirrored_table::repair(const mirror::marker& end, const mirror::repair_plan& plan, const mirror::saving_times& times) {
     const stored_table& source = work().table();
+    const bool saves = plan.saves_extra || plan.saves_different;
     if (find_target() == nullptr && counts_.source_rows == 0) return;
     if (target_) editor_.fit(*target_, definitions_of(source));
     if (!target_ || !has_shape_of(target_->table(), source)) {
-        if (counts_.extra != 0 && !deletes)
-            throw sdk::rejected("its key or a type has changed, and a new table would lack ", counts_.extra,
-                                " rows that must be kept; rename ", name_.text());
-        return replace_target(end);
+        const std::uint64_t kept = (plan.deletes ? 0 : counts_.extra) + (plan.overwrites ? 0 : counts_.different);
+        if (kept != 0)
+            throw sdk::rejected("its key or a type has changed, and a new table would lack ", kept, " rows that must be kept; rename ",
+                                name_.text());
+        return replace_target(end, saves);
     }
     if (counts_.missing + counts_.extra + counts_.different == 0) return;
+    const table_diff diff(database_, work_name_.with_suffix(diff_suffix));
+    if (saves) save_for_repair(diff.rows_to_save(source, plan), times.repair_ms);
     is_described_ = false;  // the buffer's next version becomes too low
-    table_diff(database_, work_name_.with_suffix(diff_suffix)).repair(source, target_->table(), deletes);
+    diff.repair(source, target_->table(), plan);
+}
+
+void mirrored_table::save_for_repair(std::string_view condition, std::uint64_t time_ms) try {
+    const saved_rows saved(database_, target_->table(), time_ms);
+    saved.save(condition);
+    database_.host().warning(mirror::repair_saving_text(name_.text(), saved.report()));
+} catch (const sdk::failure& error) { throw sdk::failure(error.answer, mirror::saving_failure_text(error.what())); }
+
+void mirrored_table::save_for_changes(std::string_view condition) {
+    const saved_rows saved(database_, target_->table(), context_.follower.saving_time(*subject_));
+    if (saved.save(condition)) database_.host().warning(mirror::change_saving_text(name_.text(), saved.report()));
 }
 
 // ClickHouse cannot change a sorting key. The work table loses its name first, so that a repeated `end` cannot exchange them back.
-void mirrored_table::replace_target(const mirror::marker& end) {
+void mirrored_table::replace_target(const mirror::marker& end, bool saves) {
     const config& settings = database_.settings();
     if (target_ ? !editor_.may_replace(target_->table()) : !settings.allows_change("create"))
         throw sdk::rejected("the table ", name_.text(), " needs the key and the types of its source; create it again");
@@ -300,7 +320,7 @@ void mirrored_table::replace_target(const mirror::marker& end) {
     database_.alter(sdk::join("RENAME TABLE ", work_name_.sql(), " TO ", (target_ ? former : name_).sql()));
     if (!target_) return;
     database_.alter(sdk::join("EXCHANGE TABLES ", former.sql(), " AND ", name_.sql()));
-    if (settings.drop_tables) return drop_table(database_, former);
+    if (settings.drop_tables && !saves) return drop_table(database_, former);
     database_.host().warning("the table ", name_.text(), " was replaced, because its key or a type has changed; the old one stays as ",
                              former.text(), " until you drop it");
 }

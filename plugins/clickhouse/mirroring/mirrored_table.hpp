@@ -44,7 +44,7 @@ private:
     void drop_work_table() override;
     mirror::difference_counts compare(const mirror::marker& end) override;
     std::vector<std::string> extra_keys(std::size_t max_keys) override;
-    void repair(const mirror::marker& end, bool deletes) override;
+    void repair(const mirror::marker& end, const mirror::repair_plan& plan, const mirror::saving_times& times) override;
 
     // False if the last insert will be repeated, although a part of it may be stored.
     bool resolve_witness();
@@ -58,7 +58,12 @@ private:
     void flush_step(bool is_work, const std::function<void(row_buffer&)>& step);
     void report_missing_rows(std::size_t count);
     void doubt_repeatable_move();
-    void replace_target(const mirror::marker& end);
+    // `saves`: the old table stays, whatever `drop_tables` says.
+    void replace_target(const mirror::marker& end, bool saves);
+    bool saves_changes() const noexcept { return context_.follower.saving_time(*subject_) != 0; }
+    // These save the rows that meet the condition.
+    void save_for_repair(std::string_view condition, std::uint64_t time_ms);
+    void save_for_changes(std::string_view condition);
 
     const mirror_context& context_;
     server& database_;

@@ -11,7 +11,7 @@ publisher::publisher(const sdk::context& context, const config& settings)
       verifier_(database_, state_, item_), is_ordered_(context.requires_order()) {
     if (context.concurrency() > 1) throw sdk::bad_config("mirror: needs a concurrency of 1");
     if (context.path().starts_with("replay."))
-        throw sdk::bad_config("mirror: a replayed change could undo later ones; run `mqbridge verify --repair` instead");
+        throw sdk::bad_config("mirror: a replayed change could undo later ones; instead, run ", mirror::repair_command);
     if (settings.comparison) comparison_.emplace(verifier_);
 }
 

@@ -100,20 +100,32 @@ std::string row_buffer::key_of(const std::vector<std::string>& cells) const {
     return key;
 }
 
-// The server prints a key in another form than it was sent in, so each has a number.
-void row_buffer::fetch(std::span<const std::string> keys, const std::set<std::size_t>& columns, cells_by_key& found) try {
+// What follows FROM. The server prints a key in another form than it was sent in, so each has a number.
+std::string row_buffer::key_table(std::span<const std::string> keys) const {
     std::string structure = "_mqb_number UInt32";
     for (const std::string& name : table_.key) add_to_list(structure, sdk::join(quoted_name(name), ' ', table_.find(name)->type.name));
     std::string lines;
     for (std::size_t number = 0; number < keys.size(); ++number) lines += sdk::join('[', number, ',', keys[number], "]\n");
+    return sdk::join("format(JSONCompactEachRow, ", quoted_string(structure), ", ", quoted_string(lines), ')');
+}
+
+std::string row_buffer::replaced_rows() const {
+    std::vector<std::string> keys;
+    keys.reserve(rows_.size());
+    for (const encoded_row& row : rows_) keys.push_back(key_of(row.cells));
+    const std::string key = quoted_names(table_.key);
+    return sdk::join('(', key, ") IN (SELECT ", key, " FROM ", key_table(keys), ')');
+}
+
+void row_buffer::fetch(std::span<const std::string> keys, const std::set<std::size_t>& columns, cells_by_key& found) try {
     const std::string key = quoted_names(table_.key);
     std::string values;
     for (const std::size_t index : columns)
         values += sdk::join(", ifNull(toJSONString(", quoted_name(table_.columns[index].name), "), 'null')");
-    const std::string result = database_.execute(
-        sdk::join("WITH _mqb_keys AS (SELECT * FROM format(JSONCompactEachRow, ", quoted_string(structure), ", ", quoted_string(lines),
-                  ")) SELECT _mqb_number", values, " FROM (SELECT * FROM ", table_.current_rows(), " WHERE (", key, ") IN (SELECT ", key,
-                  " FROM _mqb_keys)) AS _mqb_rows ALL INNER JOIN _mqb_keys USING (", key, ") FORMAT TabSeparatedRaw"));
+    const std::string result =
+        database_.execute(sdk::join("WITH _mqb_keys AS (SELECT * FROM ", key_table(keys), ") SELECT _mqb_number", values,
+                                    " FROM (SELECT * FROM ", table_.current_rows(), " WHERE (", key, ") IN (SELECT ", key,
+                                    " FROM _mqb_keys)) AS _mqb_rows ALL INNER JOIN _mqb_keys USING (", key, ") FORMAT TabSeparatedRaw"));
     for (std::string_view rest = result; !rest.empty();) {
         std::string_view line = take_until(rest, '\n');
         const std::uint64_t number = count_in(std::string(take_until(line, '\t')));

@@ -46,6 +46,8 @@ public:
 
     // Looks up the unchanged values.
     completion complete();
+    // The condition for the table's rows that the next insert replaces or deletes.
+    std::string replaced_rows() const;
     // The highest version of the next insert, after complete().
     std::uint64_t last_version();
     void insert();
@@ -58,6 +60,7 @@ private:
     std::size_t index_of(const stored_column& column) const noexcept { return static_cast<std::size_t>(&column - table_.columns.data()); }
     std::string key_of(const std::vector<std::string>& cells) const;
     std::string earlier_key_of(const encoded_row& row) const { return key_of(row.old_key.empty() ? row.cells : row.old_key); }
+    std::string key_table(std::span<const std::string> keys) const;
     void fetch(std::span<const std::string> keys, const std::set<std::size_t>& columns, cells_by_key& found);
 
     server& database_;

@@ -124,10 +124,13 @@ std::string state_table::rival_of(const table_progress& progress) {
 mirror::repair_policy repair_policy_of(const config& settings) {
     mirror::repair_policy policy;
     policy.repairs = settings.repair;
+    policy.saves_rows = settings.save_rows;
+    policy.other_writers = settings.other_writers.value_or(std::vector<std::string>());
     policy.ignores_deletes = settings.ignores_deletes();
     policy.archives = settings.ignores_truncates() || settings.on_partition_drop == mirror::partition_policy::keep;
     policy.drops_tables = settings.drop_tables;
-    policy.reset_advice = sdk::join("stop the route, drop the table, and delete the rows with its name as `target` in ", state_table_name);
+    policy.reset_advice =
+        sdk::join("stop the route, rename the table, and delete the rows with its name as `target` in ", state_table_name);
     policy.resume_advice = sdk::join("delete the route's row of the kind 'cut-over' in ", state_table_name);
     return policy;
 }

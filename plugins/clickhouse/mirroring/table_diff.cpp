@@ -82,7 +82,13 @@ std::vector<std::string> table_diff::extra_keys(std::size_t max_keys) const {
     return keys;
 }
 
-void table_diff::repair(const stored_table& work, const stored_table& target, bool deletes) const {
+std::string table_diff::rows_to_save(const stored_table& work, const mirror::repair_plan& plan) const {
+    const std::string_view extra = plan.saves_extra ? "in_source = 0" : "0";
+    const std::string_view different = plan.saves_different ? "in_source != 0" : "0";
+    return sdk::join(key_text(work), " IN ", keys_where(sdk::join(extra, " OR ", different)));
+}
+
+void table_diff::repair(const stored_table& work, const stored_table& target, const mirror::repair_plan& plan) const {
     const std::uint64_t version = unused_version(database_, target);
     const auto copy = [&](const stored_table& from, const std::string& columns, int mark, std::string_view condition) {
         database_.execute(sdk::join("INSERT INTO ", target.name.sql(), " (", columns, ", ",
@@ -91,8 +97,8 @@ void table_diff::repair(const stored_table& work, const stored_table& target, bo
     };
     std::string names;
     for (const stored_column& column : work.columns) add_to_list(names, quoted_name(column.name));
-    copy(work, names, 0, "in_source != 0");
-    if (deletes) copy(target, quoted_names(target.key), 1, "in_source = 0");
+    copy(work, names, 0, plan.overwrites ? "in_source != 0" : "in_target = 0");
+    if (plan.deletes) copy(target, quoted_names(target.key), 1, "in_source = 0");
 }
 
 }  // namespace mqb::clickhouse::mirroring

@@ -22,8 +22,9 @@ public:
     mirror::difference_counts counts() const;
     std::vector<mirror::row_difference> list(bool includes_extra_rows) const;
     std::vector<std::string> extra_keys(std::size_t max_keys) const;
-    // Requires the same key and types.
-    void repair(const stored_table& work, const stored_table& target, bool deletes) const;
+    // These require the same key and types. The first gives the condition for the target's rows that the plan saves.
+    std::string rows_to_save(const stored_table& work, const mirror::repair_plan& plan) const;
+    void repair(const stored_table& work, const stored_table& target, const mirror::repair_plan& plan) const;
 
 private:
     std::string keys_where(std::string_view condition) const;

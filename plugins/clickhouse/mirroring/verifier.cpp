@@ -1,5 +1,6 @@
 #include "verifier.hpp"
 
+#include "saved_rows.hpp"
 #include "table_diff.hpp"
 #include "table_editor.hpp"
 
@@ -87,6 +88,8 @@ public:
             if (target_->find(column.name) == nullptr) result.reason = "the target has no column " + sdk::broker::quoted(column.name);
         return result;
     }
+
+    std::vector<mirror::saved_table> saved_tables() override { return list_saved_tables(database_, *target_); }
 
     void record(const mirror::pass_result& result) override {
         owner_.verdicts_->write(owner_.state_, identity_.schema, identity_.table, result);

@@ -198,8 +198,11 @@ class Mirror(clickhouse_server.Case):
         self.assert_equal_rows()
         self.sql("INSERT INTO t SELECT number + 100, 0, 1, 0 FROM numbers(30)")
         self.assertIn("--allow-mass-delete", self.command("verify", "--repair", code=3))
-        self.verify("--repair", "--allow-mass-delete")
+        saved = self.verify("--repair", "--allow-mass-delete")["saved"]
         self.assert_equal_rows()
+        self.assertEqual([table["rows"] for table in saved], [2, 30])
+        for table in saved:
+            self.sql(table["remove"])
         self.assertEqual(self.sql("SHOW TABLES"), [("mqb_mirror_positions",), ("t",)])
         self.verify("--cut-over")
         self.source.sql("TRUNCATE t")
@@ -224,6 +227,26 @@ class Mirror(clickhouse_server.Case):
             result = self.bridge("verify", "routes.json", "--repair")
             self.assertCountEqual(self.sql("SELECT id, v FROM t FINAL"), before)
             self.assertIn("whose default a comparison cannot repeat", result.stdout + result.stderr)
+
+    def test_after_a_restore_of_the_source_each_replaced_row_is_saved_and_can_be_put_back(self):
+        self.fill()
+        self.follow()
+        self.follow("INSERT INTO t VALUES (21, 0), (22, 0)", "UPDATE t SET v = 0 WHERE id = 1")
+        latest = self.sql("SELECT id, v FROM t FINAL ORDER BY id")
+        self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
+        self.source.sql(f"SELECT pg_drop_replication_slot('{self.table}')", "DROP TABLE t")
+        self.fill()
+        self.assertIn("gone back in time", self.follow())
+        self.assertEqual(self.sql("SELECT id, v FROM t FINAL ORDER BY id"), latest)
+        self.follow("INSERT INTO t VALUES (21, 1)", "UPDATE t SET v = 2 WHERE id = 21")
+        saved = self.verify("--repair")["saved"]
+        self.assert_equal_rows()
+        self.assertEqual([table["rows"] for table in saved], [1, 2])
+        for table in saved:
+            self.sql(table["restore"])
+            self.sql(table["remove"])
+        self.assertEqual(self.sql("SELECT id, v FROM t FINAL ORDER BY id"), latest)
+        self.assertEqual(self.verify(code=3)["saved"], [])
 
     def test_a_logical_message_is_skipped(self):
         self.configure({"logical_messages": True})

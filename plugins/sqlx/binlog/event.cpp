@@ -40,9 +40,10 @@ gtid read_tagged_gtid(byte_reader input) {
 // The variables have no lengths, but those up to the character sets always come first.
 void read_status_variables(byte_reader input, query_event& query) {
     enum : std::uint8_t { flags = 0, sql_mode = 1, auto_increment = 3, character_sets = 4, catalog = 6 };
+    constexpr std::uint64_t relaxed_unique_checks = 1U << 27;
     while (!input.empty()) {
         switch (input.byte()) {
-            case flags:
+            case flags: query.skips_unique_checks = (input.little(4) & relaxed_unique_checks) != 0; break;
             case auto_increment: input.bytes(4); break;
             case sql_mode: query.sql_mode = input.little(8); break;
             case catalog: input.bytes(input.byte()); break;

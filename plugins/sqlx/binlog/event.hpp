@@ -92,6 +92,7 @@ struct query_event {
 
     std::string database, text;
     std::uint64_t sql_mode = 0;
+    bool skips_unique_checks = false;
     std::uint64_t collation = 0;  // of `text`; 0 if it is not known
 };
 

@@ -244,7 +244,11 @@ private:
 
 }  // namespace
 
-logged_statement logged_statement::parse(const query_event& query) { return statement_parser(query).parse(); }
+logged_statement logged_statement::parse(const query_event& query) {
+    logged_statement parsed = statement_parser(query).parse();
+    for (table_effect& change : parsed.effects) change.is_from_dump = query.skips_unique_checks;
+    return parsed;
+}
 
 table_name take_table_name(sql_tokens& tokens, const std::string& default_database) {
     table_name name{default_database, tokens.take()};

@@ -50,6 +50,7 @@ struct table_effect {
     effect what;
     std::vector<column_change> columns = {};
     bool has_unknown_values = false;  // existing rows may have changed in a way that `columns` does not describe
+    bool is_from_dump = false;        // its session has turned unique_checks off, as dumps do while they are loaded
 };
 
 // A statement that is not recognised counts as `data`. If a `data` statement has no effects, it may have written to any table.

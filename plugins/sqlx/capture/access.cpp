@@ -3,9 +3,13 @@
 namespace mqb::sqlx {
 
 std::string origin_of(connection& database) {
-    const statement query =
-        database.sql("SELECT concat_ws('/', 'postgres', system_identifier, current_database()) FROM pg_control_system()");
-    return database.rows(query).at(0).at(0);
+    const text_rows found = database.optional_rows(database.sql(database.language.text.origin_query));
+    return found.empty() ? "" : found[0][0];
+}
+
+std::string server_start_of(connection& database) {
+    const text_rows found = database.optional_rows(database.sql("SELECT extract(epoch FROM pg_postmaster_start_time())::text"));
+    return found.empty() ? "" : found[0][0];
 }
 
 std::string read_obstacle(connection& database, const table_id& table, const capture_config& settings) {

@@ -5,8 +5,10 @@
 
 namespace mqb::sqlx {
 
-// For marker::origin. A standby and a restored base backup have that of their primary.
+// For marker::origin. A standby and a restored base backup have that of their primary. Empty if the server withholds it.
 std::string origin_of(connection& database);
+// Likewise empty if it is withheld.
+std::string server_start_of(connection& database);
 
 // Why the user cannot read all published rows and columns, and the fix; empty if it can. Takes no table locks.
 std::string read_obstacle(connection& database, const table_id& table, const capture_config& settings);

@@ -49,6 +49,16 @@ std::optional<snapshots::table_query> captured_tables::describe_table(connection
     return published_query(database, table, settings_);
 }
 
+// A database that is created from a template keeps the OIDs of its tables.
+mirror::table_identity captured_tables::identify(const table_id& table) {
+    statement query = database_.sql(
+        "SELECT d.oid || '/' || c.oid FROM pg_database d, pg_class c JOIN pg_namespace s ON s.oid = relnamespace "
+        "WHERE datname = current_database() AND nspname = ");
+    query << value{type::text, table.schema} << " AND relname = " << value{type::text, table.name};
+    const text_rows found = database_.optional_rows(query);
+    return {.instance = found.empty() ? "" : found[0][0], .server_run = server_start_of(database_)};
+}
+
 void captured_tables::check_partitions(const table_id& table, snapshots::engine& engine) {
     if (!settings_.repair) return;
     statement query =
@@ -131,9 +141,10 @@ void captured_tables::reach(lsn position, snapshots::engine& engine) {
     if (awaits_stream()) layouts_->reach(position, engine);
 }
 
-void captured_tables::repair_all(mirror::pass_cause cause, const std::string& reason, snapshots::engine& engine) {
-    if (layouts_ && cause == mirror::pass_cause::rewound_source) layouts_->announce_rewind(reason, engine);
-    for (const published_table& table : selection_.tables()) engine.repair(table.id, cause, reason);
+void captured_tables::repair_gap(mirror::pass_cause cause, snapshots::engine& engine) {
+    const mirror::marker notice = mirror::gap_notice(cause);
+    if (layouts_) layouts_->announce_to_all(notice, engine);
+    for (const published_table& table : selection_.tables()) engine.repair(table.id, cause, notice.reason);
 }
 
 }  // namespace mqb::sqlx

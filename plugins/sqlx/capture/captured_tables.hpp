@@ -20,6 +20,7 @@ public:
     bool shows_listed_tables(connection& database) override;
     std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override;
     void check_partitions(const table_id& table, snapshots::engine& engine) override;
+    mirror::table_identity identify(const table_id& table) override;
     std::uint64_t estimate_rows(connection& database, const table_id& table) override;
     std::string load_progress() override;
     void save_progress(const std::string& text) override { progress_.save(text); }
@@ -34,7 +35,7 @@ public:
     void reach(lsn position, snapshots::engine& engine);
     // Whether a statement that the catalog has shown is still ahead of the stream.
     bool awaits_stream() const noexcept { return layouts_ && layouts_->is_waiting(); }
-    void repair_all(mirror::pass_cause cause, const std::string& reason, snapshots::engine& engine);
+    void repair_gap(mirror::pass_cause cause, snapshots::engine& engine);
     void defer_drops_while(std::function<bool()> condition) {
         if (layouts_) layouts_->defers_drops = std::move(condition);
     }

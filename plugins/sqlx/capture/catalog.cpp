@@ -196,7 +196,7 @@ bool find_root(connection& database, relation& table) {
     return true;
 }
 
-events::table_definition define_table(connection& database, const relation& table, const capture_config& settings) {
+events::table_definition define_table(connection& database, const relation& table, const capture_config& settings, bool needs_types) {
     events::table_definition definition{table.schema, table.name};
     definition.root_schema = table.root_schema;
     definition.root_name = table.root_name;
@@ -206,7 +206,7 @@ events::table_definition define_table(connection& database, const relation& tabl
     definition.key = catalog_key(database, table);
     if (!table.has_full_identity && !std::ranges::is_permutation(definition.key, table.key)) definition.key = table.key;
     const bool reports_added_zones = settings.encoding_warnings && settings.timestamps == timestamp_format::rfc3339;
-    if (settings.needs_column_types() || settings.source_types || reports_added_zones)
+    if (needs_types || settings.needs_column_types() || settings.source_types || reports_added_zones)
         add_column_types(database, table, definition.columns);
     if (settings.is_debezium() && !database.money.has_cents()) require_no_money(definition);
     return definition;
@@ -237,7 +237,7 @@ std::optional<snapshots::table_query> published_query(connection& database, cons
     described.key = catalog_key(database, described);
     find_root(database, described);
     const bool is_partitioned = rows[0][1] == "true";
-    return snapshots::table_query{define_table(database, described, settings), is_partitioned ? name : "ONLY " + name, rows[0][3]};
+    return snapshots::table_query{define_table(database, described, settings, true), is_partitioned ? name : "ONLY " + name, rows[0][3]};
 }
 
 std::vector<relation*> children_first(connection& database, std::vector<relation*> tables) {

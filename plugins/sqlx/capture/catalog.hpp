@@ -41,8 +41,9 @@ std::string oid_array(std::span<const published_table> tables);
 // Sets the root of a partition. Returns false if the table no longer exists.
 bool find_root(connection& database, relation& table);
 // Names and types are those of `table`, which can be older than the catalog that supplies the rest.
-events::table_definition define_table(connection& database, const relation& table, const capture_config& settings);
-// The rows and columns that the stream has. Nothing if the table is not published.
+events::table_definition define_table(connection& database, const relation& table, const capture_config& settings,
+                                      bool needs_types = false);
+// The rows and columns that the stream has, always with their types, which a marker needs. Nothing if the table is not published.
 std::optional<snapshots::table_query> published_query(connection& database, const table_id& table, const capture_config& settings);
 
 // Moves each table behind those that refer to it, as far as cycles allow. Tables without such a relation keep their order.

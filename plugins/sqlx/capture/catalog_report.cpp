@@ -52,8 +52,8 @@ text_rows read_next_values(connection& database, const published_table& table) {
 
 }  // namespace
 
-std::vector<mirror::table_report> report_catalog(connection& database, std::span<const published_table> tables, capture_config settings) {
-    settings.column_types = true;
+std::vector<mirror::table_report> report_catalog(connection& database, std::span<const published_table> tables,
+                                                 const capture_config& settings) {
     std::vector<mirror::table_report> reports;
     std::set<std::string> reported;
     for (const published_table& table : tables) {

@@ -6,7 +6,8 @@
 
 namespace mqb::sqlx {
 
-std::vector<mirror::table_report> report_catalog(connection& database, std::span<const published_table> tables, capture_config settings);
+std::vector<mirror::table_report> report_catalog(connection& database, std::span<const published_table> tables,
+                                                 const capture_config& settings);
 // Those in the schemas of the tables that no default or identity uses.
 std::vector<mirror::sequence_report> report_sequences(connection& database, std::span<const mirror::table_report> tables);
 mirror::finding wal_retention(connection& database, const capture_config& settings);

@@ -1,6 +1,7 @@
 #include "change_source.hpp"
 
 #include "catalog_report.hpp"
+#include "events/catalog_facts.hpp"
 #include "session.hpp"
 #include "support/lag_probe.hpp"
 
@@ -65,6 +66,7 @@ void change_source::open() {
     start_engine(slot);
     if (is_finite()) return;
     order_.emplace(*replication_, slot.timeline_number);  // only now, because any command ends the export of a snapshot
+    if (config_.repair && rewinds_.has_lost_slot(slot) && !gap_) gap_ = mirror::pass_cause::lost_changes;
     if (config_.repair && rewinds_.may_be_rewound(*database_, slot, *order_)) gap_ = mirror::pass_cause::rewound_source;
     if (incarnations_) incarnations_->open(slot, *order_);
     encoder_.emplace(config_, *database_, tables_.value(), format_.value(), *engine_, *order_);
@@ -105,6 +107,7 @@ void change_source::start_engine(const replication_slot::state& slot) {
     stream.source = "postgres/" + (is_finite() ? stream.database : slot.place);
     stream.slot = config_.slot_name;
     stream.has_source_metadata = config_.source_metadata;
+    stream.copies = read_mirrored_copies(*database_);
     format_.emplace(host_, config_, std::move(stream), backlog_);
     tables_.emplace(host_, config_, url_, *database_, selection_.value(), records_);
     tables_->defer_drops_while(std::bind_front(&rewind_watch::awaits_repeat, &rewinds_));
@@ -138,8 +141,7 @@ void change_source::report_moved_slot(const replication_slot::state& slot) {
 
 void change_source::repair_gap() {
     if (!gap_) return;
-    const bool is_rewound = gap_ == mirror::pass_cause::rewound_source;
-    tables_.value().repair_all(*gap_, is_rewound ? "the source may have gone back in time" : "changes are missing from the log", *engine_);
+    tables_.value().repair_gap(*gap_, *engine_);
     gap_.reset();
     rewinds_.clear();
 }
@@ -199,7 +201,7 @@ void change_source::save_partial() {
 
 void change_source::try_permissions() {
     omissions_.warn_of_unpublished(*database_, selection_.value().tables());
-    if (has_created_publication_ && config_.column_types) checked_catalog_ = report_catalog(*database_, selection_->tables(), config_);
+    if (has_created_publication_) checked_catalog_ = report_catalog(*database_, selection_->tables(), config_);
     undo_creation();
 }
 
@@ -207,7 +209,7 @@ std::optional<mirror::report> change_source::exchange_tables(const mirror::repor
     if (!events::asks_for_catalog(request)) return {};
     mirror::report response{.action = request.action};
     response.tables = checked_catalog_ ? *checked_catalog_ : report_catalog(*database_, selection_.value().tables(), config_);
-    for (mirror::table_report& table : response.tables) table.origin = origin_;
+    events::add_origins(*database_, origin_, response.tables);
     if (request.action == mirror::report_action::cut_over) response.sequences = report_sequences(*database_, response.tables);
     if (request.action == mirror::report_action::check && !is_finite()) response.findings.push_back(wal_retention(*database_, config_));
     return response;
@@ -231,7 +233,7 @@ void change_source::serve() {
     if (stream_) stream_->report();
     if (stream_ && rewinds_.has_unsaved_commit() && reached_.is_due(milliseconds(1000))) save_reached();
     if (config_.snapshot_at_start && !has_start_snapshot_) {
-        engine_->request({});
+        engine_->read_all_again();
         has_start_snapshot_ = true;
     }
     tables_.value().check_if_due(*engine_, omissions_);
@@ -264,7 +266,7 @@ bool change_source::read_stream(const sdk::receive_call& call) {
         if (std::string_view(error.what()).find("SQLSTATE 42704") == std::string_view::npos) throw;
         throw sdk::bad_config(error.what(),
                               "; the slot cannot pass changes that were made while its publication was missing. Drop the slot, and accept "
-                              "the gap with on_slot_lost: recreate");
+                              "the loss of all changes since its position with on_slot_lost: recreate");
     }
 }
 
@@ -295,7 +297,7 @@ milliseconds change_source::fill(const sdk::receive_call& call) {
     repair_gap();
     records_.stop.save({});
     if (config_.snapshot_at_start && !has_start_snapshot_) {
-        engine_->request({});
+        engine_->read_all_again();
         has_start_snapshot_ = true;
     }
     tables_.value().check_if_due(*engine_, omissions_);

@@ -182,8 +182,7 @@ void layout_watch::reach(lsn position, snapshots::engine& engine) {
     save();
 }
 
-void layout_watch::announce_rewind(const std::string& reason, snapshots::engine& engine) const {
-    const mirror::marker notice{.kind = mirror::marker_kind::doubt, .causes = {mirror::pass_cause::rewound_source}, .reason = reason};
+void layout_watch::announce_to_all(const mirror::marker& notice, snapshots::engine& engine) const {
     for (const auto& [name, table] : tables_)
         if (!table.is_removed && table.root.name.empty()) engine.announce({table.id.schema, table.id.name}, notice);
 }

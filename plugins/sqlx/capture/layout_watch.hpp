@@ -35,8 +35,8 @@ public:
     void follow(const relation& table, snapshots::engine& engine);
     // Call it between transactions.
     void reach(lsn position, snapshots::engine& engine);
-    // Keeps the mirror from dropping the tables and columns that a restored source lacks.
-    void announce_rewind(const std::string& reason, snapshots::engine& engine) const;
+    // Also to the tables that the source no longer has, so that the mirror keeps what a restored source lacks.
+    void announce_to_all(const mirror::marker& notice, snapshots::engine& engine) const;
     bool is_waiting() const noexcept { return !readings_.empty(); }
     void save();
 

@@ -1,6 +1,6 @@
 #include "rewind_watch.hpp"
 
-#include "catalog.hpp"
+#include "access.hpp"
 #include "sql/source_lineage.hpp"
 
 #include <sstream>
@@ -9,12 +9,17 @@ namespace mqb::sqlx {
 
 namespace {
 
+constexpr std::string_view unknown_start = "0";
+
 // The server's WAL ended here or earlier when it started: where its recovery ended, or else behind its latest checkpoint.
-lsn max_start_position(connection& database) {
+// Nothing if a hosted server withholds these functions.
+std::optional<lsn> max_start_position(connection& database) {
     constexpr lsn max_checkpoint_size = 256;
     const statement query = database.sql("SELECT coalesce(pg_last_wal_replay_lsn(), checkpoint_lsn)::text FROM pg_control_checkpoint()");
-    const lsn start = parse_lsn(database.rows(query).at(0).at(0)).value();
-    return std::min(start + max_checkpoint_size, flushed_position(database));
+    const text_rows found = database.optional_rows(query);
+    const std::optional<lsn> start = found.empty() ? std::nullopt : parse_lsn(found[0][0]);
+    if (!start) return {};
+    return std::min(*start + max_checkpoint_size, flushed_position(database));
 }
 
 }  // namespace
@@ -28,7 +33,8 @@ bool rewind_watch::has_lost_slot(const replication_slot::state& slot) {
 
 // A restored backup has no slots, and may have passed the saved position since. Only a server that has kept running rules that out.
 bool rewind_watch::may_be_rewound(connection& database, const replication_slot::state& slot, const stream_order& order) {
-    server_start_ = database.rows(database.sql("SELECT extract(epoch FROM pg_postmaster_start_time())::text")).at(0).at(0);
+    server_start_ = server_start_of(database);
+    if (server_start_.empty()) server_start_ = unknown_start;
     std::uint32_t timeline = 0;
     lsn position = 0;
     std::string start;
@@ -37,8 +43,9 @@ bool rewind_watch::may_be_rewound(connection& database, const replication_slot::
     awaits_repeat_ = false;
     std::istringstream(record_.load()) >> timeline >> position >> start >> last_commit_ >> last_time_us_ >> publication_hash;
     if (publication_hash != publication_hash_) last_commit_ = 0;  // this publication may omit that transaction
-    if (start == server_start_) return false;
-    const bool is_behind = position > 0 && (max_start_position(database) < position || order.timeline_at(position - 1) != timeline);
+    if (start == server_start_ && start != unknown_start) return false;
+    const bool is_behind =
+        position > 0 && (max_start_position(database).value_or(0) < position || order.timeline_at(position - 1) != timeline);
     const bool is_suspect = is_behind || (has_lost_slot(slot) && !slot.was_invalidated);
     if (is_suspect) last_commit_ = 0;
     awaits_repeat_ = last_commit_ != 0 && slot.position <= last_commit_;

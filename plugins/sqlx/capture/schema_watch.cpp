@@ -133,7 +133,7 @@ void schema_watch::respond(const table_id& table, const schema_change& change, s
         if (policy != schema_change_action::warn && can_become_unlogged(database_, table))
             host_.warning(event,
                           ". This is harmless after TRUNCATE, VACUUM FULL or CLUSTER. After SET UNLOGGED, changes are missing: "
-                          "empty the table's copy and run `mqbridge snapshot`");
+                          "empty the table's copy, which loses any rows that only it has, and run `mqbridge snapshot`");
         return;
     }
     if (policy == schema_change_action::snapshot && change.result == effect::stale_values) {
@@ -141,8 +141,9 @@ void schema_watch::respond(const table_id& table, const schema_change& change, s
         return engine.read_again(table);
     }
     const std::string problem = event + ". The server logs no rows for this, so those that were delivered are out of date. ";
-    const std::string_view repair =
-        change.result == effect::stale_keys ? "recreate the table's copy and run `mqbridge snapshot`" : "run `mqbridge snapshot`";
+    const std::string_view repair = change.result == effect::stale_keys
+                                        ? "recreate the table's copy, which loses any rows that only it has, and run `mqbridge snapshot`"
+                                        : "run `mqbridge snapshot`";
     if (policy != schema_change_action::warn)
         throw sdk::bad_config(problem, "The position is kept: continue once with on_schema_change: warn, then ", repair);
     host_.warning(problem, "To deliver them again, ", repair);

@@ -25,7 +25,8 @@ stream_order::stream_order(postgres& replication, std::uint32_t timeline) : time
     try {
         replication.simple_query(sdk::join("TIMELINE_HISTORY ", timeline), [&](columns, values row) { history << row.back().data; });
     } catch (const sql_error& error) {
-        if (!has_sqlstate(error, "58P01")) throw;  // a restored server may lack the file
+        const bool is_unknown = has_sqlstate(error, "58P01") || error.answer == sdk::status::bad_config;
+        if (!is_unknown) throw;  // a restored server may lack the file, and a hosted one may withhold it
     }
     for (std::string line; std::getline(history, line);) {
         std::uint32_t earlier = 0;

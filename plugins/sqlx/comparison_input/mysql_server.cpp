@@ -34,7 +34,8 @@ public:
         const events::stream_identity stream{.server = tables_->server_kind(),
                                              .database = database,
                                              .source = start_ && !start_->context->id.empty() ? start_->context->id : database,
-                                             .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source()};
+                                             .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source(),
+                                             .copies = read_mirrored_copies(*session_->database)};
         format_.emplace(host_, settings_, stream, messages);
     }
 

@@ -46,7 +46,8 @@ public:
         const events::stream_identity stream{.database = name,
                                              .source = has_log() ? sdk::join(origin(), '/', settings_.slot_name) : "postgres/" + name,
                                              .slot = settings_.slot_name,
-                                             .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source()};
+                                             .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source(),
+                                             .copies = read_mirrored_copies(*database_)};
         format_.emplace(host_, settings_, stream, messages);
     }
 

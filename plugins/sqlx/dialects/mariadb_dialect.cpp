@@ -53,6 +53,9 @@ constexpr dialect_text mariadb_sql{
     .epoch_ms_query = "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000",
     .store_clock_query = "SELECT CAST(UNIX_TIMESTAMP(NOW(3)) * 1000 AS SIGNED)",
     .database_name_query = "SELECT DATABASE()",
+    .origin_query =
+        "SELECT '' /*!80000 , CONCAT('mysql/', @@server_uuid) */ "
+        "/*M! , CONCAT('mysql/', @@server_id), CONCAT('mysql/', @@server_id, '@', @@hostname, ':', @@port) */",
     .references_query =
         "SELECT table_schema, table_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name "
         "FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL",
@@ -253,7 +256,7 @@ public:
     std::vector<std::string_view> request_durable_commits(connection& database, bool /*is_guarded*/) const override {
         constexpr std::string_view query = "SELECT @@innodb_flush_log_at_trx_commit IN (0, 2), @@log_bin AND @@sync_binlog <> 1";
         std::vector<std::string_view> remedies;
-        for (const auto& row : optional_settings(database, query)) {
+        for (const auto& row : database.optional_rows(database.sql(query))) {
             if (row.at(0) == "1") remedies.emplace_back("set innodb_flush_log_at_trx_commit = 1");
             if (row.at(1) == "1") remedies.emplace_back("set sync_binlog = 1");
         }

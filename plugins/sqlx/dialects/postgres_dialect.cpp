@@ -62,6 +62,7 @@ constexpr dialect_text postgres_sql{
     .epoch_ms_query = postgres_clock_query,
     .store_clock_query = postgres_clock_query,
     .database_name_query = "SELECT current_database()::text",
+    .origin_query = "SELECT concat_ws('/', 'postgres', system_identifier, current_database()) FROM pg_control_system()",
     .references_query =
         "SELECT cs.nspname, c.relname, '', ps.nspname, p.relname, '' FROM pg_constraint "
         "JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace cs ON cs.oid = c.relnamespace "
@@ -181,7 +182,7 @@ public:
         constexpr std::string_view query =
             "SELECT name, source FROM pg_settings WHERE name IN ('fsync', 'synchronous_commit') AND setting = 'off'";
         std::vector<std::string_view> remedies;
-        for (const auto& row : optional_settings(database, query)) {
+        for (const auto& row : database.optional_rows(database.sql(query))) {
             if (row.at(0) == "fsync")
                 remedies.emplace_back("set fsync = on");
             else if (!is_guarded && row.at(1) == "client")

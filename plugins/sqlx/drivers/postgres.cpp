@@ -21,7 +21,7 @@ sdk::status class_of_sqlstate(std::string_view code, std::string_view message) {
     if (has_prefix({"40", "55P03"})) return sdk::status::retry;
     // An exhausted sequence and exhausted transaction ids concern every row.
     if (code == "2200H" || (code == "54000" && message.starts_with("database is not accepting"))) return sdk::status::disconnected;
-    if (has_prefix({"20", "21", "22", "23", "27", "2F", "38", "39", "44", "54", "P0"})) return sdk::status::rejected;
+    if (has_prefix({"20", "21", "22", "23", "27", "2B", "2F", "38", "39", "44", "54", "P0"})) return sdk::status::rejected;
     if (code == "42501" && message.starts_with("new row violates")) return sdk::status::rejected;  // row-level security
     if (code == "0A000" && message.starts_with("cached plan")) return sdk::status::disconnected;   // the table was altered
     if (has_prefix({"0A", "28", "2D", "3D", "3F", "42", "55000"})) return sdk::status::bad_config;

@@ -24,6 +24,14 @@ void append_column_groups(std::string& json, std::string_view member, const text
 
 }  // namespace
 
+void add_origins(connection& source, const std::string& origin, std::span<mirror::table_report> tables) {
+    mirrored_copies copies = read_mirrored_copies(source);
+    for (mirror::table_report& table : tables) {
+        table.origin = origin;
+        table.mirror_of = copies[table_id{table.schema, table.table}.text()];
+    }
+}
+
 void add_indexes(table_definition& table, const text_rows& rows) {
     append_column_groups(table.facts, "indexes", rows, [](const std::string& unique) { return sdk::join("\"unique\":", unique == "YES"); });
 }

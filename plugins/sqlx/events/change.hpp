@@ -1,7 +1,7 @@
 // A captured change, independent of the server that logged it and of the format that delivers it.
 #pragma once
 
-#include "sql/value.hpp"
+#include "sql/mirror_direction.hpp"
 
 #include <mqb/sdk/metadata.hpp>
 
@@ -113,6 +113,7 @@ struct stream_identity {
     std::string source = {};  // `cdc.source`
     std::string slot = {};    // PostgreSQL
     bool has_source_metadata = false;
+    mirrored_copies copies = {};
 };
 
 bool changes_key(const table_definition& table, const change& update) noexcept;

@@ -79,13 +79,15 @@ std::string topic_name(std::string_view name) {
 
 sdk::metadata_block table_metadata(const format_settings& settings, const stream_identity& stream, const table_definition& table) {
     const bool is_partition = !table.root_name.empty();
+    const table_id id = is_partition ? table_id{table.root_schema, table.root_name} : table_id{table.schema, table.name};
     sdk::metadata_block metadata;
-    metadata.text(keys::schema, is_partition ? table.root_schema : table.schema)
-        .text(keys::table, is_partition ? table.root_name : table.name)
+    metadata.text(keys::schema, id.schema)
+        .text(keys::table, id.name)
         .text(keys::topic, topic_name(sdk::join(settings.topic_prefix.value_or(stream.database), '.', table.schema, '.', table.name)));
     if (!stream.source.empty()) metadata.text(keys::source, stream.source);
     if (settings.column_types) metadata.text(keys::columns, definition_json(stream.server, table));
     if (!table.foreign_keys.empty()) metadata.text(keys::parents, parents_json(table));
+    if (const auto copy = stream.copies.find(id.text()); copy != stream.copies.end()) metadata.text(mirror_of_key, copy->second);
     return metadata;
 }
 

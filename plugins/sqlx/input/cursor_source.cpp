@@ -145,8 +145,9 @@ void cursor_source::report_cursor_ahead() {
     is_ahead_ = database_->rows(database_->sql(rows) << " WHERE " << order_.front() << " >= " << bound.view() << " LIMIT 1").empty() &&
                 !database_->rows(database_->sql(rows) << " LIMIT 1").empty();
     if (is_ahead_ && !was_ahead)
-        host_.warn(sdk::join("the saved cursor ", broker::quoted(printable(read_.front().view())), " is beyond all rows of ", table_,
-                             "; if the table was recreated, run `mqbridge checkpoint reset`, or its rows are not read"));
+        host_.warn(
+            sdk::join("the saved cursor ", broker::quoted(printable(read_.front().view())), " is beyond all rows of ", table_,
+                      "; if the table was recreated, its rows are not read until `mqbridge checkpoint reset`, which delivers all of them"));
 }
 
 void cursor_source::rewind() {

@@ -4,6 +4,7 @@
 #include "captured_tables.hpp"
 #include "catalog_report.hpp"
 #include "change_stream.hpp"
+#include "events/catalog_facts.hpp"
 #include "snapshot/progress.hpp"
 #include "sql/source_lineage.hpp"
 #include "support/state_upload.hpp"
@@ -150,7 +151,7 @@ public:
         if (!events::asks_for_catalog(request)) return {};
         mirror::report response = report_catalog(*session_, settings_, request.action);
         const std::string origin = '/' + session_->origin.default_database();  // another server may be a failover
-        for (mirror::table_report& table : response.tables) table.origin = origin;
+        events::add_origins(*session_->database, origin, response.tables);
         return response;
     }
 
@@ -316,7 +317,8 @@ private:
         const events::stream_identity stream{.server = tables.server_kind(),
                                              .database = database,
                                              .source = is_finite() ? database : position_.context->id,
-                                             .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source()};
+                                             .has_source_metadata = settings_.source_metadata || sdk::environment_asks_for_source(),
+                                             .copies = read_mirrored_copies(*session_->database)};
         const snapshots::settings options{
             .logs_cascades = false,
             .has_exact_views = false,
@@ -335,7 +337,7 @@ private:
         if (settings_.on_history_lost == lost_history_action::start_from_now) return;
         if (settings_.on_history_lost == lost_history_action::repair && settings_.repair && is_on_last_server()) return;
         throw sdk::bad_config(loss_, "; to accept the gap, set on_history_lost: start_from_now, or run `mqbridge checkpoint reset ",
-                              context_.route, " ROUTE_FILE`");
+                              context_.route, " ROUTE_FILE`. ", snapshots::restart_effect);
     }
 
     void accept_loss() {
@@ -368,7 +370,8 @@ private:
     [[noreturn]] void fail_at(const change_stream::obstacle& obstacle) {
         save_position();
         if (incarnation_) incarnation_->stop();
-        throw sdk::bad_config(obstacle.description, ". The position is kept; to skip the transaction, run `mqbridge checkpoint set ",
+        throw sdk::bad_config(obstacle.description,
+                              ". The position is kept; to skip the transaction and lose its changes, run `mqbridge checkpoint set ",
                               context_.route, " ROUTE_FILE --to ", obstacle.gtids_behind, '`');
     }
 

@@ -32,6 +32,17 @@ std::vector<snapshots::listed_table> captured_tables::list_tables() {
     return tables;
 }
 
+// Some ALTER TABLE statements also change the time of creation. Within one statement, the clock and the uptime agree.
+mirror::table_identity captured_tables::identify(const table_id& table) {
+    connection& database = *session_.database;
+    const text_rows created = database.optional_rows(
+        about_table(database, {table.schema, table.name}, "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables"));
+    const std::string_view schema = session_.origin.is_mariadb() ? "information_schema" : "performance_schema";
+    const text_rows started = database.optional_rows(database.sql(sdk::join(
+        "SELECT UNIX_TIMESTAMP() - CAST(variable_value AS SIGNED) FROM ", schema, ".global_status WHERE variable_name = 'Uptime'")));
+    return {.instance = created.empty() ? "" : created[0][0], .server_run = started.empty() ? "" : started[0][0]};
+}
+
 std::uint64_t captured_tables::estimate_rows(connection& database, const table_id& table) {
     const text_rows rows =
         database.rows(about_table(database, {table.schema, table.name}, "SELECT table_rows FROM information_schema.tables"));

@@ -18,6 +18,7 @@ public:
     std::unique_ptr<snapshots::read_view> make_view(std::unique_ptr<connection> database, const std::string& exported) override;
     std::string exclude_writers(connection& database, const std::set<std::string>& tables) override;
     std::vector<snapshots::listed_table> list_tables() override;
+    mirror::table_identity identify(const table_id& table) override;
     std::uint64_t estimate_rows(connection& database, const table_id& table) override;
     std::optional<snapshots::table_query> describe_table(connection& database, const table_id& table) override;
     std::string load_progress() override;

@@ -104,7 +104,7 @@ void change_stream::follow_definitions(const binlog::transaction& current) {
         if (change.what == binlog::effect::truncated) encode_truncate(name);
         if (change.what == binlog::effect::constraints_changed && schema_changes_.announces_keys()) encode_foreign_keys(name);
         if (change.what == binlog::effect::altered) session_.tables.inspect(*session_.database, name);  // it may have a new cascade
-        schema_changes_.follow({name, change.what, change.columns, change.has_unknown_values}, *context);
+        schema_changes_.follow({name, change.what, change.columns, change.has_unknown_values, change.is_from_dump}, *context);
     }
     if (!renamed.empty() && schema_changes_.announces_keys()) follow_renamed_parents(renamed);
     reached_.context = std::move(context);

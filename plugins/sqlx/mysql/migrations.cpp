@@ -56,10 +56,12 @@ void migrations::follow(const binlog::table_effect& change, bool reuses_name) co
         case partition_removed: return repair(change.name, cause::removed_partition, "a partition was removed, truncated or exchanged");
         case rows_removed: return repair(change.name, cause::replaced_table, "ALTER TABLE has removed or exchanged rows");
         case written: return repair(change.name, cause::lost_changes, "a session has logged a change without its whole rows");
-        case dropped: return follow_drop(change.name);
+        case dropped: return follow_drop(change);
         case moved_in: return repair(change.name, cause::replaced_table, "another table was renamed to it");
         case created:
         case created_if_missing:
+            if (reuses_name && change.is_from_dump)
+                engine_.announce({change.name.database, change.name.table}, mirror::gap_notice(cause::rewound_source));
             if (reuses_name) return repair(change.name, cause::replaced_table, "it was dropped and created again");
             if (change.what == created) engine_.created({change.name.database, change.name.table});
             return;
@@ -87,10 +89,13 @@ void migrations::follow_columns(const binlog::table_effect& change, bool reuses_
 }
 
 // If the name is in use again, the mirror keeps its rows until the pass that the new table causes.
-void migrations::follow_drop(const table_name& name) const {
+void migrations::follow_drop(const binlog::table_effect& change) const {
+    const table_name& name = change.name;
     if (name.table.empty()) return session_.tables.warn_once("the database " + name.database + " was dropped; a mirror keeps its tables");
     if (session_.tables.inspect(*session_.database, name)) return;
-    engine_.announce({name.database, name.table}, {.kind = mirror::marker_kind::drop, .reason = "it was dropped or renamed"});
+    mirror::marker notice{.kind = mirror::marker_kind::drop, .reason = "it was dropped or renamed"};
+    if (change.is_from_dump) notice.causes = {mirror::pass_cause::rewound_source};
+    engine_.announce({name.database, name.table}, std::move(notice));
 }
 
 }  // namespace mqb::sqlx::mysql

@@ -20,7 +20,7 @@ public:
 
 private:
     void follow_columns(const binlog::table_effect& change, bool reuses_name) const;
-    void follow_drop(const table_name& name) const;
+    void follow_drop(const binlog::table_effect& change) const;
 
     session& session_;
     snapshots::engine& engine_;

@@ -55,7 +55,8 @@ struct config : server_settings {
     invalid_value_policy on_invalid_value;
     bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
     bool trust_topic_order, quote_table, keep_order, stop_at_refusal, lowercase_columns, source_types;
-    bool repair = false, drop_columns = false, drop_tables = false;
+    bool repair = false, drop_columns = false, drop_tables = false, save_rows = true;
+    std::optional<std::vector<std::string>> other_writers;
     mqb::mirror::partition_policy on_partition_drop = mqb::mirror::partition_policy::remove;
     std::optional<sdk::json_value> comparison;
     std::optional<std::string> exactly_once_scope;
@@ -237,6 +238,7 @@ struct config : server_settings {
                      "and stops at a change that is refused. Requires `columns: auto`."),
             mqb::mirror::repair_option(&config::repair), mqb::mirror::on_partition_drop_option(&config::on_partition_drop),
             mqb::mirror::drop_columns_option(&config::drop_columns), mqb::mirror::drop_tables_option(&config::drop_tables),
+            mqb::mirror::save_rows_option(&config::save_rows), mqb::mirror::other_writers_option(&config::other_writers),
             mqb::mirror::output_comparison_option(&config::comparison),
             option("trust_topic_order", &config::trust_topic_order)
                 .by_default(false)

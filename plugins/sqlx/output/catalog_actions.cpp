@@ -51,6 +51,7 @@ struct catalog_visitor {
     table_names names{host, options};
     std::map<std::string, std::string> sources = {};  // by target
     const std::map<std::string, std::string> origins = stored_origins(records);
+    std::vector<mirror::finding> refusals = {};  // that stop a route also without `repair`
 
     // Empty unless the route would stop because another source has filled the target.
     std::string origin_refusal(const std::string& name, const std::string& origin) {
@@ -62,14 +63,25 @@ struct catalog_visitor {
         return mirror::source_refusal(records.policy_for(options), record, records.survey(*target, {}, {}), origin);
     }
 
+    std::vector<mirror::finding> check_target(const schema::table_model& model, const std::string& name) {
+        std::vector<mirror::finding> findings = schema::check_target(model, name);
+        const std::string warning = mirror::other_writer_warning(records.policy_for(options), name);
+        if (!warning.empty()) findings.push_back({level::warning, warning});
+        return findings;
+    }
+
     std::vector<mirror::finding> visit(const mirror::table_report& table, const std::string& title) try {
         const std::optional<std::string> name = name_for_listed_table(host, options, names, table);
         if (!name) return {{is_check ? level::note : level::error, "skipped, because `table` needs more than cdc.schema and cdc.table"}};
         const schema::table_model model(options, database, table.definition, request.has_steps);
         if (!is_check) return schema::cut_over(host, model, *name);
+        if (const std::string refusal = records.direction_refusal(*name, table.mirror_of); !refusal.empty()) {
+            refusals.push_back({obstacle, sdk::join(title, ": ", refusal)});
+            return {};
+        }
         if (const std::string refusal = origin_refusal(*name, table.origin); !refusal.empty()) return {{obstacle, refusal}};
         const auto [first, is_new] = sources.emplace(*name, title);
-        if (is_new) return schema::check_target(model, *name);
+        if (is_new) return check_target(model, *name);
         return {{obstacle,
                  sdk::join("it has the same target as ", first->second, "; exclude one, or use cdc.schema and cdc.table in `table`")}};
     } catch (const sdk::failure& failed) {
@@ -114,6 +126,7 @@ std::vector<mirror::finding> serve_catalog_action(sdk::host_ref host, const conf
     // A route can work despite a finding, as if the table gets no rows. Without `repair`, its check keeps its exit code.
     if (!options.repair)
         for (mirror::finding& found : findings) found.severity = mirror::finding::level::note;
+    findings.insert(findings.begin(), visitor.refusals.begin(), visitor.refusals.end());
     return findings;
 }
 

@@ -41,8 +41,9 @@ public:
 
     // The actions, or the reason for a rejection. `metadata` has words of the form KEY=VALUE. No payload is a tombstone.
     std::string plan(std::string_view metadata, std::string_view payload) {
-        constexpr std::string_view names[] = {"insert",     "insert_missing", "update",     "move",         "remove_old",  "remove",
-                                              "remove_all", "find",           "find_equal", "update_equal", "remove_equal"};
+        constexpr std::string_view names[] = {"insert",   "insert_missing", "update",       "move",        "remove_old",
+                                              "remove",   "remove_all",     "find",         "save",        "save_old",
+                                              "save_all", "find_equal",     "update_equal", "remove_equal"};
         std::vector<std::string> actions;
         try {
             for (const row_action action : planner_.plan(read(metadata, payload))) actions.emplace_back(names[static_cast<int>(action)]);

@@ -1,5 +1,7 @@
 #include "mirror_logs.hpp"
 
+#include "mirror/guards.hpp"
+
 #include "exactly_once/empty_target.hpp"
 #include "sql/source_lineage.hpp"
 
@@ -23,8 +25,7 @@ void mirror_logs::open(connection& database) {
     has_old_loss_ = predates_logs();
     if (has_old_loss_)
         host_.warning("the table ", mirror_table_name,
-                      " lacks changes that this route has committed; if the target was restored or replaced, "
-                      "run `mqbridge verify --repair`");
+                      " lacks changes that this route has committed; if the target was restored or replaced, run ", mirror::repair_command);
 }
 
 // This is no proof of a loss, because an operator may delete these rows.
@@ -205,7 +206,7 @@ std::string mirror_logs::explain(std::string response) const {
     if (!obstacle_.empty()) report->obstacle = obstacle_;
     if (std::ranges::count(report->gaps, snapshot_log, &sdk::position_gap::log) > 0)
         report->obstacle = "the source's log does not have the rows of a snapshot";
-    report->remedy += "; then run `mqbridge verify --repair`";
+    report->remedy += sdk::join("; then run ", mirror::repair_command);
     return sdk::encode_report(report.value());
 }
 

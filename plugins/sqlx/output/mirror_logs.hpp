@@ -3,12 +3,11 @@
 
 #include "batch_writer.hpp"
 #include "mirror_progress.hpp"
+#include "sql/mirror_direction.hpp"
 
 #include <deque>
 
 namespace mqb::sqlx {
-
-inline constexpr std::string_view mirror_table_name = "mqb_mirror_positions";
 
 // Its rows of the table have no `route` and no `target`, so they remain when an operator deletes the positions of tables.
 // A change is located and then added. A transaction is staged, perhaps again with fewer messages, and then confirmed.

@@ -1,5 +1,6 @@
 #include "mirror_positions.hpp"
 
+#include "mirror/guards.hpp"
 #include "record_fingerprint.hpp"
 #include "sql/source_lineage.hpp"
 
@@ -51,13 +52,7 @@ bool can_be_reloaded(const table_description& table, connection& database) {
 
 bool is_captured_by(connection& database, std::string_view source) {
     const std::optional<statement> query = database.language.capture_query(source);
-    if (source.empty() || !query) return false;
-    try {
-        return !database.rows(query.value()).empty();
-    } catch (const sql_error& error) {
-        if (error.answer != sdk::status::bad_config) throw;
-        return false;  // a hosted server may withhold the functions
-    }
+    return !source.empty() && query && !database.optional_rows(query.value()).empty();
 }
 
 void refuse_own_change(const outgoing& item, const table_id& table, connection& database) {
@@ -202,7 +197,7 @@ bool mirror_positions::admit(const outgoing& item, const table_description& tabl
     const progress& applied = stream_->applied;
     if (is_replay_) {
         if (!is_covered(position_, applied.last_position)) return true;
-        throw sdk::rejected("the table has later changes, which this one could undo; run `mqbridge verify --repair` instead");
+        throw sdk::rejected("the table has later changes, which this one could undo; instead, run ", mirror::repair_command);
     }
     const bool was_applied = is_applied(*stream_);
     if (was_applied && !(is_first && stream_->is_partition && can_be_reloaded(table, writer.drain()))) {

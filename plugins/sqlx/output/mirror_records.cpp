@@ -20,8 +20,8 @@ void mirror_records::open(connection& database, batch_writer* writer) {
 connection& mirror_records::idle_database() { return writer_ != nullptr ? writer_->drain() : *database_; }
 
 std::string mirror_records::label_of(mirror::entry_kind kind) const {
-    if (kind == mirror::entry_kind::cut_over) return "cut-over " + path_;
-    return sdk::join(kind == mirror::entry_kind::record ? "table-state " : "table-verdict ", path_);
+    if (kind == mirror::entry_kind::cut_over) return sdk::join(cut_over_label, path_);
+    return sdk::join(kind == mirror::entry_kind::record ? table_state_label : "table-verdict ", path_);
 }
 
 std::string mirror_records::row_id(const std::string& label, const std::string& key) const {
@@ -71,12 +71,24 @@ std::string mirror_records::reset_advice() const {
 mirror::repair_policy mirror_records::policy_for(const config& options) const {
     const write_policy writes = options.policy();
     return {.repairs = options.repair,
+            .saves_rows = options.save_rows,
             .ignores_deletes = writes.deletes == delete_policy::ignore,
             .archives = writes.truncates == truncate_policy::ignore || options.on_partition_drop == mirror::partition_policy::keep,
             .drops_tables = options.drop_tables,
             .reset_advice = reset_advice(),
             .resume_advice = sdk::join("run DELETE FROM ", mirror_table_name, " WHERE route = '", route_, "' AND source = '",
-                                       label_of(mirror::entry_kind::cut_over), "' in the target")};
+                                       label_of(mirror::entry_kind::cut_over), "' in the target"),
+            .other_writers = options.other_writers.value_or(std::vector<std::string>())};
+}
+
+// A route that has written the table before was allowed to, as after a cut-over by a version that did not record it.
+std::string mirror_records::direction_refusal(const std::string& name, std::string_view mirror_of) {
+    if (mirror_of.empty() || name.empty()) return {};
+    connection& database = idle_database();
+    const std::optional<table_description> table = database.describe(name);
+    std::string refusal = sqlx::direction_refusal(database, table ? table->location : table_id::parse(name), mirror_of);
+    if (!refusal.empty() && table && survey(*table, {}, {}).was_mirrored) refusal.clear();
+    return refusal;
 }
 
 void mirror_records::bypass_writer(const std::function<void()>& work) {
@@ -106,7 +118,8 @@ mirror::table_survey mirror_records::survey(const table_description& table, std:
         if (route == route_) found.was_mirrored = true;
         if (database_of_source(its_source) == database_of_source(source) && its_table == source_table) continue;
         found.rival = sdk::join("several sources have filled it: the route ", broker::quoted(route), " has written ", its_table, " of ",
-                                broker::quoted(its_source), " to it; if that source is gone, delete its rows in ", mirror_table_name);
+                                broker::quoted(its_source), " to it; if that source is gone, delete its rows in ", mirror_table_name,
+                                ", after which a repair deletes the rows that came from it");
     }
     return found;
 }

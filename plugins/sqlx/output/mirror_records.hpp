@@ -33,6 +33,8 @@ public:
 
     // What the positions of all routes say about the writers of a table. The arguments are `cdc.source` and SCHEMA.TABLE.
     mirror::table_survey survey(const table_description& table, std::string_view source, std::string_view source_table);
+    // Why a source table with this mirror_of_key must not be written to the table `name`. Empty if it may.
+    std::string direction_refusal(const std::string& name, std::string_view mirror_of);
     [[nodiscard]] std::string reset_advice() const;
     mirror::repair_policy policy_for(const config& options) const;
     // Runs `work` on the idle connection, ahead of the writer's rows.

@@ -63,12 +63,14 @@ void mirror_tables::open(const output_context& output) {
 void mirror_tables::close() noexcept {
     work_mappers_.clear();
     skipped_tables_.clear();
+    checked_directions_.clear();
     context_.reset();
     subject_ = nullptr;
 }
 
 bool mirror_tables::map(const outgoing& item) {
     follower_.require_no_cut_over();
+    require_direction(item);
     if (item.is_marker) return follow(item);
     batch_writer& writer = context_->output.writer;
     const std::string& name = mappers_.name_of(item);
@@ -90,6 +92,26 @@ bool mirror_tables::map(const outgoing& item) {
     }
 }
 
+void mirror_tables::require_direction(const outgoing& item) {
+    const std::string_view mirror_of = item.metadata(mirror_of_key);
+    if (mirror_of.empty()) return;
+    const std::string name = item.is_marker ? name_of_marker(item) : mappers_.name_of(item);
+    if (checked_directions_.contains(name)) return;
+    const std::string refusal = records_.direction_refusal(name, mirror_of);
+    if (!refusal.empty()) throw sdk::bad_config(refusal);
+    checked_directions_.insert(name);
+}
+
+// Empty if the template needs more than a marker has. The survey reports that.
+std::string mirror_tables::name_of_marker(const outgoing& item) {
+    try {
+        return mappers_.name_of(item);
+    } catch (const sdk::failure& failure) {
+        if (failure.answer != sdk::status::rejected) throw;
+        return {};
+    }
+}
+
 bool mirror_tables::write(const outgoing& item, const std::string& name, const mirror::row_message& message) {
     const output_context& output = context_->output;
     culprit_ = culprit::table;
@@ -105,6 +127,7 @@ bool mirror_tables::write(const outgoing& item, const std::string& name, const m
     culprit_ = culprit::table;
     table_mapper& mapper = mappers_.get(name);
     if (!mapper.prepare(item)) return mapper.pass(item);
+    if (places.table) mapper.save_replaced_rows(follower_.saving_time(*subject_));
     if (!admit(item, *mapper.table())) return true;
     const topic_guard::finding order = topics_.check_change(item, !mapper.table()->key.empty());
     if (!order.doubt.empty()) follower_.doubt(*subject_, order.doubt);
@@ -170,12 +193,7 @@ bool mirror_tables::follow(const outgoing& item) {
     topics_.check_marker(item);
     const mirror::marker notice = mirror::decode_marker(item.metadata(mirror::marker_key));
     may_have_orphans_ = true;
-    std::string name;
-    try {
-        name = mappers_.name_of(item);
-    } catch (const sdk::failure& failure) {
-        if (failure.answer != sdk::status::rejected) throw;  // the survey reports it
-    }
+    const std::string name = name_of_marker(item);
     connection& database = output.writer.drain();
     work_mappers_.erase(name);
     skipped_tables_.erase(name);

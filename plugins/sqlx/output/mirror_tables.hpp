@@ -39,6 +39,8 @@ public:
 private:
     enum class culprit : std::uint8_t { route, table, work_table };
 
+    void require_direction(const outgoing& item);
+    std::string name_of_marker(const outgoing& item);
     bool follow(const outgoing& item);
     void drop_orphans();
     void doubt_children(const std::vector<table_id>& children, bool has_missed_cascades);
@@ -59,6 +61,7 @@ private:
     std::optional<mirror_context> context_;
     std::map<std::string, std::unique_ptr<work_mapper>> work_mappers_;
     std::map<std::string, std::optional<table_description>> skipped_tables_;
+    std::set<std::string> checked_directions_;  // the tables that may be written although their source is a mirror
     broker::pace verdicts_read_;
     bool has_read_verdicts_ = false;
     bool has_noted_old_loss_ = false;

@@ -1,5 +1,6 @@
 #include "mirrored_table.hpp"
 
+#include "repair/syntax.hpp"
 #include "repair/table_repair.hpp"
 #include "schema/schema_follower.hpp"
 
@@ -102,10 +103,31 @@ mirror::difference_counts mirrored_table::compare(const mirror::marker& end) {
             counts.different, !differences_->tables().key.empty()};
 }
 
-void mirrored_table::repair(const mirror::marker& end, bool deletes) {
-    const bool keeps_rows = !deletes && differences_->count().extra != 0;
-    affected_children_ = repair::repair_table(*differences_, deletes ? repair::extra_rows::remove : repair::extra_rows::keep);
+void mirrored_table::repair(const mirror::marker& end, const mirror::repair_plan& plan, const mirror::saving_times& times) {
+    const repair::table_pair& tables = differences_->tables();
+    const mirror::pass_result counts = differences_->count();
+    const bool keeps_rows = (!plan.deletes && counts.extra != 0) || (!plan.overwrites && counts.different != 0);
+    repair::repair_outcome outcome = repair::repair_table(*differences_, plan, times.repair_ms);
+    affected_children_ = std::move(outcome.orphaned);
+    if (outcome.saved) context_.output.host.warning(mirror::repair_saving_text(tables.target.sql_name, *outcome.saved));
+    if (times.changes_ms != 0)
+        replaced_rows(*session_, tables.target, times.changes_ms).keep_differences_from(tables.work, tables.compared);
     schema_follower_on(*session_, context_.output).end(name_, item_.message, end, keeps_rows);
+}
+
+void mirrored_table::save_cascaded_rows(std::uint64_t time_ms) {
+    const table_description table = database().require_table(name_);
+    if (std::ranges::none_of(database().foreign_keys(table), &foreign_key::changes_children)) return;
+    session_ = repair::connect_for_comparison(context_.output.options, context_.cancellation);
+    const repair::saved_rows saved = replaced_rows(*session_, table, time_ms);
+    const bool is_new = saved.create();
+    if (!is_new && saved.report().rows != 0) return;
+    repair::run_once(*session_, saved.insertion());
+    context_.output.host.warning(mirror::change_saving_text(table.sql_name, saved.report()));
+}
+
+repair::saved_rows mirrored_table::replaced_rows(connection& session, const table_description& table, std::uint64_t time_ms) const {
+    return {session, table, sqlx::target_table(table, context_.output.options, true).key_columns(), time_ms};
 }
 
 }  // namespace mqb::sqlx

@@ -3,6 +3,7 @@
 
 #include "mirror/follower.hpp"
 #include "mirror_records.hpp"
+#include "repair/saved_rows.hpp"
 #include "repair/table_diff.hpp"
 #include "table_mappers.hpp"
 
@@ -34,7 +35,8 @@ public:
     void drop_work_table() override;
     mirror::difference_counts compare(const mirror::marker& end) override;
     std::vector<std::string> extra_keys(std::size_t max_keys) override { return differences_->extra_keys(max_keys); }
-    void repair(const mirror::marker& end, bool deletes) override;
+    void repair(const mirror::marker& end, const mirror::repair_plan& plan, const mirror::saving_times& times) override;
+    void save_cascaded_rows(std::uint64_t time_ms) override;
 
     std::optional<table_description> describe() const;
     // Throws rejected if either table is gone.
@@ -45,6 +47,8 @@ public:
 private:
     connection& database() const { return context_.output.writer.drain(); }
     table_id work_id(const table_description& table) const;
+    // The table in which captured changes save rows.
+    sqlx::repair::saved_rows replaced_rows(connection& session, const table_description& table, std::uint64_t time_ms) const;
 
     const mirror_context& context_;
     const outgoing& item_;

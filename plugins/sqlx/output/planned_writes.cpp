@@ -20,14 +20,27 @@ values planned_writes::parameters_of(const row_shape& shape) {
 }
 
 void planned_writes::add(std::uint64_t ticket, std::span<const row_action> actions) {
-    for (const row_action action : actions) {
-        std::size_t key_hash = 0;
-        if (action == row_action::insert)
-            for (const std::size_t index : table_->key)
-                key_hash = (key_hash * 31 + std::hash<std::string_view>{}(planner_.row().cells[index].data)) | 1;
-        const std::shared_ptr<const row_shape>& shape = statements_.shape(action, planner_.row(), planner_.old_row());
-        writer_.pending().add(ticket, shape, parameters_of(*shape), key_hash);
-    }
+    if (!table_->saving.empty()) add_saving(ticket, actions);
+    for (const row_action action : actions) add_row(ticket, action);
+}
+
+// Without a key, a change only concerns a row that equals the source's old row, so the target does not have its only copy.
+void planned_writes::add_saving(std::uint64_t ticket, std::span<const row_action> actions) {
+    const auto has = [&](row_action action) { return std::ranges::count(actions, action) != 0; };
+    if (has(row_action::remove_all)) return add_row(ticket, row_action::save_all);
+    const auto is_given = [&](std::size_t index) { return planner_.row().has(index); };
+    if (actions.empty() || table_->key.empty() || !std::ranges::all_of(table_->key, is_given)) return;
+    add_row(ticket, row_action::save);
+    if (has(row_action::move) || has(row_action::remove_old)) add_row(ticket, row_action::save_old);
+}
+
+void planned_writes::add_row(std::uint64_t ticket, row_action action) {
+    std::size_t key_hash = 0;
+    if (action == row_action::insert)
+        for (const std::size_t index : table_->key)
+            key_hash = (key_hash * 31 + std::hash<std::string_view>{}(planner_.row().cells[index].data)) | 1;
+    const std::shared_ptr<const row_shape>& shape = statements_.shape(action, planner_.row(), planner_.old_row());
+    writer_.pending().add(ticket, shape, parameters_of(*shape), key_hash);
 }
 
 bool planned_writes::finds(row_action search) {

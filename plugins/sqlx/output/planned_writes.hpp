@@ -24,6 +24,8 @@ public:
     std::string permission_probe() const { return statements_.permission_probe(); }
 
 private:
+    void add_saving(std::uint64_t ticket, std::span<const row_action> actions);
+    void add_row(std::uint64_t ticket, row_action action);
     values parameters_of(const row_shape& shape);
 
     std::shared_ptr<const target_table> table_;

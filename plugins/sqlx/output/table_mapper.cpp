@@ -1,5 +1,6 @@
 #include "table_mapper.hpp"
 
+#include "repair/saved_rows.hpp"
 #include "target_rules.hpp"
 
 namespace mqb::sqlx {
@@ -34,10 +35,23 @@ void table_mapper::adopt(table_description description) {
     if (config_.mirror && !table_) warn_of_triggers(output_.host, output_.writer.drain(), table.location);
     table.excludes_heirs = config_.mirror && output_.database.language.can_have_heirs(output_.writer.drain(), table);
     table.prefer_key(identity_);
+    if (saving_time_ms_ != 0) table.saving = prepare_saving(table);
     table_ = std::make_shared<const target_table>(std::move(table));
     writes_.emplace(table_, output_.database, output_.writer, planner_, config_.bulk_copy && !config_.mirror);
     planner_.adopt(table_);
     has_cascading_key_.reset();
+}
+
+std::string table_mapper::prepare_saving(const target_table& table) const {
+    const repair::saved_rows saved(output_.writer.drain(), table, table.key_columns(), saving_time_ms_);
+    if (saved.create()) output_.host.warning(mirror::change_saving_text(table.sql_name, saved.report()));
+    return saved.insertion();
+}
+
+void table_mapper::save_replaced_rows(std::uint64_t time_ms) {
+    const bool is_prepared = time_ms == saving_time_ms_ && table_->saving.empty() == (time_ms == 0);
+    saving_time_ms_ = time_ms;
+    if (!is_prepared) adopt(static_cast<const table_description&>(*table_));
 }
 
 // With REPLICA IDENTITY USING INDEX, a change lacks the old primary key.

@@ -34,6 +34,8 @@ public:
     // False: the message changes no row, so pass() it. Otherwise the table exists.
     bool prepare(const outgoing& item);
     bool pass(const outgoing& item);
+    // Follows prepare(). Unless `time_ms` is 0, each write first saves the row that it replaces. It is for saved_table_name().
+    void save_replaced_rows(std::uint64_t time_ms);
     // False: it has added no rows.
     bool write(const outgoing& item);
 
@@ -55,6 +57,7 @@ private:
     bool note_difference(std::string_view reason) override;
 
     void adopt(table_description description);
+    std::string prepare_saving(const target_table& table) const;
     void adopt_replica_identity(const outgoing& item);
     bool create_table(const outgoing& item);
     schema::table_builder& builder();
@@ -69,6 +72,7 @@ private:
     change_planner planner_;
     std::vector<std::string> identity_;  // the unique key by which the source identifies rows, if known
     std::uint64_t described_turn_ = 0, children_turn_ = 0;
+    std::uint64_t saving_time_ms_ = 0;
 
     std::optional<bool> has_cascading_key_;  // read when it is needed
     bool prefers_own_key_ = config_.mirror || (config_.format == changes::format::debezium && !config_.key_from);

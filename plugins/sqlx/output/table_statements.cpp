@@ -74,6 +74,9 @@ public:
                 text_ << "SELECT 1 FROM " << own_rows();
                 where_key(row_age::current);
                 break;
+            case row_action::save: save(row_age::current); break;
+            case row_action::save_old: save(row_age::old); break;
+            case row_action::save_all: text_ << table_.saving; break;
             case row_action::find_equal:
                 text_ << "SELECT 1 FROM " << own_rows();
                 where_one_equal();
@@ -173,6 +176,11 @@ private:
         text_ << ") taken)";
     }
 
+    void save(row_age age) {
+        text_ << table_.saving << " AND ";
+        compare_key(age);
+    }
+
     void compare_key(row_age age) {
         for (const std::size_t index : table_.key) {
             text_ << (index == table_.key.front() ? "(" : " AND ") << name(index) << " = ";
@@ -244,6 +252,13 @@ void target_table::prefer_key(const std::vector<std::string>& names) {
     if (names.empty() || !has_unique_index_on(*this, names)) return;
     key.clear();
     for (const std::string& name : names) key.push_back(named_column(*this, name, ""));
+}
+
+std::vector<column> target_table::key_columns() const {
+    std::vector<column> members;
+    members.reserve(key.size());
+    for (const std::size_t index : key) members.push_back(columns[index]);
+    return members;
 }
 
 void table_row::clear(std::size_t column_count) {

@@ -16,12 +16,14 @@ struct target_table : table_description {
     // Makes these columns the key if they have a unique index.
     void prefer_key(const std::vector<std::string>& names);
     bool is_key(std::size_t index) const noexcept { return std::ranges::find(key, index) != key.end(); }
+    std::vector<column> key_columns() const;
 
     std::vector<std::size_t> key;
     std::vector<std::size_t> required;  // NOT NULL without a default
     std::optional<std::size_t> extra, payload, version;
     bool prefers_own_key;         // as constructed
     bool excludes_heirs = false;  // statements leave the tables that inherit from it alone
+    std::string saving;           // saved_rows::insertion(), while changes save the rows that they replace
 };
 
 // The values that a message has for the columns of a table.
@@ -45,6 +47,10 @@ enum class row_action : char {
     remove,
     remove_all,
     find,
+    // These need target_table::saving.
+    save,
+    save_old,
+    save_all,
     // In a table without a key, these concern one of the rows that equal the old row.
     find_equal,
     update_equal,

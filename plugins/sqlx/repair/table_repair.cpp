@@ -1,6 +1,7 @@
 #include "table_repair.hpp"
 
 #include "key_suspension.hpp"
+#include "saved_rows.hpp"
 #include "syntax.hpp"
 
 namespace mqb::sqlx::repair {
@@ -33,9 +34,11 @@ std::vector<child_key> child_keys_of(connection& database, const table_pair& tab
 // That applies to rows that exchange unique values, and to those of which a table without a key has too many copies.
 class repairer {
 public:
-    repairer(const table_diff& differences, extra_rows extras)
+    repairer(const table_diff& differences, const mirror::repair_plan& plan, std::uint64_t time_ms)
         : database_(differences.database()), tables_(differences.tables()), counts_(differences.count()),
-          removes_(extras == extra_rows::remove && counts_.extra > 0) {
+          removes_(plan.deletes && counts_.extra > 0), overwrites_(plan.overwrites && counts_.different > 0),
+          saves_extra_(plan.saves_extra && counts_.extra > 0), saves_different_(plan.saves_different && overwrites_),
+          saved_(database_, tables_.target, tables_.key, time_ms) {
         for (const column& member : tables_.target.columns)
             if (!member.is_generated) stored_.push_back(member);
         for (const column& member : tables_.compared) {
@@ -46,17 +49,35 @@ public:
         }
     }
 
-    std::vector<table_id> run() {
-        if (!removes_ && counts_.missing == 0 && counts_.different == 0) return {};
+    repair_outcome run() {
+        if (!removes_ && !overwrites_ && !saves_extra_ && counts_.missing == 0) return {};
         if (tables_.key.empty() && !tables_.work.primary_key.empty() && counts_.extra > 0 && !removes_)
             throw sdk::rejected("the rows of ", tables_.target.sql_name, " lack the source's key (", joined(tables_.work.primary_key),
-                                "), so they cannot be repaired without deletes; fill these columns, or empty the table");
-        while (!attempt()) {}
+                                "), so they cannot be repaired without deletes; fill these columns, or empty the table, which loses the "
+                                "rows that only it has");
+        const bool saves = saves_extra_ || saves_different_;
+        try {
+            if (saves) save_rows();
+            while (!attempt()) {}
+        } catch (const sdk::failure& failure) {
+            // Unless the connection was lost, the table certainly still has these rows.
+            if (has_created_saved_ && failure.answer != sdk::status::disconnected) saved_.drop();
+            throw;
+        }
         validate_suspended_keys(database_, tables_.target);
-        return orphaned_;
+        return {orphaned_, saves ? std::optional(saved_.report()) : std::nullopt};
     }
 
 private:
+    // Without a key, only the surplus copies of a row are extra.
+    void save_rows() try {
+        has_created_saved_ = saved_.create();
+        if (saves_different_) run_once(database_, sdk::join(saved_.insertion(), " AND ", differs_in(tables_.compared)));
+        if (!saves_extra_) return;
+        const std::string surplus = copies(tables_.target_rows, stored_, "mqb_target > mqb_source", "mqb_target - mqb_source");
+        run_once(database_, tables_.key.empty() ? saved_.insertion_of(surplus) : sdk::join(saved_.insertion(), " AND ", is_extra()));
+    } catch (const sdk::failure& failure) { throw sdk::failure(failure.answer, mirror::saving_failure_text(failure.what())); }
+
     // False: it was rolled back, and the next attempt avoids the cause.
     bool attempt() {
         inspect_children();
@@ -67,7 +88,7 @@ private:
         } catch (const sql_error& error) {
             if (error.answer != sdk::status::rejected) throw;
             if (error.violates_foreign_key && suspend_own_keys()) return false;
-            if (counts_.different == 0 || std::exchange(displaces_different_, true)) throw;
+            if (!overwrites_ || std::exchange(displaces_different_, true)) throw;
             return false;
         }
     }
@@ -86,7 +107,7 @@ private:
         for (const child_key& key : child_keys_of(database_, tables_)) {
             const bool loses_parents = removes_ && has_children(key, is_extra());
             const columns changed = displaces_different_ ? tables_.compared : key.written;
-            if (loses_parents || (counts_.different > 0 && !changed.empty() && has_children(key, differs_in(changed)))) suspend(key.id);
+            if (loses_parents || (overwrites_ && !changed.empty() && has_children(key, differs_in(changed)))) suspend(key.id);
             const table_id& child = key.id.table;
             const bool is_other_table = child != tables_.target.location && !child.name.starts_with("mqb_");
             if (loses_parents && is_other_table && std::ranges::count(orphaned_, child) == 0) orphaned_.push_back(child);
@@ -118,13 +139,14 @@ private:
 
     std::vector<std::string> plan_by_key() {
         std::vector<std::string> statements;
-        if (removes_) statements.push_back(deletion(is_extra()));
+        // Another writer may have added a row since the saving.
+        if (removes_) statements.push_back(deletion(saves_extra_ ? sdk::join(is_extra(), " AND ", saved_.contains_row()) : is_extra()));
         const std::string differing = sdk::join(sql_.same_key(tables_.key), " AND ", sql_.differ(tables_.compared));
-        if (counts_.different > 0 && displaces_different_) {
+        if (overwrites_ && displaces_different_) {
             const std::string query =
                 sdk::join("SELECT ", merged_cells(), " FROM ", tables_.target_rows, " t JOIN ", work_, " w ON ", differing);
             plan_displacement(query, differs_in(tables_.compared), statements);
-        } else if (counts_.different > 0) {
+        } else if (overwrites_) {
             statements.push_back(sdk::join(sql_.update(tables_.target_rows, work_, assignable_), " WHERE ", differing));
         }
         if (counts_.missing > 0) {
@@ -138,7 +160,8 @@ private:
     std::vector<std::string> plan_for_multisets() {
         std::vector<std::string> statements;
         if (removes_)
-            plan_displacement(copies(tables_.target_rows, stored_, "mqb_target > mqb_source", "mqb_source"), is_extra(), statements);
+            plan_displacement(copies(tables_.target_rows, stored_, "mqb_source > 0 AND mqb_target > mqb_source", "mqb_source"), is_extra(),
+                              statements);
         if (counts_.missing > 0)
             statements.push_back(
                 insertion(tables_.compared, copies(work_, tables_.compared, "mqb_target < mqb_source", "mqb_source - mqb_target")));
@@ -160,7 +183,7 @@ private:
         const std::string rows =
             sdk::join(table, " t", sql_.text.ordered_join, tables_.suspects, " s ON mqb_id = ", sql_.digest("t", tables_.compared));
         const std::string numbered = sdk::join("SELECT ", sql_.list("t", selected), ", row_number() OVER (PARTITION BY mqb_id) mqb_copy, ",
-                                               number, " mqb_wanted FROM ", rows, " WHERE mqb_source > 0 AND ", condition);
+                                               number, " mqb_wanted FROM ", rows, " WHERE ", condition);
         return sdk::join("SELECT ", sql_.list("", selected), " FROM (", numbered, ") numbered WHERE mqb_copy <= mqb_wanted");
     }
 
@@ -186,6 +209,11 @@ private:
     const std::string& work_ = tables_.work.sql_name;
     const mirror::pass_result counts_;
     const bool removes_;
+    const bool overwrites_;
+    const bool saves_extra_;
+    const bool saves_different_;
+    const saved_rows saved_;
+    bool has_created_saved_ = false;
     std::vector<column> stored_;      // all that an insert can write
     std::vector<column> assignable_;  // those of the compared ones that an update can write
     bool displaces_different_ = false;
@@ -195,6 +223,8 @@ private:
 
 }  // namespace
 
-std::vector<table_id> repair_table(const table_diff& differences, extra_rows extras) { return repairer(differences, extras).run(); }
+repair_outcome repair_table(const table_diff& differences, const mirror::repair_plan& plan, std::uint64_t time_ms) {
+    return repairer(differences, plan, time_ms).run();
+}
 
 }  // namespace mqb::sqlx::repair

@@ -41,10 +41,6 @@ bool has_computed_default(const column& original) {
     return original.has_default && !original.is_generated && !original.default_sql.starts_with("NULL") && default_clause(original).empty();
 }
 
-bool changes_children(const foreign_key& reference) {
-    return has_any_part(reference.on_update + reference.on_delete, {"CASCADE", "SET NULL"});
-}
-
 }  // namespace
 
 table_id work_table_id(connection& database, std::string_view owner, const table_id& target) {
@@ -137,7 +133,7 @@ void work_table::copy_cascades(connection& database, const table_description& ta
     std::vector<std::string> constraints;
     std::vector<std::string> indexes;
     for (const foreign_key& reference : database.foreign_keys(target)) {
-        if (!changes_children(reference)) continue;
+        if (!reference.changes_children()) continue;
         for (const std::string& name : reference.columns) append_column(required_column(target, name));
         const bool is_recursive = reference.parent == target.location;
         const std::string referred = language.name_list(reference.parent_columns);

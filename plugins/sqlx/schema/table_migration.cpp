@@ -229,7 +229,7 @@ void table_migration::drop_own_foreign_keys(const column* used) {
     const auto is_selected = [&](const foreign_key& reference) {
         if (used != nullptr && std::ranges::count(reference.columns, used->name) == 0) return false;
         if (language_.traits.alters_constraints) return is_own_foreign_key(reference);
-        return has_any_part(reference.on_update + reference.on_delete, {"CASCADE", "SET NULL"});  // SQLite's keys have no names
+        return reference.changes_children();  // SQLite's keys have no names
     };
     std::vector<foreign_key> references = database_.foreign_keys(table_);
     if (language_.traits.alters_constraints) {

@@ -2,12 +2,18 @@
 #pragma once
 
 #include "events/change.hpp"
+#include "mirror/marker.hpp"
 #include "sql/connection.hpp"
 #include "support/interrupter.hpp"
 
 #include <set>
 
 namespace mqb::sqlx::snapshots {
+
+// Ends each error that says how to continue after a gap.
+inline constexpr std::string_view restart_effect =
+    "Either way, the missing changes are not delivered, and a new snapshot can overwrite newer rows in the output. "
+    "First check that `url` names the right database";
 
 struct listed_table {
     table_id id;                // as the stream's table definitions name it
@@ -23,6 +29,9 @@ struct table_query {
     std::string from = {};                      // PostgreSQL: what follows FROM
     std::string filter = {};                    // a condition in SQL
     std::function<values(values)> adjust = {};  // gives a row the form that it has in the stream; valid until the next call
+
+    // For marker::row_filter.
+    std::string filter_hash() const { return filter.empty() ? "" : broker::hex_of(sdk::id_from_text(filter).data()); }
 };
 
 // A place between two transactions of the stream. All transactions before it have been passed on.
@@ -59,6 +68,8 @@ public:
     virtual std::optional<table_query> describe_table(connection& database, const table_id& table) = 0;
     // A view has locked the table for a pass. If it has lost a partition, a pass with that cause must replace this one.
     virtual void check_partitions(const table_id& /*table*/, engine& /*snapshots*/) {}
+    // For the table's markers. It runs outside a transaction, on a session of the capture's own, and must not wait for a lock.
+    virtual mirror::table_identity identify(const table_id& table) = 0;
     // From the statistics of the catalog; 0 if there are none. It must not wait for a lock.
     virtual std::uint64_t estimate_rows(connection& /*database*/, const table_id& /*table*/) { return 0; }
     // The progress record. An empty text stands for none. It is durable when save_progress() returns.

@@ -128,6 +128,13 @@ public:
         return tables;
     }
 
+    void read_all_again() override {
+        list_tables();
+        for (const std::string& table : schedule_.tables_named({}))
+            passes_.read_again(table, mirror::pass_cause::schedule, "snapshot_at_start is set");
+        replan();
+    }
+
     void read_again(const table_id& table) override {
         list_tables();
         if (schedule_.find(table.text()) == nullptr) return;
@@ -213,7 +220,7 @@ private:
             names.insert(names.end(), parts.begin(), parts.end());
         }
         for (const std::string& name : names)
-            passes_.repair(name, mirror::pass_cause::request, "`mqbridge verify` has asked for it", request.allows_mass_delete);
+            passes_.repair(name, mirror::pass_cause::request, "`mqbridge verify` has asked for it", request.consent);
         replan();
     }
 
@@ -230,6 +237,7 @@ private:
 
     void push_marker(const events::table_definition& table, mirror::marker content, std::string_view text, std::string_view order) {
         content.origin = options_.origin;
+        content.identity = source_.identify({table.schema, table.name});
         encoder_.add_marker(table, content, {.text = text, .order = next_order(order)});
     }
 
@@ -313,7 +321,7 @@ private:
         warned_cycle_ = current;
         host_.warning("a row of ", changed, " was deleted or got a new key during the snapshot of ", current,
                       ", whose foreign keys form a cycle; if they cascade, a mirror may keep outdated rows. To repair it, empty its copies "
-                      "of these tables and run `mqbridge snapshot`");
+                      "of these tables, which loses any rows that only they have, and run `mqbridge snapshot`");
     }
 
     // MySQL cannot tell whether the view shows such a change after all, which matters if rows have no key.
@@ -440,6 +448,7 @@ private:
         if (std::exchange(announced_, name) != name) host_.info(is_resumed ? "resuming" : "starting", " the snapshot of ", name);
         table_encoder_ = encoder_.prepare(std::move(table->definition));
         adjust_ = std::move(table->adjust);
+        row_filter_ = table->filter_hash();
         table_rows_ = is_resumed ? 1 : 0;
         conflicts_ = 0;
         lock_failure_.clear();
@@ -526,6 +535,7 @@ private:
         if (pass.exists()) {
             mirror::marker end = passes_.marker_of_current(mirror::marker_kind::end);
             end.rows = schedule_.current().rows_read + unmarked_rows_;
+            end.row_filter = row_filter_;
             push_marker(table_encoder_->table(), std::move(end), point.text, point.order);
         }
         host_.info("the snapshot has read ", name);
@@ -596,6 +606,7 @@ private:
     std::optional<range_reader> reader_;
     std::shared_ptr<events::table_encoder> table_encoder_;
     std::function<values(values)> adjust_;
+    std::string row_filter_;
 
     std::string order_, announced_, obstacle_, lock_failure_, warned_cycle_;
     broker::clock::time_point next_attempt_, turn_end_;

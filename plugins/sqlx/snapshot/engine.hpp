@@ -54,7 +54,9 @@ public:
 
     // Reads these tables again, or all if there are none. The request is durable on return. Throws rejected for an unknown table.
     virtual std::vector<std::string> request(std::span<const std::string> names) = 0;
-    // Likewise, but ignores an unknown table.
+    // Likewise for all tables, but no operator has asked, so a mirror applies the guards of an automatic repair.
+    virtual void read_all_again() {}
+    // Likewise for one table, and ignores an unknown one.
     virtual void read_again(const table_id& table) = 0;
     // A statement has outdated the delivered rows. If all rows are wanted, the table is durably in doubt until it is read again.
     virtual void doubt(const table_id& /*table*/, const std::string& /*event*/) {}

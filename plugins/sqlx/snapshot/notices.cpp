@@ -9,13 +9,13 @@ void notices::add(events::table_definition table, const mirror::marker& content)
     if (!table.columns.empty()) definitions_[place] = std::move(table);
 }
 
-events::table_definition notices::describe(connection& database, const table_id& table) const {
+table_query notices::describe(connection& database, const table_id& table) const {
     try {
-        if (std::optional<table_query> found = source_.describe_table(database, table)) return std::move(found->definition);
+        if (std::optional<table_query> found = source_.describe_table(database, table)) return std::move(*found);
     } catch (const sdk::failure& error) {
         if (!is_refusal(error)) throw;
     }
-    return {table.schema, table.name};
+    return {.definition = {table.schema, table.name}};
 }
 
 void notices::send(const sender& push) {
@@ -31,7 +31,9 @@ void notices::send(const sender& push) {
             table = std::move(given->second);
         } else if (content.kind != drop) {
             if (!session) session = source_.connect_for_snapshot(cancellation);
-            table = describe(*session, id);
+            table_query query = describe(*session, id);
+            content.row_filter = query.filter_hash();
+            table = std::move(query.definition);
         }
         const bool needs_columns = content.kind == define || content.kind == begin;
         if (!needs_columns || !table.columns.empty()) push(table, std::move(content));

@@ -22,7 +22,7 @@ public:
     void settle(std::uint64_t end);
 
 private:
-    events::table_definition describe(connection& database, const table_id& table) const;
+    table_query describe(connection& database, const table_id& table) const;
 
     schedule& schedule_;
     capture& source_;

@@ -17,7 +17,8 @@ void inherit_causes(mirror::marker& opening, const pass_progress& earlier) {
     const mirror::marker former = mirror::decode_marker(earlier.opening);
     for (const pass_cause cause : former.causes)
         if (!has_cause(opening, cause)) opening.causes.push_back(cause);
-    opening.allows_mass_delete = opening.allows_mass_delete || former.allows_mass_delete;
+    opening.consent.allows_mass_delete = opening.consent.allows_mass_delete || former.consent.allows_mass_delete;
+    opening.consent.skips_saving = opening.consent.skips_saving || former.consent.skips_saving;
 }
 
 // A pass may change nothing in the mirror, so it does not stand in for a first snapshot that was omitted.
@@ -83,7 +84,7 @@ void passes::add(const std::string& table, mirror::marker opening) {
     schedule_.amend(table, [&](table_progress& state) { state.is_defined = options_.mirroring.repair; });
 }
 
-void passes::repair(const std::string& table, pass_cause cause, const std::string& reason, bool allows_mass_delete) {
+void passes::repair(const std::string& table, pass_cause cause, const std::string& reason, mirror::repair_consent consent) {
     if (is_partition(table)) {
         const std::string problem = "its partitions are read again, but a repair needs a publication with publish_via_partition_root";
         cancelled_[table] = {.pass = next_id(), .reason = problem};
@@ -91,8 +92,14 @@ void passes::repair(const std::string& table, pass_cause cause, const std::strin
         return schedule_.request(table);
     }
     host_.info("a repair of ", table, " is scheduled: ", reason);
-    add(table, {.purpose = pass_purpose::repair, .causes = {cause}, .reason = reason, .allows_mass_delete = allows_mass_delete});
+    add(table, {.purpose = pass_purpose::repair, .causes = {cause}, .reason = reason, .consent = consent});
     if (cause == pass_cause::request) set_aside_.erase(table);
+}
+
+// The table's pass can be far away, and a mirror must know of the gap before the first change.
+void passes::repair_after_gap(const std::string& table, pass_cause cause, const std::string& reason) {
+    if (!is_partition(table)) notify(table, mirror::gap_notice(cause));
+    repair(table, cause, reason);
 }
 
 void passes::read_again(const std::string& table, pass_cause cause, const std::string& reason) {
@@ -179,7 +186,7 @@ void passes::follow_new_table(const std::string& table, bool lacks_record) {
     if (has_returned)
         repair(table, pass_cause::replaced_table, "it has the name of an earlier table");
     else if (lacks_record && options_.past == history::finished)
-        repair(table, pass_cause::lost_changes, "the capture's checkpoint was lost");
+        repair_after_gap(table, pass_cause::lost_changes, "the capture's checkpoint was lost");
     if (has_returned) note_missed_cascades(schedule_, table);
 }
 
@@ -240,7 +247,7 @@ bool passes::follow_listing() {
         if (!is_first) continue;
         const pass_progress& pass = schedule_.at(table).pass;
         if (options_.mirroring.repair && options_.restart_cause) {
-            repair(table, *options_.restart_cause, "the source's log does not continue at the saved position");
+            repair_after_gap(table, *options_.restart_cause, "the source's log does not continue at the saved position");
         } else if (pass.exists() && !pass.is_begun) {
             const std::string id = next_id();  // its `begin` may have arrived
             schedule_.amend(table, [&](table_progress& state) {

@@ -26,7 +26,7 @@ public:
     // Announces new tables, sets aside those that cannot be read, and calls schedule::plan().
     void plan(const references& keys);
 
-    void repair(const std::string& table, mirror::pass_cause cause, const std::string& reason, bool allows_mass_delete = false);
+    void repair(const std::string& table, mirror::pass_cause cause, const std::string& reason, mirror::repair_consent consent = {});
     // A repair with the option `repair`, and otherwise a snapshot without markers.
     void read_again(const std::string& table, mirror::pass_cause cause, const std::string& reason);
     // Replaces a pass that is begun, unless it is a copy.
@@ -60,6 +60,7 @@ private:
     std::string next_id();
     void add(const std::string& table, mirror::marker opening);
     void notify(const std::string& table, const mirror::marker& content);
+    void repair_after_gap(const std::string& table, mirror::pass_cause cause, const std::string& reason);
     void abandon(const std::string& table, const pass_progress& pass, const std::string& reason);
     void follow_new_table(const std::string& table, bool lacks_record);
     void follow_former_table(const std::string& table, const table_progress& former);

@@ -39,7 +39,8 @@ void range_reader::append_operand(statement& query, const column& target, value 
 
 void range_reader::append_lower_bound(statement& query, std::span<const owned_value> after) {
     if (after.size() != key_.size())
-        throw sdk::bad_config("the snapshot's checkpoint is damaged; remove it with `mqbridge checkpoint reset`");
+        throw sdk::bad_config("the snapshot's checkpoint is damaged; remove it with `mqbridge checkpoint reset`, ",
+                              "which on MySQL also skips the changes that are not yet delivered");
     if (language_.traits.indexes_row_comparisons) {
         for (std::size_t i = 0; i < key_.size(); ++i) query << (i == 0 ? " AND (" : ", ") << reference_to(key_[i]);
         for (std::size_t i = 0; i < key_.size(); ++i) append_operand(query << (i == 0 ? ") > (" : ", "), key_[i], after[i].view());

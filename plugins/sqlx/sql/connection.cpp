@@ -17,6 +17,15 @@ text_rows connection::rows(const statement& what) {
     return all;
 }
 
+text_rows connection::optional_rows(const statement& what) {
+    try {
+        return rows(what);
+    } catch (const sql_error&) {
+        rows(sql("SELECT 1"));  // throws if the connection is lost
+        return {};
+    }
+}
+
 bool connection::stream(statement what, const stoppable_visitor& each) {
     bool wants_more = true;
     what.is_streamed = true;

@@ -60,6 +60,8 @@ public:
     statement sql(std::string_view start = {}) const { return std::move(statement(language) << start); }
     // All cells as text, with an empty string for NULL.
     text_rows rows(const statement& what);
+    // For a diagnostic query outside a transaction. No rows if a proxy, a hosted server or a missing privilege refuses it.
+    text_rows optional_rows(const statement& what);
     // Holds one row in memory at a time. Once `each` returns false, the remaining rows are received and discarded, so the query needs
     // a LIMIT. Returns whether `each` always returned true.
     bool stream(statement what, const stoppable_visitor& each);

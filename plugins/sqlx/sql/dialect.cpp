@@ -41,15 +41,6 @@ std::string dialect::on_conflict_clause(std::span<const std::string> key, std::s
     return sdk::join(clause, " WHERE ", stored_version, " IS NULL OR ", stored_version, " <= excluded.", version);
 }
 
-text_rows dialect::optional_settings(connection& database, std::string_view query) {
-    try {
-        return database.rows(database.sql(query));
-    } catch (const sql_error&) {
-        database.rows(database.sql("SELECT 1"));  // throws if the connection is lost
-        return {};
-    }
-}
-
 std::unique_ptr<guarded_transaction> dialect::guard_transactions(connection& database, const guard_settings& settings) const {
     return std::make_unique<guarded_transaction>(database, settings);
 }

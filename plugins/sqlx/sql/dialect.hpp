@@ -87,6 +87,7 @@ struct dialect_text {
 
     std::string_view epoch_ms_query = {}, store_clock_query = {};
     std::string_view database_name_query = {};
+    std::string_view origin_query = {};  // one row with each text by which a capture's origin can name this database or its server
     // The schema, table and column of each reference, and the same of its parent. Columns are empty if cascades are logged.
     std::string_view references_query = {};
 
@@ -286,8 +287,6 @@ protected:
     // `stored_version` refers to the column `version` of the existing row.
     static std::string on_conflict_clause(std::span<const std::string> key, std::span<const std::string> others, std::string_view version,
                                           std::string_view stored_version);
-    // No rows if a proxy, or another server with the same protocol, lacks the settings.
-    static std::vector<std::vector<std::string>> optional_settings(connection& database, std::string_view query);
 };
 
 }  // namespace mqb::sqlx

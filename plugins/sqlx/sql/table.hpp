@@ -21,6 +21,8 @@ struct foreign_key {
     std::string on_update, on_delete;  // NO ACTION, RESTRICT, CASCADE, SET NULL or SET DEFAULT
     bool is_deferrable = false;
     std::vector<std::string> columns = {}, parent_columns = {};
+
+    bool changes_children() const { return has_any_part(on_update + on_delete, {"CASCADE", "SET NULL"}); }
 };
 
 // How a PostgreSQL session reads `money`, which is stored in the smallest unit of its locale's currency.

@@ -22,11 +22,32 @@ def empty(server):
         server.sql("DROP DATABASE mqb", "CREATE DATABASE mqb")
 
 
-class Maintenance(routes.Case):
+class Mirror(routes.Case):
     def start_bridge(self, *options):
         self.running = self.start("run", *self.arguments, *options)
         self.runs.append(self.running)
 
+    def differences(self):
+        return maintenance_workload.differences(self.source, self.target, self.workload.tables)
+
+    def verify(self, code, *options):
+        done = self.bridge("verify", *self.arguments, *options)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+
+    @contextlib.contextmanager
+    def noted_history(self):
+        self.runs = []
+        try:
+            yield
+        except Exception as error:
+            error.add_note("\n".join([*self.workload.history, *(running.text for running in self.runs)]))
+            raise
+        finally:
+            for running in self.runs:
+                running.close()
+
+
+class Maintenance(Mirror):
     def catch_up(self):
         def has_arrived():
             self.running.wait_a_moment()
@@ -42,13 +63,6 @@ class Maintenance(routes.Case):
         self.workload.history.append("killed")
         self.workload.transaction()
         self.start_bridge()
-
-    def differences(self):
-        return maintenance_workload.differences(self.source, self.target, self.workload.tables)
-
-    def verify(self, code, *options):
-        done = self.bridge("verify", *self.arguments, *options)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
 
     def maintain(self, generator, has_damage):
         self.workload.populate()
@@ -83,15 +97,8 @@ class Maintenance(routes.Case):
         route = {"input": source, "output": target, "require": ["ordered"], "batch_size": 25, "reconnect_interval": "100ms"}
         path = self.write("mirror.json", json.dumps({"edition": 2, "routes": {f"r{seed}": route}}))
         self.arguments = [path, "--state-dir", f"state{seed}"]
-        self.runs = []
-        try:
+        with self.noted_history():
             self.maintain(generator, has_damage=seed % 2 == 1)
-        except Exception as error:
-            error.add_note("\n".join([*self.workload.history, *(running.text for running in self.runs)]))
-            raise
-        finally:
-            for running in self.runs:
-                running.close()
 
     def run_seeds(self, source_type):
         self.source = self.enterContext(source_type())

@@ -170,7 +170,7 @@ class Migrations:
         self.apply("t", "DELETE FROM t WHERE id = 8")
         self.look_restored()
         self.catch_up()
-        self.assertIn("went back in time", self.log)
+        self.assertIn("gone back in time", self.log)
         self.assertEqual(self.target.sql("SELECT count(*) FROM t"), [(8,)])
 
     def test_check_warns_of_a_short_log_retention(self):

@@ -88,8 +88,9 @@ class Capture(Case):
     def test_nothing_is_confirmed_before_it_is_settled_and_ids_are_stable(self):
         self.changes()
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "SELECT pg_copy_logical_replication_slot('{t}', '{t}_again')")
+        ((end,),) = self.sql("SELECT pg_current_wal_flush_lsn()")
         running = self.host(r=route(self.source(status_interval_ms=10), self.scripted(*[{"answer": "again"}] * 1000)))
-        self.until(lambda: self.sql("SELECT 1 FROM pg_stat_replication WHERE write_lsn >= pg_current_wal_flush_lsn()"))
+        self.until(lambda: self.sql(f"SELECT 1 FROM pg_stat_replication WHERE write_lsn >= '{end}'"))
         self.until(lambda: "bytes" in (self.status(running)["lag"] or {}))
         running.close()
         first, second = (self.received(self.source(slot_name=self.name + suffix), "json") for suffix in ("", "_again"))

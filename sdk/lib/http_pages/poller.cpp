@@ -217,7 +217,8 @@ void poller::take_refusal() {
     if (may_have_expired && pager_.restart_pass())
         return host_.warning(reason, "; the cursor may have expired, so the listing is read from its first page");
     throw sdk::rejected(reason, plan_.counts() ? "; if this page is beyond the last, set cursor.has_more"
-                                               : "; if the cursor has expired, stop the route and run `mqbridge checkpoint reset`");
+                                               : "; if the cursor has expired, stop the route and run `mqbridge checkpoint reset`, "
+                                                 "which delivers the listing again from its first page");
 }
 
 void poller::take_page() {

@@ -123,6 +123,7 @@ void comparison::finish(progress& entry) {
     const bool is_equal = result.missing + result.extra + result.different == 0 && result.reason.empty();
     if (!is_equal && !entry.doubt.empty()) return conclude(entry, {.reason = entry.doubt, .rows = result.rows});
     result.outcome = is_equal ? verdict::equal : verdict::different;
+    if (entry.facts.exists) result.saved = entry.table->saved_tables();
     entry.table->record(result);
     conclude(entry, std::move(result));
 }

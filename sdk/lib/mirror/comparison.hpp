@@ -39,6 +39,8 @@ public:
     // listed. A `reason` is a difference too, such as a missing column.
     virtual pass_result remaining() = 0;
 
+    virtual std::vector<saved_table> saved_tables() = 0;
+
     // Stores the table's state after the outcome `equal` or `different`.
     virtual void record(const pass_result& result) = 0;
 };

@@ -29,21 +29,26 @@ std::string with_remedy(std::string_view error) {
     constexpr std::size_t max_error_bytes = 1200;
     if (error.find("; ") != std::string_view::npos) return std::string(error);
     if (error.ends_with('.')) error.remove_suffix(1);
-    return sdk::join(
-        error.substr(0, max_error_bytes),
-        "; if this persists, drop the target's constraint or correct its type or privilege, then run `mqbridge verify --repair`");
+    return sdk::join(error.substr(0, max_error_bytes),
+                     "; if this persists, drop the target's constraint or correct its type or privilege, then run ", repair_command);
+}
+
+std::uint64_t wall_clock_ms() {
+    return static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1));
 }
 
 void clear_doubt(table_record& record) {
     record.doubt.clear();
     record.wants_pass = false;
     record.is_rewound = false;
+    record.rewound_ms = 0;
 }
 
 std::string cut_over_text(const repair_policy& policy) {
     return sdk::join(
         "the target is cut over, and takes no more changes or repairs; stop the route and remove it. To resume after a rehearsal, ",
-        policy.resume_advice, ", then run `mqbridge verify --repair`, which undoes the target's own writes");
+        policy.resume_advice,
+        ", then run `mqbridge verify --repair`, which deletes or overwrites what the target's own users have written");
 }
 
 void resume_changes(table_record& record) {
@@ -54,6 +59,8 @@ void resume_changes(table_record& record) {
 void clear_removals(table_record& record) {
     record.may_be_archive = record.may_be_archive || record.has_seen_removal;
     record.has_seen_removal = false;
+    record.has_seen_rewrite = false;
+    record.has_seen_cascade = false;
     record.skipped_deletes = 0;
     record.may_lack_deletes = false;
 }
@@ -74,14 +81,21 @@ void suspect_other_writer(table_record& record) {
 }
 
 void note_causes(table_record& record, const marker& notice) {
-    if (has_cause(notice, pass_cause::rewound_source)) record.is_rewound = true;
     const bool has_gap = record.is_rewound || has_cause(notice, pass_cause::lost_changes) || notice.kind == marker_kind::doubt;
+    const bool is_replaced = has_cause(notice, pass_cause::replaced_table);
     if (has_gap) record.may_be_archive = true;
-    if (has_gap || has_cause(notice, pass_cause::missed_changes)) record.may_lack_deletes = true;
-    if (follows_rewrite(notice) || has_cause(notice, pass_cause::replaced_table) || has_cause(notice, pass_cause::lost_changes))
-        record.is_migrated = true;
-    if (has_cause(notice, pass_cause::replaced_table) || has_cause(notice, pass_cause::removed_partition)) record.has_seen_removal = true;
+    if (has_gap || is_replaced || has_cause(notice, pass_cause::missed_changes)) record.may_lack_deletes = true;
+    if (follows_rewrite(notice) || is_replaced || has_cause(notice, pass_cause::lost_changes)) record.is_migrated = true;
+    if (is_replaced || has_cause(notice, pass_cause::removed_partition)) record.has_seen_removal = true;
+    if (has_cause(notice, pass_cause::changed_rows)) record.has_seen_rewrite = true;
 }
+
+// Its causes were noted at its `begin`.
+bool ends_known_pass(const table_record& record, const marker& notice) {
+    return notice.kind == marker_kind::end && (notice.pass == record.pass || notice.pass == record.last_pass);
+}
+
+bool is_gap_notice(const marker& notice) { return notice.kind == marker_kind::doubt && !notice.causes.empty(); }
 
 // A capture without `repair` sends only the passes that were requested or scheduled.
 bool is_unrequested(const marker& notice) {
@@ -171,7 +185,17 @@ void follower::open() {
             table& subject = at(record.schema, record.table);
             subject.record = record;
             subject.stored = json;
-        } catch (const sdk::failure& failure) { throw sdk::bad_config(failure.what(), "; ", policy_.reset_advice); }
+        } catch (const sdk::failure& failure) {
+            throw sdk::bad_config(failure.what(), "; ", policy_.reset_advice, ". The mirror then forgets which tables are in doubt");
+        }
+    }
+    for (auto& [name, subject] : tables_) {
+        if (subject.stored.empty()) continue;
+        const provenance rows = subject.record.rows;
+        note_other_writer(subject.record);
+        const bool lacks_time = subject.record.is_rewound && subject.record.rewound_ms == 0;  // as version 0.4.0 stores it
+        if (lacks_time) subject.record.rewound_ms = wall_clock_ms();
+        if (lacks_time || rows != subject.record.rows) subject.has_unsaved_counts = true;
     }
 }
 
@@ -222,9 +246,23 @@ follower::table& follower::enter(std::string_view schema, std::string_view name,
     record.target = target_name;
     if (!policy_.repairs) return subject;
     note_provenance(record, target.survey());
+    note_other_writer(record);
     save(subject);
     return subject;
 }
+
+void follower::note_other_writer(table_record& record) const {
+    const bool may_delete = record.rows == provenance::mirror;
+    if (may_delete && !other_writer_of(policy_, record.target).empty()) record.rows = provenance::mixed;
+}
+
+// The table is empty, or has no extra rows.
+void follower::note_own_rows(table_record& record) const {
+    record.rows = provenance::mirror;
+    note_other_writer(record);
+}
+
+std::uint64_t follower::saving_time(const table& subject) const noexcept { return policy_.saves_rows ? subject.record.rewound_ms : 0; }
 
 destinations follower::destinations_of(const table& subject, const row_message& message) noexcept {
     const table_record& record = subject.record;
@@ -293,17 +331,17 @@ bool follower::refuse(table& subject, const row_message& message, std::string_vi
     return true;
 }
 
-void follower::add_doubt(table& subject, std::string_view reason, bool wants_pass) {
+void follower::add_doubt(table& subject, std::string_view reason, bool wants_pass, bool has_scheduled_pass) {
     table_record& record = subject.record;
     record.is_fresh = false;
     record.wants_pass = record.wants_pass || wants_pass;
     ++record.revision;
     const std::string text = storable_reason(reason);
     if (std::exchange(record.doubt, text) == text || record.obstacle == text) return;
-    std::string_view advice = "; run `mqbridge verify --repair`";
+    std::string advice = sdk::join("; run ", repair_command);
     const bool reaches_capture = record.lane.empty();
-    if (wants_pass && reaches_capture && can_set_aside(subject))
-        advice = "; the mirror asks its capture for a repair, as `mqbridge verify --repair` does";
+    if (wants_pass && reaches_capture && can_set_aside(subject)) advice = "; the mirror asks its capture for a repair";
+    if (has_scheduled_pass) advice = "; the mirror compares it with its source";
     if (text == record.refusal || text.find("`mqbridge verify") != std::string::npos) advice = {};
     environment_.warn(sdk::join(title_of(record), " is in doubt: ", text, advice));
 }
@@ -320,8 +358,18 @@ void follower::set_aside(table& subject, std::string_view reason, bool wants_pas
 }
 
 void follower::doubt(table& subject, std::string_view reason) {
+    const bool was_noted = std::exchange(subject.record.may_lack_deletes, true);
+    repeat_doubt(subject, reason, was_noted);
+}
+
+void follower::miss_removal(table& subject, std::string_view reason) {
+    subject.record.has_seen_removal = true;
+    const bool was_noted = std::exchange(subject.record.has_seen_cascade, true);
+    repeat_doubt(subject, reason, was_noted);
+}
+
+void follower::repeat_doubt(table& subject, std::string_view reason, bool was_noted) {
     table_record& record = subject.record;
-    const bool was_noted = std::exchange(record.may_lack_deletes, true);
     if (was_noted && record.wants_pass && !record.doubt.empty() && record.has_late_doubt == record.has_work_table) {
         ++record.revision;
         subject.has_unsaved_counts = true;
@@ -330,11 +378,6 @@ void follower::doubt(table& subject, std::string_view reason) {
     record.has_late_doubt = record.has_work_table;
     add_doubt(subject, reason, true);
     save(subject);
-}
-
-void follower::miss_removal(table& subject, std::string_view reason) {
-    if (!std::exchange(subject.record.has_seen_removal, true)) save(subject);
-    doubt(subject, reason);
 }
 
 void follower::doubt_all(std::string_view reason) {
@@ -375,15 +418,49 @@ void follower::follow(table& subject, const marker& notice, target_table& target
         is_source_at_fault = true;
         check_source(subject, notice, survey);
         is_source_at_fault = false;
-        note_causes(subject.record, notice);
-        dispatch(subject, notice, target, survey);
+        take_marker(subject, notice, target, survey);
     } catch (const sdk::failure& failure) {
         if (is_source_at_fault || is_cut_over_ || !absorb(subject, notice, failure)) throw;
     }
+    subject.interruptions = 0;
     save(subject);
     const bool may_leave_work_table =
         notice.kind == marker_kind::end || notice.kind == marker_kind::drop || notice.kind == marker_kind::set_aside;
     if (may_leave_work_table && !subject.record.has_work_table) target.drop_work_table();
+}
+
+// The survey has just shown that the server works. An error that follows it each time therefore belongs to the table, whatever its class.
+void follower::take_marker(table& subject, const marker& notice, target_table& target, const table_survey& survey) {
+    constexpr unsigned max_interruptions = 3;
+    table_record& record = subject.record;
+    const bool may_give_up = can_set_aside(subject) || has_cause(notice, pass_cause::request);
+    if (subject.interruptions >= max_interruptions && may_give_up) throw sdk::rejected(subject.interruption);
+    try {
+        if (note_rewind(record, notice, survey) && policy_.saves_rows) {
+            save(subject);
+            target.save_cascaded_rows(record.rewound_ms);
+        }
+        note_causes(record, notice);
+        dispatch(subject, notice, target, survey);
+    } catch (const sdk::failure& failure) {
+        if (failure.answer == sdk::status::disconnected) {
+            ++subject.interruptions;
+            subject.interruption = failure.what();
+        }
+        throw;
+    }
+    const bool follows_source = !record.is_rewound && record.refusal.empty() && (!survey.has_rows || notice.kind == marker_kind::end);
+    if (follows_source) record.identity = notice.identity;
+    if (!survey.has_rows) record.row_filter = notice.row_filter;
+}
+
+// Returns whether the marker says that the source may have gone back. After a pass, that is a new event, whose rows are saved apart.
+bool follower::note_rewind(table_record& record, const marker& notice, const table_survey& survey) const {
+    if (ends_known_pass(record, notice) || !suggests_rewind(policy_, record, notice, survey)) return false;
+    const bool was_compared = record.result && record.result->time_ms >= record.rewound_ms;
+    if (!record.is_rewound || was_compared) record.rewound_ms = wall_clock_ms();
+    record.is_rewound = true;
+    return true;
 }
 
 // False: the failure of the marker concerns the whole route.
@@ -395,6 +472,7 @@ bool follower::absorb(table& subject, const marker& notice, const sdk::failure& 
         if (!can_set_aside(subject)) return false;
         set_aside(subject, with_remedy(failure.what()), true);
     }
+    note_rewind(record, notice, {.has_rows = true});
     note_causes(record, notice);
     if (is_of_pass) record.pass = notice.pass;
     if (!record.pass.empty()) fail_pass(subject, with_remedy(failure.what()), true);
@@ -414,6 +492,7 @@ void follower::check_source(table& subject, const marker& notice, const table_su
     record.refusal = refusal.empty() ? "" : storable_reason(refusal);
     if (!refusal.empty()) return;
     note_provenance(record, survey);
+    note_other_writer(record);
     if (!notice.origin.empty()) record.origin = notice.origin;
 }
 
@@ -433,7 +512,7 @@ void follower::dispatch(table& subject, const marker& notice, target_table& targ
             break;
         case marker_kind::doubt:
             if (!notice.pass.empty() && notice.pass == record.pass) fail_pass(subject, notice.reason, record.wants_pass);
-            add_doubt(subject, notice.reason, false);
+            if (survey.has_rows || !is_gap_notice(notice)) add_doubt(subject, notice.reason, false, is_gap_notice(notice));
             break;
         case marker_kind::digest:
         case marker_kind::finish: break;
@@ -472,7 +551,11 @@ definition_outcome follower::define(table& subject, const marker& notice, target
     }
     definition_outcome outcome = target.define(without_unsafe_drops(notice, record));
     if (!outcome.pass_reason.empty() && notice.kind == marker_kind::define) add_doubt(subject, outcome.pass_reason, true);
-    if (outcome.has_other_key) record.has_seen_removal = true;
+    if (!outcome.pass_reason.empty()) record.has_seen_rewrite = true;
+    if (outcome.has_other_key) {
+        record.has_seen_removal = true;
+        record.may_lack_deletes = true;
+    }
     return outcome;
 }
 
@@ -488,6 +571,7 @@ void follower::drop(table& subject, const marker& notice, target_table& target) 
         record = {.schema = record.schema, .table = record.table, .is_announced = record.is_announced, .revision = record.revision + 1};
     } else {
         record.has_seen_removal = true;
+        record.may_lack_deletes = true;
         record.is_fresh = false;
         environment_.warn(sdk::join("the source has dropped ", title_of(record), ", whose copy stays, because ",
                                     policy_.drops_tables ? refusal : "drop_tables is not set"));
@@ -509,6 +593,7 @@ void follower::begin(table& subject, const marker& notice, target_table& target,
     record.pass = notice.pass;
     record.purpose = notice.purpose;
     record.lane = survey.lane;
+    record.pass_ms = wall_clock_ms();
     record.pass_rows = 0;
     record.is_filtered = survey.is_filtered;
     record.has_late_doubt = false;
@@ -533,17 +618,18 @@ void follower::begin_copy(table& subject, const marker& notice, target_table& ta
         clear_doubt(record);
         resume_changes(record);
         clear_removals(record);
-        record.rows = provenance::mirror;
+        note_own_rows(record);
         record.is_fresh = true;
         record.is_shared = false;
     }
     record.may_be_archive = survey.has_rows;
     if (record.is_fresh && !has_other_key) return;
     record.may_lack_deletes = true;
-    if (survey.is_ahead) record.is_rewound = true;
     if (!record.refusal.empty()) return add_doubt(subject, record.refusal, false);
     if (has_other_key) record.is_replaced = true;
-    const bool needs_work_table = record.is_replaced || !record.obstacle.empty() || (policy_.repairs && !survey.has_key);
+    // Only a first copy overwrites rows as they arrive. A later one is a repair, which the guards must see.
+    const bool is_repair = policy_.repairs && (!awaits_first_copy(record, survey) || !survey.has_key);
+    const bool needs_work_table = record.is_replaced || !record.obstacle.empty() || is_repair;
     if (needs_work_table) {
         target.create_work_table(as_repair(notice));
         record.has_work_table = true;
@@ -591,10 +677,9 @@ void follower::conclude(table& subject, const marker& notice, target_table& targ
     pass_result result{.reason = decision.reason, .rows = counts.source_rows, .missing = counts.missing, .different = counts.different};
     (keeps_rows ? result.kept : result.extra) = counts.extra;
     const bool was_equal = result.missing + result.extra + result.different == 0;
-    if (decision.scope != repair_scope::nothing) {
-        const bool deletes = decision.scope == repair_scope::everything;
-        if (deletes && !is_requested) environment_.warn(deletion_text(record, notice, counts, target));
-        target.repair(with_open_migration(notice, record), deletes);
+    if (decision.plan) {
+        if (decision.plan->deletes && !is_requested) environment_.warn(deletion_text(record, notice, counts, target));
+        target.repair(with_open_migration(notice, record), *decision.plan, {record.pass_ms, saving_time(subject)});
         if (result.reason.empty()) record.is_migrated = false;
         resume_changes(record);
     } else if (result.reason.empty() && !was_equal) {
@@ -606,15 +691,16 @@ void follower::conclude(table& subject, const marker& notice, target_table& targ
             clear_doubt(record);
             clear_removals(record);
         }
-        if (result.kept == 0) record.rows = provenance::mirror;
+        if (result.kept == 0) note_own_rows(record);
+        record.row_filter = notice.row_filter;
         if (!was_equal) environment_.inform(sdk::join(title_of(record), " was repaired: it had ", counts_text(result)));
     } else {
         result.outcome = is_complete ? verdict::different : verdict::unknown;
         if (notice.purpose == pass_purpose::repair) {
-            record.wants_pass = false;
+            record.wants_pass = decision.wants_pass;
             if (record.is_replaced || !record.obstacle.empty()) set_aside(subject, result.reason, false);
         }
-        add_doubt(subject, result.reason, false);
+        add_doubt(subject, result.reason, decision.wants_pass);
     }
     close_pass(subject, std::move(result));
 }
@@ -625,7 +711,7 @@ void follower::close_pass(table& subject, pass_result result) {
     record.has_work_table = false;
     record.has_late_doubt = false;
     result.pass = record.last_pass;
-    result.time_ms = static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1));
+    result.time_ms = wall_clock_ms();
     record.result = std::move(result);
     ++record.revision;
     subject.wanted_pass.clear();
@@ -642,6 +728,18 @@ void follower::fail_pass(table& subject, std::string_view reason, bool is_retrie
     close_pass(subject, {.reason = storable_reason(reason)});
 }
 
+// `verify` excuses kept rows and those with changes in flight. After a rewind they may be the only copies, so a pass decides.
+void follower::accept_equality(table& subject, const table_verdict& entry) {
+    table_record& record = subject.record;
+    if (record.is_rewound && can_set_aside(subject)) {
+        record.wants_pass = true;
+        return;
+    }
+    clear_doubt(record);
+    clear_removals(record);
+    if (!entry.has_kept_rows) note_own_rows(record);
+}
+
 // A result counts only if nothing has happened to the table since its comparison began.
 void follower::read_verdicts() {
     read_cut_over();
@@ -651,9 +749,7 @@ void follower::read_verdicts() {
         table_record& record = subject.record;
         if (entry.revision == record.revision && record.pass.empty() && record.obstacle.empty()) {
             if (entry.difference.empty()) {
-                clear_doubt(record);
-                clear_removals(record);
-                if (!entry.has_kept_rows) record.rows = provenance::mirror;
+                accept_equality(subject, entry);
             } else {
                 if (entry.has_extra_rows) suspect_other_writer(record);
                 add_doubt(subject, entry.difference, false);

@@ -17,6 +17,12 @@ struct definition_outcome {
     bool is_missing = false;       // only a row can create it
 };
 
+// For saved_table_name().
+struct saving_times {
+    std::uint64_t repair_ms = 0;
+    std::uint64_t changes_ms = 0;  // 0 unless the table's changes save the rows that they replace
+};
+
 // The table of the message that is being handled. Each call first writes the earlier messages, and may be repeated after a crash.
 // Errors: rejected or bad_config if the table is at fault. Any other passes through the follower, which must then be opened again.
 class target_table {
@@ -34,8 +40,10 @@ public:
     virtual difference_counts compare(const marker& end) = 0;
     // Follows compare(), for a table with a key. Each key is a JSON object.
     virtual std::vector<std::string> extra_keys(std::size_t max_keys) = 0;
-    // Follows compare(), also if no row differs. Changes the rows that differ.
-    virtual void repair(const marker& end, bool deletes) = 0;
+    // Follows compare(), also if no row differs. It changes no row before those of the plan are saved, and logs where they are.
+    virtual void repair(const marker& end, const repair_plan& plan, const saving_times& times) = 0;
+    // Saves all rows if a cascade in the target can change them, because that has no message which could save them.
+    virtual void save_cascaded_rows(std::uint64_t /*time_ms*/) {}
 
 protected:
     ~target_table() = default;
@@ -59,6 +67,7 @@ struct row_message {
 // - A record is stored before any message is skipped or written because of it.
 // - The work table of an open pass has had every message since `begin`. Whatever breaks that closes the pass, and its `end` changes nothing.
 // - A pass whose rows have a gap in their numbers deletes nothing by itself.
+// - A table that may have the only copy of some rows is rewound before it gets another change, and stays so until it is equal.
 // - Only a comparison of the whole table ends a doubt, and only a repair brings back a table that is set aside.
 // - No marker takes effect after a cut-over.
 // - Any marker can be repeated, as can the rows of a pass. The output skips repeated changes by their positions.
@@ -80,6 +89,8 @@ public:
         std::string wanted_pass;
         clock::time_point last_pass_end;
         unsigned recent_requests = 0;
+        unsigned interruptions = 0;  // of its current marker, each by an error that looked like a lost connection
+        std::string interruption;    // the last of those errors
         bool has_unsaved_counts = false;
         bool is_entered = false;
         bool has_several_targets = false;
@@ -99,6 +110,8 @@ public:
     [[nodiscard]] static destinations destinations_of(const table& subject, const row_message& message) noexcept;
     // The same, for a message that is no repeat. It notes the removals that the table misses.
     destinations route(table& subject, const row_message& message);
+    // Not 0: before a message deletes or overwrites a row of the table, the output saves that row. The value is for saved_table_name().
+    [[nodiscard]] std::uint64_t saving_time(const table& subject) const noexcept;
     // For each snapshot row, also a repeat.
     void count_row(table& subject, sdk::message_view row);
     // Call it before counted rows are acknowledged, or they seem lost after a restart.
@@ -139,6 +152,12 @@ private:
     table& at(std::string_view schema, std::string_view name);
     void save(table& subject);
     void read_cut_over();
+    void take_marker(table& subject, const marker& notice, target_table& target, const table_survey& survey);
+    bool note_rewind(table_record& record, const marker& notice, const table_survey& survey) const;
+    void note_other_writer(table_record& record) const;
+    void note_own_rows(table_record& record) const;
+    void accept_equality(table& subject, const table_verdict& entry);
+    void repeat_doubt(table& subject, std::string_view reason, bool was_noted);
     void dispatch(table& subject, const marker& notice, target_table& target, const table_survey& survey);
     void migrate(table& subject, const marker& notice, target_table& target, const table_survey& survey);
     bool absorb(table& subject, const marker& notice, const sdk::failure& failure);
@@ -152,7 +171,7 @@ private:
     void conclude(table& subject, const marker& notice, target_table& target);
     void close_pass(table& subject, pass_result result);
     void fail_pass(table& subject, std::string_view reason, bool is_retried);
-    void add_doubt(table& subject, std::string_view reason, bool wants_pass);
+    void add_doubt(table& subject, std::string_view reason, bool wants_pass, bool has_scheduled_pass = false);
     void set_aside(table& subject, std::string_view reason, bool wants_pass);
     void request_pass(table& subject);
 

@@ -35,15 +35,17 @@ struct scripted_table final : target_table {
     void drop_work_table() override {}
     difference_counts compare(const marker& /*end*/) override { return counts; }
     std::vector<std::string> extra_keys(std::size_t /*max_keys*/) override { return {}; }
-    void repair(const marker& /*end*/, bool deletes) override {
+    void repair(const marker& /*end*/, const repair_plan& plan, const saving_times& /*times*/) override {
         if (repair_error) throw sdk::failure(repair_error.value(), "no room");
-        effects += deletes ? "delete" : "upsert";
+        effects += plan.deletes ? "delete" : "upsert";
+        last_plan = plan;
     }
 
     table_survey facts;
     difference_counts counts{.source_rows = 5, .target_rows = 10, .extra = 5};
     std::optional<sdk::status> repair_error;
     std::string effects;
+    repair_plan last_plan;
 };
 
 // The route restarts before each marker, so every decision rests on the stored record.
@@ -77,11 +79,15 @@ struct follower_fixture {
         pass(pass_cause::schedule, pass_purpose::copy);
         target.facts.has_rows = true;
     }
+    void announce_gap(pass_cause cause = pass_cause::lost_changes) {
+        notice.causes = {cause};
+        send(marker_kind::doubt);
+    }
 
     repair_policy policy{.repairs = true};
     memory_store store;
     scripted_table target;
-    marker notice{.origin = "first"};
+    marker notice{.origin = "first", .identity = {"table 1", "run 1"}};
     follower::clock::time_point now;
     std::optional<follower> route;
     bool restarts = true;
@@ -139,7 +145,7 @@ TEST_CASE_FIXTURE(follower_fixture, "an interrupted repair is repeated") {
 TEST_CASE_FIXTURE(follower_fixture, "not even an operator repairs from another source, or one of several") {
     policy.repairs = false;
     copy();
-    notice.allows_mass_delete = true;
+    notice.consent.allows_mass_delete = true;
     SUBCASE("another origin") { notice.origin = "second"; }
     SUBCASE("another route") { target.facts.rival = "several"; }
     SUBCASE("no order") { target.facts.disorder = "concurrent"; }
@@ -210,7 +216,7 @@ TEST_CASE_FIXTURE(follower_fixture, "a pass that lacks rows deletes only if an o
     CHECK(pass(pass_cause::request) == "upsert");
     CHECK(status().result->outcome == verdict::unknown);
     SUBCASE("a filter") { target.facts.is_filtered = true; }
-    SUBCASE("confirmed") { notice.allows_mass_delete = true; }
+    SUBCASE("confirmed") { notice.consent.allows_mass_delete = true; }
     CHECK(pass() == "upsert");
     CHECK(pass(pass_cause::request) == "delete");
 }
@@ -220,14 +226,14 @@ TEST_CASE_FIXTURE(follower_fixture, "deleting more than half needs a confirmatio
     target.counts.extra = 6;
     CHECK(pass(pass_cause::request).empty());
     CHECK(pass(pass_cause::missed_changes).empty());
-    SUBCASE("confirmed") { notice.allows_mass_delete = true; }
+    SUBCASE("confirmed") { notice.consent.allows_mass_delete = true; }
     SUBCASE("a partition") { begin(pass_cause::removed_partition); }
     SUBCASE("a skipped truncate") {
         CHECK(route->refuse(table(), {}, "denied"));
         route->route(table(), {row_message::kind::truncate});
     }
     CHECK(pass() == "delete");
-    notice.allows_mass_delete = false;
+    notice.consent.allows_mass_delete = false;
     CHECK(pass().empty());
 }
 
@@ -254,6 +260,7 @@ TEST_CASE_FIXTURE(follower_fixture, "a table is set aside only if a pass can com
 
 TEST_CASE_FIXTURE(follower_fixture, "a second copy does not empty a table without a key") {
     target.facts.has_key = false;
+    target.counts.has_key = false;
     copy();
     begin(pass_cause::schedule, pass_purpose::copy);
     CHECK_FALSE(route->route(table(), {row_message::kind::snapshot_row}).table);
@@ -281,4 +288,125 @@ TEST_CASE_FIXTURE(follower_fixture, "a comparison starts no repair, and clears o
     verdict_writer(store).write(store, "shop", "orders", {.outcome = verdict::equal});
     route->read_verdicts();
     CHECK(status().state == table_state::in_step);
+}
+
+TEST_CASE_FIXTURE(follower_fixture,
+                  "without evidence that the source has moved forward, a repair only adds rows, and changes save theirs") {
+    copy();
+    target.counts.different = 2;
+    SUBCASE("a restored server") { announce_gap(pass_cause::rewound_source); }
+    SUBCASE("another table after a gap") {
+        notice.identity.instance = "table 2";
+        announce_gap();
+    }
+    SUBCASE("an unknown table after a gap") {
+        notice.identity = {};
+        announce_gap();
+    }
+    SUBCASE("a new copy from a restarted server") {
+        notice.identity.server_run = "run 2";
+        begin(pass_cause::schedule, pass_purpose::copy);
+        CHECK_FALSE(route->route(table(), {row_message::kind::snapshot_row}).table);
+    }
+    CHECK(route->saving_time(table()) != 0);
+    CHECK(pass(pass_cause::lost_changes) == "upsert");
+    CHECK_FALSE(target.last_plan.overwrites);
+    CHECK(status().state == table_state::in_doubt);
+    CHECK(route->saving_time(table()) != 0);
+
+    CHECK(pass(pass_cause::request) == "delete");
+    CHECK(target.last_plan.overwrites);
+    CHECK(target.last_plan.saves_extra);
+    CHECK(target.last_plan.saves_different);
+    CHECK(status().state == table_state::in_step);
+    CHECK(route->saving_time(table()) == 0);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a gap in the log of the same table is repaired, and the rows are saved unless that is turned off") {
+    bool saves = false;
+    SUBCASE("by default") { saves = true; }
+    SUBCASE("by the option") { policy.saves_rows = false; }
+    SUBCASE("by the flag") { notice.consent.skips_saving = true; }
+    copy();
+    target.counts.different = 2;
+    notice.identity.server_run = "run 2";
+    announce_gap();
+    CHECK(route->saving_time(table()) == 0);
+    CHECK(pass(pass_cause::lost_changes) == "delete");
+    CHECK(target.last_plan.overwrites);
+    CHECK(target.last_plan.saves_extra == saves);
+    CHECK(target.last_plan.saves_different == saves);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "only the differences that a statement explains are not saved") {
+    copy();
+    target.counts = {.source_rows = 10, .target_rows = 15, .extra = 5, .different = 1};
+    pass(pass_cause::removed_partition);
+    CHECK_FALSE(target.last_plan.saves_extra);
+    CHECK(target.last_plan.saves_different);
+    pass(pass_cause::replaced_table);
+    CHECK(target.last_plan.saves_extra);
+
+    target.counts = {.source_rows = 10, .target_rows = 10, .different = 9};
+    pass(pass_cause::changed_rows);
+    CHECK(target.last_plan.overwrites);
+    CHECK_FALSE(target.last_plan.saves_different);
+    target.counts.different = 1;
+    pass(pass_cause::changed_rows);
+    CHECK(target.last_plan.saves_different);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "another route's rows stay after a gap, also once that route is removed, but follow a migration") {
+    policy.other_writers = {"load:public.Orders"};
+    copy();
+    policy.other_writers.clear();
+    target.counts.different = 5;
+    announce_gap();
+    CHECK(pass(pass_cause::lost_changes) == "upsert");
+    CHECK_FALSE(target.last_plan.overwrites);
+    CHECK(pass(pass_cause::changed_rows) == "upsert");
+    CHECK(target.last_plan.overwrites);
+    CHECK(target.last_plan.saves_different);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "only a row filter that has changed keeps a repair from deleting") {
+    notice.row_filter = "first";
+    copy();
+    CHECK(pass() == "delete");
+    notice.row_filter = "second";
+    CHECK(pass() == "upsert");
+    CHECK(pass(pass_cause::request) == "delete");
+    CHECK(pass() == "delete");
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "an archive saves its extra rows before the doubt about a restore ends") {
+    policy.ignores_deletes = true;
+    copy();
+    announce_gap(pass_cause::rewound_source);
+    CHECK(pass(pass_cause::rewound_source) == "upsert");
+    CHECK(target.last_plan.saves_extra);
+    CHECK(status().state == table_state::in_step);
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a comparison does not end the doubt about a restore, but asks for a pass that can") {
+    copy();
+    announce_gap(pass_cause::rewound_source);
+    verdict_writer(store).write(store, "shop", "orders", {.outcome = verdict::equal});
+    route->read_verdicts();
+    CHECK(route->saving_time(table()) != 0);
+    CHECK_FALSE(status().wanted_pass.empty());
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a repair that keeps failing like a lost connection sets only its table aside") {
+    copy();
+    restarts = false;
+    target.repair_error = sdk::status::disconnected;
+    begin(pass_cause::replaced_table);
+    for (int attempt = 0; attempt < 3; ++attempt) {
+        CHECK_THROWS(send(marker_kind::end));
+        route->open();
+    }
+    CHECK(send(marker_kind::end).empty());
+    CHECK(status().state == table_state::set_aside);
+    CHECK(status().reason.starts_with("no room"));
 }

@@ -6,14 +6,20 @@
 
 namespace mqb::mirror {
 
+// Follows "run". Each message that recommends the command names what it removes.
+inline constexpr std::string_view repair_command =
+    "`mqbridge verify --repair`, which deletes or overwrites the rows of the target that differ from the source";
+
 // From the output's options.
 struct repair_policy {
     bool repairs = false;
+    bool saves_rows = true;
     bool ignores_deletes = false;
     bool archives = false;  // truncates are ignored, or partitions are kept
     bool drops_tables = false;
-    std::string reset_advice = {};   // how an operator makes the mirror forget a table's source, as an imperative
-    std::string resume_advice = {};  // likewise for a cut-over
+    std::string reset_advice = {};                // how an operator makes the mirror forget a table's source, as an imperative
+    std::string resume_advice = {};               // likewise for a cut-over
+    std::vector<std::string> other_writers = {};  // each is ROUTE:TABLE
 };
 
 // What the target knows about a table, apart from its record.
@@ -38,16 +44,31 @@ struct difference_counts {
     bool has_key = true;  // otherwise a changed row is one missing and one extra row
 };
 
-enum class repair_scope : std::uint8_t { nothing, without_deletes, everything };
+// A repair always adds the missing rows.
+struct repair_plan {
+    bool deletes = false;
+    bool overwrites = false;
+    bool saves_extra = false;
+    bool saves_different = false;
+};
 
 struct repair_decision {
-    repair_scope scope = repair_scope::nothing;
-    std::string reason = {};  // why the table stays different, and the fix
+    std::optional<repair_plan> plan = {};  // nothing: the table stays as it is
+    std::string reason = {};               // why the table stays different, and the fix
+    bool wants_pass = false;
 };
 
 bool has_cause(const marker& pass, pass_cause cause);
 // Whether the pass follows a statement that may have changed the values of rows.
 bool follows_rewrite(const marker& pass);
+// Whether the table has its own rows, and the route has yet to write to it.
+bool awaits_first_copy(const table_record& record, const table_survey& survey);
+// Whether the marker follows a break in the stream, and nothing shows that the source has only moved forward since.
+bool suggests_rewind(const repair_policy& policy, const table_record& record, const marker& notice, const table_survey& survey);
+// The route that also writes to the target, or an empty text.
+std::string_view other_writer_of(const repair_policy& policy, std::string_view target);
+// For `check`. Empty if no other route writes to the target.
+std::string other_writer_warning(const repair_policy& policy, std::string_view target);
 bool is_foreign(const table_record& record, std::string_view origin);
 // Why a source with this origin must not repair, alter or drop the table. Empty if it may.
 std::string source_refusal(const repair_policy& policy, const table_record& record, const table_survey& survey, std::string_view origin);

@@ -51,9 +51,18 @@ struct json_form<marker> {
         visit("spans", value.spans);
         visit("digest", value.digest);
         visit("rows", value.rows);
-        visit("allows_mass_delete", value.allows_mass_delete);
+        json_form<repair_consent>::members(value.consent, visit);
+        json_form<table_identity>::members(value.identity, visit);
+        visit("row_filter", value.row_filter);
     }
 };
+
+marker gap_notice(pass_cause cause) {
+    const bool is_rewound = cause == pass_cause::rewound_source;
+    return {.kind = marker_kind::doubt,
+            .causes = {cause},
+            .reason = is_rewound ? "the source may have gone back in time" : "changes are missing from the log"};
+}
 
 std::string encode_marker(const marker& content) { return to_json_form(content); }
 

@@ -25,7 +25,7 @@ enum class marker_kind : std::uint8_t {
     end,
     drop,       // the source no longer has the table
     set_aside,  // the capture cannot follow the table until its next pass
-    doubt,      // the copy may differ; in a comparison, differences may be changes in flight
+    doubt,      // the copy may differ; in a comparison, differences may be changes in flight. With a cause, it announces a gap.
     digest,     // only in a comparison: of the rows in one range
     finish,     // only in a comparison: all changes that were in flight have been sent
 };
@@ -62,6 +62,18 @@ struct key_span {
     std::vector<std::string> last = {};
 };
 
+// The evidence by which a mirror tells whether a table is still the one that it has followed. An empty member is unknown.
+struct table_identity {
+    std::string instance = {};    // changes when the table or its database is created again, as by the restore of a dump
+    std::string server_run = {};  // changes when the server starts, as it does after a physical restore
+};
+
+// What an operator has allowed a repair to do.
+struct repair_consent {
+    bool allows_mass_delete = false;
+    bool skips_saving = false;
+};
+
 struct marker {
     marker_kind kind = marker_kind::define;
     std::string pass = {};  // unique among the passes of a table
@@ -73,8 +85,13 @@ struct marker {
     std::vector<key_span> spans = {};  // to which the pass or the digest is limited; none for the whole table
     std::string digest = {};           // names its method, so that another kind of server never matches it
     std::uint64_t rows = 0;            // an estimate at `begin`, and exact in a digest
-    bool allows_mass_delete = false;   // the operator has confirmed it
+    repair_consent consent = {};
+    table_identity identity = {};
+    std::string row_filter = {};  // a hash of the condition by which the source leaves rows out; empty if it has none
 };
+
+// Precedes a table's first change after a gap in the log. The cause is `lost_changes` or `rewound_source`.
+marker gap_notice(pass_cause cause);
 
 std::string encode_marker(const marker& content);
 // Throws sdk::rejected.

@@ -17,6 +17,25 @@ constexpr auto repair_option(auto member) {
             "aside until it is repaired, while the others continue.");
 }
 
+// For a bool.
+constexpr auto save_rows_option(auto member) {
+    return sdk::option("save_rows", member)
+        .by_default(true)
+        .publisher_only()
+        .doc(
+            "Before a mirror's repair deletes or overwrites a row, it copies the row to a table named `mqb_saved_…`, unless a statement "
+            "in the source explains the difference. After the source was restored, captured changes also save the rows that they replace.");
+}
+
+// For a std::optional<std::vector<std::string>>.
+constexpr auto other_writers_option(auto member) {
+    return sdk::option("other_writers", member)
+        .publisher_only()
+        .doc(
+            "Set by the host to the tables that other routes write in a mirror's database, each as `ROUTE:TABLE`. A route file may not "
+            "contain it.");
+}
+
 // For a partition_policy.
 constexpr auto on_partition_drop_option(auto member) {
     return sdk::option("on_partition_drop", member)

@@ -13,6 +13,22 @@ struct json_form<pass_purpose> {
 };
 
 template <>
+struct json_form<repair_consent> {
+    static void members(auto& value, const auto& visit) {
+        visit("allows_mass_delete", value.allows_mass_delete);
+        visit("skips_saving", value.skips_saving);
+    }
+};
+
+template <>
+struct json_form<table_identity> {
+    static void members(auto& value, const auto& visit) {
+        visit("instance", value.instance);
+        visit("server_run", value.server_run);
+    }
+};
+
+template <>
 struct json_form<verdict> {
     static constexpr std::array names{"equal", "repaired", "different", "unknown"};
 };
@@ -38,6 +54,16 @@ struct json_form<row_difference> {
 };
 
 template <>
+struct json_form<saved_table> {
+    static void members(auto& value, const auto& visit) {
+        visit("table", value.table);
+        visit("rows", value.rows);
+        visit("restore", value.restore);
+        visit("remove", value.remove);
+    }
+};
+
+template <>
 struct json_form<pass_result> {
     static void members(auto& value, const auto& visit) {
         visit("pass", value.pass);
@@ -51,6 +77,7 @@ struct json_form<pass_result> {
         visit("kept", value.kept);
         visit("time_ms", value.time_ms);
         visit("listed", value.listed);
+        visit("saved", value.saved);
     }
 };
 

@@ -21,6 +21,7 @@ struct json_form<table_report> {
         visit("rows_expected", value.rows_expected);
         visit("definition", value.definition);
         visit("origin", value.origin);
+        visit("mirror_of", value.mirror_of);
         visit("target", value.target);
         visit("wanted_pass", value.wanted_pass);
         visit("digests", value.digests);
@@ -64,7 +65,7 @@ struct json_form<report> {
         visit("tables", value.tables);
         visit("findings", value.findings);
         visit("sequences", value.sequences);
-        visit("allows_mass_delete", value.allows_mass_delete);
+        json_form<repair_consent>::members(value.consent, visit);
         visit("has_steps", value.has_steps);
     }
 };

@@ -1,6 +1,9 @@
 // The request and the response of the control `tables`. The host passes each side of a route the other side's last response.
 #pragma once
 
+#include "mirror/marker.hpp"
+#include "mirror/saved_table.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -37,7 +40,8 @@ struct pass_result {
     std::uint64_t in_flight = 0;
     std::uint64_t kept = 0;  // rows that only the target has because an option says so
     std::uint64_t time_ms = 0;
-    std::vector<row_difference> listed = {};  // only in a comparison
+    std::vector<row_difference> listed = {};  // only in a comparison, as is `saved`
+    std::vector<saved_table> saved = {};
 };
 
 struct table_report {
@@ -52,6 +56,7 @@ struct table_report {
     std::uint64_t rows_expected = 0;
     std::string definition = {};  // for `check` and `cut_over`: `cdc.columns`, with further facts of the catalog
     std::string origin = {};      // for `check`: marker::origin, or as much of its end as is known
+    std::string mirror_of = {};   // for `check`: `cdc.mirror_of`
 
     // From an output.
     std::string target = {};
@@ -89,8 +94,8 @@ struct report {
     std::vector<table_report> tables = {};
     std::vector<finding> findings = {};
     std::vector<sequence_report> sequences = {};  // from an input, for `cut_over`
-    bool allows_mass_delete = false;
-    bool has_steps = false;  // for `check` and `cut_over`: the rows may not match the definitions
+    repair_consent consent = {};                  // for `repair`; its members stand at the top level of the JSON
+    bool has_steps = false;                       // for `check` and `cut_over`: the rows may not match the definitions
 };
 
 std::string encode_report(const report& content);

@@ -14,7 +14,7 @@ enum class provenance : std::uint8_t {
     mirror,    // it was empty, or had no extra rows in a comparison
     unproven,  // the route had written to it before it kept a record
     foreign,   // it held rows before the mirror
-    mixed,     // it had extra rows although it was in step
+    mixed,     // it had extra rows although it was in step, or another route writes to it
 };
 
 struct table_record {
@@ -32,22 +32,29 @@ struct table_record {
     bool is_dropped = false;      // by the source
     bool may_be_archive = false;  // its source has or may have been truncated, or lost a partition
 
+    table_identity identity = {};  // of the source's table, when the copy was last known to follow it
+    std::string row_filter = {};   // under which the source has had all its rows
+
     std::vector<std::string> migrations = {};  // hashes of the last markers that have altered or dropped it
 
     // These last until the table is equal.
     std::string doubt = {};
     std::string obstacle = {};  // why it is set aside
     bool wants_pass = false;
-    bool is_rewound = false;
+    bool is_rewound = false;       // nothing shows that its source has only moved forward, so it may have the only copy of any row
+    std::uint64_t rewound_ms = 0;  // when that was noticed; it names the table in which changes save the rows that they replace
     bool is_replaced = false;
     bool is_migrated = false;           // its columns may await their types
     bool may_lack_deletes = false;      // it has or may have missed changes
     bool has_seen_removal = false;      // a statement that removes rows, which was not applied
+    bool has_seen_rewrite = false;      // a statement that changes values without logging them
+    bool has_seen_cascade = false;      // a statement that can do either to any of its rows
     std::uint64_t skipped_deletes = 0;  // at least
 
     std::string pass = {};  // the open one
     std::string lane = {};  // of its `begin`, or else of the last marker
     pass_purpose purpose = pass_purpose::copy;
+    std::uint64_t pass_ms = 0;  // when it began; it names the table in which its repair saves rows
     bool has_work_table = false;
     std::uint64_t pass_rows = 0;  // up to this number, all have arrived
     bool is_filtered = false;

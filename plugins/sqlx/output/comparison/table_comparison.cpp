@@ -2,9 +2,11 @@
 
 #include "digest/digest.hpp"
 #include "output/change_planner.hpp"
+#include "repair/saved_rows.hpp"
 #include "repair/table_diff.hpp"
 #include "row_loader.hpp"
 #include "schema/source_table.hpp"
+#include "sql/mirror_direction.hpp"
 
 #include <mqb/sdk/broker/publisher.hpp>
 
@@ -41,7 +43,8 @@ public:
         facts_.name = id.schema.empty() ? id.name : sdk::join(id.schema, '.', id.name);
         facts_.exists = table.has_value();
         facts_.keeps_extra_rows = mirror::keeps_extra_rows(context_.records.policy_for(config_), stored_record());
-        if (!table) return;
+        facts_.obstacle = context_.records.direction_refusal(name, item.metadata(mirror_of_key));
+        if (!table || !facts_.obstacle.empty()) return;
         target_ = *table;
         facts_.obstacle = source_obstacle(item, content);
         if (facts_.obstacle.empty()) read_definition(item);
@@ -117,6 +120,8 @@ public:
         if (!missing_columns_.empty()) result.reason = sdk::join("the table ", facts_.name, " has no column ", joined(missing_columns_));
         return result;
     }
+
+    std::vector<mirror::saved_table> saved_tables() override { return repair::list_saved_tables(database_, target_); }
 
     void record(const mirror::pass_result& result) override {
         context_.verdicts.write(context_.records, source_.schema, source_.name, result);

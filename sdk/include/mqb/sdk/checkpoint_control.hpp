@@ -31,7 +31,7 @@ using checkpoint_reports = std::vector<checkpoint_report>;
 // The error that stops a route whose checkpoint is damaged or belongs to another source.
 inline failure unusable_checkpoint(std::string_view route, std::string_view problem) {
     return bad_config(problem, "; run `mqbridge checkpoint reset ", route, " ROUTE_FILE` to start again, or `mqbridge checkpoint set ",
-                      route, " ROUTE_FILE --to POSITION`");
+                      route, " ROUTE_FILE --to POSITION`. Messages between the lost position and the new one are skipped or repeated");
 }
 
 // Runs one request at a time on a thread of its own, so that the handler may block.

@@ -330,7 +330,8 @@ private:
         response.loss = loss_text();
         if (is_unproven && response.obstacle.empty()) {
             response.obstacle = unproven_loss_obstacle;
-            response.remedy = join("If it has the data, set `accept_loss_until: \"", time, "\"` on the output to continue. ",
+            response.remedy = join("If it has the data, set `accept_loss_until: \"", time, "\"` on the output to continue; ",
+                                   "any of these messages that it lacks are then lost. ",
                                    "If it has none of these messages, set `read_again_until: \"", time, "\"` to write them again");
             return;
         }

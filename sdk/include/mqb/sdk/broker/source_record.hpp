@@ -27,7 +27,8 @@ public:
         const checkpoint_report report = read();
         if (!report.problem.empty())
             throw bad_config("the record of ", source_, " in ", report.location, " is unusable: ", report.problem,
-                             "; run `mqbridge checkpoint reset ", route_, " ROUTE_FILE` to continue at the server's position");
+                             "; run `mqbridge checkpoint reset ", route_, " ROUTE_FILE` to continue at the server's position, ",
+                             "without a report of any messages that are missing before it");
         return report.position.has_value();
     }
     // The members of the loaded record.

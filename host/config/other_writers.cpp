@@ -1,0 +1,74 @@
+#include "host/config/other_writers.hpp"
+
+#include "core/route/parsed_schema.hpp"
+#include "core/route/table_report.hpp"
+#include "host/config/option_text.hpp"
+#include "host/config/shared_positions.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include <algorithm>
+
+namespace mqb::config {
+
+namespace {
+
+std::string database_of(const core::endpoint_definition& output) {
+    const std::string url = without_credentials(option_text(output.config, "url"));
+    return url.substr(0, url.find('?')) + ' ' + option_text(output.config, "database");
+}
+
+void add_tables(const core::endpoint_definition& output, const std::string& database, std::set<std::string>& tables) {
+    for (const core::nested_definition& branch : output.nested)
+        if (!branch.store) add_tables(branch.endpoint, database, tables);
+    const std::string table = option_text(output.config, "table");
+    const bool writes_one_table = !table.empty() && table.find("${") == std::string::npos;
+    if (writes_one_table && option_text(output.config, "lookup_query").empty() && database_of(output) == database) tables.insert(table);
+}
+
+// Otherwise only the source's catalog can tell, which `check --connect` reads.
+bool names_table(const core::route_definition& mirror, const std::string& table) {
+    const std::string target = option_text(mirror.output.config, "table");
+    if (target != "${metadata:cdc.table}") return target == table;
+    const auto is_table = [&](const boost::json::value& item) {
+        return item.is_string() && ('.' + std::string{item.get_string()}).ends_with('.' + table);
+    };
+    const boost::json::value options = core::table_report::parse(mirror.input.config);
+    return options.is_object() && std::ranges::any_of(options.get_object(), [&](const auto& option) {
+               const bool lists_tables = option.key() == "tables" || option.key() == "publication_tables";
+               return lists_tables && option.value().is_array() && std::ranges::any_of(option.value().get_array(), is_table);
+           });
+}
+
+}  // namespace
+
+void name_other_writers(planned_route& mirror, const route_shape& shape, const std::vector<planned_route>& routes, const known_types& types,
+                        findings& found) {
+    core::endpoint_definition& output = mirror.definition.output;
+    const auto factory = types.endpoints.find(output.type);
+    if (!mirror.is_enabled || !mirror.has_mirror_output || !factory) return;
+    const boost::json::value& properties = core::table_report::member(core::parsed_schema(factory->schema()), "properties");
+    if (core::table_report::member(properties, "other_writers").is_null()) return;
+    const bool has_template = option_text(output.config, "table").find("${") != std::string::npos;
+    boost::json::array writers;
+    for (const planned_route& other : routes) {
+        std::set<std::string> tables;
+        if (other.is_enabled && !other.has_mirror_output) add_tables(other.definition.output, database_of(output), tables);
+        for (const std::string& table : tables) {
+            writers.emplace_back(other.definition.name + ':' + table);
+            const std::string text = "the route " + other.definition.name + " also writes to the table " + table;
+            if (names_table(mirror.definition, table))
+                found.warning(shape.output.what.at, shape.output.path,
+                              text + ", so `verify --repair` would delete that route's rows; give that route another table");
+            else if (has_template)
+                mirror.limits.push_back(output.path + '.' + output.type + ": " + text +
+                                        "; if that is mirrored, its repairs need an operator");
+        }
+    }
+    if (writers.empty()) return;
+    boost::json::value options = core::table_report::parse(output.config);
+    options.as_object()["other_writers"] = std::move(writers);
+    output.config = boost::json::serialize(options);
+}
+
+}  // namespace mqb::config

@@ -1,0 +1,12 @@
+// Finds the routes that write to a mirror's tables, whose rows a repair would take for leftovers.
+#pragma once
+
+#include "host/config/plan.hpp"
+
+namespace mqb::config {
+
+// Sets the option `other_writers` of the mirror's output, if it has one. It warns if the files show that a table has two writers.
+void name_other_writers(planned_route& mirror, const route_shape& shape, const std::vector<planned_route>& routes, const known_types& types,
+                        findings& found);
+
+}  // namespace mqb::config
