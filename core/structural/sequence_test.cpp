@@ -235,6 +235,6 @@ TEST_CASE("a mark is of one list of endpoints") {
     marks->all["sequence:s"] = "x";
     CHECK(mine.load(2).error().text ==
           "\"sequence:s\" in file:///m is not a valid sequence checkpoint: \"x\"; run `mqbridge checkpoint reset ROUTE ROUTE_FILE` to "
-          "start over");
+          "start over, which delivers the finished inputs again");
     CHECK(*phase_cursor{}.load(2) == 0);
 }
