@@ -6,7 +6,6 @@ import pathlib
 import re
 import time
 
-import amqp1_servers
 import bridge
 import broker_faults
 import servers
@@ -132,7 +131,12 @@ class Rabbit(Heartbeats, broker_faults.Case):
 
 
 class Artemis(Heartbeats, broker_faults.Case):
-    server_class = amqp1_servers.Artemis
+    @classmethod
+    def setUpClass(cls):
+        import amqp1_servers  # needs a client library that only this plugin's tests install
+
+        cls.server_class = amqp1_servers.Artemis
+        super().setUpClass()
 
     def behind(self, link):
         return super().behind(link) | {"idle_timeout_ms": 5000}
