@@ -76,7 +76,7 @@ class Directory(Case):
             path.unlink()
             self.assertEqual(self.received(self.source()), [])
 
-    def test_O09_the_lag_is_known_before_the_output_connects(self):
+    def test_the_lag_is_known_before_the_output_connects(self):
         self.put("a\nb\n")
         source = self.source()
         del source["object_store"]["checkpoint_store"]
