@@ -1,5 +1,4 @@
 # bindings: the native modules of the Python and Node packages. With tests, each is built if its headers are installed.
-set(MQB_BINDINGS "" CACHE STRING "Bindings that must be built: python, node or both")
 if(NOT TARGET plugin_file OR NOT TARGET plugin_memory OR CMAKE_CXX_FLAGS_DEBUG MATCHES "-fsanitize" OR NOT (MQB_BINDINGS OR MQB_BUILD_TESTS))
     return()
 endif()

@@ -41,5 +41,6 @@ mqb_add_adapter(sqlite sqlx)
 mqb_add_adapter(websocket websocket)
 mqb_add_adapter(zeromq zeromq)
 
+mqb_add_python_test(guarantees.mqtt_kill guarantees/suite.py mqtt -k *test_Session_*put_crash* PLUGINS mqtt TIMEOUT 300) # for ./dev test
 mqb_add_python_test(guarantees.small_budget guarantees/suite.py file -k crash PLUGINS file ENVIRONMENT MQB_SMALL_BUDGET=1)
 mqb_add_python_test(guarantees.coverage guarantees/coverage_test.py PLUGINS ${MQB_EVERY_PLUGIN})

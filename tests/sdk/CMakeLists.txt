@@ -25,14 +25,19 @@ target_link_libraries(sdk_readme PRIVATE mqb::sdk)
 
 # The starter plugin with its test.
 set(NAME lines)
-foreach(file IN ITEMS plugin.cpp plugin_test.cpp)
+foreach(file IN ITEMS plugin.cpp plugin_test.cpp surface.json conformance.json)
     configure_file("${PROJECT_SOURCE_DIR}/sdk/template/${file}" "${CMAKE_CURRENT_BINARY_DIR}/template/${file}" @ONLY)
 endforeach()
 add_executable(sdk_template_test "${CMAKE_CURRENT_BINARY_DIR}/template/plugin.cpp" "${CMAKE_CURRENT_BINARY_DIR}/template/plugin_test.cpp")
 target_link_libraries(sdk_template_test PRIVATE mqb::sdk)
 set_target_properties(sdk_template_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 add_test(NAME sdk_template_test COMMAND sdk_template_test)
-set_tests_properties(sdk_template_test PROPERTIES LABELS unit)
+set_tests_properties(sdk_template_test PROPERTIES LABELS unit TIMEOUT 60)
+block()
+    set(MQB_PLUGIN_OUTPUT_DIR "${CMAKE_CURRENT_BINARY_DIR}/template") # not among the plugins of the product
+    mqb_add_plugin(lines NO_INSTALL SOURCES "${MQB_PLUGIN_OUTPUT_DIR}/plugin.cpp" SURFACE "${MQB_PLUGIN_OUTPUT_DIR}/surface.json"
+        CONFORMANCE "${MQB_PLUGIN_OUTPUT_DIR}/conformance.json")
+endblock()
 
 include(alone.cmake)
 

@@ -19,6 +19,7 @@ class Scratch(bridge.Case):
     def setUp(self):
         super().setUp()
         shutil.copytree(TREE / ".ci", self.folder / ".ci")
+        self.write(".ci/passed", "")
         self.write(".ci/jobs.toml", '[lint]\nseconds = 100\npaths = ["core/"]\n')
         self.git("init")
 
@@ -40,9 +41,9 @@ class Scratch(bridge.Case):
         for name in names:
             self.put(f"plugins/{name}/manifest", f"Build-Seconds: {build}\nTest-Seconds: {test}\n{fields}")
 
-    def record_as_passed(self):
+    def record_as_passed(self, *jobs):
         self.commit()
-        self.write(".ci/passed", self.git("rev-parse", "HEAD"))
+        self.plan("record", *(jobs or self.plan("left").stdout.split())).check_returncode()
 
     def plan(self, *words):
         return subprocess.run([self.folder / ".ci/plan.py", *map(str, words)], capture_output=True, text=True, check=False)
@@ -84,8 +85,40 @@ class Planner(Scratch):
         self.add_plugins("a", "b")
         self.commit("core/route.cpp")
         self.commit("plugins/b/plugin.cpp")
-        self.write(".ci/passed", "0" * 40)
+        self.write(".ci/passed", f"plugin.a {'0' * 40}\n")
         self.assertEqual(self.order(), ["plugin.b", "plugin.a", "lint"])
+
+    def test_a_job_has_changed_only_since_it_last_passed_itself(self):
+        self.add_plugins("a", "b")
+        self.record_as_passed()
+        self.commit("plugins/a/plugin.cpp")
+        self.commit("plugins/b/plugin.cpp")
+        self.assertEqual(self.order()[0], "plugin.b")
+        self.record_as_passed("plugin.b")
+        self.assertEqual(self.order(), ["plugin.a", "lint", "plugin.b"])
+
+    def test_of_two_changed_jobs_the_one_that_passed_longer_ago_is_first(self):
+        self.write(".ci/jobs.toml", "".join(f'[{name}]\nseconds = 100\npaths = ["core/"]\n' for name in ("lint", "asan", "tsan")))
+        self.record_as_passed("asan")
+        self.record_as_passed("lint")
+        self.commit("core/route.cpp")
+        self.assertEqual(self.order(), ["tsan", "asan", "lint"])
+
+    def test_a_job_marked_as_first_precedes_changed_plugins_only_if_it_has_changed_too(self):
+        self.write(".ci/jobs.toml", '[host]\nseconds = 100\npaths = ["core/"]\nfirst = true\n')
+        self.add_plugins("a")
+        self.record_as_passed()
+        self.commit("plugins/a/plugin.cpp")
+        self.assertEqual(self.order(), ["plugin.a", "host"])
+        self.commit("core/route.cpp")
+        self.assertEqual(self.order(), ["host", "plugin.a"])
+
+    def test_uncommitted_changes_and_unknown_jobs_are_not_recorded(self):
+        self.commit()
+        self.assertIn("there is no job 'lnit'", self.plan("record", "lnit").stderr)
+        self.put("core/route.cpp")
+        self.assertIn("Nothing is recorded", self.plan("record", "lint").stdout)
+        self.assertEqual(self.plan("ages", "lint").stdout, "No pass on record: lint\n")
 
     def test_a_job_pays_only_for_the_plugins_that_no_earlier_job_has_built(self):
         self.add_plugins("large", build=1000)
@@ -125,6 +158,20 @@ class Run(Scratch):
         self.assertRegex(lines[-2], r"Deferred.* \./dev ci plugin\.slow$")
         self.assertEqual((code, lines[-1]), (0, "40 passed, 0 failed, 1 skipped"))
 
+    def test_a_run_records_its_jobs_and_says_how_long_ago_a_deferred_one_passed(self):
+        self.add_plugins("quick")
+        self.add_plugins("slow", "untried", test=61 * MINUTE)
+        self.write(".gitignore", "dev\ncalls\n")
+        self.record_as_passed("plugin.slow")
+        first = self.git("rev-parse", "HEAD")[:8]
+        self.commit()
+        self.commit()
+        self.run_ci("exit 1")
+        self.assertEqual(self.plan("ages", "lint").stdout, "No pass on record: lint\n")
+        _, lines = self.run_ci(PASSES)
+        self.assertEqual(lines[-4:-2], ["== No pass on record: plugin.untried", f"== Last passed at {first}, 2 commits ago: plugin.slow"])
+        self.assertRegex(self.plan("ages", "lint", "plugin.quick").stdout, r"^Last passed at \w+, 0 commits ago: lint plugin\.quick\n$")
+
     def test_a_failed_job_fails_the_run_and_later_jobs_still_run(self):
         self.add_plugins("broken")
         for output, last in (("true", "30 passed, 1 failed"), ('echo "80% tests passed, 2 tests failed out of 10"', "38 passed, 2 failed")):
@@ -154,7 +201,8 @@ class RealJobs(bridge.Case):
 
     def test_any_changed_plugin_fits_after_a_cold_quick_tier(self):
         for job in filter(lambda job: job.is_plugin, self.jobs):
-            ordered = self.plan.by_priority(self.jobs, [job.paths[0] + "plugin.cpp"], "")
+            history = self.plan.History(1, (job.paths[0] + "plugin.cpp",))
+            ordered = self.plan.by_priority(self.jobs, {other.name: history for other in self.jobs}, "")
             self.assertEqual(self.plan.next_batch(ordered, set(), self.build_seconds, 30 * MINUTE)[0], job)
 
     def test_dev_and_the_workflow_know_every_job(self):
