@@ -43,6 +43,9 @@ add_library(mqb_engine STATIC
     route/component_traits.cpp
     route/crossing_publisher.cpp
     route/dead_letter_expiry.cpp
+    route/dispatch_queue.cpp
+    route/flight_sender.cpp
+    route/flusher.cpp
     route/keyed_queue.cpp
     route/leaf_gate.cpp
     route/nested_chain.cpp
@@ -50,12 +53,19 @@ add_library(mqb_engine STATIC
     route/outage_log.cpp
     route/position_exchange.cpp
     route/route_chain.cpp
-    route/route_flow.cpp
-    route/route_lifecycle.cpp
+    route/route_context.cpp
+    route/route_endpoints.cpp
+    route/route_health.cpp
+    route/route_reader.cpp
     route/route_shutdown.cpp
+    route/route_startup.cpp
     route/route_status.cpp
+    route/route_tasks.cpp
     route/route_worker.cpp
+    route/running_route.cpp
     route/screening_publisher.cpp
+    route/send_plan.cpp
+    route/send_review.cpp
     route/stamp_roles.cpp
     route/state_path.cpp
     route/table_exchange.cpp
@@ -278,6 +288,9 @@ endforeach()
 set_source_files_properties(ledger/ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 mqb_add_test(core_engine LABEL unit SOURCES engine_test.cpp route/route_shutdown_test.cpp LIBS "$<LINK_LIBRARY:WHOLE_ARCHIVE,mqb::engine>" TIMEOUT 30)
+mqb_add_test(core_route_parts SINGLE_THREADED LABEL unit SOURCES route/dispatch_queue_test.cpp route/flight_sender_test.cpp route/flusher_test.cpp
+    route/retry_order_test.cpp route/route_health_test.cpp route/route_reader_test.cpp route/route_tasks_test.cpp route/send_plan_test.cpp
+    LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/keyed_queue_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_test.cpp LIBS mqb::core TIMEOUT 30)

@@ -2,18 +2,46 @@
 #pragma once
 
 #include "core/call.hpp"
+#include "core/middlewares/buffer/buffer_publisher.hpp"
 #include "core/owned_message.hpp"
 #include "core/timers.hpp"
 
+#include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <utility>
 #include <vector>
 
 namespace mqb::core {
 
+class flight_sender;
+class route_worker;
 class running_route;
-struct route_slot;
+struct flight;
+
+// A flush of one publisher, and what is known of the messages that it buffers.
+struct flushing : send_call {
+    running_route* self = nullptr;  // unused; kept because this header is public
+    publisher* to = nullptr;
+    const char* path = nullptr;  // unused, like `self`
+    bool holds = false;          // something was sent, or came back, since the last flush that worked
+    bool is_new = false;         // something was sent since the last flush
+    bool pending = false;
+    status answer = status::ok;
+};
+
+// One way to the output: there are as many as workers, or one.
+struct route_slot {
+    std::size_t number = 0;
+    publisher* top = nullptr;
+    std::shared_ptr<route_worker> worker;      // unused; kept because this header is public
+    std::unique_ptr<buffer_publisher> joined;  // likewise
+    std::deque<flight*> queue;                 // with order_by: what only this one may send, in order
+    std::uint32_t busy = 0;                    // flights in sending, pausing or settling
+    std::uint32_t failed = 0;                  // of those that are busy: something of them came back
+    flushing flush;                            // unused, like `worker`
+};
 
 // A received batch that several flights share.
 struct shared_batch {
@@ -47,7 +75,7 @@ struct flight {
         bool pending = false;
     };
 
-    running_route* route = nullptr;
+    running_route* route = nullptr;  // unused; kept because this header is public
     stage at = stage::ready;
     std::uint64_t sequence = 0;  // in the order of the receives
     route_slot* slot = nullptr;  // where it is sent
@@ -69,9 +97,15 @@ struct flight {
     std::vector<std::pair<std::uint32_t, owned_message>> responses;  // by position in the present send
     pause timer;
     std::uint64_t received_ns = 0, sent_ns = 0;  // steady time; only with an observer
+    flight_sender* sender = nullptr;
 
     [[nodiscard]] std::uint32_t tries_of(std::uint32_t k) const noexcept { return tried.empty() ? 0 : tried[k]; }
     [[nodiscard]] std::uint32_t batch_index(std::uint32_t k) const noexcept { return index.empty() ? k : index[k]; }
+    // These two are about the last send.
+    [[nodiscard]] bool has_delivered() const noexcept { return std::ranges::any_of(outcomes, &outcome::delivered); }
+    [[nodiscard]] bool came_back_unsent() const noexcept {
+        return std::ranges::all_of(outcomes, [](const outcome& result) { return result.sent() == send_result::unsent; });
+    }
 };
 
 }  // namespace mqb::core

@@ -1,7 +1,7 @@
 // How far a route has come in stopping, why it stops, and how much of its shutdown timeout is left.
 #pragma once
 
-#include "core/timers.hpp"
+#include "core/callbacks.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -52,7 +52,7 @@ public:
     [[nodiscard]] std::string timeout_cause() const { return awaited_ + " did not return within the shutdown timeout"; }
     // The timer stays pending until the mailbox has delivered its cancellation.
     void cancel_timer();
-    [[nodiscard]] bool is_timer_pending() const noexcept { return timer_.pending; }
+    [[nodiscard]] bool is_timer_pending() const noexcept { return timer_.is_pending(); }
 
     [[nodiscard]] bool is_stopping() const noexcept { return phase_ >= phase::finishing; }
     [[nodiscard]] bool is_hurrying() const noexcept { return phase_ >= phase::hurrying; }
@@ -73,11 +73,6 @@ private:
     static constexpr unsigned failure = 2;
     static constexpr unsigned fence = 4;
 
-    struct deadline : timer {
-        route_shutdown* owner = nullptr;
-        bool pending = false;
-    };
-
     void advance_to(phase next) noexcept {
         if (next > phase_) phase_ = next;
     }
@@ -92,7 +87,7 @@ private:
     const std::function<bool()> keeps_waiting_;
     std::uint64_t extended_until_ns_ = 0;
     std::string awaited_ = any_call;
-    deadline timer_;
+    callback_timer timer_{clock_, [this] { on_timer(); }};
 };
 
 }  // namespace mqb::core

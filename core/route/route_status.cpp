@@ -92,6 +92,11 @@ std::optional<std::string> route_status::failure_cause() const {
     return cause_;
 }
 
+bool route_status::has_count(std::string_view name) const {
+    const std::lock_guard lock{mutex_};
+    return counts_.contains(name);
+}
+
 const std::string& route_status::foremost_cause() const {
     if (is_final(state_)) return cause_;
     if (!blocked_.empty()) return blocked_;

@@ -40,6 +40,7 @@ public:
 
     [[nodiscard]] route_state current_state() const;
     [[nodiscard]] std::optional<std::string> failure_cause() const;
+    [[nodiscard]] bool has_count(std::string_view name) const;
     // Reads the counters under the mutex, so that they match the state. Leaves the lag and the limits empty.
     [[nodiscard]] route_snapshot snapshot(const ledger_counters& counters, const counter& bytes_in_flight, const timers& clock) const;
 

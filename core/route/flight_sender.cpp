@@ -1,0 +1,183 @@
+#include "core/route/flight_sender.hpp"
+
+#include "core/route/output_distance.hpp"
+
+#include <algorithm>
+
+namespace mqb::core {
+
+flight_sender::flight_sender(route_context& context, route_health& health, const send_plan& plan, dispatch_queue& queue, flusher& flushes,
+                             const input_chain& input, consumer& source, leaf_gate* gate)
+    : context_(context), health_(health), plan_(plan), queue_(queue), flushes_(flushes), input_(input), source_(source), gate_(gate) {
+    if (plan.forbids_gaps) order_.forbid_gaps();
+}
+
+bool flight_sender::send_ready() {
+    drop_forbidden();
+    bool has_sent = false;
+    while (may_send() && order_.has_retries()) {
+        has_sent = true;
+        send(order_.take_oldest());
+    }
+    for (route_slot& slot : queue_.slots()) {
+        for (std::uint32_t begun = 0; queue_.has_room(slot, begun, context_.links.settling()) && may_send(); ++begun) {
+            flight* const next = queue_.take(slot);
+            if (next == nullptr) break;
+            has_sent = true;
+            if (next->sender == nullptr) adopt(*next);
+            if (gate_ != nullptr) gate_->begin(slot.number, next->sequence);
+            send(*next);
+        }
+    }
+    return has_sent;
+}
+
+// A stop ends the retries. It still sends what has been read, unless that would overtake a returned message or there is no time.
+void flight_sender::drop_forbidden() {
+    if (!shutdown_.is_hurrying() && !shutdown_.drops_unsent() && !order_.has_gap()) return;
+    while (flight* const retry = order_.take_due()) end(*retry);
+    if (!shutdown_.drops_unsent() && !order_.has_gap()) return;
+    if (queue_.drop_waiting()) order_.note_returned();
+    context_.publish_bytes(input_.book->bytes());
+}
+
+// Flights are reused, so each is set up once.
+void flight_sender::adopt(flight& fresh) {
+    fresh.sender = this;
+    fresh.send.self = fresh.settle.self = fresh.timer.self = &fresh;
+    fresh.send.done = [](call& ended, status answer) noexcept {
+        flight& sent = *static_cast<flight::send_part&>(ended).self;
+        sent.sender->on_sent(sent, answer);
+    };
+    fresh.settle.done = [](call& ended, status answer) noexcept {
+        flight& settled = *static_cast<flight::settle_part&>(ended).self;
+        settled.sender->on_settled(settled, answer);
+    };
+    fresh.timer.deliver = [](mail& ended) noexcept {
+        flight& failed = *static_cast<flight::pause&>(ended).self;
+        failed.sender->on_backoff_ended(failed);
+    };
+    if (!plan_.wants_replies) return;
+    fresh.send.answer = [](send_call& request, std::uint32_t position, const message& response) {
+        static_cast<flight::send_part&>(request).self->responses.emplace_back(position, owned_message{response});
+    };
+}
+
+void flight_sender::send(flight& next) {
+    next.at = flight::stage::sending;
+    next.responses.clear();
+    order_.note_send_started();
+    flushes_.note_send_started(next.slot->number);
+    next.send.messages = next.index.empty() ? next.messages : message_list{std::span<const message>{next.again}};
+    next.outcomes.assign(next.send.messages.count, outcome{});
+    next.send.outcomes = list<outcome>{next.outcomes};
+    next.send.texts.clear();
+    next.sent_ns = context_.observed_ns();
+    const status answer = next.slot->top->send(next.send);
+    if (answer != status::pending) on_sent(next, answer);
+}
+
+void flight_sender::on_sent(flight& sent, status answer) {
+    order_.note_send_ended();
+    flushes_.note_send_ended(sent.slot->number);
+    context_.meter.on_send_completed();
+    if (plan_.window_ceiling != 0) {
+        const std::chrono::nanoseconds now{context_.clock->now_steady()};
+        queue_.resize_window(sent.has_delivered(), context_.links.distance->longest(), now);
+    }
+    if (shutdown_.is_hurrying() && sent.has_delivered()) extend_stop();
+    route_observer* const observer = context_.observer;
+    const std::uint64_t now = context_.observed_ns();
+    if (observer != nullptr) observer->on_sent(now - sent.sent_ns);
+
+    // The common case needs no entry for each message.
+    const bool is_whole_batch = sent.index.empty() && sent.responses.empty();
+    if (is_whole_batch && std::ranges::all_of(sent.outcomes, [](const outcome& result) { return result.delivered(); })) {
+        health_.note_send_succeeded();
+        sent.unsettled = 0;
+        if (observer != nullptr) observer->on_settled(sent.messages.count, now - sent.received_ns);
+        return settle(sent, acks_.range(0, sent.messages.count));
+    }
+    const bool had_failed = sent.first_failed_at != 0;
+    review_.review(sent, answer);
+    if (!had_failed && sent.first_failed_at != 0) dispatch_queue::note_first_failure(sent);
+    if (observer != nullptr) {
+        const auto nacked = static_cast<std::size_t>(std::ranges::count(sent.entries, disposition::nack, &settle_entry::what));
+        observer->on_settled(sent.entries.size() - nacked, now - sent.received_ns);
+    }
+    if (sent.entries.empty()) return retry_or_end(sent);
+    settle(sent, list<const settle_entry>{sent.entries});
+}
+
+// A queue can have handed over a whole send window just before the output slowed down. Cancelling those sends would repeat what they
+// have written. Nothing is read or retried any more, so the stop still ends.
+void flight_sender::extend_stop() {
+    const bool reads_queue = input_.leaf.has(promises::acknowledges) && input_.leaf.unit == settle_unit::message;
+    if (context_.observer == nullptr || !reads_queue || shutdown_.drops_unsent() || shutdown_.empties_source()) return;
+    if (context_.observer->extend_stop()) shutdown_.extend();
+}
+
+void flight_sender::settle(flight& sent, list<const settle_entry> entries) {
+    sent.at = flight::stage::settling;
+    sent.settle.batch = sent.batch;
+    sent.settle.entries = entries;
+    sent.settled.assign(entries.count, outcome{});
+    sent.settle.outcomes = list<outcome>{sent.settled};
+    const status answer = source_.settle(sent.settle);
+    if (answer != status::pending) on_settled(sent, answer);
+}
+
+void flight_sender::on_settled(flight& settled, status answer) {
+    settled.responses.clear();
+    // The ledger accepts everything at once; only a middleware above it can say otherwise, and then the message comes again.
+    const auto is_accepted = [](const outcome& result) { return result.settled() == settle_result::ok; };
+    if (answer != status::ok || (!input_.middlewares.empty() && !std::ranges::all_of(settled.settled, is_accepted)))
+        context_.warn(context_.definition.input.path, "a settlement was not accepted");
+    retry_or_end(settled);
+}
+
+void flight_sender::retry_or_end(flight& settled) {
+    queue_.note_settled(settled);
+    if (settled.unsettled == 0 || shutdown_.is_late() || shutdown_.is_hurrying()) return end(settled);
+    settled.at = flight::stage::pausing;
+    settled.timer.pending = true;
+    const std::uint64_t backoff_ns = order_.schedule(settled, queue_.flights());
+    context_.clock->wait_until(later(context_.clock->now_steady(), backoff_ns), settled.timer);
+}
+
+void flight_sender::on_backoff_ended(flight& failed) {
+    failed.timer.pending = false;
+    if (plan_.pipelines_in_order) return;  // send_ready starts it, in its order
+    if (failed.timer.was_cancelled || shutdown_.is_hurrying()) return end(failed);
+    send(failed);
+}
+
+void flight_sender::end(flight& ended) {
+    ended.at = flight::stage::done;
+    if (gate_ != nullptr) gate_->end(ended.slot->number);
+    if (ended.unsettled != 0) order_.note_returned();
+    queue_.release(ended);
+    context_.publish_bytes(input_.book->bytes());
+}
+
+void flight_sender::note_stop() {
+    if (plan_.retries_in_place && context_.links.phase_redelivers) order_.forbid_gaps();
+}
+
+void flight_sender::cancel_sends() {
+    queue_.flights().each([](flight& one) {
+        if (one.at == flight::stage::sending) one.slot->top->cancel(one.send);
+    });
+}
+
+void flight_sender::cancel_backoffs() {
+    queue_.flights().each([this](flight& one) {
+        if (one.timer.pending) context_.clock->cancel(one.timer);
+    });
+}
+
+bool flight_sender::is_settling() const {
+    return queue_.flights().any([](const flight& one) { return one.at == flight::stage::settling; });
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,62 @@
+// Takes each flight from the dispatch queue through its sends and settlements to its end.
+#pragma once
+
+#include "core/route/dispatch_queue.hpp"
+#include "core/route/flusher.hpp"
+#include "core/route/leaf_gate.hpp"
+#include "core/route/route_chain.hpp"
+#include "core/route/send_review.hpp"
+
+namespace mqb::core {
+
+// A flight goes sending -> settling -> done. If it has messages to send again, it goes on to pausing and sending instead, and it skips
+// settling if it has nothing to settle.
+//
+// Invariants:
+//   - A taken flight has one send, settlement or timer in flight, or it waits in `order_`.
+//   - A message is settled at most once, and only after its send has completed.
+//   - A hurrying route retries nothing. The flight ends, and the ledger returns its unsettled messages to the source.
+class flight_sender {
+public:
+    // `source` is the top of `input`. `gate` is null without workers. `flushes` has a target for each slot.
+    flight_sender(route_context& context, route_health& health, const send_plan& plan, dispatch_queue& queue, flusher& flushes,
+                  const input_chain& input, consumer& source, leaf_gate* gate);
+
+    // Starts every send that is allowed now, retries first. Returns whether there was any.
+    bool send_ready();
+    // Some inputs know only at a stop whether they would redeliver.
+    void note_stop();
+    void cancel_sends();
+    void cancel_backoffs();
+
+    [[nodiscard]] std::uint32_t sending() const noexcept { return order_.sending(); }
+    [[nodiscard]] bool is_settling() const;
+
+private:
+    [[nodiscard]] bool may_send() { return order_.may_send() && !shutdown_.has_failed(); }
+    void drop_forbidden();
+    void adopt(flight& fresh);
+    void send(flight& next);
+    void on_sent(flight& sent, status answer);
+    void extend_stop();
+    void settle(flight& sent, list<const settle_entry> entries);
+    void on_settled(flight& settled, status answer);
+    void retry_or_end(flight& settled);
+    void on_backoff_ended(flight& failed);
+    void end(flight& ended);
+
+    route_context& context_;
+    route_shutdown& shutdown_ = context_.shutdown;
+    route_health& health_;
+    const send_plan plan_;
+    dispatch_queue& queue_;
+    flusher& flushes_;
+    const input_chain& input_;
+    consumer& source_;
+    leaf_gate* const gate_;
+    retry_order order_{plan_.pipelines_in_order};
+    send_review review_{context_, health_, plan_, order_, *input_.book};
+    plain_acks acks_;
+};
+
+}  // namespace mqb::core

@@ -1,0 +1,46 @@
+#include "core/route/route_health.hpp"
+
+#include "core/route/route_parts_test.hpp"
+
+using namespace mqb::core;
+
+TEST_CASE_FIXTURE(parts_rig, "an outage outranks a pause in the published state") {
+    health.note_startup_ended(true);
+    CHECK(snapshot().state == route_state::running);
+    health.note_disconnected("connection reset");
+    health.pause("too many dead letters");
+    CHECK(snapshot().state == route_state::reconnecting);
+    CHECK(snapshot().cause == "connection reset");
+    health.note_reconnected();
+    CHECK(snapshot().state == route_state::paused);
+    CHECK(snapshot().cause == "too many dead letters");
+    health.resume();
+    CHECK(snapshot().state == route_state::running);
+    CHECK(log.texts == lines{"connection reset", "paused: too many dead letters", "resumed"});
+}
+
+TEST_CASE_FIXTURE(parts_rig, "retries are logged every five seconds, and so is the recovery after as long") {
+    health.note_retry({.reason = "full"});
+    wait_ms(4999);
+    health.note_retry({.reason = "still full"});
+    CHECK(snapshot().cause == "output: still full");
+    wait_ms(1);
+    health.note_retry({.reason = "", .messages = 2, .is_in_place = true});
+    health.note_send_succeeded();
+    CHECK(log.texts ==
+          lines{"a message will be retried: full", "2 messages will be sent again", "output.sink accepts messages again after 5 s"});
+    CHECK_FALSE(health.is_in_trouble());
+    CHECK(snapshot().cause.empty());
+}
+
+TEST_CASE_FIXTURE(parts_rig, "dead letters within ten seconds of a warning are counted in the next one") {
+    const failure_note last;
+    health.note_dead_letters(1, last);
+    health.note_dead_letters(2, last);
+    health.note_dead_letters(3, last);
+    CHECK_FALSE(health.is_at_rest());
+    wait_ms(10'000);
+    CHECK(log.texts ==
+          lines{"1 message was dead-lettered (see `mqbridge dlq list`)", "5 messages were dead-lettered (see `mqbridge dlq list`)"});
+    CHECK(health.is_at_rest());
+}

@@ -1,0 +1,136 @@
+#include "core/route/send_review.hpp"
+
+#include <algorithm>
+
+namespace mqb::core {
+
+namespace {
+
+std::string_view ack_reason(std::uint64_t what_became) noexcept {
+    constexpr std::string_view reasons[] = {"", "filtered", "duplicate", "discarded", "dead_lettered"};
+    return what_became < std::size(reasons) ? reasons[what_became] : "";
+}
+
+void add_entry(flight& sent, std::uint32_t position, disposition what, std::string_view reason, std::uint64_t delay_ns = 0) {
+    sent.entries.push_back({sent.batch_index(position), what, delay_ns, nullptr, {reason.data(), reason.size()}});
+}
+
+void add_responses(flight& sent) {
+    for (const auto& [position, response] : sent.responses) {
+        const auto entry = std::ranges::find(sent.entries, sent.batch_index(position), &settle_entry::index);
+        if (entry == sent.entries.end() || (entry->what != disposition::ack && entry->what != disposition::reply)) continue;
+        entry->what = disposition::reply;
+        entry->reply = &response.get();
+        entry->reason = {};
+    }
+}
+
+void reduce_to(flight& sent, flight::remainder left) {
+    const bool has_progress = left.index.empty() || left.index.front() != sent.batch_index(0);
+    if (has_progress) sent.tries = 0;
+    sent.index = std::move(left.index);
+    sent.tried = std::move(left.tried);
+    sent.again.clear();
+    for (const std::uint32_t index : sent.index) sent.again.push_back(sent.messages.copy(index));
+    sent.send.delay_ns = left.not_before_ns;
+    sent.unsettled -= static_cast<std::uint32_t>(sent.entries.size());
+}
+
+}  // namespace
+
+void send_review::review(flight& sent, status answer) {
+    sent.entries.clear();
+    flight::remainder left;
+    std::string_view reason;  // the first that a message in `left` has
+    for (std::uint32_t position = 0; position < sent.send.messages.count; ++position) {
+        const std::size_t before = left.index.size();
+        decide(sent, position, left);
+        if (reason.empty() && left.index.size() != before) reason = sent.send.texts.best(position);
+    }
+    add_responses(sent);
+
+    const bool has_nack = std::ranges::find(sent.entries, disposition::nack, &settle_entry::what) != sent.entries.end();
+    const bool is_undone = has_nack || !left.index.empty();
+    if (answer == status::bad_config || (is_undone && (answer == status::rejected || answer == status::unsupported)))
+        context_.fail_call(route_.output.path, sent.send, "cannot be written", answer);
+    if (!is_undone) health_.note_send_succeeded();
+    if (!left.index.empty()) {
+        if (is_worth_reporting(sent, answer, reason))
+            health_.note_retry({reason, left.index.size(), std::ranges::max(left.tried), true, plan_.retry_stalls_input});
+        if (sent.first_failed_at == 0) sent.first_failed_at = context_.clock->now_wall();
+        order_.note_failure();
+        if (context_.shutdown.is_hurrying()) order_.note_returned();
+    }
+    reduce_to(sent, std::move(left));
+}
+
+// A send that only waited behind a failed one must not hide that one's reason. Either of them may complete first.
+bool send_review::is_worth_reporting(const flight& sent, status answer, std::string_view reason) const {
+    if (!reason.empty()) return !(sent.came_back_unsent() && order_.is_gathering() && health_.is_in_trouble());
+    const bool is_cancelled_by_stop = context_.shutdown.is_hurrying() && answer == status::cancelled;
+    const bool may_precede_failure = plan_.pipelines_in_order && sent.first_failed_at == 0;
+    return !is_cancelled_by_stop && !(sent.came_back_unsent() && (order_.is_gathering() || may_precede_failure));
+}
+
+void send_review::decide(flight& sent, std::uint32_t position, flight::remainder& left) {
+    const outcome& result = sent.outcomes[position];
+    if (result.sent() == send_result::done) return add_entry(sent, position, disposition::ack, ack_reason(result.number));
+    if (result.sent() == send_result::refused) return reject(sent, position, death::refused, left);
+    if (result.sent() == send_result::give_back && plan_.can_nack)
+        return add_entry(sent, position, disposition::nack, given_back, result.number);
+    decide_retry(sent, position, left);
+}
+
+void send_review::decide_retry(flight& sent, std::uint32_t position, flight::remainder& left) {
+    constexpr std::uint32_t independent = 2;  // MQB_INDEPENDENT: later messages need not wait for this one
+    const outcome& result = sent.outcomes[position];
+    const message& failed = sent.messages[sent.batch_index(position)];
+    const bool was_tried = result.sent() != send_result::unsent;
+    const std::uint64_t delay_ns = result.sent() == send_result::again ? result.number : 0;
+    const bool is_independent = result.sent() == send_result::again && (result.flags & independent) != 0 && sent.tries_of(position) == 0;
+    const bool is_set_aside = plan_.retries_in_place && plan_.can_nack && is_independent && !route_.asks_for_order(publisher_side);
+    if (is_set_aside) order_.note_set_aside();
+
+    if ((plan_.retries_in_place && !is_set_aside) || !plan_.can_nack) {
+        const std::uint32_t tries = sent.tries_of(position) + (was_tried ? 1 : 0);
+        const std::uint64_t earlier = route_.counts_source_deliveries ? std::max(failed.delivery_count, 1U) - 1 : 0;
+        if (was_tried && route_.max_deliveries != 0 && earlier + tries >= route_.max_deliveries)
+            return reject(sent, position, death::max_deliveries, left);
+        left.add(sent.batch_index(position), tries);
+        left.not_before_ns = std::max(left.not_before_ns, delay_ns);
+        return;
+    }
+    const std::string_view reason = sent.send.texts.best(position);
+    if (was_tried || !reason.empty())
+        health_.note_retry({reason, 1, was_tried ? failed.delivery_count : 0, false, plan_.retry_stalls_input});
+    ledger_.note(failed, note_of(sent, position));
+    add_entry(sent, position, disposition::nack, reason, delay_ns);
+}
+
+// The REJECT passes the input's middlewares, which carry no details, so those go to the ledger directly.
+void send_review::reject(flight& sent, std::uint32_t position, death why, flight::remainder& left) {
+    const std::string_view reason = sent.send.texts.best(position);
+    if (!plan_.can_reject) {
+        context_.fail_permanently(route_.output.path + ": refused a message" + (reason.empty() ? "" : ": ") + std::string{reason});
+        left.add(sent.batch_index(position), 0);
+        return;
+    }
+    failure_note note = note_of(sent, position);
+    note.why = why;
+    ledger_.note(sent.messages[sent.batch_index(position)], std::move(note));
+    add_entry(sent, position, disposition::reject, reason);
+}
+
+failure_note send_review::note_of(const flight& sent, std::uint32_t position) const {
+    const outcome& result = sent.outcomes[position];
+    failure_note note;
+    note.endpoint = route_.output.path;
+    note.error = sent.send.texts.best(position);
+    note.attempts = result.sent() == send_result::unsent ? 0 : sent.tries_of(position) + 1;
+    note.first_at = note.last_at = context_.clock->now_wall();
+    if (sent.tries_of(position) > 0 && sent.first_failed_at != 0) note.first_at = sent.first_failed_at;
+    note.may_have_arrived = result.sent() == send_result::uncertain || (result.flags & was_uncertain) != 0;
+    return note;
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,41 @@
+// Decides what becomes of each message of a send that was not plainly delivered.
+#pragma once
+
+#include "core/ledger/ledger.hpp"
+#include "core/route/retry_order.hpp"
+#include "core/route/route_health.hpp"
+#include "core/route/send_plan.hpp"
+
+namespace mqb::core {
+
+// Outcome                     Becomes
+//   done                      ACK, or REPLY if it has a response
+//   refused                   REJECT, which the ledger's policy turns into a dead letter
+//   give_back                 NACK that reaches the source
+//   again, uncertain, unsent  A retry in place, until max_deliveries makes it a REJECT; or NACK, and the ledger presents it again
+//
+// Invariant: each message of the send becomes either one of the flight's `entries` or one that the flight sends again.
+class send_review {
+public:
+    send_review(route_context& context, route_health& health, const send_plan& plan, retry_order& order, ledger& book)
+        : context_(context), health_(health), plan_(plan), order_(order), ledger_(book) {}
+
+    // Fills the flight's `entries`, and reduces it to the messages that it sends again.
+    void review(flight& sent, status answer);
+
+private:
+    void decide(flight& sent, std::uint32_t position, flight::remainder& left);
+    void decide_retry(flight& sent, std::uint32_t position, flight::remainder& left);
+    void reject(flight& sent, std::uint32_t position, death why, flight::remainder& left);
+    [[nodiscard]] failure_note note_of(const flight& sent, std::uint32_t position) const;
+    [[nodiscard]] bool is_worth_reporting(const flight& sent, status answer, std::string_view reason) const;
+
+    route_context& context_;
+    const route_definition& route_ = context_.definition;
+    route_health& health_;
+    const send_plan plan_;
+    retry_order& order_;
+    ledger& ledger_;
+};
+
+}  // namespace mqb::core
