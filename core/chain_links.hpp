@@ -136,4 +136,23 @@ private:
     bool hurries_ = false;
 };
 
+// Keeps a component in the list of its chain for as long as it lives. Role: nested_link, pausing or holding. `links` may be null.
+// It must be the component's last member, because `add` may call the component at once.
+template <class Role>
+class chain_member {
+public:
+    chain_member(chain_links* links, Role& component) : links_(links), component_(component) {
+        if (links_ != nullptr) links_->add(component_);
+    }
+    chain_member(const chain_member&) = delete;
+    chain_member& operator=(const chain_member&) = delete;
+    ~chain_member() {
+        if (links_ != nullptr) links_->remove(component_);
+    }
+
+private:
+    chain_links* const links_;
+    Role& component_;
+};
+
 }  // namespace mqb::core

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/call_relay.hpp"
 #include "core/publisher.hpp"
 
 #include <cstdint>
@@ -22,11 +23,7 @@ public:
     [[nodiscard]] send_relay& take(Owner& owner, send_call& request) {
         send_relay& relay = pool_.take([](send_relay& created) { created.done = complete; });
         relay.owner = &owner;
-        relay.upper = &request;
-        relay.messages = request.messages;
-        relay.outcomes = request.outcomes;
-        relay.answer = request.answer ? pass_response : nullptr;
-        relay.texts.clear();
+        prepare_relay(relay, request);
         return relay;
     }
 
@@ -42,11 +39,6 @@ public:
     }
 
 private:
-    static void pass_response(send_call& relay, std::uint32_t index, const message& response) {
-        send_call& upper = *static_cast<send_relay&>(relay).upper;
-        upper.answer(upper, index, response);
-    }
-
     static void complete(call& ended, status answer) noexcept {
         auto& relay = static_cast<send_relay&>(ended);
         send_call& upper = *relay.upper;

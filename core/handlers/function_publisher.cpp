@@ -25,14 +25,7 @@ void tell(send_call& c, std::uint32_t first, const handled_list& answers) {
 
 function_publisher::function_publisher(std::shared_ptr<const handler_function> function, std::uint32_t most,
                                        const boost::asio::any_io_executor& executor, mailbox& box)
-    : function_(std::move(function)), most_(most), strand_(boost::asio::make_strand(executor)), box_(box) {
-    turn_.self = this;
-    turn_.deliver = [](mail& m) noexcept {
-        auto& now = static_cast<turn&>(m);
-        now.is_posted = false;
-        now.self->end_cancelled();
-    };
-}
+    : function_(std::move(function)), most_(most), strand_(boost::asio::make_strand(executor)), box_(box) {}
 
 function_publisher::~function_publisher() {
     for (const running& one : running_) (void)one.what->give_up(strand_);
@@ -110,7 +103,7 @@ void function_publisher::cancel(call& c) {
         --s->running;
         return true;
     });
-    if (s->running == 0 && !std::exchange(turn_.is_posted, true)) box_.put(turn_);
+    if (s->running == 0) turn_.post();
 }
 
 void function_publisher::end_cancelled() {

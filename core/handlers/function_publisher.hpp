@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/handlers/function_errand.hpp"
 #include "core/publisher.hpp"
 
@@ -41,10 +42,6 @@ private:
         one_send* of;
         std::uint32_t first;
     };
-    struct turn : mail {
-        function_publisher* self = nullptr;
-        bool is_posted = false;
-    };
     [[nodiscard]] std::uint32_t unit(const send_call& c) const noexcept { return function_->takes_batches ? c.messages.count : 1; }
     void ask_inside(send_call& c);
     void start_more();
@@ -57,7 +54,7 @@ private:
     const std::uint32_t most_;
     const boost::asio::any_io_executor strand_;
     mailbox& box_;
-    turn turn_;
+    posted_callback turn_{box_, [this] { end_cancelled(); }};
     call_pool<one_send> sends_;
     std::deque<one_send*> line_;  // what the function has not got all of
     std::vector<running> running_;

@@ -8,16 +8,7 @@ namespace mqb::core {
 using stage = handled_send::stage;
 
 handling_publisher::handling_publisher(std::unique_ptr<publisher> handler, publisher& inner, rules how, mailbox& box)
-    : handler_(std::move(handler)), inner_(inner), how_(how), box_(box) {
-    turn_.self = this;
-    turn_.deliver = [](mail& m) noexcept {
-        auto& now = static_cast<turn&>(m);
-        now.is_posted = false;
-        now.self->end_cancelled();
-        now.self->advance();
-        now.self->end_close();
-    };
-}
+    : handler_(std::move(handler)), inner_(inner), how_(how), box_(box) {}
 
 status handling_publisher::connect(call& c) {
     connecting_ = &c;
@@ -121,6 +112,12 @@ void handling_publisher::finish(handled_send& s, status answer) {
     upper.done(upper, now);
 }
 
+void handling_publisher::take_turn() {
+    end_cancelled();
+    advance();
+    end_close();
+}
+
 // A caller may start the next send in the answer to one.
 void handling_publisher::advance() {
     for (;;) {
@@ -144,7 +141,7 @@ void handling_publisher::cancel(call& c) {
     found->is_cancelled = true;
     if (found->at == stage::is_sent) return inner_.cancel(found->onward);
     if (found->at == stage::is_asked) return handler_->cancel(found->asked);
-    if (!std::exchange(turn_.is_posted, true)) box_.put(turn_);
+    turn_.post();
 }
 
 void handling_publisher::end_cancelled() {
@@ -161,7 +158,7 @@ void handling_publisher::end_cancelled() {
 
 status handling_publisher::close(call& c) {
     closing_ = &c;
-    if (turn_.is_posted) return status::pending;
+    if (turn_.is_posted()) return status::pending;
     return handler_->close(c);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/handlers/handled_send.hpp"
 #include "core/mailbox.hpp"
 #include "core/publisher.hpp"
@@ -33,10 +34,6 @@ public:
     void listen(event_sink* sink) override { handler_->listen(sink); }
 
 private:
-    struct turn : mail {
-        handling_publisher* self = nullptr;
-        bool is_posted = false;
-    };
     handled_send& take(send_call& c);
     [[nodiscard]] bool may_ask() const noexcept { return asked_ == 0 || how_.handler_takes_several; }
     [[nodiscard]] bool may_send() const noexcept { return sent_ == 0 || how_.output_takes_several; }
@@ -45,6 +42,7 @@ private:
     status pass_on(handled_send& s);
     [[nodiscard]] status end(handled_send& s, status answer);
     void finish(handled_send& s, status answer);
+    void take_turn();
     // Starts what may start now.
     void advance();
     // Answers what was cancelled and is neither at the handler nor at the output.
@@ -55,7 +53,7 @@ private:
     publisher& inner_;
     const rules how_;
     mailbox& box_;
-    turn turn_;
+    posted_callback turn_{box_, [this] { take_turn(); }};
     call_pool<handled_send> sends_;
     std::deque<handled_send*> line_;  // not at the output yet, in the order in which they were started
     std::uint64_t started_ = 0;

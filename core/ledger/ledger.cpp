@@ -44,22 +44,6 @@ ledger::ledger(std::unique_ptr<consumer> leaf, const promises& promised, ledger_
         status answer = self.receive(*upper);
         if (answer != status::pending) upper->done(*upper, answer);
     };
-    due_timer_.self = this;
-    due_timer_.deliver = [](mail& m) noexcept {
-        auto& t = static_cast<due_timer&>(m);
-        t.pending = false;
-        t.self->look_for_due();
-    };
-    retry_timer_.self = this;
-    retry_timer_.deliver = [](mail& m) noexcept {
-        auto& t = static_cast<retry_timer&>(m);
-        t.pending = false;
-        for (settle_op* op : std::exchange(t.self->replies_again_, {})) {
-            --op->from->calls;
-            t.self->start(*op);
-        }
-        t.self->advance_all();
-    };
 }
 
 ledger::~ledger() = default;
@@ -70,7 +54,7 @@ void ledger::release_all_done() {
 }
 
 bool ledger::is_at_rest() const noexcept {
-    return calls_ == 0 && burying_ == 0 && !retry_timer_.pending && !due_timer_.pending && !receiving_->below_pending &&
+    return calls_ == 0 && burying_ == 0 && !retry_timer_.is_pending() && !due_timer_.is_pending() && !receiving_->below_pending &&
            !receiving_->wake.posted;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/departed_senders.hpp"
 #include "core/event_relay.hpp"
 #include "core/failure_policy.hpp"
@@ -144,6 +145,7 @@ private:
     bool finish_entries(settle_op& op);
     bool finish_slices(settle_op& op);
     void retry_later();
+    void retry_settles();
     void tell_of_refusal(const settle_op& op);
     settle_op& take_op(ledger_batch& b);
 
@@ -214,16 +216,9 @@ private:
     bool giving_up_ = false;
     std::vector<settle_op*> replies_again_;  // replies that were not recorded; each still counts as a call of its batch
 
-    struct retry_timer : timer {
-        ledger* self = nullptr;
-        bool pending = false;
-    } retry_timer_;
+    callback_timer retry_timer_{clock_, [this] { retry_settles(); }};
     std::uint64_t retry_delay_ns_ = 0;
-    struct due_timer : timer {
-        ledger* self = nullptr;
-        bool pending = false;
-        std::uint64_t at = 0;
-    } due_timer_;
+    callback_timer due_timer_{clock_, [this] { look_for_due(); }};
 
     std::uint32_t calls_ = 0;
     std::uint64_t unrecorded_ = 0;

@@ -88,13 +88,11 @@ void ledger::forget_waiting(const ledger_batch& b, std::uint32_t index) {
 void ledger::arm_due_timer() {
     if (!presents_ || waiting_.empty() || has_due_) return;
     const std::uint64_t next = waiting_.begin()->first;
-    if (due_timer_.pending) {
-        if (due_timer_.at > next) clock_.cancel(due_timer_);  // it is delivered, and looks again
+    if (due_timer_.is_pending()) {
+        if (due_timer_.due_ns() > next) due_timer_.cancel();  // it is delivered, and looks again
         return;
     }
-    due_timer_.pending = true;
-    due_timer_.at = next;
-    clock_.wait_until(next, due_timer_);
+    due_timer_.start_at(next);
 }
 
 void ledger::look_for_due() {
@@ -174,7 +172,7 @@ void ledger::free_again(presentation& p) {
 
 void ledger::stop_presenting() {
     presents_ = has_due_ = false;
-    if (due_timer_.pending) clock_.cancel(due_timer_);
+    due_timer_.cancel();
 }
 
 void ledger::return_waiting() {

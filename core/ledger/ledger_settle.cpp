@@ -50,7 +50,7 @@ void ledger::advance_queued() {
 }
 
 ledger::settle_op* ledger::prepare(ledger_batch& b) {
-    if (retry_timer_.pending) return nullptr;
+    if (retry_timer_.is_pending()) return nullptr;
     switch (promised_.unit) {
         case settle_unit::message: return prepare_messages(b);
         case settle_unit::prefix: return prepare_prefixes(b);
@@ -263,18 +263,25 @@ void ledger::tell_of_refusal(const settle_op& op) {
     if (!why.empty()) on_warning("an acknowledgement failed and will be retried: " + std::string{why});
 }
 
+void ledger::retry_settles() {
+    for (settle_op* op : std::exchange(replies_again_, {})) {
+        --op->from->calls;
+        start(*op);
+    }
+    advance_all();
+}
+
 void ledger::retry_later() {
-    if (retry_timer_.pending) return;
+    if (retry_timer_.is_pending()) return;
     retry_delay_ns_ = retry_delay_ns_ ? std::min(2 * retry_delay_ns_, longest_pause_ns) : first_pause_ns;
-    retry_timer_.pending = true;
-    clock_.wait_until(later(clock_.now_steady(), retry_delay_ns_), retry_timer_);
+    retry_timer_.start_after(retry_delay_ns_);
 }
 
 // What was not recorded because the connection was lost does not wait longer with each loss.
 void ledger::on_state(bool connected, std::string_view cause) {
     if (connected) {
         retry_delay_ns_ = 0;
-        if (retry_timer_.pending) clock_.cancel(retry_timer_);
+        retry_timer_.cancel();
     }
     event_relay::on_state(connected, cause);
 }
@@ -295,7 +302,7 @@ void ledger::give_up() {
             l->now = lane_state::dead;  // nothing later may pass what was returned
         forget_final(*l);
     }
-    if (retry_timer_.pending) clock_.cancel(retry_timer_);
+    retry_timer_.cancel();
     release_all_done();
 }
 

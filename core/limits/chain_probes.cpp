@@ -1,5 +1,6 @@
 #include "core/limits/chain_probes.hpp"
 
+#include "core/call_relay.hpp"
 #include "core/passing.hpp"
 #include "core/send_relays.hpp"
 
@@ -57,12 +58,7 @@ public:
 
     status receive(receive_call& request) override {
         relay_.upper = &request;
-        relay_.max_messages = request.max_messages;
-        relay_.max_bytes = request.max_bytes;
-        relay_.drain = request.drain;
-        relay_.messages = {};
-        relay_.batch = nullptr;
-        relay_.texts.clear();
+        prepare_relay(relay_, request);
         const std::size_t caller = enter();
         count_start();
         const status result = target.receive(relay_);

@@ -1,5 +1,7 @@
 #include "core/middlewares/dlq_publisher.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -13,12 +15,6 @@ constexpr std::size_t max_refusals = 65'536;
 
 bool is_dead(const outcome& o) noexcept {
     return o.sent() == send_result::refused || (o.sent() == send_result::again && (o.flags & exhausted));
-}
-
-bool has_unfinished(const list<outcome>& outcomes) noexcept {
-    for (std::uint32_t i = 0; i < outcomes.count; ++i)
-        if (outcomes[i].sent() != send_result::done && outcomes[i].sent() != send_result::refused) return true;
-    return false;
 }
 
 }  // namespace
@@ -36,12 +32,6 @@ dlq_publisher::dlq_publisher(publisher& inner, std::unique_ptr<publisher> endpoi
         self.finish(s);
         self.bury_waiting();
     };
-    cancel_.self = this;
-    cancel_.deliver = [](mail& m) noexcept {
-        auto& c = static_cast<cancel_mail&>(m);
-        c.posted = false;
-        c.self->answer_cancelled();
-    };
 }
 
 dlq_publisher::one_send& dlq_publisher::take(send_call& c) {
@@ -52,16 +42,8 @@ dlq_publisher::one_send& dlq_publisher::take(send_call& c) {
             if (back.self->ended(back, answer)) back.self->finish(back);
         };
     });
-    s.upper = &c;
+    prepare_relay(s, c);
     s.cancelled = false;
-    s.messages = c.messages;
-    s.outcomes = c.outcomes;
-    s.answer = nullptr;
-    if (c.answer)
-        s.answer = [](send_call& self, std::uint32_t i, const message& response) {
-            send_call& upper = *static_cast<one_send&>(self).upper;
-            upper.answer(upper, i, response);
-        };
     return s;
 }
 
@@ -102,7 +84,7 @@ bool dlq_publisher::ended(one_send& s, status answer) {
     const bool is_flush = s.messages.empty() && has_written_;
     if (s.dead.empty() && !is_flush) return true;
     if (s.cancelled) return give_up(s), true;
-    s.hides_failure = keeps_retry_order_ && has_unfinished(s.outcomes);
+    s.hides_failure = keeps_retry_order_ && has_undone(s.outcomes);
     if (s.hides_failure) ++hidden_failures_;
     if (!burial_.of && !is_working_) return bury(s);
     waiting_.push_back(&s);
@@ -247,9 +229,8 @@ void dlq_publisher::cancel(call& c) {
         endpoint_->cancel(burial_);
     } else if (std::ranges::find(waiting_, &s) == waiting_.end()) {
         inner_.cancel(s);
-    } else if (!cancel_.posted) {
-        cancel_.posted = true;
-        box_.put(cancel_);
+    } else {
+        cancel_.post();
     }
 }
 

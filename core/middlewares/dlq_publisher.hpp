@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/metadata_edit.hpp"
 #include "core/publisher.hpp"
 #include "core/structural/partly_sent.hpp"
@@ -52,10 +53,6 @@ private:
         std::vector<counted_block> blocks;
         std::vector<outcome> answers;
     };
-    struct cancel_mail : mail {
-        dlq_publisher* self = nullptr;
-        bool posted = false;
-    };
     one_send& take(send_call& c);
     void remember_refusal(const one_send& s, std::uint32_t i);
     // True: the send has messages that were refused before. Its other messages stay unsent.
@@ -85,7 +82,7 @@ private:
     burial burial_;
     bool is_working_ = false;   // bury_waiting runs
     bool has_written_ = false;  // since the last flush
-    cancel_mail cancel_;
+    posted_callback cancel_{box_, [this] { answer_cancelled(); }};
     std::deque<one_send*> waiting_;  // for the dead-letter endpoint; a cancelled one leaves by mail
     call_pool<one_send> sends_;
 };

@@ -8,22 +8,7 @@ namespace mqb::core {
 
 timeout_publisher::timeout_publisher(publisher& inner, std::uint64_t limit_ns, bool takes_several, mailbox& box, timers& clock,
                                      stage_log log)
-    : inner_(inner), limit_ns_(limit_ns), takes_several_(takes_several), box_(box), clock_(clock), log_(std::move(log)) {
-    watch_.self = turn_.self = this;
-    watch_.deliver = [](mail& m) noexcept {
-        auto& due = static_cast<clock_mail&>(m);
-        due.pending = false;
-        due.self->give_up_on_what_is_due();
-        due.self->watch();
-        due.self->end_close();
-    };
-    turn_.deliver = [](mail& m) noexcept {
-        auto& now = static_cast<turn&>(m);
-        now.is_posted = false;
-        now.self->start_held();
-        now.self->end_close();
-    };
-}
+    : passing_publisher(inner), limit_ns_(limit_ns), takes_several_(takes_several), box_(box), clock_(clock), log_(std::move(log)) {}
 
 timeout_publisher::one_send& timeout_publisher::take(send_call& c) {
     one_send& s = sends_.take([this](one_send& made) {
@@ -71,7 +56,7 @@ void timeout_publisher::ended(one_send& s, status answer) {
     --below_;
     if (!s.upper) return came_late(s);
     std::erase(in_time_, &s);
-    if (!held_.empty()) start_held_soon();
+    if (!held_.empty()) turn_.post();
     finish(s, answer);
 }
 
@@ -96,15 +81,20 @@ void timeout_publisher::came_late(one_send& s) {
                   " messages were delivered; further cases are only counted");
     if (sink_) sink_->on_count("answered_late", 1);
     recycle(s);
-    if (!held_.empty()) start_held_soon();
+    if (!held_.empty()) turn_.post();
     end_close();
 }
 
 // One timer for all: the first of them ends first.
 void timeout_publisher::watch() {
-    if (watch_.pending || in_time_.empty()) return;
-    watch_.pending = true;
-    clock_.wait_until(in_time_.front()->due, watch_);
+    if (watch_.is_pending() || in_time_.empty()) return;
+    watch_.start_at(in_time_.front()->due);
+}
+
+void timeout_publisher::on_timer() {
+    give_up_on_what_is_due();
+    watch();
+    end_close();
 }
 
 void timeout_publisher::give_up_on_what_is_due() {
@@ -136,9 +126,9 @@ void timeout_publisher::give_up(one_send& s) {
     upper.done(upper, status::ok);
 }
 
-void timeout_publisher::start_held_soon() {
-    if (std::exchange(turn_.is_posted, true)) return;
-    box_.put(turn_);
+void timeout_publisher::take_turn() {
+    start_held();
+    end_close();
 }
 
 void timeout_publisher::start_held() {
@@ -176,19 +166,19 @@ void timeout_publisher::cancel(call& c) {
     if (found->is_below)
         inner_.cancel(*found);
     else
-        start_held_soon();
+        turn_.post();
 }
 
 status timeout_publisher::close(call& c) {
     if (answered_late_ > 1) log_.warn(std::to_string(answered_late_) + " sends completed after their timeout");
-    if (below_ == 0 && !watch_.pending && !turn_.is_posted) return status::ok;
+    if (below_ == 0 && !watch_.is_pending() && !turn_.is_posted()) return status::ok;
     closing_ = &c;
-    if (watch_.pending) clock_.cancel(watch_);
+    watch_.cancel();
     return status::pending;
 }
 
 void timeout_publisher::end_close() {
-    if (!closing_ || below_ != 0 || watch_.pending || turn_.is_posted) return;
+    if (!closing_ || below_ != 0 || watch_.is_pending() || turn_.is_posted()) return;
     call& c = *std::exchange(closing_, nullptr);
     c.done(c, status::ok);
 }

@@ -2,9 +2,11 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/mailbox.hpp"
 #include "core/middlewares/stage/stage_log.hpp"
 #include "core/middlewares/timed_send.hpp"
+#include "core/passing.hpp"
 #include "core/timers.hpp"
 
 #include <cstdint>
@@ -17,14 +19,12 @@ namespace mqb::core {
 // failed for now and may have arrived. What the inner side still says of it is counted and dropped; until then its messages are held.
 // The inner side never has more sends, late ones among them, than the caller has had open at once: the next ones wait for its answer, as
 // long as their own time lasts.
-class timeout_publisher final : public publisher {
+class timeout_publisher final : public passing_publisher {
 public:
     // takes_several: the inner side promises concurrent or ordered_retry.
     timeout_publisher(publisher& inner, std::uint64_t limit_ns, bool takes_several, mailbox& box, timers& clock, stage_log log);
 
-    status connect(call&) override { return status::ok; }
     status send(send_call& c) override;
-    status control(control_call& c) override { return inner_.control(c); }
     void cancel(call& c) override;
     // Pending while something that was given up on has not been answered.
     status close(call& c) override;
@@ -36,14 +36,6 @@ private:
     struct one_send : timed_send {
         timeout_publisher* self = nullptr;
     };
-    struct clock_mail : timer {
-        timeout_publisher* self = nullptr;
-        bool pending = false;
-    };
-    struct turn : mail {
-        timeout_publisher* self = nullptr;
-        bool is_posted = false;
-    };
     one_send& take(send_call& c);
     [[nodiscard]] bool may_start() const noexcept;
     status start(one_send& s);
@@ -52,21 +44,21 @@ private:
     void finish(one_send& s, status answer);
     void recycle(one_send& s);
     void watch();
+    void on_timer();
     void give_up_on_what_is_due();
     void give_up(one_send& s);
+    void take_turn();
     void start_held();
-    void start_held_soon();
     void end_close();
 
-    publisher& inner_;
     const std::uint64_t limit_ns_;
     const bool takes_several_;
     mailbox& box_;
     timers& clock_;
     stage_log log_;
     event_sink* sink_ = nullptr;
-    clock_mail watch_;
-    turn turn_;
+    callback_timer watch_{clock_, [this] { on_timer(); }};
+    posted_callback turn_{box_, [this] { take_turn(); }};
     call_pool<one_send> sends_;
     std::deque<one_send*> in_time_;  // in the order of their ends; empty sends, which have none, are not among them
     std::deque<one_send*> held_;     // not started yet

@@ -18,12 +18,6 @@ connection::connection(owner& who, timers& clock, std::uint64_t longest_pause_ns
     : owner_(who), clock_(clock), pauses_(first_pause_ns, std::max<std::uint64_t>(longest_pause_ns, 1)) {
     call_.self = this;
     call_.done = [](call& c, status answer) noexcept { static_cast<connect_call&>(c).self->ended(answer); };
-    pause_.self = this;
-    pause_.deliver = [](mail& m) noexcept {
-        auto& t = static_cast<pause_timer&>(m);
-        t.pending = false;
-        if (!t.self->stopping_) t.self->begin();
-    };
 }
 
 void connection::begin() {
@@ -55,15 +49,13 @@ void connection::ended(status answer) {
 
 void connection::begin_later() {
     now_ = state::pausing;
-    pause_.pending = true;
-    next_try_ns_ = later(clock_.now_steady(), pauses_.next());
-    clock_.wait_until(next_try_ns_, pause_);
+    pause_.start_after(pauses_.next());
 }
 
 void connection::stop() {
     stopping_ = true;
     if (now_ == state::connecting) owner_.cancel_connect(call_);
-    if (pause_.pending) clock_.cancel(pause_);
+    pause_.cancel();
 }
 
 }  // namespace mqb::core

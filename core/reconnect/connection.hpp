@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call.hpp"
+#include "core/callbacks.hpp"
 #include "core/random_seed.hpp"
 #include "core/timers.hpp"
 
@@ -51,18 +52,14 @@ public:
     // without end, and no answer comes inside the call that saw the old one end.
     void begin_later();
     void has_worked() noexcept { pauses_.reset(); }
-    [[nodiscard]] bool is_at_rest() const noexcept { return now_ != state::connecting && !pause_.pending; }
+    [[nodiscard]] bool is_at_rest() const noexcept { return now_ != state::connecting && !pause_.is_pending(); }
     // When it connects next, by the steady clock; 0: it does not wait for that.
-    [[nodiscard]] std::uint64_t next_try_ns() const noexcept { return pause_.pending ? next_try_ns_ : 0; }
+    [[nodiscard]] std::uint64_t next_try_ns() const noexcept { return pause_.is_pending() ? pause_.due_ns() : 0; }
 
 private:
     enum class state : std::uint8_t { down, connecting, pausing, up, stopped };
     struct connect_call : call {
         connection* self = nullptr;
-    };
-    struct pause_timer : timer {
-        connection* self = nullptr;
-        bool pending = false;
     };
     void ended(status answer);
 
@@ -70,8 +67,7 @@ private:
     timers& clock_;
     backoff pauses_;
     connect_call call_;
-    pause_timer pause_;
-    std::uint64_t next_try_ns_ = 0;
+    callback_timer pause_{clock_, [this] { begin(); }};
     state now_ = state::down;
     bool stopping_ = false;
 };

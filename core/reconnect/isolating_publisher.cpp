@@ -1,5 +1,7 @@
 #include "core/reconnect/isolating_publisher.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <numeric>
 
@@ -20,18 +22,7 @@ bool is_unanswered(const outcome& result) noexcept {
 }  // namespace
 
 isolating_publisher::isolating_publisher(std::unique_ptr<publisher> leaf, settings chosen, mailbox& box, timers& clock)
-    : leaf_(std::move(leaf)), settings_(chosen), box_(box), clock_(clock) {
-    wake_.self = this;
-    wake_.deliver = [](mail& delivered) noexcept {
-        auto& posted = static_cast<wake_mail&>(delivered);
-        posted.is_posted = false;
-        posted.self->advance();
-    };
-}
-
-isolating_publisher::~isolating_publisher() {
-    if (wake_.is_posted) box_.withdraw(wake_);
-}
+    : leaf_(std::move(leaf)), settings_(chosen), box_(box), clock_(clock) {}
 
 status isolating_publisher::connect(call& request) {
     ++connection_;
@@ -57,16 +48,7 @@ status isolating_publisher::forward(send_call& request) {
             upper.done(upper, answer);
         };
     });
-    sent.upper = &request;
-    sent.messages = request.messages;
-    sent.outcomes = request.outcomes;
-    sent.texts.clear();
-    sent.answer = nullptr;
-    if (request.answer)
-        sent.answer = [](send_call& own, std::uint32_t index, const message& response) {
-            send_call& upper = *static_cast<forwarded<send_call>&>(own).upper;
-            upper.answer(upper, index, response);
-        };
+    prepare_relay(sent, request);
     ++in_flight_;
     const status answer = leaf_->send(sent);
     if (answer != status::pending) finish(sent, answer);
@@ -164,8 +146,7 @@ bool isolating_publisher::is_suspect(const send_call& request) {
 }
 
 void isolating_publisher::wake() {
-    if (queue_.empty() || std::exchange(wake_.is_posted, true)) return;
-    box_.put(wake_);
+    if (!queue_.empty()) wake_.post();
 }
 
 // Takes one step for each mail, because a completion can start or cancel other sends.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/errand.hpp"
 #include "core/publisher.hpp"
 #include "core/random_seed.hpp"
@@ -32,7 +33,6 @@ public:
     };
 
     isolating_publisher(std::unique_ptr<publisher> leaf, settings chosen, mailbox& box, timers& clock);
-    ~isolating_publisher() override;
 
     status connect(call& request) override;
     status send(send_call& request) override;
@@ -61,10 +61,6 @@ private:
         std::uint32_t count = 0;
         std::uint64_t first_ns = 0;
         std::uint64_t first_connection = 0;
-    };
-    struct wake_mail : mail {
-        isolating_publisher* self = nullptr;
-        bool is_posted = false;
     };
 
     status forward(send_call& request);
@@ -102,7 +98,7 @@ private:
     std::string cause_;                     // of the last loss in a search
 
     std::deque<queued_send> queue_;
-    wake_mail wake_;
+    posted_callback wake_{box_, [this] { advance(); }};
     cancellation cancellation_;
     std::size_t singles_ = 0;  // so many more messages are sent alone
     bool is_searching_ = false;

@@ -1,6 +1,7 @@
 // reconnecting: what the decorators have in common that sit on a leaf and keep it connected.
 #pragma once
 
+#include "core/callbacks.hpp"
 #include "core/event_relay.hpp"
 #include "core/mailbox.hpp"
 #include "core/publisher.hpp"
@@ -23,12 +24,6 @@ public:
     reconnecting(std::unique_ptr<Leaf> leaf, mailbox& box, timers& clock, std::uint64_t longest_pause_ns)
         : leaf_(std::move(leaf)), box_(box), link_(*this, clock, longest_pause_ns) {
         leaf_->listen(this);
-        parked_.self = this;
-        parked_.deliver = [](mail& m) noexcept {
-            auto& p = static_cast<parked_mail&>(m);
-            p.posted = false;
-            p.self->answer_parked();
-        };
     }
 
     status connect(call& c) final {
@@ -72,15 +67,12 @@ public:
     [[nodiscard]] bool has_given_up() const noexcept { return stopped_ && !link_.is_up(); }
 
 protected:
-    // The shutdown deadline stops all links again, also one that is being closed.
-    ~reconnecting() override {
-        if (parked_.posted) box_.withdraw(parked_);
-    }
+    ~reconnecting() override = default;
 
     [[nodiscard]] Leaf& leaf() noexcept { return *leaf_; }
     [[nodiscard]] bool is_up() const noexcept { return link_.is_up(); }
     [[nodiscard]] bool is_stopped() const noexcept { return stopped_; }
-    [[nodiscard]] bool is_idle() const noexcept { return link_.is_at_rest() && in_flight_ == 0 && !parked_.posted; }
+    [[nodiscard]] bool is_idle() const noexcept { return link_.is_at_rest() && in_flight_ == 0 && !parked_.is_posted(); }
     [[nodiscard]] bool has_pending_control() const noexcept {
         for (const auto& op : controls_)
             if (op->in_flight) return true;
@@ -95,10 +87,7 @@ protected:
         report(connected ? link_state::up : link_state::down, cause);
         event_relay::on_state(connected, cause);
     }
-    void post_parked() {
-        if (std::exchange(parked_.posted, true)) return;
-        box_.put(parked_);
-    }
+    void post_parked() { parked_.post(); }
     // Before and after each call to the leaf; the next connect waits until nothing is in flight.
     void begin_call() noexcept { ++in_flight_; }
     void end_call() noexcept { --in_flight_; }
@@ -125,11 +114,6 @@ private:
         control_call* upper = nullptr;  // null: spare
         bool in_flight = false;
         bool cancelled = false;  // by who asked
-    };
-    // Answers what waits for a connection that will not come.
-    struct parked_mail : mail {
-        reconnecting* self = nullptr;
-        bool posted = false;
     };
 
     // The connection holds: what waited is started, until it is lost again.
@@ -236,7 +220,8 @@ private:
     bool inside_connect_ = false;
     status connect_answer_ = status::pending;
     bool stopped_ = false;
-    parked_mail parked_;
+    // Answers what waits for a connection that will not come. The shutdown deadline may post it while the link is being closed.
+    posted_callback parked_{box_, [this] { answer_parked(); }};
     std::vector<std::unique_ptr<control_op>> controls_;
     std::uint32_t in_flight_ = 0;  // calls that the leaf has
 };

@@ -1,5 +1,6 @@
 #include "core/reconnect/reconnecting_consumer.hpp"
 
+#include "core/call_relay.hpp"
 #include "core/middlewares/config_fields.hpp"
 
 #include <algorithm>
@@ -93,12 +94,7 @@ status reconnecting_consumer::receive(receive_call& c) {
         if (is_stopped()) return receive_.upper = nullptr, status::cancelled;
         return status::pending;
     }
-    receive_.max_messages = c.max_messages;
-    receive_.max_bytes = c.max_bytes;
-    receive_.drain = c.drain;
-    receive_.messages = {};
-    receive_.batch = nullptr;
-    receive_.texts.clear();
+    prepare_relay(receive_, c);
     receive_.asked = true;
     activity_.on_receive();
     begin_call();

@@ -1,12 +1,13 @@
 #include "core/reconnect/reconnecting_publisher.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace mqb::core {
 
 namespace {
-bool is_undone(const outcome& o) noexcept { return o.sent() != send_result::done && o.sent() != send_result::refused; }
 bool has_no_outcome(const outcome& o) noexcept { return o.sent() == send_result::unsent || o.sent() == send_result::uncertain; }
 
 template <class Test>

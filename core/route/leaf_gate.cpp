@@ -1,5 +1,7 @@
 #include "core/route/leaf_gate.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -12,7 +14,7 @@ public:
     status send(send_call& c) override {
         if (gate.waiting_.empty() && gate.may_pass(*this)) return gate.pass(*this, c);
         gate.waiting_.push_back({this, &c});
-        gate.wake();
+        gate.nudge_.post();
         return status::pending;
     }
     status control(control_call& c) override { return gate.leaf_.control(c); }
@@ -28,14 +30,7 @@ public:
 
 leaf_gate::leaf_gate(publisher& leaf, const promises& promised, mailbox& box)
     : leaf_(leaf), box_(box), keeps_order_(promised.has(promises::ordered)),
-      one_at_a_time_(!promised.has(promises::concurrent | promises::ordered_retry)) {
-    nudge_.self = this;
-    nudge_.deliver = [](mail& m) noexcept {
-        auto& n = static_cast<nudge&>(m);
-        n.posted = false;
-        n.self->let_through();
-    };
-}
+      one_at_a_time_(!promised.has(promises::concurrent | promises::ordered_retry)) {}
 
 leaf_gate::~leaf_gate() = default;
 
@@ -50,7 +45,7 @@ void leaf_gate::begin(std::size_t i, std::uint64_t sequence) {
 
 void leaf_gate::end(std::size_t i) {
     doors_[i]->is_busy = false;
-    if (!waiting_.empty()) wake();
+    if (!waiting_.empty()) nudge_.post();
 }
 
 bool leaf_gate::may_pass(const door& d) const noexcept {
@@ -70,29 +65,22 @@ status leaf_gate::pass(door& d, send_call& c) {
             if (!ended.texts.empty()) std::swap(upper.texts, ended.texts);
             gate.passages_.give_back(ended);
             gate.passed();
-            if (!gate.waiting_.empty()) gate.wake();
+            if (!gate.waiting_.empty()) gate.nudge_.post();
             upper.done(upper, answer);
         };
     });
     p.by = &d;
-    p.upper = &c;
-    p.messages = c.messages;
-    p.outcomes = c.outcomes;
-    p.texts.clear();
-    p.answer = c.answer ? [](send_call& self, std::uint32_t i, const message& response) {
-        send_call& upper = *static_cast<passage&>(self).upper;
-        upper.answer(upper, i, response);
-    } : static_cast<void (*)(send_call&, std::uint32_t, const message&)>(nullptr);
+    prepare_relay(p, c);
     c.below = &p;
     ++in_flight_;
-    if (!waiting_.empty() && keeps_order_) wake();  // this start may have been what another one waits for
+    if (!waiting_.empty() && keeps_order_) nudge_.post();  // this start may have been what another one waits for
     const status answer = leaf_.send(p);
     if (answer == status::pending) return answer;
     if (!p.texts.empty()) std::swap(c.texts, p.texts);
     passages_.give_back(p);
     c.below = nullptr;
     passed();
-    if (!waiting_.empty()) wake();
+    if (!waiting_.empty()) nudge_.post();
     return answer;
 }
 
@@ -114,16 +102,10 @@ void leaf_gate::cancel(call& c) {
     const auto at = std::ranges::find_if(waiting_, [&](const waiting_send& w) { return w.what == &c; });
     if (at != waiting_.end()) {
         at->cancelled = true;
-        return wake();
+        return nudge_.post();
     }
     if (passage* p = passages_.find([&](const passage& one) { return &one == c.below; })) return leaf_.cancel(*p);
     leaf_.cancel(c);  // control
-}
-
-void leaf_gate::wake() {
-    if (nudge_.posted) return;
-    nudge_.posted = true;
-    box_.put(nudge_);
 }
 
 }  // namespace mqb::core

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/mailbox.hpp"
 #include "core/promises.hpp"
 #include "core/publisher.hpp"
@@ -24,7 +25,7 @@ public:
     // Door `i` works on the batch of this number from now on, and no longer.
     void begin(std::size_t i, std::uint64_t sequence);
     void end(std::size_t i);
-    [[nodiscard]] bool is_at_rest() const noexcept { return waiting_.empty() && in_flight_ == 0 && !nudge_.posted; }
+    [[nodiscard]] bool is_at_rest() const noexcept { return waiting_.empty() && in_flight_ == 0 && !nudge_.is_posted(); }
 
 private:
     class door;
@@ -37,16 +38,11 @@ private:
         send_call* what;
         bool cancelled = false;
     };
-    struct nudge : mail {
-        leaf_gate* self = nullptr;
-        bool posted = false;
-    };
     [[nodiscard]] bool may_pass(const door& d) const noexcept;
     status pass(door& d, send_call& c);
     void let_through();
     void passed() noexcept { --in_flight_; }
     void cancel(call& c);
-    void wake();
 
     publisher& leaf_;
     mailbox& box_;
@@ -56,7 +52,7 @@ private:
     std::deque<waiting_send> waiting_;
     std::uint32_t in_flight_ = 0;
     call_pool<passage> passages_;
-    nudge nudge_;
+    posted_callback nudge_{box_, [this] { let_through(); }};
 };
 
 }  // namespace mqb::core

@@ -1,6 +1,7 @@
 // Discards the messages of a disk buffer that reach its max_age while they wait for the output.
 #pragma once
 
+#include "core/callbacks.hpp"
 #include "core/event_relay.hpp"
 #include "core/metadata_time.hpp"
 #include "core/route/screening_publisher.hpp"
@@ -16,24 +17,17 @@ public:
         : screening_publisher(std::move(output)), period_ns_(std::clamp<std::uint64_t>(max_age_ms, 1000, 30'000) * 1'000'000),
           clock_(clock) {
         screening_publisher::listen(this);
-        sweep_.self = this;
-        sweep_.deliver = [](mail& due) noexcept { static_cast<sweep_timer&>(due).self->sweep(); };
     }
 
     void listen(event_sink* sink) override { above_ = sink; }
     status close(call& request) override {
-        if (!sweep_.is_pending) return screening_publisher::close(request);
+        if (!sweep_.is_pending()) return screening_publisher::close(request);
         closing_ = &request;
-        clock_.cancel(sweep_);
+        sweep_.cancel();
         return status::pending;
     }
 
 private:
-    struct sweep_timer : timer {
-        message_expiry* self = nullptr;
-        bool is_pending = false;
-    };
-
     [[nodiscard]] bool has_expired(const message& waiting) const {
         const auto expiry_ms = metadata_time_ms(last_entry(waiting.metadata, "mqb.src.expires_at"));
         return expiry_ms && *expiry_ms < clock_.now_wall() / 1'000'000;
@@ -47,11 +41,10 @@ private:
     }
 
     void schedule_sweep() {
-        if (!std::exchange(sweep_.is_pending, true)) clock_.wait_until(later(clock_.now_steady(), period_ns_), sweep_);
+        if (!sweep_.is_pending()) sweep_.start_after(period_ns_);
     }
 
     void sweep() {
-        sweep_.is_pending = false;
         if (call* const request = std::exchange(closing_, nullptr)) {
             if (const status answer = close(*request); answer != status::pending) request->done(*request, answer);
             return;
@@ -72,7 +65,7 @@ private:
 
     const std::uint64_t period_ns_;
     timers& clock_;
-    sweep_timer sweep_;
+    callback_timer sweep_{clock_, [this] { sweep(); }};
     call* closing_ = nullptr;
     bool is_down_ = false;
 };

@@ -1,4 +1,5 @@
 // batch_stage_publisher: a batch stage at an output. Sends pass it one after the other and are started below in that order.
+#include "core/call_relay.hpp"
 #include "core/passing.hpp"
 #include "core/stateful/batch_stage.hpp"
 
@@ -116,8 +117,7 @@ private:
         s.texts.each(
             [&](std::uint32_t k, std::string_view text) { s.upper.texts.set(k < s.indexes.size() ? s.indexes[k] : whole_call, text); });
         for (std::uint32_t i = s.begin; i < s.end; ++i) {
-            const send_result became = s.upper.outcomes[i].sent();
-            if (became != send_result::done && became != send_result::refused) {
+            if (is_undone(s.upper.outcomes[i])) {
                 hold_back_from(s);
                 if (s.items[i].what == verdict::goes_on) stage_->expect_again(s.items[i]);
             }

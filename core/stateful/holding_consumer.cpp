@@ -30,13 +30,7 @@ errand settlements::pass_on(settlements all) {
 
 holding_consumer::holding_consumer(consumer& inner, const instance_context& context, std::string name, attachments with)
     : clock_(context.clock), log_(context.log, std::move(name), context.route, context.path), with_(std::move(with)), links_(context.links),
-      inner_(inner), turn_(context.clock) {
-    if (links_) links_->add(*this);
-}
-
-holding_consumer::~holding_consumer() {
-    if (links_) links_->remove(*this);
-}
+      inner_(inner), turn_(context.clock) {}
 
 status holding_consumer::run_for(call& c, errand what) {
     const status answer = std::move(what).start([this, &c](status came) {

@@ -45,8 +45,6 @@ private:
 // Stands above the ledger of one route. Settlements are accepted at once, as by the ledger: middlewares of plugins count on that.
 class holding_consumer : public consumer, protected holding {
 public:
-    ~holding_consumer() override;
-
     status connect(call& c) final;
     status receive(receive_call& c) final;
     status settle(settle_call& c) final;
@@ -99,6 +97,7 @@ private:
     unsigned in_a_row_ = 0;    // batches that were taken for it
     std::size_t settling_ = 0;
     std::vector<std::unique_ptr<given_batch>> given_;
+    chain_member<holding> membership_{links_, *this};
 };
 
 }  // namespace mqb::core

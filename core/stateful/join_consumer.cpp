@@ -30,13 +30,7 @@ std::optional<std::string> label_of(const message& m, std::string_view key) {
 
 join_consumer::join_consumer(consumer& inner, const instance_context& context, join_rules how)
     : holding_consumer(inner, context, "weak_join", {}), rules_(std::move(how)), source_(context.inner),
-      most_bytes_(context.byte_budget ? context.byte_budget : UINT64_MAX), max_deliveries_(context.max_deliveries) {
-    if (links_) links_->add(static_cast<pausing&>(*this));
-}
-
-join_consumer::~join_consumer() {
-    if (links_) links_->remove(static_cast<pausing&>(*this));
-}
+      most_bytes_(context.byte_budget ? context.byte_budget : UINT64_MAX), max_deliveries_(context.max_deliveries) {}
 
 errand join_consumer::fill(receive_call& c) {
     constexpr std::uint64_t usual_turn_ns = 20'000'000, longest_poll_ns = 1'000'000'000;

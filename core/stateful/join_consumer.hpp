@@ -27,7 +27,6 @@ struct join_rules {
 class join_consumer final : public holding_consumer, private pausing {
 public:
     join_consumer(consumer& inner, const instance_context& context, join_rules how);
-    ~join_consumer() override;
     void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns) override;
 
 private:
@@ -86,6 +85,7 @@ private:
     expressions::json_document reader_;
     std::shared_ptr<type_rewriter> types_;  // null until a message has types
     bool stops_ = false, has_warned_ = false;
+    chain_member<pausing> membership_{links_, *this};
 };
 
 }  // namespace mqb::core

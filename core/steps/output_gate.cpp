@@ -1,4 +1,6 @@
 // Applies `when` and `on_error` around a step of an output, and merges what it sends with the messages that go around it.
+#include "core/call_relay.hpp"
+#include "core/callbacks.hpp"
 #include "core/passing.hpp"
 #include "core/steps/send_merger.hpp"
 #include "core/steps/step_adapter.hpp"
@@ -23,17 +25,7 @@ public:
     output_gate(publisher& inner, const instance_context& context, bool overlaps)
         : passing_publisher(inner), keys_(context.keys), condition_(keys_), box_(context.box), overlaps_(overlaps),
           keeps_retry_order_(context.inner.has(promises::ordered_retry)),
-          merger_(inner, context.inner.has(promises::concurrent | promises::ordered_retry), *this) {
-        wakeup_.owner = this;
-        wakeup_.deliver = [](mail& delivered) noexcept {
-            auto& own = static_cast<wakeup&>(delivered);
-            own.is_posted = false;
-            own.owner->advance();
-        };
-    }
-    ~output_gate() override {
-        if (wakeup_.is_posted) box_.withdraw(wakeup_);
-    }
+          merger_(inner, context.inner.has(promises::concurrent | promises::ordered_retry), *this) {}
 
     status send(send_call& part) override {
         const bool is_stopped = open_ && open_->of->is_stopped;
@@ -116,10 +108,6 @@ private:
         [[nodiscard]] bool has_more() const noexcept { return !is_stopped && next < admissions.size(); }
         [[nodiscard]] bool is_complete() const noexcept { return !has_more() && pending_runs == 0; }
     };
-    struct wakeup : mail {
-        output_gate* owner = nullptr;
-        bool is_posted = false;
-    };
 
     void admit_all(job& added) {
         const message_list& messages = added.request->messages;
@@ -132,7 +120,7 @@ private:
     }
 
     void advance_later() {
-        if (!is_busy_ && !std::exchange(wakeup_.is_posted, true)) box_.put(wakeup_);
+        if (!is_busy_) wakeup_.post();
     }
 
     void advance() {
@@ -238,11 +226,7 @@ private:
         --current.pending_runs;
         if (open_ == &part) open_ = nullptr;
         if (has_handled_failure(part, answer)) return handle_failure(current, part.first, part.texts.best(0));
-        bool is_finished = true;
-        for (std::uint32_t index = 0; index < part.messages.count; ++index) {
-            const send_result result = part.outcomes[index].sent();
-            is_finished = is_finished && (result == send_result::done || result == send_result::refused);
-        }
+        const bool is_finished = !has_undone(part.outcomes);
         part.texts.each([&](std::uint32_t index, std::string_view text) {
             current.request->texts.set(index < part.messages.count ? part.first + index : whole_call, text);
         });
@@ -282,7 +266,7 @@ private:
     publisher* step_ = nullptr;
     std::list<job> jobs_;
     run* open_ = nullptr;
-    wakeup wakeup_;
+    posted_callback wakeup_{box_, [this] { advance(); }};
     bool is_busy_ = false;
 };
 

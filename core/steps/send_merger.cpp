@@ -1,5 +1,7 @@
 #include "core/steps/send_merger.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -57,7 +59,7 @@ void send_merger::complete(joined_send& joined, status answer) {
     for (send_call* const part : joined.parts) {
         for (std::uint32_t index = 0; index < part->messages.count; ++index, ++result) {
             part->outcomes[index] = *result;
-            is_finished = is_finished && (result->sent() == send_result::done || result->sent() == send_result::refused);
+            is_finished = is_finished && !is_undone(*result);
         }
         if (!common_text.empty()) part->texts.set(whole_call, common_text);
     }

@@ -51,8 +51,6 @@ status hand_out_part(fanin_input& input, receive_call& request) {
 
 fanin_consumer::fanin_consumer(instance_context context)
     : context_(std::move(context)), route_links_(context_.path == "input" ? context_.links : nullptr) {
-    turn_.self = this;
-    turn_.deliver = [](mail& posted) noexcept { static_cast<turn&>(posted).self->take_turn(); };
     if (context_.links) context_.links->add(static_cast<holding&>(*this));
     if (route_links_) route_links_->add(static_cast<pausing&>(*this));
 }
@@ -63,12 +61,11 @@ fanin_consumer::~fanin_consumer() {
         route_links_->remove(static_cast<pausing&>(*this));
         route_links_->batches_read_ahead -= read_ahead_;
     }
-    if (turn_.is_posted) context_.box.withdraw(turn_);
 }
 
 void fanin_consumer::add(std::string path, std::unique_ptr<consumer> source, const promises& promised) {
     auto input =
-        std::make_unique<fanin_input>(context_, std::move(path), inputs_.size(), std::move(source), promised, [this] { post_turn(); });
+        std::make_unique<fanin_input>(context_, std::move(path), inputs_.size(), std::move(source), promised, [this] { turn_.post(); });
     input->listen(this);
     inputs_.push_back(std::move(input));
 }
@@ -131,12 +128,7 @@ void fanin_consumer::count_read_ahead() {
     route_links_->batches_read_ahead += read_ahead_;
 }
 
-void fanin_consumer::post_turn() {
-    if (!std::exchange(turn_.is_posted, true)) context_.box.put(turn_);
-}
-
 void fanin_consumer::take_turn() {
-    turn_.is_posted = false;
     if (!is_stopped_)
         for (const auto& input : inputs_) input->pass_events_on();
     if (upper_ == nullptr) return count_read_ahead();
@@ -172,7 +164,7 @@ void fanin_consumer::cancel(call& request) {
     if (&request != upper_) return;
     is_cancelled_ = true;
     for (const auto& input : inputs_) input->interrupt();
-    post_turn();
+    turn_.post();
 }
 
 status fanin_consumer::control(control_call& request) {
@@ -206,7 +198,7 @@ errand fanin_consumer::control_all(control_call& request) {
     if (request.id == "input.stopping") {
         is_announcing_stop_ = false;
         ++round_;  // an input that was empty before it was told is read again
-        post_turn();
+        turn_.post();
     }
     request.answer = lag.response();
     co_return combined;
@@ -248,7 +240,7 @@ bool fanin_consumer::would_lose() const {
 void fanin_consumer::end_pauses() {
     is_hurrying_ = true;
     for (const auto& input : inputs_) input->retire();
-    if (upper_ != nullptr) post_turn();
+    if (upper_ != nullptr) turn_.post();
 }
 
 void fanin_consumer::give_back() {

@@ -1,6 +1,7 @@
 // Merges the batches of several inputs, which take turns.
 #pragma once
 
+#include "core/callbacks.hpp"
 #include "core/chain_links.hpp"
 #include "core/errand.hpp"
 #include "core/structural/fanin_input.hpp"
@@ -34,16 +35,10 @@ public:
     void listen(event_sink* sink) override { above_ = sink; }
 
 private:
-    struct turn : mail {
-        fanin_consumer* self = nullptr;
-        bool is_posted = false;
-    };
-
     status poll_inputs(receive_call& request);
     status take_remaining(receive_call& request);
     void count_read_ahead();
     status next_batch(receive_call& request);
-    void post_turn();
     void take_turn();
     errand connect_all(call& request);
     errand control_all(control_call& request);
@@ -62,7 +57,7 @@ private:
     std::vector<std::unique_ptr<fanin_input>> inputs_;
     std::map<const call*, cancellation> errands_;  // pending connects and controls
     std::vector<settle_entry> entries_;
-    turn turn_;
+    posted_callback turn_{context_.box, [this] { take_turn(); }};
     receive_call* upper_ = nullptr;  // the pending receive
     std::uint64_t round_ = 0;        // counts the receives
     std::size_t next_ = 0;           // the input whose turn it is

@@ -37,8 +37,8 @@ bool discard_request(send_call& requests, const departed_senders::message_id& id
 
 reader_publisher::reader_publisher(std::unique_ptr<consumer> input, settings how, mailbox& box, timers& clock, stage_log log,
                                    chain_links* links)
-    : input_(std::move(input)), how_(std::move(how)), box_(box), clock_(clock), log_(std::move(log)), links_(links) {
-    read_.self = pause_.self = turn_.self = this;
+    : input_(std::move(input)), how_(std::move(how)), box_(box), clock_(clock), log_(std::move(log)), membership_(links, *this) {
+    read_.self = this;
     read_.done = [](call& c, status answer) noexcept {
         reader_publisher& self = *static_cast<reading&>(c).self;
         const status now = self.came(answer);
@@ -46,25 +46,7 @@ reader_publisher::reader_publisher(std::unique_ptr<consumer> input, settings how
         self.end_first(now);
         self.serve();
     };
-    pause_.deliver = [](mail& m) noexcept {
-        auto& t = static_cast<pause_timer&>(m);
-        t.is_pending = false;
-        t.self->serve();
-        t.self->end_close();
-    };
-    turn_.deliver = [](mail& m) noexcept {
-        auto& now = static_cast<turn&>(m);
-        now.is_posted = false;
-        now.self->take_out_cancelled();
-        now.self->serve();
-        now.self->end_close();
-    };
     input_->listen(this);
-    if (links_) links_->add(*this);
-}
-
-reader_publisher::~reader_publisher() {
-    if (links_) links_->remove(*this);
 }
 
 status reader_publisher::send(send_call& c) {
@@ -96,7 +78,7 @@ status reader_publisher::control(control_call& c) {
             read_.is_outdated = true;
             input_->cancel(read_);
         }
-        post_turn();
+        turn_.post();
         return status::ok;
     }
     departed_.push_back(*id);
@@ -134,8 +116,7 @@ status reader_publisher::came(status answer) {
     switch (answer) {
         case status::ok:
             if (read_.batch) return give(*first.upper), status::ok;
-            pause_.is_pending = true;
-            clock_.wait_until(later(clock_.now_steady(), pause_ns), pause_);
+            pause_.start_after(pause_ns);
             return status::pending;
         case status::end: return fail_all(*first.upper, send_result::refused, "the input has ended");
         case status::retry:
@@ -152,6 +133,17 @@ status reader_publisher::fail_all(send_call& to, send_result how, std::string_vi
         if (caller_waits(to.outcomes[i])) to.outcomes[i].set(how);
     to.texts.set(whole_call, placed(why));
     return status::ok;
+}
+
+void reader_publisher::on_timer() {
+    serve();
+    end_close();
+}
+
+void reader_publisher::take_turn() {
+    take_out_cancelled();
+    serve();
+    end_close();
 }
 
 // Goes on with the line until somebody has to wait.
@@ -266,13 +258,9 @@ void reader_publisher::cancel(call& c) {
     const auto found = std::ranges::find_if(line_, [&](const one_send& s) { return s.upper == &c; });
     if (found == line_.end()) return input_->cancel(c);
     found->is_cancelled = true;
-    if (found != line_.begin()) return post_turn();
+    if (found != line_.begin()) return turn_.post();
     if (read_.is_pending) input_->cancel(read_);
-    if (pause_.is_pending) clock_.cancel(pause_);
-}
-
-void reader_publisher::post_turn() {
-    if (!std::exchange(turn_.is_posted, true)) box_.put(turn_);
+    pause_.cancel();
 }
 
 // A shutdown does not wait for a message that may never come.
@@ -281,20 +269,20 @@ void reader_publisher::end_pauses() {
     if (line_.empty()) return;
     for (one_send& s : line_) s.is_cancelled = true;
     if (read_.is_pending) input_->cancel(read_);
-    if (pause_.is_pending) clock_.cancel(pause_);
-    post_turn();
+    pause_.cancel();
+    turn_.post();
 }
 
 status reader_publisher::close(call& c) {
     closing_ = &c;
-    if (pause_.is_pending) clock_.cancel(pause_);
-    if (open_settles_ != 0 || pause_.is_pending || turn_.is_posted) return status::pending;
+    pause_.cancel();
+    if (open_settles_ != 0 || pause_.is_pending() || turn_.is_posted()) return status::pending;
     closing_ = nullptr;
     return input_->close(c);
 }
 
 void reader_publisher::end_close() {
-    if (!closing_ || open_settles_ != 0 || pause_.is_pending || turn_.is_posted) return;
+    if (!closing_ || open_settles_ != 0 || pause_.is_pending() || turn_.is_posted()) return;
     call& c = *std::exchange(closing_, nullptr);
     if (const status answer = input_->close(c); answer != status::pending) c.done(c, answer);
 }

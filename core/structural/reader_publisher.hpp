@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/chain_links.hpp"
 #include "core/event_relay.hpp"
 #include "core/metadata_edit.hpp"
@@ -29,7 +30,6 @@ public:
     // links: of the chain; may be null.
     reader_publisher(std::unique_ptr<consumer> input, settings how, mailbox& box, timers& clock, stage_log log,
                      chain_links* links = nullptr);
-    ~reader_publisher() override;
 
     status connect(call& c) override { return input_->connect(c); }
     status send(send_call& c) override;
@@ -56,19 +56,13 @@ private:
         std::vector<settle_entry> all;
         std::vector<outcome> came;
     };
-    struct pause_timer : timer {
-        reader_publisher* self = nullptr;
-        bool is_pending = false;
-    };
-    struct turn : mail {
-        reader_publisher* self = nullptr;
-        bool is_posted = false;
-    };
 
-    [[nodiscard]] bool is_busy() const noexcept { return read_.is_pending || pause_.is_pending; }
+    [[nodiscard]] bool is_busy() const noexcept { return read_.is_pending || pause_.is_pending(); }
     // For the first of the line. pending: it waits; else its answer.
     status read();
     status came(status answer);
+    void on_timer();
+    void take_turn();
     void serve();
     void take_out_cancelled();
     void end_first(status answer);
@@ -78,7 +72,6 @@ private:
     void settled(settling& op, status answer);
     status fail_all(send_call& to, send_result how, std::string_view why) const;
     [[nodiscard]] std::string placed(std::string_view text) const { return how_.path + ": " + std::string{text}; }
-    void post_turn();
     void end_close();
 
     void on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t token) override;
@@ -91,12 +84,11 @@ private:
     mailbox& box_;
     timers& clock_;
     stage_log log_;
-    chain_links* links_;
     std::deque<one_send> line_;
     std::vector<departed_senders::message_id> departed_;  // of the next send
     reading read_;
-    pause_timer pause_;
-    turn turn_;
+    callback_timer pause_{clock_, [this] { on_timer(); }};
+    posted_callback turn_{box_, [this] { take_turn(); }};
     call_pool<settling> settles_;
     std::uint32_t open_settles_ = 0;
     std::vector<std::uint64_t> endings_;  // tokens of lanes that end while something is settled
@@ -104,6 +96,7 @@ private:
     bool has_ended_ = false;
     bool hurries_ = false;
     bool has_told_ = false;  // that a settle went wrong
+    chain_member<pausing> membership_;
 };
 
 }  // namespace mqb::core

@@ -14,22 +14,7 @@ constexpr std::size_t to = 0, forward_to = 1;
 }
 
 request_publisher::request_publisher(std::vector<branch> both, rules how, mailbox& box, stage_log log, chain_links* links)
-    : branches_(std::move(both)), how_(how), box_(box), log_(std::move(log)), others_(branches_), links_(links) {
-    turn_.self = this;
-    turn_.deliver = [](mail& m) noexcept {
-        auto& now = static_cast<turn&>(m);
-        now.is_posted = false;
-        now.self->take_out_cancelled();
-        if (!now.self->closing_) return;
-        call& c = *std::exchange(now.self->closing_, nullptr);
-        if (const status answer = now.self->others_.close(c); answer != status::pending) c.done(c, answer);
-    };
-    if (links_) links_->add(*this);
-}
-
-request_publisher::~request_publisher() {
-    if (links_) links_->remove(*this);
-}
+    : branches_(std::move(both)), how_(how), box_(box), log_(std::move(log)), others_(branches_), membership_(links, *this) {}
 
 void request_publisher::set_up(one_send& made) {
     made.self = this;
@@ -238,7 +223,14 @@ void request_publisher::cancel(call& c) {
     s->is_cancelled = true;
     if (s->at == stage::asking) return branches_[to].to->cancel(s->question);
     if (s->at == stage::forwarding) return branches_[forward_to].to->cancel(s->forward);
-    if (!std::exchange(turn_.is_posted, true)) box_.put(turn_);
+    turn_.post();
+}
+
+void request_publisher::take_turn() {
+    take_out_cancelled();
+    if (!closing_) return;
+    call& c = *std::exchange(closing_, nullptr);
+    if (const status answer = others_.close(c); answer != status::pending) c.done(c, answer);
 }
 
 // Those that wait for others before them.
@@ -254,7 +246,7 @@ void request_publisher::take_out_cancelled() {
 
 status request_publisher::close(call& c) {
     if (unanswered_ > 1 && !how_.discards_answers) log_.warn(std::to_string(unanswered_) + " messages were accepted without a response");
-    if (!turn_.is_posted) return others_.close(c);
+    if (!turn_.is_posted()) return others_.close(c);
     closing_ = &c;
     return status::pending;
 }

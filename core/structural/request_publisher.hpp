@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/chain_links.hpp"
 #include "core/mailbox.hpp"
 #include "core/metadata_edit.hpp"
@@ -28,7 +29,6 @@ public:
     };
     // Two branches: what is asked, and what gets the answers. links: of the chain; may be null.
     request_publisher(std::vector<branch> both, rules how, mailbox& box, stage_log log, chain_links* links = nullptr);
-    ~request_publisher() override;
 
     status connect(call& c) override { return others_.connect(c); }
     status send(send_call& c) override;
@@ -63,10 +63,6 @@ private:
         std::vector<outcome> went;         // what became of them
         [[nodiscard]] bool is_flush() const noexcept { return upper->messages.empty(); }
     };
-    struct turn : mail {
-        request_publisher* self = nullptr;
-        bool is_posted = false;
-    };
 
     one_send& take(send_call& c);
     void set_up(one_send& made);
@@ -86,6 +82,7 @@ private:
     [[nodiscard]] status merged(const one_send& s, status of_forward) const;
     void finish(one_send& s, status answer);
     void recycle(one_send& s);
+    void take_turn();
     void take_out_cancelled();
     void end_pauses() override { hurries_ = true; }
 
@@ -96,13 +93,13 @@ private:
     side_by_side others_;
     call_pool<one_send> sends_;
     std::deque<one_send*> line_;  // whose answers have not gone on, in the order of their start
-    turn turn_;
+    posted_callback turn_{box_, [this] { take_turn(); }};
     call* closing_ = nullptr;
-    chain_links* links_;
     event_sink* sink_ = nullptr;
     bool hurries_ = false;
     std::uint64_t unanswered_ = 0;
     bool has_warned_of_failure_ = false;
+    chain_member<pausing> membership_;
 };
 
 }  // namespace mqb::core

@@ -10,12 +10,7 @@ namespace mqb::core {
 sequence_consumer::sequence_consumer(std::vector<std::unique_ptr<consumer>> phases, std::size_t first, phase_cursor cursor, mailbox& box,
                                      attachments kept)
     : phases_(std::move(phases)), at_(first), cursor_(std::move(cursor)), box_(box), kept_(std::move(kept)) {
-    turn_.self = asked_.self = this;
-    turn_.deliver = [](mail& m) noexcept {
-        auto& now = static_cast<turn&>(m);
-        now.is_posted = false;
-        now.self->take_turn();
-    };
+    asked_.self = this;
     asked_.done = [](call& c, status answer) noexcept {
         sequence_consumer& self = *static_cast<asking&>(c).self;
         bool goes_on = false;
@@ -53,7 +48,7 @@ errand sequence_consumer::connect_all(call& c) {
 
 status sequence_consumer::close(call& c) {
     closing_ = &c;
-    return turn_.is_posted ? status::pending : close_all(c).start_for(c);
+    return turn_.is_posted() ? status::pending : close_all(c).start_for(c);
 }
 
 errand sequence_consumer::close_all(call& c) {
@@ -112,7 +107,7 @@ status sequence_consumer::heard(status answer, bool& goes_on) {
     if (answer != status::end || is_last()) return answer;
     if (is_cancelled_) return status::cancelled;
     if (!was_settled_) {
-        if (open_ == 0) post();  // all was settled meanwhile: it is asked once more
+        if (open_ == 0) turn_.post();  // all was settled meanwhile: it is asked once more
         return status::pending;
     }
     if (const auto saved = cursor_.save(at_ + 1); !saved) {
@@ -120,18 +115,14 @@ status sequence_consumer::heard(status answer, bool& goes_on) {
         return status::retry;
     }
     errand_ = {};
-    answer = go_to_next().start([this](status came) { came == status::ok ? post() : finish(came); });
+    answer = go_to_next().start([this](status came) { came == status::ok ? turn_.post() : finish(came); });
     goes_on = answer == status::ok;
     return answer;
 }
 
 void sequence_consumer::free_batch(void* batch) {
     now().free_batch(batch);
-    if (--open_ == 0 && upper_ && !is_asked_) post();
-}
-
-void sequence_consumer::post() {
-    if (!std::exchange(turn_.is_posted, true)) box_.put(turn_);
+    if (--open_ == 0 && upper_ && !is_asked_) turn_.post();
 }
 
 void sequence_consumer::take_turn() {
@@ -161,7 +152,7 @@ void sequence_consumer::cancel(call& c) {
     else if (is_asked_)
         now().cancel(asked_);
     else
-        post();
+        turn_.post();
 }
 
 void sequence_consumer::listen(event_sink* sink) {

@@ -1,6 +1,7 @@
 // sequence_consumer: reads one input to its end, then the next one.
 #pragma once
 
+#include "core/callbacks.hpp"
 #include "core/consumer.hpp"
 #include "core/mailbox.hpp"
 #include "core/stateful/attachments.hpp"
@@ -40,10 +41,6 @@ private:
     struct asking : receive_call {
         sequence_consumer* self = nullptr;
     };
-    struct turn : mail {
-        sequence_consumer* self = nullptr;
-        bool is_posted = false;
-    };
     [[nodiscard]] consumer& now() noexcept { return *phases_[at_]; }
     [[nodiscard]] bool is_last() const noexcept { return at_ + 1 == phases_.size(); }
     // Until there is an answer, or what is asked takes its time.
@@ -54,7 +51,6 @@ private:
     errand close_all(call& c);
     errand go_to_next();
     void take_turn();
-    void post();
     void finish(status answer);
 
     const std::vector<std::unique_ptr<consumer>> phases_;
@@ -64,7 +60,7 @@ private:
     attachments kept_;
     cancellation errand_;  // of connect, and of a receive while it writes to the store
     call* connecting_ = nullptr;
-    turn turn_;
+    posted_callback turn_{box_, [this] { take_turn(); }};
     asking asked_;
     receive_call* upper_ = nullptr;  // of the receive that is open
     bool is_asked_ = false;          // the input has it

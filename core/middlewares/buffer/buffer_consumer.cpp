@@ -1,30 +1,20 @@
 #include "core/middlewares/buffer/buffer_consumer.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace mqb::core {
 
 buffer_consumer::buffer_consumer(consumer& inner, limits most, timers& clock, chain_links* links)
-    : inner_(inner), most_(most), clock_(clock), links_(links) {
-    below_.self = wait_.self = this;
+    : passing_consumer(inner), most_(most), clock_(clock), membership_(links, *this) {
+    below_.self = this;
     below_.done = [](call& c, status answer) noexcept {
         auto& below = static_cast<inner_receive&>(c);
         below.is_pending = false;
         below.self->came(below.self->took(answer));
     };
-    wait_.deliver = [](mail& m) noexcept {
-        auto& over = static_cast<pause&>(m);
-        over.pending = false;
-        buffer_consumer& self = *over.self;
-        self.look_at_the_time();
-        if (call* const closing = std::exchange(self.closing_, nullptr)) closing->done(*closing, status::ok);
-    };
-    if (links_) links_->add(*this);
-}
-
-buffer_consumer::~buffer_consumer() {
-    if (links_) links_->remove(*this);
 }
 
 status buffer_consumer::receive(receive_call& c) {
@@ -48,12 +38,9 @@ status buffer_consumer::read() {
     for (;;) {
         const receive_call& upper = *below_.upper;
         const std::uint32_t count = gathered_ ? gathered_->count() : 0;
+        prepare_relay(below_, upper);
         below_.max_messages = std::min(upper.max_messages, most_.max_messages) - count;
         below_.max_bytes = upper.max_bytes == 0 ? 0 : upper.max_bytes - (gathered_ ? gathered_->bytes() : 0);
-        below_.drain = upper.drain;
-        below_.messages = {};
-        below_.batch = nullptr;
-        below_.texts.clear();
         below_.is_pending = true;
         status answer = inner_.receive(below_);
         if (answer == status::pending) return answer;
@@ -82,9 +69,12 @@ status buffer_consumer::took(status answer) {
 }
 
 void buffer_consumer::watch() {
-    if (wait_.pending) return;
-    wait_.pending = true;
-    clock_.wait_until(due_, wait_);
+    if (!wait_.is_pending()) wait_.start_at(due_);
+}
+
+void buffer_consumer::on_timer() {
+    look_at_the_time();
+    if (call* const closing = std::exchange(closing_, nullptr)) closing->done(*closing, status::ok);
 }
 
 // The timer may be that of a receive before.
@@ -101,7 +91,7 @@ status buffer_consumer::give() {
     upper.messages = gathered_->messages();
     upper.batch = gathered_.get();
     given_.push_back(std::move(gathered_));
-    if (wait_.pending) clock_.cancel(wait_);
+    wait_.cancel();
     return status::ok;
 }
 
@@ -166,9 +156,9 @@ void buffer_consumer::free_batch(void* batch) {
 }
 
 status buffer_consumer::close(call& c) {
-    if (!wait_.pending) return status::ok;
+    if (!wait_.is_pending()) return status::ok;
     closing_ = &c;
-    clock_.cancel(wait_);
+    wait_.cancel();
     return status::pending;
 }
 

@@ -1,39 +1,20 @@
 #include "core/middlewares/buffer/buffer_publisher.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace mqb::core {
 
-namespace {
-bool is_undone(const outcome& o) noexcept { return o.sent() != send_result::done && o.sent() != send_result::refused; }
-}  // namespace
-
 buffer_publisher::buffer_publisher(publisher& inner, limits most, bool keeps_retry_order, mailbox& box, timers& clock, chain_links* links)
-    : inner_(inner), most_(most), keeps_retry_order_(keeps_retry_order), box_(box), clock_(clock), links_(links) {
-    below_.self = wait_.self = turn_.self = this;
+    : passing_publisher(inner), most_(most), keeps_retry_order_(keeps_retry_order), box_(box), clock_(clock), membership_(links, *this) {
+    below_.self = this;
     below_.done = [](call& c, status answer) noexcept {
         auto& joint = static_cast<joint_send&>(c);
         joint.self->went(answer);
         joint.self->go_on();
     };
-    wait_.deliver = [](mail& m) noexcept {
-        auto& over = static_cast<pause&>(m);
-        over.pending = false;
-        over.self->go_on();
-        over.self->end_close();
-    };
-    turn_.deliver = [](mail& m) noexcept {
-        auto& now = static_cast<turn&>(m);
-        now.is_posted = false;
-        now.self->go_on();
-        now.self->end_close();
-    };
-    if (links_) links_->add(*this);
-}
-
-buffer_publisher::~buffer_publisher() {
-    if (links_) links_->remove(*this);
 }
 
 // What can go now goes by mail: others that come in the same turn go with it.
@@ -43,19 +24,19 @@ status buffer_publisher::send(send_call& c) {
     held_.push_back(&h);
     messages_ += c.messages.count;
     if (c.messages.empty()) ++flushes_;
-    go_on_soon();
+    turn_.post();
     return status::pending;
-}
-
-void buffer_publisher::go_on_soon() {
-    if (std::exchange(turn_.is_posted, true)) return;
-    box_.put(turn_);
 }
 
 bool buffer_publisher::may_go() const {
     if (held_.empty() || below_.is_pending) return false;
     if (hurries_ || flushes_ != 0 || messages_ >= most_.max_messages) return true;
     return later(held_.front()->came, most_.max_delay_ns) <= clock_.now_steady();
+}
+
+void buffer_publisher::on_event() {
+    go_on();
+    end_close();
 }
 
 void buffer_publisher::go_on() {
@@ -66,9 +47,8 @@ void buffer_publisher::go_on() {
         const status answer = inner_.send(below_);
         if (answer != status::pending) went(answer);
     }
-    if (held_.empty() || below_.is_pending || wait_.pending) return;
-    wait_.pending = true;
-    clock_.wait_until(later(held_.front()->came, most_.max_delay_ns), wait_);
+    if (held_.empty() || below_.is_pending || wait_.is_pending()) return;
+    wait_.start_at(later(held_.front()->came, most_.max_delay_ns));
 }
 
 // The next ones in order, up to the limit or an empty send; that one goes by itself.
@@ -192,26 +172,26 @@ void buffer_publisher::finish(held_send& h, status answer) {
 
 void buffer_publisher::end_paces() {
     hurries_ = true;
-    if (!held_.empty()) go_on_soon();
+    if (!held_.empty()) turn_.post();
 }
 
 void buffer_publisher::cancel(call& c) {
     held_send* const found = sends_.find([&](const held_send& h) { return h.upper == &c; });
     if (!found) return inner_.cancel(c);  // a control
     found->is_cancelled = true;
-    go_on_soon();
+    turn_.post();
     if (below_.is_pending && std::ranges::all_of(below_.places, [](const place& at) { return at.of->is_cancelled; })) inner_.cancel(below_);
 }
 
 status buffer_publisher::close(call& c) {
-    if (!wait_.pending && !turn_.is_posted) return status::ok;
+    if (!wait_.is_pending() && !turn_.is_posted()) return status::ok;
     closing_ = &c;
-    if (wait_.pending) clock_.cancel(wait_);
+    wait_.cancel();
     return status::pending;
 }
 
 void buffer_publisher::end_close() {
-    if (!closing_ || wait_.pending || turn_.is_posted) return;
+    if (!closing_ || wait_.is_pending() || turn_.is_posted()) return;
     call& c = *std::exchange(closing_, nullptr);
     c.done(c, status::ok);
 }

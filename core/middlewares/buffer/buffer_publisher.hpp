@@ -2,9 +2,10 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/chain_links.hpp"
 #include "core/mailbox.hpp"
-#include "core/publisher.hpp"
+#include "core/passing.hpp"
 #include "core/timers.hpp"
 
 #include <cstdint>
@@ -17,7 +18,7 @@ namespace mqb::core {
 // the order in which they came; a larger one goes in parts. A message waits at most max_delay for others, and not at all when there are
 // enough, when an empty send says that no more come for now, or when the route ends. Each send has its own outcomes. Where the inner
 // side keeps the order of what is sent again, what waits behind a failure comes back unsent.
-class buffer_publisher final : public publisher, private pausing {
+class buffer_publisher final : public passing_publisher, private pausing {
 public:
     struct limits {
         std::uint32_t max_messages = 1;
@@ -26,15 +27,11 @@ public:
     };
     // keeps_retry_order: the inner side promises ordered_retry. links: of the chain; may be null.
     buffer_publisher(publisher& inner, limits most, bool keeps_retry_order, mailbox& box, timers& clock, chain_links* links = nullptr);
-    ~buffer_publisher() override;
 
-    status connect(call&) override { return status::ok; }
     status send(send_call& c) override;
-    status control(control_call& c) override { return inner_.control(c); }
     // A send of which something is below is cancelled there when nobody wants the outcome of the others.
     void cancel(call& c) override;
     status close(call& c) override;
-    void listen(event_sink*) override {}
 
 private:
     struct held_send {
@@ -56,14 +53,7 @@ private:
         std::vector<message> all;
         std::vector<outcome> came;
     };
-    struct pause : timer {
-        buffer_publisher* self = nullptr;
-        bool pending = false;
-    };
-    struct turn : mail {
-        buffer_publisher* self = nullptr;
-        bool is_posted = false;
-    };
+    void on_event();
     void go_on();
     [[nodiscard]] bool may_go() const;
     void gather();
@@ -74,25 +64,23 @@ private:
     void forget(const held_send& h) noexcept;
     void finish_unsent(held_send& h);
     void finish(held_send& h, status answer);
-    void go_on_soon();
     void end_close();
     void end_paces() override;
 
-    publisher& inner_;
     const limits most_;
     const bool keeps_retry_order_;
     mailbox& box_;
     timers& clock_;
-    chain_links* links_;
     bool hurries_ = false;
     joint_send below_;
-    pause wait_;
-    turn turn_;
+    callback_timer wait_{clock_, [this] { on_event(); }};
+    posted_callback turn_{box_, [this] { on_event(); }};
     std::deque<held_send*> held_;  // in order; what is wholly below is not in here any more
     std::size_t messages_ = 0;     // of those, not sent on yet
     std::size_t flushes_ = 0;      // empty sends among them
     call_pool<held_send> sends_;
     call* closing_ = nullptr;
+    chain_member<pausing> membership_;
 };
 
 }  // namespace mqb::core

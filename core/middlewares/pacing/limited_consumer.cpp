@@ -1,29 +1,19 @@
 #include "core/middlewares/pacing/limited_consumer.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <utility>
 
 namespace mqb::core {
 
 limited_consumer::limited_consumer(consumer& inner, std::shared_ptr<rate_limit> limit, timers& clock, chain_links* links)
-    : passing_consumer(inner), limit_(std::move(limit)), clock_(clock), links_(links) {
+    : passing_consumer(inner), limit_(std::move(limit)), clock_(clock), membership_(links, *this) {
     read_.owner = this;
     read_.done = [](call& completed, status result) noexcept {
         limited_consumer& owner = *static_cast<inner_receive&>(completed).owner;
         owner.take_result();
         owner.complete(result);
     };
-    timer_.owner = this;
-    timer_.deliver = [](mail& delivered) noexcept {
-        limited_consumer& owner = *static_cast<wait_timer&>(delivered).owner;
-        owner.timer_.is_pending = false;
-        const status result = owner.is_cancelled_ ? status::cancelled : owner.read_when_due();
-        if (result != status::pending) owner.complete(result);
-    };
-    if (links_) links_->add(*this);
-}
-
-limited_consumer::~limited_consumer() {
-    if (links_) links_->remove(*this);
 }
 
 status limited_consumer::receive(receive_call& request) {
@@ -41,20 +31,20 @@ status limited_consumer::read_when_due() {
     rate_limit::grant allowed{now, request_->max_messages};
     if (!is_unlimited_) allowed = limit_->peek({request_->max_messages, backlog_since_.value_or(now)}, now);
     if (allowed.due > now) {
-        timer_.is_pending = true;
-        clock_.wait_until(allowed.due, timer_);
+        timer_.start_at(allowed.due);
         return status::pending;
     }
     read_.started_at = now;
+    prepare_relay(read_, *request_);
     read_.max_messages = allowed.count;
-    read_.max_bytes = request_->max_bytes;
-    read_.drain = request_->drain;
-    read_.messages = {};
-    read_.batch = nullptr;
-    read_.texts.clear();
     const status result = inner_.receive(read_);
     if (result != status::pending) take_result();
     return result;
+}
+
+void limited_consumer::on_timer() {
+    const status result = is_cancelled_ ? status::cancelled : read_when_due();
+    if (result != status::pending) complete(result);
 }
 
 void limited_consumer::take_result() {
@@ -75,15 +65,15 @@ void limited_consumer::complete(status result) {
 
 void limited_consumer::end_paces() {
     is_unlimited_ = true;
-    if (timer_.is_pending) clock_.cancel(timer_);
+    timer_.cancel();
 }
 
 void limited_consumer::cancel(call& request) {
     if (&request != request_) return inner_.cancel(request);
     is_cancelled_ = true;
     backlog_since_.reset();
-    if (timer_.is_pending)
-        clock_.cancel(timer_);
+    if (timer_.is_pending())
+        timer_.cancel();
     else
         inner_.cancel(read_);
 }

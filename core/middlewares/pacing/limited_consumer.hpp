@@ -1,6 +1,7 @@
 // An input that asks its source only for as many messages as a rate limit allows.
 #pragma once
 
+#include "core/callbacks.hpp"
 #include "core/chain_links.hpp"
 #include "core/middlewares/pacing/rate_limit.hpp"
 #include "core/passing.hpp"
@@ -17,7 +18,6 @@ public:
     limited_consumer(consumer& inner, std::shared_ptr<rate_limit> limit, timers& clock, chain_links* links);
     limited_consumer(const limited_consumer&) = delete;
     limited_consumer& operator=(const limited_consumer&) = delete;
-    ~limited_consumer() override;
 
     status receive(receive_call& request) override;
     void cancel(call& request) override;
@@ -27,25 +27,22 @@ private:
         limited_consumer* owner = nullptr;
         std::uint64_t started_at = 0;
     };
-    struct wait_timer : timer {
-        limited_consumer* owner = nullptr;
-        bool is_pending = false;
-    };
 
     status read_when_due();
+    void on_timer();
     void take_result();
     void complete(status result);
     void end_paces() override;
 
     const std::shared_ptr<rate_limit> limit_;
     timers& clock_;
-    chain_links* links_;
     receive_call* request_ = nullptr;
     bool is_cancelled_ = false;
     bool is_unlimited_ = false;
     std::optional<std::uint64_t> backlog_since_;  // set while the source fills each read promptly
     inner_receive read_;
-    wait_timer timer_;
+    callback_timer timer_{clock_, [this] { on_timer(); }};
+    chain_member<pausing> membership_;
 };
 
 }  // namespace mqb::core

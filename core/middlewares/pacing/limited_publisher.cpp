@@ -12,20 +12,7 @@ void limited_publisher::open_send::abandon(status reason) noexcept {
 
 limited_publisher::limited_publisher(publisher& inner, std::shared_ptr<rate_limit> limit, settings chosen, timers& clock,
                                      chain_links* links)
-    : passing_publisher(inner), limit_(std::move(limit)), settings_(chosen), clock_(clock), links_(links) {
-    timer_.owner = this;
-    timer_.deliver = [](mail& delivered) noexcept {
-        limited_publisher& owner = *static_cast<wait_timer&>(delivered).owner;
-        owner.timer_.is_pending = false;
-        if (call* const closing = std::exchange(owner.closing_, nullptr)) return closing->done(*closing, status::ok);
-        owner.advance();
-    };
-    if (links_) links_->add(*this);
-}
-
-limited_publisher::~limited_publisher() {
-    if (links_) links_->remove(*this);
-}
+    : passing_publisher(inner), limit_(std::move(limit)), settings_(chosen), clock_(clock), membership_(links, *this) {}
 
 status limited_publisher::send(send_call& request) {
     if (!request.messages.empty() && std::ranges::any_of(sends_, &open_send::blocks_later)) return status::ok;
@@ -39,6 +26,11 @@ status limited_publisher::send(send_call& request) {
     const status result = whole.result;
     sends_.pop_back();
     return result;
+}
+
+void limited_publisher::on_timer() {
+    if (call* const closing = std::exchange(closing_, nullptr)) return closing->done(*closing, status::ok);
+    advance();
 }
 
 void limited_publisher::advance() {
@@ -165,13 +157,11 @@ void limited_publisher::block_behind(open_send& failed) {
 
 // A cancelled timer is delivered at once, and advance then sets it again.
 void limited_publisher::wake_at(std::uint64_t time) {
-    if (timer_.is_pending) {
-        if (time < timer_.due) clock_.cancel(timer_);
+    if (timer_.is_pending()) {
+        if (time < timer_.due_ns()) timer_.cancel();
         return;
     }
-    timer_.is_pending = true;
-    timer_.due = time;
-    clock_.wait_until(time, timer_);
+    timer_.start_at(time);
 }
 
 void limited_publisher::end_paces() {
@@ -197,9 +187,9 @@ void limited_publisher::cancel(call& request) {
 }
 
 status limited_publisher::close(call& request) {
-    if (!timer_.is_pending) return status::ok;
+    if (!timer_.is_pending()) return status::ok;
     closing_ = &request;
-    clock_.cancel(timer_);
+    timer_.cancel();
     return status::pending;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/chain_links.hpp"
 #include "core/middlewares/pacing/rate_limit.hpp"
 #include "core/passing.hpp"
@@ -31,7 +32,6 @@ public:
     limited_publisher(publisher& inner, std::shared_ptr<rate_limit> limit, settings chosen, timers& clock, chain_links* links);
     limited_publisher(const limited_publisher&) = delete;
     limited_publisher& operator=(const limited_publisher&) = delete;
-    ~limited_publisher() override;
 
     status send(send_call& request) override;
     void cancel(call& request) override;
@@ -56,12 +56,8 @@ private:
         open_send* whole = nullptr;  // null unless in flight
         std::uint32_t offset = 0;
     };
-    struct wait_timer : timer {
-        limited_publisher* owner = nullptr;
-        bool is_pending = false;
-        std::uint64_t due = 0;
-    };
 
+    void on_timer();
     void advance();
     // False: the send has to wait.
     [[nodiscard]] bool release(open_send& whole);
@@ -77,7 +73,6 @@ private:
     const std::shared_ptr<rate_limit> limit_;
     const settings settings_;
     timers& clock_;
-    chain_links* links_;
     event_sink* events_ = nullptr;
     std::list<open_send> sends_;
     call_pool<send_part> parts_;
@@ -87,8 +82,9 @@ private:
     std::optional<std::uint64_t> stop_deadline_;
     std::uint32_t unreported_returns_ = 0;
     bool has_failed_in_stop_ = false;
-    wait_timer timer_;
+    callback_timer timer_{clock_, [this] { on_timer(); }};
     call* closing_ = nullptr;
+    chain_member<pausing> membership_;
 };
 
 }  // namespace mqb::core

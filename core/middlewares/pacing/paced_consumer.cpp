@@ -1,27 +1,19 @@
 #include "core/middlewares/pacing/paced_consumer.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <utility>
 
 namespace mqb::core {
 
 paced_consumer::paced_consumer(consumer& inner, waits when, std::shared_ptr<pace> speed, timers& clock, chain_links* links)
-    : inner_(inner), when_(when), pace_(std::move(speed)), clock_(clock), links_(links) {
-    below_.self = wait_.self = this;
+    : passing_consumer(inner), when_(when), pace_(std::move(speed)), clock_(clock), membership_(links, *this) {
+    below_.self = this;
     below_.done = [](call& c, status answer) noexcept {
         paced_consumer& self = *static_cast<inner_receive&>(c).self;
         answer = self.took(answer);
         if (answer != status::pending) self.finish(answer);
     };
-    wait_.deliver = [](mail& m) noexcept {
-        auto& over = static_cast<pause&>(m);
-        over.pending = false;
-        over.self->go_on();
-    };
-    if (links_) links_->add(*this);
-}
-
-paced_consumer::~paced_consumer() {
-    if (links_) links_->remove(*this);
 }
 
 status paced_consumer::receive(receive_call& c) {
@@ -42,19 +34,13 @@ bool paced_consumer::waits_for(std::uint32_t count) {
         pace_->used(slot_, now);
         return false;
     }
-    wait_.pending = true;
-    clock_.wait_until(slot_.due, wait_);
+    wait_.start_at(slot_.due);
     return true;
 }
 
 status paced_consumer::read() {
     const receive_call& upper = *below_.upper;
-    below_.max_messages = upper.max_messages;
-    below_.max_bytes = upper.max_bytes;
-    below_.drain = upper.drain;
-    below_.messages = {};
-    below_.batch = nullptr;
-    below_.texts.clear();
+    prepare_relay(below_, upper);
     const status answer = inner_.receive(below_);
     return answer == status::pending ? answer : took(answer);
 }
@@ -87,19 +73,19 @@ void paced_consumer::finish(status answer) {
 }
 
 void paced_consumer::lanes_ending(std::span<const std::uint64_t>, std::uint64_t) {
-    if (wait_.pending && when_ == waits::after) clock_.cancel(wait_);
+    if (wait_.is_pending() && when_ == waits::after) wait_.cancel();
 }
 
 void paced_consumer::end_paces() {
     hurries_ = true;
-    if (wait_.pending) clock_.cancel(wait_);
+    wait_.cancel();
 }
 
 void paced_consumer::cancel(call& c) {
     if (&c != below_.upper) return inner_.cancel(c);
     below_.is_cancelled = true;
-    if (wait_.pending)
-        clock_.cancel(wait_);
+    if (wait_.is_pending())
+        wait_.cancel();
     else
         inner_.cancel(below_);
 }

@@ -1,46 +1,22 @@
 #include "core/middlewares/pacing/paced_publisher.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <utility>
 #include <vector>
 
 namespace mqb::core {
 
-namespace {
-bool is_undone(const send_call& c) noexcept {
-    for (std::uint32_t i = 0; i < c.outcomes.count; ++i) {
-        const send_result r = c.outcomes[i].sent();
-        if (r != send_result::done && r != send_result::refused) return true;
-    }
-    return false;
-}
-}  // namespace
-
 paced_publisher::paced_publisher(publisher& inner, std::shared_ptr<pace> speed, timers& clock, bool keeps_retry_order, chain_links* links)
-    : inner_(inner), pace_(std::move(speed)), clock_(clock), keeps_retry_order_(keeps_retry_order), links_(links) {
-    wait_.self = this;
-    wait_.deliver = [](mail& m) noexcept {
-        auto& over = static_cast<pause&>(m);
-        over.pending = false;
-        over.self->go_on();
-        if (call* const closing = over.pending ? nullptr : std::exchange(over.self->closing_, nullptr)) closing->done(*closing, status::ok);
-    };
-    if (links_) links_->add(*this);
-}
-
-paced_publisher::~paced_publisher() {
-    if (links_) links_->remove(*this);
-}
+    : passing_publisher(inner), pace_(std::move(speed)), clock_(clock), keeps_retry_order_(keeps_retry_order), membership_(links, *this) {}
 
 status paced_publisher::send(send_call& c) {
     if (c.messages.empty()) return inner_.send(c);
     const std::uint64_t now = clock_.now_steady();
-    if (waiting_.empty() && !goes_on_ && !wait_.pending && is_due(c, now)) return pass(c);
+    if (waiting_.empty() && !goes_on_ && !wait_.is_pending() && is_due(c, now)) return pass(c);
     waiting_.push_back({&c, now});
-    if (!goes_on_ && !wait_.pending) {
-        wait_.pending = true;
-        clock_.wait_until(slot_->due, wait_);
-    }
+    if (!goes_on_ && !wait_.is_pending()) wait_.start_at(slot_->due);
     return status::pending;
 }
 
@@ -65,16 +41,7 @@ status paced_publisher::pass(send_call& c) {
             ended.self->finish(upper, answer);
         };
     });
-    p.upper = &c;
-    p.messages = c.messages;
-    p.outcomes = c.outcomes;
-    p.texts.clear();
-    p.answer = nullptr;
-    if (c.answer)
-        p.answer = [](send_call& self, std::uint32_t i, const message& response) {
-            send_call& upper = *static_cast<passed_send&>(self).upper;
-            upper.answer(upper, i, response);
-        };
+    prepare_relay(p, c);
     const status answer = inner_.send(p);
     if (answer == status::pending) return answer;
     std::swap(c.texts, p.texts);
@@ -86,13 +53,18 @@ status paced_publisher::pass(send_call& c) {
 // What waits behind a failure was started before its caller knew of it: it comes back too.
 void paced_publisher::finish(send_call& c, status answer) {
     std::vector<waiting_send> behind;
-    if (keeps_retry_order_ && is_undone(c)) {
+    if (keeps_retry_order_ && has_undone(c.outcomes)) {
         behind.assign(waiting_.begin(), waiting_.end());
         waiting_.clear();
         end_wait();
     }
     c.done(c, answer);
     for (const waiting_send& w : behind) w.what->done(*w.what, w.is_cancelled ? status::cancelled : status::ok);
+}
+
+void paced_publisher::on_timer() {
+    go_on();
+    if (call* const closing = wait_.is_pending() ? nullptr : std::exchange(closing_, nullptr)) closing->done(*closing, status::ok);
 }
 
 // The wait is over, or was cut short.
@@ -107,9 +79,8 @@ void paced_publisher::go_on() {
     }
     goes_on_ = false;
     if (waiting_.empty()) return;
-    wait_.pending = true;
-    clock_.wait_until(slot_->due, wait_);
-    if (std::ranges::any_of(waiting_, &waiting_send::is_cancelled)) clock_.cancel(wait_);  // by somebody who was answered here
+    wait_.start_at(slot_->due);
+    if (std::ranges::any_of(waiting_, &waiting_send::is_cancelled)) wait_.cancel();  // by somebody who was answered here
 }
 
 void paced_publisher::end_cancelled() {
@@ -136,12 +107,12 @@ void paced_publisher::give_back_from(std::size_t first) {
 // The first one waits no longer: its time is that of the next.
 void paced_publisher::end_wait() {
     if (slot_) pace_->give_back(*std::exchange(slot_, std::nullopt));
-    if (wait_.pending) clock_.cancel(wait_);
+    wait_.cancel();
 }
 
 void paced_publisher::end_paces() {
     hurries_ = true;
-    if (wait_.pending) clock_.cancel(wait_);
+    wait_.cancel();
 }
 
 void paced_publisher::cancel(call& c) {
@@ -151,11 +122,11 @@ void paced_publisher::cancel(call& c) {
         return inner_.cancel(found ? static_cast<call&>(*found) : c);
     }
     at->is_cancelled = true;
-    if (wait_.pending) clock_.cancel(wait_);
+    wait_.cancel();
 }
 
 status paced_publisher::close(call& c) {
-    if (!wait_.pending) return status::ok;
+    if (!wait_.is_pending()) return status::ok;
     closing_ = &c;
     return status::pending;
 }

@@ -7,29 +7,11 @@ namespace mqb::core {
 
 ordered_retry_publisher::ordered_retry_publisher(publisher& inner, const retry_policy& policy, mailbox& box, timers& clock,
                                                  chain_links* links)
-    : inner_(inner), policy_(policy), box_(box), clock_(clock), links_(links) {
-    gather_.self = this;
-    gather_.deliver = [](mail& m) noexcept {
-        auto& g = static_cast<gather_mail&>(m);
-        g.posted = false;
-        g.self->gather();
-    };
-    pause_.self = this;
-    pause_.deliver = [](mail& m) noexcept {
-        auto& p = static_cast<pause&>(m);
-        p.pending = false;
-        p.self->go_on();
-    };
-    if (links_) links_->add(*this);
-}
-
-ordered_retry_publisher::~ordered_retry_publisher() {
-    if (links_) links_->remove(*this);
-}
+    : passing_publisher(inner), policy_(policy), box_(box), clock_(clock), links_(links) {}
 
 void ordered_retry_publisher::end_pauses() {
     hurries_ = true;
-    if (pause_.pending) clock_.cancel(pause_);
+    pause_.cancel();
 }
 
 ordered_retry_publisher::one_send& ordered_retry_publisher::take(send_call& c) {
@@ -80,14 +62,13 @@ void ordered_retry_publisher::hold(one_send& s) {
 
 // By mail: what it leads to must not happen inside a start or a cancel.
 void ordered_retry_publisher::gather_if_idle() {
-    if (in_flight_ != 0 || held_.empty() || resending_ || pause_.pending || gather_.posted) return;
-    gather_.posted = true;
-    box_.put(gather_);
+    if (in_flight_ != 0 || held_.empty() || resending_ || pause_.is_pending()) return;
+    gather_.post();
 }
 
 // Everything that was in flight is back.
 void ordered_retry_publisher::gather() {
-    if (in_flight_ != 0 || held_.empty() || resending_ || pause_.pending) return;
+    if (in_flight_ != 0 || held_.empty() || resending_ || pause_.is_pending()) return;
     const auto is_back = [](const one_send* s) { return s->is_started && !s->is_judged; };
     const bool some_failed = std::ranges::any_of(held_, [&](const one_send* s) { return is_back(s) && !s->stands_still(); });
     bool give_back = is_some_cancelled() || hurries_;
@@ -104,8 +85,7 @@ void ordered_retry_publisher::gather() {
         if (verdict.waits) due = std::max(due, verdict.last_due);
     }
     if (give_back) return give_back_held();
-    pause_.pending = true;
-    clock_.wait_until(due, pause_);
+    pause_.start_at(due);
 }
 
 bool ordered_retry_publisher::is_some_cancelled() const noexcept {
@@ -164,8 +144,8 @@ void ordered_retry_publisher::cancel(call& c) {
     s.cancelled = true;
     if (s.in_flight)
         inner_.cancel(s);
-    else if (pause_.pending)
-        clock_.cancel(pause_);
+    else if (pause_.is_pending())
+        pause_.cancel();
     else
         gather_if_idle();
 }

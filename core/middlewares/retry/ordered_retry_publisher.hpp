@@ -2,8 +2,10 @@
 #pragma once
 
 #include "core/call_pool.hpp"
+#include "core/callbacks.hpp"
 #include "core/chain_links.hpp"
 #include "core/middlewares/retry/retry_send.hpp"
+#include "core/passing.hpp"
 #include "core/timers.hpp"
 
 #include <deque>
@@ -15,30 +17,17 @@ namespace mqb::core {
 // Over a publisher that promises ordered_retry, and promises it too. As soon as a message has failed nothing is started; when
 // everything in flight has come back, and after the pause, all that is left goes again in the order in which it was started. When
 // a message is given up, everything behind it, in whatever lane, goes back to the caller unsent. Used by one route.
-class ordered_retry_publisher final : public publisher, private pausing {
+class ordered_retry_publisher final : public passing_publisher, private pausing {
 public:
     // links: of the chain; may be null.
     ordered_retry_publisher(publisher& inner, const retry_policy& policy, mailbox& box, timers& clock, chain_links* links = nullptr);
-    ~ordered_retry_publisher() override;
 
-    status connect(call&) override { return status::ok; }
     status send(send_call& c) override;
-    status control(control_call& c) override { return inner_.control(c); }
     void cancel(call& c) override;
-    status close(call&) override { return status::ok; }
-    void listen(event_sink*) override {}
 
 private:
     struct one_send : retry_send {
         ordered_retry_publisher* self = nullptr;
-    };
-    struct gather_mail : mail {
-        ordered_retry_publisher* self = nullptr;
-        bool posted = false;
-    };
-    struct pause : timer {
-        ordered_retry_publisher* self = nullptr;
-        bool pending = false;
     };
     one_send& take(send_call& c);
     status start(one_send& s);
@@ -55,13 +44,12 @@ private:
     void end_pauses() override;
     [[nodiscard]] bool is_some_cancelled() const noexcept;
 
-    publisher& inner_;
     const retry_policy policy_;
     mailbox& box_;
     timers& clock_;
     jitter_source jitter_{true};
-    gather_mail gather_;
-    pause pause_;
+    posted_callback gather_{box_, [this] { gather(); }};
+    callback_timer pause_{clock_, [this] { go_on(); }};
     bool resending_ = false;
     chain_links* links_;
     bool hurries_ = false;         // no more pauses
@@ -69,6 +57,7 @@ private:
     std::uint64_t next_ = 0;
     std::deque<one_send*> held_;  // in the order in which they were started
     call_pool<one_send> sends_;
+    chain_member<pausing> membership_{links_, *this};
 };
 
 }  // namespace mqb::core

@@ -5,13 +5,7 @@
 namespace mqb::core {
 
 retry_publisher::retry_publisher(publisher& inner, const retry_policy& policy, timers& clock, bool keeps_together, chain_links* links)
-    : inner_(inner), policy_(policy), clock_(clock), jitter_(keeps_together), links_(links) {
-    if (links_) links_->add(*this);
-}
-
-retry_publisher::~retry_publisher() {
-    if (links_) links_->remove(*this);
-}
+    : passing_publisher(inner), policy_(policy), clock_(clock), jitter_(keeps_together), links_(links) {}
 
 void retry_publisher::end_pauses() {
     hurries_ = true;

@@ -5,6 +5,7 @@
 #include "core/call_pool.hpp"
 #include "core/chain_links.hpp"
 #include "core/middlewares/retry/retry_send.hpp"
+#include "core/passing.hpp"
 #include "core/timers.hpp"
 
 #include <memory>
@@ -14,18 +15,13 @@ namespace mqb::core {
 
 // Over a publisher that does not keep the order of what is sent again. A send is pending until each of its messages has its last
 // outcome. A cancelled one ends at once, with the outcomes that it has. Used by one route.
-class retry_publisher final : public publisher, private pausing {
+class retry_publisher final : public passing_publisher, private pausing {
 public:
     // keeps_together: the messages of one send that failed go again together, in their order. links: of the chain; may be null.
     retry_publisher(publisher& inner, const retry_policy& policy, timers& clock, bool keeps_together, chain_links* links = nullptr);
-    ~retry_publisher() override;
 
-    status connect(call&) override { return status::ok; }
     status send(send_call& c) override;
-    status control(control_call& c) override { return inner_.control(c); }
     void cancel(call& c) override;
-    status close(call&) override { return status::ok; }
-    void listen(event_sink*) override {}
 
 private:
     struct one_send;
@@ -45,13 +41,13 @@ private:
     void recycle(one_send& s);
     void end_pauses() override;
 
-    publisher& inner_;
     const retry_policy policy_;
     timers& clock_;
     jitter_source jitter_;
     chain_links* links_;
     bool hurries_ = false;  // no more pauses
     call_pool<one_send> sends_;
+    chain_member<pausing> membership_{links_, *this};
 };
 
 }  // namespace mqb::core

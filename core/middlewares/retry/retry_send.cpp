@@ -1,5 +1,6 @@
 #include "core/middlewares/retry/retry_send.hpp"
 
+#include "core/call_relay.hpp"
 #include "core/timers.hpp"
 
 #include <algorithm>
@@ -105,13 +106,7 @@ void retry_send::collect_texts(bool is_part) {
     texts.clear();
 }
 
-bool retry_send::is_clean() const noexcept {
-    for (std::uint32_t i = 0; i < upper->outcomes.count; ++i) {
-        const send_result r = upper->outcomes[i].sent();
-        if (r != send_result::done && r != send_result::refused) return false;
-    }
-    return true;
-}
+bool retry_send::is_clean() const noexcept { return !has_undone(upper->outcomes); }
 
 bool retry_send::asks_for_more() const noexcept {
     if (!may_try_again()) return false;
@@ -152,9 +147,8 @@ retry_send::verdict retry_send::judge(const retry_policy& policy, std::uint64_t 
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
         try_state& t = states_[i];
         if (!goes_on) t.waits = false;
-        const send_result r = upper->outcomes[i].sent();
         if (!t.waits) {
-            out.has_failed = out.has_failed || (r != send_result::done && r != send_result::refused);
+            out.has_failed = out.has_failed || is_undone(upper->outcomes[i]);
             continue;
         }
         out.waits = true;

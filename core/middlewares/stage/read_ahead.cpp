@@ -1,5 +1,7 @@
 #include "core/middlewares/stage/read_ahead.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <boost/asio/defer.hpp>
 #include <boost/asio/post.hpp>
 
@@ -122,12 +124,7 @@ status read_ahead::answer(receive_call& c) {
 }
 
 status read_ahead::read_for(const receive_call& c) {
-    below_.max_messages = c.max_messages;
-    below_.max_bytes = c.max_bytes;
-    below_.drain = c.drain;
-    below_.messages = {};
-    below_.batch = nullptr;
-    below_.texts.clear();
+    prepare_relay(below_, c);
     const status said = inner_.receive(below_);
     const bool is_large = said == status::ok && below_.batch && below_.messages.count >= limits_.least_messages;
     streak_ = is_large ? std::min(streak_ + 1, limits_.warm_up) : 0;

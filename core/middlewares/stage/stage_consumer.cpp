@@ -1,5 +1,7 @@
 #include "core/middlewares/stage/stage_consumer.hpp"
 
+#include "core/call_relay.hpp"
+
 #include <algorithm>
 #include <string_view>
 #include <utility>
@@ -22,19 +24,12 @@ text_view view_of(std::string_view text) { return {text.data(), text.size()}; }
 
 stage_consumer::stage_consumer(consumer& inner, std::unique_ptr<message_stage> stage, mailbox& box, stage_log log,
                                std::unique_ptr<read_ahead> ahead)
-    : inner_(inner), stage_(std::move(stage)), ahead_(std::move(ahead)), box_(box), log_(std::move(log)) {
+    : passing_consumer(inner), stage_(std::move(stage)), ahead_(std::move(ahead)), box_(box), log_(std::move(log)) {
     below_.self = this;
     below_.done = [](call& c, status answer) noexcept {
         stage_consumer& self = *static_cast<inner_receive&>(c).self;
         answer = self.after(answer);
         if (answer != status::pending) self.finish(answer);
-    };
-    again_.self = this;
-    again_.deliver = [](mail& m) noexcept {
-        auto& turn = static_cast<another_turn&>(m);
-        turn.is_posted = false;
-        const status answer = turn.self->below_.is_cancelled ? status::cancelled : turn.self->read();
-        if (answer != status::pending) turn.self->finish(answer);
     };
 }
 
@@ -51,20 +46,19 @@ status stage_consumer::receive(receive_call& c) {
 status stage_consumer::read() {
     const receive_call& upper = *below_.upper;
     for (int n = 0; n < most_in_a_row; ++n) {
-        below_.max_messages = upper.max_messages;
-        below_.max_bytes = upper.max_bytes;
-        below_.drain = upper.drain;
-        below_.messages = {};
-        below_.batch = nullptr;
-        below_.texts.clear();
+        prepare_relay(below_, upper);
         const status answer = ahead_ ? ahead_->receive(below_) : inner_.receive(below_);
         if (answer == status::pending || took(answer)) return answer;
         waits_ = waits_for_settles();
         if (waits_) return status::pending;
     }
-    again_.is_posted = true;
-    box_.put(again_);
+    again_.post();
     return status::pending;
+}
+
+void stage_consumer::read_again() {
+    const status answer = below_.is_cancelled ? status::cancelled : read();
+    if (answer != status::pending) finish(answer);
 }
 
 // A source may answer a cancelled receive with what it had taken; where nothing of that is left, it ends here.
@@ -155,8 +149,7 @@ void stage_consumer::settled_removed(held_batch& h, status answer) {
     release_if_done(h);
     if (!waits_ || waits_for_settles()) return;
     waits_ = false;
-    again_.is_posted = true;
-    box_.put(again_);
+    again_.post();
 }
 
 void stage_consumer::release_if_done(held_batch& h) {
@@ -231,9 +224,8 @@ void stage_consumer::cancel(call& c) {
     below_.is_cancelled = true;
     if (waits_) {
         waits_ = false;
-        again_.is_posted = true;
-        box_.put(again_);
-    } else if (!again_.is_posted) {
+        again_.post();
+    } else if (!again_.is_posted()) {
         ahead_ ? ahead_->cancel() : inner_.cancel(below_);
     }
 }

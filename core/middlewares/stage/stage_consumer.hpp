@@ -1,11 +1,12 @@
 // stage_consumer: a stage at an input. What goes no further is settled at once.
 #pragma once
 
-#include "core/consumer.hpp"
+#include "core/callbacks.hpp"
 #include "core/mailbox.hpp"
 #include "core/middlewares/stage/message_stage.hpp"
 #include "core/middlewares/stage/read_ahead.hpp"
 #include "core/middlewares/stage/stage_log.hpp"
+#include "core/passing.hpp"
 
 #include <memory>
 #include <vector>
@@ -14,22 +15,18 @@ namespace mqb::core {
 
 // Over a consumer of one route. A batch of which nothing is left is followed by the next one, so that a source whose messages go
 // no further is read as fast as any other; but not while a few of them wait for an answer to their settlement.
-class stage_consumer : public consumer {
+class stage_consumer : public passing_consumer {
 public:
     // `ahead`: over the same inner side, or null.
     stage_consumer(consumer& inner, std::unique_ptr<message_stage> stage, mailbox& box, stage_log log,
                    std::unique_ptr<read_ahead> ahead = {});
 
-    status connect(call&) override { return status::ok; }
     status receive(receive_call& c) override;
     status settle(settle_call& c) override;
     void free_batch(void* batch) override;
-    void lanes_done(std::uint64_t token) override { inner_.lanes_done(token); }
-    status control(control_call& c) override { return inner_.control(c); }
     void cancel(call& c) override;
     // Pending while the inner side has not answered what this has settled by itself.
     status close(call& c) override;
-    void listen(event_sink*) override {}
 
 private:
     struct held_batch;
@@ -37,10 +34,6 @@ private:
         stage_consumer* self = nullptr;
         receive_call* upper = nullptr;
         bool is_cancelled = false;  // by the caller: nothing more is read for it
-    };
-    struct another_turn : mail {
-        stage_consumer* self = nullptr;
-        bool is_posted = false;
     };
     // What goes no further.
     struct own_settle : settle_call {
@@ -65,6 +58,7 @@ private:
     status read();
     // True: the caller has its answer.
     bool took(status answer);
+    void read_again();
     // What the caller is answered, or the next read.
     [[nodiscard]] status after(status answer);
     [[nodiscard]] bool waits_for_settles() const noexcept;
@@ -77,13 +71,12 @@ private:
     passed_settle& take_settle();
     void give_back(passed_settle& s, settle_call& upper);
 
-    consumer& inner_;
     const std::unique_ptr<message_stage> stage_;
     const std::unique_ptr<read_ahead> ahead_;
     mailbox& box_;
     stage_log log_;
     inner_receive below_;
-    another_turn again_;
+    posted_callback again_{box_, [this] { read_again(); }};
     bool waits_ = false;                                // to read on, for the answer to a settlement
     std::vector<std::unique_ptr<held_batch>> batches_;  // used again and again
     std::vector<std::unique_ptr<passed_settle>> settles_;

@@ -5,7 +5,7 @@
 namespace mqb::core {
 
 stage_publisher::stage_publisher(publisher& inner, std::unique_ptr<message_stage> stage, stage_log log)
-    : inner_(inner), stage_(std::move(stage)), log_(std::move(log)) {}
+    : passing_publisher(inner), stage_(std::move(stage)), log_(std::move(log)) {}
 
 status stage_publisher::send(send_call& c) {
     if (c.messages.empty()) return inner_.send(c);  // nothing but a flush

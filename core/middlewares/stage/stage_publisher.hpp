@@ -4,7 +4,7 @@
 #include "core/call_pool.hpp"
 #include "core/middlewares/stage/message_stage.hpp"
 #include "core/middlewares/stage/stage_log.hpp"
-#include "core/publisher.hpp"
+#include "core/passing.hpp"
 
 #include <memory>
 #include <vector>
@@ -12,16 +12,12 @@
 namespace mqb::core {
 
 // Over a publisher; used by one route. A send of which every message goes on as it came is given on as it is.
-class stage_publisher : public publisher {
+class stage_publisher : public passing_publisher {
 public:
     stage_publisher(publisher& inner, std::unique_ptr<message_stage> stage, stage_log log);
 
-    status connect(call&) override { return status::ok; }
     status send(send_call& c) override;
-    status control(control_call& c) override { return inner_.control(c); }
     void cancel(call& c) override;
-    status close(call&) override { return status::ok; }
-    void listen(event_sink*) override {}
 
 private:
     struct part_send : send_call {
@@ -37,7 +33,6 @@ private:
     // Brings outcomes and texts to where the caller looks for them.
     static void collect(part_send& s);
 
-    publisher& inner_;
     const std::unique_ptr<message_stage> stage_;
     stage_log log_;
     call_pool<part_send> sends_;
