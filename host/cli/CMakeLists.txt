@@ -3,8 +3,8 @@ function(mqb_embed_folder name folder)
     file(GLOB_RECURSE files CONFIGURE_DEPENDS "${folder}/*")
     add_custom_command(OUTPUT ${name}.cpp
         COMMAND "${CMAKE_COMMAND}" "-DNAME=${name}" "-DFOLDER=${folder}" "-DOUTPUT=${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp"
-            -P "${CMAKE_CURRENT_SOURCE_DIR}/templates/embed.cmake"
-        DEPENDS templates/embed.cmake ${files}
+            -P "${CMAKE_CURRENT_SOURCE_DIR}/../tools/common/embed.cmake"
+        DEPENDS ../tools/common/embed.cmake ${files}
         VERBATIM)
 endfunction()
 mqb_embed_folder(starter_files "${PROJECT_SOURCE_DIR}/sdk/template")
@@ -12,180 +12,180 @@ mqb_embed_folder(python_starter_files "${PROJECT_SOURCE_DIR}/sdk/template-python
 mqb_embed_folder(function_manual "${PROJECT_SOURCE_DIR}/docs/functions")
 
 add_library(mqb_host STATIC
-    admin/address.cpp
-    admin/client.cpp
-    admin/details.cpp
-    admin/host_requests.cpp
-    admin/letter_queries.cpp
-    admin/letter_search.cpp
-    admin/message_preview.cpp
-    admin/route_history.cpp
-    admin/route_links.cpp
-    admin/server.cpp
-    admin/stage_notes.cpp
-    admin/step_metrics.cpp
-    admin/tap_condition.cpp
-    admin/tap_request.cpp
-    checkpoints/borrowed_files.cpp
-    checkpoints/endpoint_checkpoints.cpp
-    checkpoints/idle_route.cpp
-    checkpoints/route_access.cpp
+    ../server/admin/address.cpp
+    ../server/admin/client.cpp
+    ../server/admin/details.cpp
+    ../server/admin/host_requests.cpp
+    ../server/admin/letter_queries.cpp
+    ../server/admin/letter_search.cpp
+    ../server/admin/message_preview.cpp
+    ../server/admin/route_history.cpp
+    ../server/admin/route_links.cpp
+    ../server/admin/server.cpp
+    ../server/admin/stage_notes.cpp
+    ../server/admin/step_metrics.cpp
+    ../server/admin/tap_condition.cpp
+    ../server/admin/tap_request.cpp
+    ../tools/state/borrowed_files.cpp
+    ../tools/state/endpoint_checkpoints.cpp
+    ../tools/state/idle_route.cpp
+    ../tools/state/route_access.cpp
     command_line.cpp
-    command_line_state.cpp
-    command_words.cpp
-    commands/check.cpp
-    commands/check_connect.cpp
-    commands/check_coordinator.cpp
-    commands/check_report.cpp
-    commands/checkpoint.cpp
-    commands/completion.cpp
-    commands/copy.cpp
-    commands/copy_files.cpp
-    commands/copy_meter.cpp
-    commands/copy_plan.cpp
-    commands/copy_schema.cpp
-    commands/copy_progress.cpp
-    commands/describe.cpp
-    commands/dlq.cpp
-    commands/dlq_edit.cpp
-    commands/dlq_replay.cpp
-    commands/dlq_selection.cpp
-    commands/dlq_text.cpp
-    commands/eval.cpp
-    commands/loaded_routes.cpp
-    commands/mistyped.cpp
-    commands/new_plugin.cpp
-    commands/new_route.cpp
-    commands/omitted_commands.cpp
-    commands/outline.cpp
-    commands/pause.cpp
-    commands/plugins.cpp
-    commands/reload.cpp
-    commands/run.cpp
-    commands/run_plan.cpp
-    commands/run_tests.cpp
-    commands/schema.cpp
-    commands/state_option.cpp
-    commands/state_place.cpp
-    commands/status.cpp
-    commands/snapshot.cpp
-    commands/tap.cpp
-    commands/top.cpp
-    completion/bash.cpp
-    completion/command_tree.cpp
-    completion/fish.cpp
-    completion/man_page.cpp
-    completion/markdown.cpp
-    completion/zsh.cpp
-    credential_mask.cpp
-    env_files.cpp
-    fleet/balancer.cpp
-    fleet/commands.cpp
-    fleet/member.cpp
-    fleet/registry.cpp
-    fleet/shares.cpp
-    isolation/child_main.cpp
-    isolation/child_process.cpp
-    isolation/crash_history.cpp
-    isolation/isolated_run.cpp
-    isolation/quarantine.cpp
-    isolation/wire.cpp
-    logs/journal.cpp
-    logs/line_logger.cpp
-    logs/patient_write.cpp
-    outline/drawing.cpp
-    outline/explanation.cpp
-    outline/station.cpp
-    outline/svg.cpp
-    peek/command.cpp
-    peek/printer.cpp
-    peek/rules.cpp
-    peek/unsettled_input.cpp
-    reference/component_list.cpp
-    reference/component_page.cpp
-    reference/examples.cpp
-    reference/function_page.cpp
-    reference/option_rows.cpp
-    routes/descriptor_limit.cpp
-    routes/file_record.cpp
-    routes/file_uploader.cpp
-    routes/host_state.cpp
-    routes/letter_retention.cpp
-    routes/letter_space.cpp
-    routes/local_files.cpp
-    routes/memory_budget.cpp
-    routes/position_guard.cpp
-    routes/position_record.cpp
-    routes/reloader.cpp
-    routes/replay.cpp
-    routes/report.cpp
-    routes/route_changes.cpp
-    routes/route_exchange.cpp
-    routes/route_files.cpp
-    routes/route_recovery.cpp
-    routes/separate_files.cpp
-    routes/shared_files.cpp
-    routes/state_record.cpp
-    routes/state_watch.cpp
-    routes/supervisor.cpp
-    routes/supervisor_requests.cpp
-    routes/table_status.cpp
-    routes/tap_point.cpp
-    services/admin_listener.cpp
-    services/lease.cpp
-    services/load_services.cpp
-    services/plugin_state_server.cpp
-    services/state_flags.cpp
-    services/status_line.cpp
-    services/systemd.cpp
-    state/backup.cpp
-    state/backup_file.cpp
-    state/command.cpp
-    state/entry_table.cpp
-    state/list.cpp
-    state/move.cpp
-    state/parked_files.cpp
-    state/rename_check.cpp
-    state/workspace.cpp
-    terminal.cpp
-    testing/clock_inputs.cpp
-    testing/differences.cpp
-    testing/mocks.cpp
-    testing/test_case.cpp
-    testing/trial.cpp
-    testing/written_message.cpp
-    tool_words.cpp
-    try/case_printer.cpp
-    try/case_saver.cpp
-    try/command.cpp
-    try/field_notes.cpp
-    try/message_changes.cpp
-    try/message_forms.cpp
-    try/report_printer.cpp
-    try/sample_case.cpp
-    try/sample_file.cpp
-    try/sample_parser.cpp
-    try/step_recorder.cpp
-    try/template_notes.cpp
-    trace/message_tracker.cpp
-    trace/route_map.cpp
-    trace/route_tracing.cpp
-    trace/source_positions.cpp
-    trace/span_attributes.cpp
-    trace/trace_command.cpp
-    trace/trace_report.cpp
-    trace/trail.cpp
-    trace/trail_index.cpp
-    uri/uri_branches.cpp
-    uri/uri_reader.cpp
-    verify/commands.cpp
-    verify/listing.cpp
-    verify/mirror_host.cpp
-    verify/mirror_plan.cpp
-    verify/repeatable_steps.cpp
-    verify/route_waits.cpp
-    verify/side_instance.cpp
-    verify/verification.cpp
+    operator_options.cpp
+    shared_options.cpp
+    check.cpp
+    check_connect.cpp
+    check_coordinator.cpp
+    ../tools/common/check_report.cpp
+    ../tools/state/checkpoint.cpp
+    ../tools/completion/completion.cpp
+    ../tools/copy/copy.cpp
+    ../tools/copy/copy_files.cpp
+    ../tools/copy/copy_meter.cpp
+    ../tools/copy/copy_plan.cpp
+    ../tools/copy/copy_schema.cpp
+    ../tools/copy/copy_progress.cpp
+    ../tools/describe/describe.cpp
+    ../tools/dlq/dlq.cpp
+    ../tools/dlq/dlq_edit.cpp
+    ../tools/dlq/dlq_replay.cpp
+    ../tools/dlq/dlq_selection.cpp
+    ../tools/dlq/dlq_text.cpp
+    ../tools/eval/eval.cpp
+    ../server/plans/loaded_routes.cpp
+    mistyped.cpp
+    ../tools/new-plugin/new_plugin.cpp
+    ../tools/authoring/new_route.cpp
+    ../server/tracing/omitted_tracing.cpp
+    ../tools/explain/outline.cpp
+    ../tools/control/pause.cpp
+    ../tools/describe/plugins.cpp
+    ../tools/control/reload.cpp
+    run.cpp
+    ../server/supervisor/run_plan.cpp
+    ../tools/test/run_tests.cpp
+    ../tools/authoring/schema.cpp
+    ../server/plans/state_option.cpp
+    ../tools/common/state_place.cpp
+    ../tools/control/status.cpp
+    ../tools/control/snapshot.cpp
+    ../tools/watch/tap.cpp
+    ../tools/watch/top.cpp
+    ../tools/completion/bash.cpp
+    ../tools/common/command_tree.cpp
+    ../tools/completion/fish.cpp
+    ../tools/completion/man_page.cpp
+    ../tools/completion/markdown.cpp
+    ../tools/completion/zsh.cpp
+    ../server/admin/credential_mask.cpp
+    ../server/plans/env_files.cpp
+    ../server/fleet/balancer.cpp
+    ../tools/control/deployment.cpp
+    ../server/fleet/member.cpp
+    ../server/fleet/registry.cpp
+    ../server/fleet/shares.cpp
+    ../server/isolation/child_main.cpp
+    ../server/isolation/child_process.cpp
+    ../server/isolation/crash_history.cpp
+    ../server/isolation/isolated_run.cpp
+    ../server/isolation/quarantine.cpp
+    ../server/isolation/wire.cpp
+    ../server/logs/journal.cpp
+    ../server/logs/line_logger.cpp
+    ../server/logs/patient_write.cpp
+    ../tools/explain/drawing.cpp
+    ../tools/explain/explanation.cpp
+    ../server/routes/station.cpp
+    ../tools/explain/svg.cpp
+    ../tools/peek/command.cpp
+    ../tools/peek/printer.cpp
+    ../tools/peek/rules.cpp
+    ../tools/peek/unsettled_input.cpp
+    ../tools/describe/component_list.cpp
+    ../tools/describe/component_page.cpp
+    ../tools/describe/examples.cpp
+    ../tools/describe/function_page.cpp
+    ../tools/describe/option_rows.cpp
+    ../server/supervisor/descriptor_limit.cpp
+    ../server/plans/file_record.cpp
+    ../server/routes/file_uploader.cpp
+    ../server/state/host_state.cpp
+    ../server/admin/letter_retention.cpp
+    ../server/state/letter_space.cpp
+    ../server/plans/local_files.cpp
+    ../server/plans/memory_budget.cpp
+    ../server/state/position_guard.cpp
+    ../server/state/position_record.cpp
+    ../server/reloads/reloader.cpp
+    ../server/routes/replay.cpp
+    ../server/routes/report.cpp
+    ../server/routes/route_changes.cpp
+    ../server/reloads/route_exchange.cpp
+    ../server/plans/route_files.cpp
+    ../server/reloads/route_recovery.cpp
+    ../server/plans/separate_files.cpp
+    ../server/routes/shared_files.cpp
+    ../server/state/state_record.cpp
+    ../server/state/state_watch.cpp
+    ../server/supervisor/supervisor.cpp
+    ../server/supervisor/supervisor_requests.cpp
+    ../server/routes/table_status.cpp
+    ../server/routes/tap_point.cpp
+    ../server/admin/admin_listener.cpp
+    ../server/services/lease.cpp
+    ../server/services/load_services.cpp
+    ../server/services/plugin_state_server.cpp
+    ../server/services/state_flags.cpp
+    ../server/admin/status_line.cpp
+    ../server/services/systemd.cpp
+    ../tools/state/backup.cpp
+    ../tools/state/backup_file.cpp
+    ../tools/state/command.cpp
+    ../tools/state/entry_table.cpp
+    ../tools/state/list.cpp
+    ../tools/state/move.cpp
+    ../tools/state/parked_files.cpp
+    ../tools/state/rename_check.cpp
+    ../tools/state/workspace.cpp
+    ../tools/common/terminal.cpp
+    ../tools/test/clock_inputs.cpp
+    ../tools/test/differences.cpp
+    ../tools/test/mocks.cpp
+    ../tools/test/test_case.cpp
+    ../tools/test/trial.cpp
+    ../tools/test/written_message.cpp
+    tool_options.cpp
+    ../tools/try/case_printer.cpp
+    ../tools/try/case_saver.cpp
+    ../tools/try/command.cpp
+    ../tools/try/field_notes.cpp
+    ../tools/try/message_changes.cpp
+    ../tools/try/message_forms.cpp
+    ../tools/try/report_printer.cpp
+    ../tools/try/sample_case.cpp
+    ../tools/try/sample_file.cpp
+    ../tools/try/sample_parser.cpp
+    ../tools/try/step_recorder.cpp
+    ../tools/try/template_notes.cpp
+    ../server/tracing/message_tracker.cpp
+    ../server/tracing/route_map.cpp
+    ../server/tracing/route_tracing.cpp
+    ../server/tracing/source_positions.cpp
+    ../server/tracing/span_attributes.cpp
+    ../tools/watch/trace_command.cpp
+    ../server/tracing/trace_report.cpp
+    ../server/tracing/trail.cpp
+    ../server/tracing/trail_index.cpp
+    ../tools/copy/uri_branches.cpp
+    ../tools/copy/uri_reader.cpp
+    ../tools/verify/commands.cpp
+    ../tools/verify/listing.cpp
+    ../tools/verify/mirror_host.cpp
+    ../tools/verify/mirror_plan.cpp
+    ../tools/verify/repeatable_steps.cpp
+    ../tools/verify/route_waits.cpp
+    ../tools/verify/side_instance.cpp
+    ../tools/verify/verification.cpp
     "${CMAKE_CURRENT_BINARY_DIR}/function_manual.cpp"
     "${CMAKE_CURRENT_BINARY_DIR}/python_starter_files.cpp"
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
@@ -193,7 +193,7 @@ target_compile_features(mqb_host PUBLIC cxx_std_20)
 target_compile_definitions(mqb_host PRIVATE MQB_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mqb_host PUBLIC mqb_running mqb_config mqb_loading mqb_state mqb_core PRIVATE CLI11::CLI11 fmt::fmt simdjson::simdjson Boost::json)
 if(NOT MQB_QUICK_START)
-    add_subdirectory(upgrade)
+    add_subdirectory(../tools/upgrade upgrade)
     target_link_libraries(mqb_host PRIVATE mqb_upgrade)
 endif()
 
@@ -224,10 +224,10 @@ if(NOT CMAKE_CROSSCOMPILING AND NOT MQB_QUICK_START)
     install(FILES "${manual}/completion/mqbridge.fish" DESTINATION "${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d" OPTIONAL)
 endif()
 
-mqb_add_test(host_copy_test LABEL unit LIBS mqb_host SOURCES commands/copy_progress_test.cpp uri/uri_reader_test.cpp ../config/uri_text_test.cpp)
-mqb_add_test(host_admin_test LABEL unit LIBS mqb_host SOURCES admin/server_test.cpp ../state/state_test.cpp)
-mqb_add_test(host_dlq_test LABEL unit LIBS mqb_host SOURCES commands/dlq_test.cpp ../state/state_test.cpp)
-mqb_add_test(host_fleet_test LABEL unit LIBS mqb_host SOURCES fleet/shares_test.cpp)
-mqb_add_test(host_logs_test LABEL unit LIBS mqb_host SOURCES logs/line_logger_test.cpp ../runtime/scrubber_test.cpp)
-mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES routes/replay_test.cpp routes/report_test.cpp routes/supervisor_test.cpp ../runtime/thread_pool_test.cpp
+mqb_add_test(host_copy_test LABEL unit LIBS mqb_host SOURCES ../tools/copy/copy_progress_test.cpp ../tools/copy/uri_reader_test.cpp ../config/uri_text_test.cpp)
+mqb_add_test(host_admin_test LABEL unit LIBS mqb_host SOURCES ../server/admin/server_test.cpp ../state/state_test.cpp)
+mqb_add_test(host_dlq_test LABEL unit LIBS mqb_host SOURCES ../tools/dlq/dlq_test.cpp ../state/state_test.cpp)
+mqb_add_test(host_fleet_test LABEL unit LIBS mqb_host SOURCES ../server/fleet/shares_test.cpp)
+mqb_add_test(host_logs_test LABEL unit LIBS mqb_host SOURCES ../server/logs/line_logger_test.cpp ../runtime/scrubber_test.cpp)
+mqb_add_test(host_routes_test LABEL unit LIBS mqb_host SOURCES ../server/routes/replay_test.cpp ../server/routes/report_test.cpp ../server/supervisor/supervisor_test.cpp ../runtime/thread_pool_test.cpp
     ../runtime/process_limits_test.cpp)

@@ -1,8 +1,8 @@
 // mqbridge: the program.
 #include "host/cli/command_line.hpp"
-#include "host/cli/logs/journal.hpp"
-#include "host/cli/terminal.hpp"
 #include "host/loading/exit_guard.hpp"
+#include "host/server/logs/journal.hpp"
+#include "host/tools/common/terminal.hpp"
 
 #include <cstdio>
 #include <cstdlib>

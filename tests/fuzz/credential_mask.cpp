@@ -1,5 +1,5 @@
 // Masks any bytes as a metadata block. The result has the same keys in the same order, and masking it again changes nothing.
-#include "host/cli/credential_mask.hpp"
+#include "host/server/admin/credential_mask.hpp"
 #include "host/state/metadata_entry.hpp"
 
 #include <cstdint>

@@ -1,9 +1,9 @@
 // Edits any document that the loader accepts. The editor may refuse it; otherwise each entry can be moved, and the result printed.
-#include "host/cli/upgrade/aliases.hpp"
-#include "host/cli/upgrade/document_printer.hpp"
-#include "host/cli/upgrade/document_reader.hpp"
 #include "host/config/document.hpp"
 #include "host/config/text_decoding.hpp"
+#include "host/tools/upgrade/aliases.hpp"
+#include "host/tools/upgrade/document_printer.hpp"
+#include "host/tools/upgrade/document_reader.hpp"
 #include "tests/fuzz/check.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // The input is a line from the child of an isolated route, whose memory may be corrupt. It is refused, or it survives a round trip.
-#include "host/cli/isolation/wire.hpp"
+#include "host/server/isolation/wire.hpp"
 #include "tests/fuzz/check.hpp"
 
 #include <cstdint>

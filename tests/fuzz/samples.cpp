@@ -1,5 +1,5 @@
 // Reads any bytes as a sample of `mqbridge try`. They are refused, or give valid messages within the limit.
-#include "host/cli/try/sample_parser.hpp"
+#include "host/tools/try/sample_parser.hpp"
 
 #include <cstdint>
 #include <cstdlib>

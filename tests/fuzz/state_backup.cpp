@@ -1,5 +1,5 @@
 // Reads the records of a backup, whatever its checksum.
-#include "host/cli/state/backup_file.hpp"
+#include "host/tools/state/backup_file.hpp"
 
 #include <sstream>
 #include <stdexcept>

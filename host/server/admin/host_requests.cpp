@@ -1,0 +1,295 @@
+#include "host/server/admin/host_requests.hpp"
+
+#include "core/middlewares/telemetry/metric_registry.hpp"
+#include "host/config/scalar.hpp"
+#include "host/server/admin/details.hpp"
+#include "host/server/admin/route_links.hpp"
+#include "host/server/admin/step_metrics.hpp"
+#include "host/server/plans/local_files.hpp"
+#include "host/server/routes/table_status.hpp"
+#include "host/state/dead_letter_source.hpp"
+#include "host/state/utf8.hpp"
+
+#include <fmt/format.h>
+#include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace mqb::host::admin {
+
+namespace {
+
+namespace json = boost::json;
+using config::json_string;
+
+constexpr std::array<std::string_view, 3> mode_names{"checked", "forced", "unchanged"};  // by replay_mode
+
+std::string text_at(const json::object& in, const char* key) {
+    const json::value* found = in.if_contains(key);
+    return found && found->is_string() ? std::string{found->get_string().data(), found->get_string().size()} : std::string{};
+}
+
+template <class Number>
+Number number_at(const json::object& in, const char* key) {
+    const json::value* found = in.if_contains(key);
+    return found && found->is_int64() ? static_cast<Number>(std::max<std::int64_t>(found->get_int64(), 0)) : 0;
+}
+
+template <class Container>
+Container strings_at(const json::object& in, const char* key) {
+    Container out;
+    if (const json::value* found = in.if_contains(key); found && found->is_array())
+        for (const json::value& item : found->get_array())
+            if (item.is_string()) out.insert(out.end(), std::string{item.get_string().c_str()});
+    return out;
+}
+
+tap_request tap_request_of(const json::object& request) {
+    return {.at = text_at(request, "at"),
+            .show = text_at(request, "show"),
+            .when = text_at(request, "when"),
+            .count = number_at<std::size_t>(request, "count"),
+            .max_bytes = number_at<std::size_t>(request, "max_bytes"),
+            .session = number_at<std::uint64_t>(request, "session")};
+}
+
+std::string outcome_json(const reload_outcome& outcome) {
+    const auto array_of = [](const std::vector<std::string>& texts) {
+        json::array out;
+        for (const std::string& text : texts) out.emplace_back(state::storable_text(text, 1 << 16));
+        return out;
+    };
+    json::object fields{{"result", reload_result_names.at(static_cast<std::size_t>(outcome.result))},
+                        {"added", array_of(outcome.added)},
+                        {"changed", array_of(outcome.changed)},
+                        {"removed", array_of(outcome.removed)},
+                        {"unchanged", outcome.unchanged},
+                        {"errors", array_of(outcome.errors)},
+                        {"warnings", array_of(outcome.warnings)},
+                        {"failed", array_of(outcome.failed)}};
+    if (!outcome.refused_files.empty()) fields["refused_files"] = array_of(outcome.refused_files);
+    return json::serialize(fields);
+}
+
+// Adds a member to the JSON object `status`.
+std::string with_refused_files(std::string status, const std::vector<refused_file>& files, const scrubber& clean) {
+    if (files.empty()) return status;
+    json::object by_name;
+    for (const refused_file& file : files) {
+        json::array& lines = by_name[state::storable_text(file.name, 1 << 16)].emplace_array();
+        for (const std::string& line : file.lines()) lines.emplace_back(state::storable_text(clean.clean(line), 1 << 16));
+    }
+    status.insert(status.size() - 1, ",\"refused_files\":" + json::serialize(by_name));
+    return status;
+}
+
+std::string open_files_json(const supervisor& routes) {
+    const std::vector<const deployed_route*> deployed = routes.deployed();
+    const std::vector<route_report> reports = routes.reports();  // in the same order
+    json::array files;
+    for (std::size_t i = 0; i < reports.size(); ++i) {
+        if (!reports[i].snapshot.has_connected || reports[i].is_standby || reports[i].has_ended) continue;
+        for (const std::string& file : local_files_of(deployed[i]->plan.definition, *deployed[i]->types)) files.emplace_back(file);
+    }
+    return json::serialize(json::object{{"files", std::move(files)}});
+}
+
+void delete_letters(letter_queries& letters, const json::object& request, const requests::answer& give) {
+    const json::value* const selection = request.if_contains("filter");
+    auto filter = state::filter_of(selection ? json::serialize(*selection) : "{}");
+    if (!filter) return give("{\"error\":" + json_string("filter: " + filter.error().text) + '}');
+    filter->route = text_at(request, "route");
+    if (filter->route.empty()) return give(R"({"error":"name the route whose dead letters are to be deleted"})");
+    letters.remove(*filter, give);
+}
+
+// False if the request is not one for the dead-letter store.
+bool handle_letter_request(letter_queries& letters, const json::object& request, const requests::answer& give) {
+    const std::string action = text_at(request, "do");
+    const std::string route = text_at(request, "route");
+    const auto id = number_at<std::int64_t>(request, "id");
+    if (action == "letters")
+        letters.list({route, text_at(request, "search"), text_at(request, "group"), number_at<std::int64_t>(request, "after")}, give);
+    else if (action == "groups")
+        letters.group(route, give);
+    else if (action == "letter")
+        letters.show(id, give);
+    else if (action == "edit")
+        letters.edit(id, text_at(request, "payload"), give);
+    else if (action == "restore")
+        letters.restore(id, give);
+    else if (action == "trace")
+        letters.trace(text_at(request, "value"), route, give);
+    else if (action == "delete")
+        delete_letters(letters, request, give);
+    else
+        return false;
+    return true;
+}
+
+// Keeps only the member `tables`, and only its strings.
+json::object table_list(const json::object& message) {
+    json::array tables;
+    for (const std::string& table : strings_at<std::vector<std::string>>(message, "tables")) tables.emplace_back(table);
+    return {{"tables", std::move(tables)}};
+}
+
+std::string snapshot_response(const std::string& route, const core::control_outcome& outcome, const scrubber& clean) {
+    if (outcome.answer == core::status::ok) {
+        boost::system::error_code malformed;
+        const json::value response = json::parse(outcome.text, malformed);
+        return json::serialize(table_list(response.is_object() ? response.get_object() : json::object{}));
+    }
+    const std::string input = "the input of route \"" + route + '"';
+    std::string reason = outcome.text;
+    if (outcome.answer == core::status::unsupported) reason = input + " takes no snapshots on request";
+    if (reason.empty()) reason = input + " is not connected or is busy; try again";
+    return "{\"error\":" + json_string(clean.clean(reason)) + '}';
+}
+
+}  // namespace
+
+std::string status_request() { return R"({"do":"status"})"; }
+
+std::string route_request(std::string_view what, std::string_view route) {
+    return "{\"do\":" + json_string(what) + ",\"route\":" + json_string(route) + '}';
+}
+
+std::string replay_request(std::string_view route, const replay_options& options) {
+    const std::string& origin = options.which.route;
+    // An older host must refuse a rate or another route's dead letters, and would ignore unknown members of `replay`.
+    const bool is_plain = options.rate == 0 && (origin.empty() || origin == route);
+    return fmt::format(R"({{"do":"{}","route":{},"filter":{},"mode":{},"rate":{}}})", is_plain ? "replay" : "replay_with",
+                       json_string(route), state::to_config(options.which),
+                       json_string(mode_names.at(static_cast<std::size_t>(options.mode))), options.rate);
+}
+
+std::string host_requests::status() const {
+    std::vector<route_report> routes = all_.all_reports();
+    for (route_report& route : routes) route.warnings = log_.recent_warnings(route.name);
+    return with_refused_files(status_json(host_, routes, clean_), reloads_.refused_files(), clean_);
+}
+
+void host_requests::start_recording() {
+    history_.start();
+    core::metric_registry::of_process().start_keeping();
+}
+
+void host_requests::send_details(const answer& give, bool has_step_metrics) {
+    letters_.read_usage([this, give, has_step_metrics](const letter_queries::usage* stored) {
+        all_.ask_lags([this, give, has_step_metrics, usage = stored ? std::optional{*stored} : std::nullopt] {
+            const std::string text = status();
+            json::value all = json::parse(state::storable_text(text, text.size() * 3));  // a plugin's error may not be UTF-8
+            add_details(all.as_object(), all_, reloads_, retention_, usage ? &*usage : nullptr);
+            all.at("host").at("details").as_object()["start_seconds"] =
+                std::chrono::duration<double>(host_.since.time_since_epoch()).count();
+            history_.note_fresh_lags();
+            history_.add_rates(all.as_object());
+            if (has_step_metrics) all.as_object()["step_metrics"] = step_metrics_json(all_, clean_);
+            give(json::serialize(all));
+        });
+    });
+}
+
+// Asks neither the sources nor the disk.
+std::string host_requests::health() const {
+    const std::vector<const deployed_route*> deployed = all_.deployed();
+    const std::vector<route_report> reports = all_.reports();  // in the same order
+    json::object states;
+    json::array listeners, bound, uncoordinated, stuck;
+    for (std::size_t i = 0; i < reports.size(); ++i) {
+        const route_report& route = reports[i];
+        states[route.name] = std::string{route.state_text()};
+        if (route.snapshot.abandoned) stuck.emplace_back(route.name);
+        if (route.is_uncoordinated) uncoordinated.emplace_back(route.name);
+        if (!deployed[i]->plan.listeners.empty()) listeners.emplace_back(route.name);
+        const bool holds_ports = route.snapshot.has_connected && !route.is_standby && !route.has_ended;
+        for (const auto& [path, address] : deployed[i]->plan.listeners)
+            if (holds_ports && !address.ends_with(":0")) bound.emplace_back(address);
+    }
+    return json::serialize(json::object{{"stopping", all_.is_stopping()},
+                                        {"routes", std::move(states)},
+                                        {"listeners", std::move(listeners)},
+                                        {"bound", std::move(bound)},
+                                        {"uncoordinated", std::move(uncoordinated)},
+                                        {"stuck", std::move(stuck)}});
+}
+
+std::function<void()> host_requests::handle(std::string_view request, answer give) {
+    const auto refuse = [&](const std::string& text) { give("{\"error\":" + json_string(clean_.clean(text)) + '}'); };
+    boost::system::error_code failed;
+    const json::value read = json::parse({request.data(), request.size()}, failed);
+    if (failed || !read.is_object()) return refuse("a request must be a JSON object"), nullptr;
+    const json::object& asked = read.get_object();
+    const std::string what = text_at(asked, "do");
+    const std::string route = text_at(asked, "route");
+    if (what == "status") return all_.ask_lags([this, give] { give(status()); }), nullptr;
+    if (what == "details") return send_details(give, asked.contains("with_step_metrics")), nullptr;
+    if (what == "history") {
+        give(json::serialize(history_.samples_json(route)));
+        return nullptr;
+    }
+    if (what == "health") return give(health()), nullptr;
+    if (what == "open_files") {
+        give(open_files_json(all_));
+        return nullptr;
+    }
+    if (what == "topology") {
+        give(json::serialize(
+            json::object{{"routes", topology_of(all_, clean_, asked.contains("with_details"))}, {"feeds", route_links(all_)}}));
+        return nullptr;
+    }
+    if (handle_letter_request(letters_, asked, give)) return nullptr;
+    if (what == "tap") {
+        const auto probes = all_.probes_of(route);
+        if (!probes) return refuse(probes.error().text), nullptr;
+        if (const auto served = taps_.serve(*probes, tap_request_of(asked), give); !served) refuse(served.error().text);
+        return nullptr;
+    }
+    if (what == "reload") {
+        if (all_.is_stopping()) return refuse("the host is stopping"), nullptr;
+        reloads_.reload({strings_at<std::set<std::string>>(asked, "restart"), strings_at<std::vector<std::string>>(asked, "files"),
+                         [give](const reload_outcome& outcome) { give(outcome_json(outcome)); }});
+        return nullptr;
+    }
+    if (what == "snapshot") {
+        all_.control_input(route, what, json::serialize(table_list(asked)),
+                           [this, route, give](const core::control_outcome& outcome) { give(snapshot_response(route, outcome, clean_)); });
+        return nullptr;
+    }
+    if (what == "repair") {
+        request_repair(all_, read, clean_, give);
+        return nullptr;
+    }
+    if (what == "replay" || what == "replay_with") return replay(route, asked, give);
+    if (what != "pause" && what != "resume") return refuse("the host does not support the request \"" + what + '"'), nullptr;
+    const auto respond = [this, give](const core::result<void>& done) {
+        give(done ? "{}" : "{\"error\":" + json_string(clean_.clean(done.error().text)) + '}');
+    };
+    if (member_ != nullptr)
+        member_->request_pause(route, what == "pause", respond);
+    else
+        respond(what == "pause" ? all_.pause(route) : all_.resume(route));
+    return nullptr;
+}
+
+std::function<void()> host_requests::replay(const std::string& route, const json::object& request, const answer& give) {
+    const auto refuse = [&](const std::string& text) { give("{\"error\":" + json_string(clean_.clean(text)) + '}'); };
+    const json::value* const filter = request.if_contains("filter");
+    auto which = state::filter_of(filter ? json::serialize(*filter) : "{}");
+    if (!which) return refuse("filter: " + which.error().text), nullptr;
+    if (text_at(request, "do") == "replay") which->route = route;
+    const auto rate = static_cast<std::uint32_t>(std::min<std::uint64_t>(number_at<std::uint64_t>(request, "rate"), UINT32_MAX));
+    const std::string mode = text_at(request, "mode");
+    const auto* const named = mode.empty() ? mode_names.begin() : std::ranges::find(mode_names, mode);
+    if (named == mode_names.end()) return refuse("mode: must be checked, forced or unchanged"), nullptr;
+    const auto begun = all_.replay(route, {std::move(*which), static_cast<replay_mode>(named - mode_names.begin()), rate},
+                                   [this, give](const route_report& r) { give(summary_of(r, clean_)); });
+    if (!begun) return refuse(begun.error().text), nullptr;
+    return [this, route] { all_.stop_replay(route); };
+}
+
+}  // namespace mqb::host::admin

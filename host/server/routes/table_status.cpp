@@ -1,0 +1,89 @@
+#include "host/server/routes/table_status.hpp"
+
+#include "core/route/table_report.hpp"
+#include "host/server/supervisor/supervisor.hpp"
+#include "host/state/utf8.hpp"
+#include "host/tools/dlq/dlq_text.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <boost/json/serialize.hpp>
+
+#include <algorithm>
+
+namespace mqb::host {
+
+namespace table_report = core::table_report;
+
+namespace {
+
+void scrub_reason(boost::json::value& subject, const scrubber& clean) {
+    if (subject.is_object()) subject.get_object()["reason"] = clean.clean(table_report::text(subject, "reason"));
+}
+
+std::string table_line(const std::string& route, const boost::json::value& table, const std::string& state) {
+    std::string line = fmt::format("{}: the table {} is {}", route, table_report::name(table), state);
+    if (const std::string progress = table_progress(table); !progress.empty()) line += " (" + progress + ')';
+    if (const std::string reason = table_report::text(table, "reason"); !reason.empty()) line += ": " + reason;
+    return harmless(line) + '\n';
+}
+
+}  // namespace
+
+std::string tables_json(const std::string& report, const scrubber& clean) {
+    const boost::json::value parsed = table_report::parse(report);
+    boost::json::array tables;
+    for (const boost::json::value& table : table_report::items(parsed, "tables")) {
+        boost::json::object shown;
+        for (const char* const key : {"schema", "table", "state", "reason", "target", "pass", "rows_read", "rows_expected", "result"})
+            if (const boost::json::value& value = table_report::member(table, key); !value.is_null()) shown[key] = value;
+        if (boost::json::value* const result = shown.if_contains("result")) scrub_reason(*result, clean);
+        scrub_reason(tables.emplace_back(std::move(shown)), clean);
+    }
+    if (tables.empty()) return {};
+    const std::string text = boost::json::serialize(tables);
+    return state::storable_text(text, text.size() * 3);
+}
+
+std::string table_progress(const boost::json::value& table) {
+    const std::uint64_t read = table_report::number(table, "rows_read");
+    const std::uint64_t expected = table_report::number(table, "rows_expected");
+    if (read == 0) return {};
+    return expected < read ? fmt::format("{} rows", read) : fmt::format("{} of about {} rows", read, expected);
+}
+
+std::string table_lines(const std::string& route, const boost::json::value& status) {
+    constexpr std::size_t max_lines_per_state = 20;
+    std::vector<std::string> counts;
+    std::string lines;
+    for (const std::string_view state : table_report::states) {
+        std::string words{state};
+        std::ranges::replace(words, '_', ' ');
+        std::size_t count = 0;
+        for (const boost::json::value& table : table_report::items(status, "tables")) {
+            if (table_report::text(table, "state") != state) continue;
+            ++count;
+            if (state != "in_step" && count <= max_lines_per_state) lines += table_line(route, table, words);
+        }
+        if (count != 0) counts.push_back(fmt::format("{} {}", count, words));
+    }
+    return counts.empty() ? "" : fmt::format("{}: tables: {}\n{}", route, fmt::join(counts, ", "), lines);
+}
+
+void request_repair(supervisor& routes, const boost::json::value& request, const scrubber& clean,
+                    const std::function<void(std::string)>& respond) {
+    const boost::json::object control{{"action", "repair"},
+                                      {"tables", table_report::items(request, "tables")},
+                                      {"allows_mass_delete", table_report::member(request, "allows_mass_delete") == true},
+                                      {"skips_saving", table_report::member(request, "skips_saving") == true}};
+    const auto on_outcome = [clean, respond](const core::control_outcome& outcome) {
+        if (outcome.answer == core::status::ok) return respond(boost::json::serialize(table_report::parse(outcome.text)));
+        const bool is_transient = outcome.answer == core::status::retry || outcome.answer == core::status::disconnected;
+        std::string reason = clean.clean(outcome.text);
+        if (reason.empty()) reason = is_transient ? "the route's input is not connected or is busy" : "the route's input repairs no tables";
+        respond(boost::json::serialize(boost::json::object{{"error", reason}, {"is_transient", is_transient}}));
+    };
+    routes.control_input(table_report::text(request, "route"), "tables", boost::json::serialize(control), on_outcome);
+}
+
+}  // namespace mqb::host

@@ -1,0 +1,39 @@
+// Notices when a change to the route files would abandon a saved position (docs/checkpoints.md).
+#pragma once
+
+#include "core/route.hpp"
+#include "host/server/plans/loaded_routes.hpp"
+#include "host/server/state/position_record.hpp"
+#include "host/server/state/state_watch.hpp"
+#include "host/state/state_directory.hpp"
+#include "host/state/state_server.hpp"
+
+namespace mqb::host {
+
+// Used by one thread at a time. All functions may block on I/O. A record that cannot be read or written stops no route.
+class position_guard {
+public:
+    position_guard(const state::state_directory& directory, core::logger& log);
+
+    // Returns an error for each position that edition 2 would abandon, and a warning for edition 1.
+    [[nodiscard]] std::vector<config::finding> check(const loaded_routes& loaded);
+    // Records the positions of the last check, whose routes now run.
+    void commit();
+    // It takes part in each check and commit.
+    [[nodiscard]] const state_watch& watch() const noexcept { return watch_; }
+
+private:
+    [[nodiscard]] core::result<position_record> read_record();
+    void check_unrecorded(const config::planned_route& route, config::findings& found) const;
+
+    const state::state_directory& directory_;
+    core::logger& log_;
+    state_watch watch_{directory_, log_};
+    position_record recorded_;
+    position_record proposed_;
+    bool is_record_lost_ = false;
+    std::shared_ptr<state::state_server> server_;  // null unless it has answered, so that an unread record is not replaced
+    bool is_missing_on_server_ = false;
+};
+
+}  // namespace mqb::host

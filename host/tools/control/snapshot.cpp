@@ -1,0 +1,26 @@
+// mqbridge snapshot: asks the input of a running route to read existing data again.
+#include "host/cli/commands.hpp"
+#include "host/tools/control/commands.hpp"
+#include "host/tools/dlq/dlq_text.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+
+#include <iostream>
+
+namespace mqb::host {
+
+int request_snapshot(const snapshot_options& options) {
+    boost::json::array tables;
+    for (const std::string& table : options.tables) tables.emplace_back(table);
+    const boost::json::object request{{"do", "snapshot"}, {"route", options.route}, {"tables", tables}};
+    std::string answer;
+    if (const int code = ask_host(options.place, "snapshot", boost::json::serialize(request), answer); code != exit_done) return code;
+    const boost::json::value response = boost::json::parse(answer);
+    for (const boost::json::value& table : response.at("tables").as_array())
+        std::cout << options.route << ": a snapshot of " << harmless(table.as_string().c_str()) << " is scheduled\n";
+    return std::cout.flush() ? exit_done : exit_failed;
+}
+
+}  // namespace mqb::host

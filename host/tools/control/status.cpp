@@ -1,0 +1,230 @@
+#include "host/tools/control/status.hpp"
+
+#include "host/cli/commands.hpp"
+#include "host/config/near_match.hpp"
+#include "host/server/admin/host_requests.hpp"
+#include "host/server/routes/table_status.hpp"
+#include "host/tools/common/state_place.hpp"
+#include "host/tools/control/deployment.hpp"
+#include "host/tools/dlq/dlq_selection.hpp"
+#include "host/tools/dlq/dlq_text.hpp"
+
+#include <fmt/format.h>
+#include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include <array>
+#include <iostream>
+#include <set>
+#include <string_view>
+
+namespace mqb::host {
+
+namespace {
+
+namespace json = boost::json;
+
+std::string text_of(const json::value& v) {
+    if (v.is_string()) return harmless({v.get_string().data(), v.get_string().size()});
+    return v.is_null() ? "-" : json::serialize(v);
+}
+
+std::string text_at(const json::object& in, const char* key) {
+    const json::value* found = in.if_contains(key);
+    return found ? text_of(*found) : "-";
+}
+
+// For how long.
+std::string age_at(const json::object& in, const char* key) {
+    const auto since = read_moment(text_at(in, key), wall_ns());
+    return since ? age(*since, wall_ns()) : "-";
+}
+
+// These, and whatever else is not zero somewhere.
+constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
+constexpr std::array<std::string_view, 14> no_counters{"state",           "since",  "cause",     "next_try",      "lag",
+                                                       "in_flight_bytes", "counts", "warnings",  "warning_times", "limited_by",
+                                                       "tables",          "idle",   "guarantee", "points"};
+
+std::vector<std::string> counters_to_show(const json::object& routes) {
+    std::vector<std::string> out;
+    if (routes.empty() || !routes.begin()->value().is_object()) return out;
+    for (const auto& member : routes.begin()->value().get_object()) {
+        const std::string key{member.key().data(), member.key().size()};
+        if (std::ranges::find(no_counters, key) != no_counters.end()) continue;
+        bool is_shown = std::ranges::find(always, key) != always.end();
+        for (const auto& r : routes) is_shown = is_shown || (r.value().is_object() && text_at(r.value().get_object(), key.c_str()) != "0");
+        if (is_shown) out.push_back(key);
+    }
+    return out;
+}
+
+// A host of an earlier release sends no times.
+std::string warning_lines(const std::string& name, const json::object& route) {
+    const json::value* const warnings = route.if_contains("warnings");
+    const json::value* const times = route.if_contains("warning_times");
+    if (warnings == nullptr || !warnings->is_array()) return {};
+    std::string lines;
+    for (std::size_t i = 0; i < warnings->get_array().size(); ++i) {
+        lines += name + ": warning: " + text_of(warnings->at(i));
+        if (times != nullptr) {
+            if (const auto time = read_moment(text_of(times->at(i)), wall_ns())) lines += " (" + age(*time, wall_ns()) + " ago)";
+        }
+        lines += '\n';
+    }
+    return lines;
+}
+
+// As in "orders: limited by steps[1] (lookup) 81%, then output (file) 14%".
+std::string limit_line(const std::string& name, const json::object& route) {
+    if (route.contains("idle")) return name + ": idle\n";
+    const json::value* const parts = route.if_contains("limited_by");
+    if (parts == nullptr || !parts->is_array()) return {};
+    std::string line;
+    for (const json::value& entry : parts->get_array()) {
+        const json::object& part = entry.as_object();
+        line += line.empty() ? name + ": limited by " : ", then ";
+        line += fmt::format("{} ({}) {}%", text_at(part, "path"), text_at(part, "type"), text_at(part, "percent"));
+    }
+    return line + '\n';
+}
+
+// The backlog of a running route is left to `top`, because it changes all the time.
+std::string backlog_line(const std::string& name, const json::object& route) {
+    const json::value* const lag = route.if_contains("lag");
+    if (text_at(route, "state") != "reconnecting" || lag == nullptr || !lag->is_object()) return {};
+    const char* const unit = lag->get_object().contains("messages") ? "messages" : "bytes";
+    const std::string amount = text_at(lag->get_object(), unit);
+    if (amount == "0" || amount == "-") return {};
+    return fmt::format("{}: lag in {}: {}\n", name, unit, amount);
+}
+
+std::string points_table(const std::string& name, const json::object& route) {
+    const std::string heading = '\n' + name + ": " + text_at(route, "guarantee") + '\n';
+    const json::value* const points = route.if_contains("points");
+    if (points == nullptr || !points->is_array())
+        return heading + "no counts: the route has not run, or the host is of an earlier release\n";
+    const std::vector<std::string> keys{"path", "name", "type", "received", "passed", "skipped", "dropped", "failed"};
+    std::vector<std::vector<std::string>> rows{keys};
+    for (const json::value& point : points->get_array()) {
+        std::vector<std::string>& row = rows.emplace_back();
+        for (const std::string& key : keys) {
+            const std::string text = text_at(point.as_object(), key.c_str());
+            row.push_back(text.empty() ? "-" : text);
+        }
+    }
+    return heading + aligned(rows, 3);
+}
+
+void print(const json::object& status, bool shows_points) {
+    static const json::object none;
+    const auto object_at = [](const json::object& in, const char* key) -> const json::object& {
+        const json::value* found = in.if_contains(key);
+        return found && found->is_object() ? found->get_object() : none;
+    };
+    const json::object& host = object_at(status, "host");
+    const json::object& routes = object_at(status, "routes");
+    std::cout << "mqbridge " << text_at(host, "version") << ", process " << text_at(host, "pid") << ", for " << age_at(host, "since")
+              << '\n';
+    const std::vector<std::string> counters = counters_to_show(routes);
+    std::vector<std::vector<std::string>> rows{{"route", "state", "for"}};
+    rows[0].insert(rows[0].end(), counters.begin(), counters.end());
+    rows[0].emplace_back("held");
+    std::string causes;
+    std::string points;
+    for (const auto& r : routes) {
+        if (!r.value().is_object()) continue;
+        const json::object& of = r.value().get_object();
+        const std::string name = harmless({r.key().data(), r.key().size()});
+        std::vector<std::string>& row = rows.emplace_back(std::vector<std::string>{name, text_at(of, "state"), age_at(of, "since")});
+        for (const std::string& c : counters) row.push_back(text_at(of, c.c_str()));
+        const json::value* held = of.if_contains("in_flight_bytes");
+        row.push_back(size_in_words(held && held->is_int64() ? static_cast<std::uint64_t>(held->get_int64()) : 0));
+        const json::object& counts = object_at(of, "counts");
+        for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
+        if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
+        if (shows_points) points += points_table(name, of);
+        causes += backlog_line(name, of);
+        causes += limit_line(name, of);
+        causes += table_lines(name, r.value());
+        causes += warning_lines(name, of);
+        const char* const attempt = text_at(of, "state") == "failed" ? ": restarts at " : ": next connection attempt at ";
+        if (text_at(of, "next_try") != "-") causes += name + attempt + text_at(of, "next_try") + '\n';
+    }
+    for (const auto& file : object_at(status, "refused_files"))
+        for (const json::value& line : file.value().as_array()) causes += harmless(line.as_string().c_str(), true) + '\n';
+    std::cout << aligned(rows, 2) << causes << points;
+}
+
+// A standby is shown only if no host runs the route.
+void print_deployment(const json::object& deployment, bool shows_points) {
+    const json::object& hosts = deployment.at("hosts").as_object();
+    std::cout << fmt::format("deployment \"{}\", running hosts: {}\n", text_at(deployment, "deployment"), hosts.size());
+    for (const json::value& route : deployment.at("paused").as_array()) std::cout << text_of(route) << ": paused until it is resumed\n";
+    const auto is_standby = [](const json::value& route) { return text_at(route.as_object(), "state") == "standby"; };
+    std::set<std::string> held;
+    for (const auto& one : hosts)
+        for (const auto& route : one.value().at("routes").as_object())
+            if (!is_standby(route.value()) && text_at(route.value().as_object(), "state") != "failed") held.emplace(route.key_c_str());
+    for (const auto& one : hosts) {
+        json::object shown = one.value().as_object();
+        for (const auto& route : one.value().at("routes").as_object())
+            if (is_standby(route.value()) && held.contains(route.key_c_str())) shown.at("routes").as_object().erase(route.key());
+        std::cout << fmt::format("\n{}, {} s ago: ", harmless(one.key_c_str()), text_at(shown, "age_seconds"));
+        print(shown, shows_points);
+    }
+}
+
+int status_of_host(const host_client& client, const status_options& options, const std::vector<std::string>& names) {
+    std::string answer;
+    const int code = client.ask(admin::status_request(), answer);
+    if (code != exit_done) return code;
+    json::value all = json::parse(answer);
+    if (json::object* routes = all.get_object()["routes"].if_object(); routes && !names.empty()) {
+        if (!select_routes(*routes, names, "status")) return exit_failed;
+        answer = json::serialize(all);
+    }
+    if (options.json)
+        std::cout << answer << '\n';
+    else
+        print(all.get_object(), options.shows_points);
+    return std::cout.flush() ? exit_done : exit_failed;
+}
+
+}  // namespace
+
+bool select_routes(json::object& routes, const std::vector<std::string>& names, const char* command) {
+    json::object selected;
+    for (const std::string& name : names) {
+        if (!routes.contains(name)) {
+            std::vector<std::string> known;
+            for (const auto& route : routes) known.emplace_back(route.key_c_str());
+            std::cerr << fmt::format("mqbridge {}: the host has no route \"{}\"{}\n", command, harmless(name),
+                                     config::did_you_mean(name, known));
+            return false;
+        }
+        for (const std::string& key : {name, replay_name(name)})
+            if (const json::value* found = routes.if_contains(key)) selected[key] = *found;
+    }
+    routes = std::move(selected);
+    return true;
+}
+
+int status(const status_options& options) { return status_of_routes(options, {}); }
+
+int status_of_routes(const status_options& options, const std::vector<std::string>& names) {
+    const host_client client{options.place, "status"};
+    const auto on_host = [&] { return status_of_host(client, options, names); };
+    return client.dispatch(on_host, [&](state::state_server& server) -> core::result<void> {
+        const auto all = deployment_status(server, names);
+        if (!all) return all.error();
+        if (options.json)
+            std::cout << json::serialize(*all) << '\n';
+        else
+            print_deployment(*all, options.shows_points);
+        return {};
+    });
+}
+
+}  // namespace mqb::host

@@ -1,0 +1,232 @@
+#include "host/tools/copy/copy_plan.hpp"
+
+#include "core/route/final_commit.hpp"
+#include "host/config/document.hpp"
+#include "host/config/dotenv.hpp"
+#include "host/config/editions/name_translator.hpp"
+#include "host/config/editions/shown_options.hpp"
+#include "host/config/near_match.hpp"
+#include "host/config/variables.hpp"
+#include "host/server/plans/memory_budget.hpp"
+#include "host/tools/copy/copy_files.hpp"
+#include "host/tools/copy/copy_schema.hpp"
+#include "host/tools/copy/uri_reader.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+namespace mqb::host {
+
+namespace {
+
+using config::node;
+using config::node_ptr;
+using config::shape;
+
+constexpr const char* name = "copy";
+
+// The search for plugins does not know these.
+std::string built_in_hint(const std::string& type, bool is_middleware, const config::known_types& types) {
+    return config::did_you_mean(type, is_middleware ? types.middlewares.names() : types.endpoints.names());
+}
+
+// Opens what a name needs, and answers its schema.
+core::result<std::shared_ptr<const config::schema>> schema_of(const std::string& type, bool is_middleware,
+                                                              loading::plugin_catalogue& catalogue, config::known_types& types) {
+    config::type_names wanted;
+    (is_middleware ? wanted.middlewares : wanted.endpoints).insert(type);
+    look_up(wanted, catalogue, types);
+    std::string_view text;
+    if (const auto endpoint = types.endpoints.find(type); endpoint && !is_middleware) {
+        text = endpoint->schema();
+    } else if (const auto middleware = types.middlewares.find(type); middleware && is_middleware) {
+        text = middleware->schema();
+    } else {
+        for (const auto* reasons : {is_middleware ? &types.missing_middlewares : &types.missing_endpoints,
+                                    is_middleware ? &types.broken_middlewares : &types.broken_endpoints})
+            if (const auto why = reasons->find(type); why != reasons->end())
+                return core::failure{core::status::bad_config, why->second + built_in_hint(type, is_middleware, types)};
+        return core::failure{core::status::bad_config, "no plugin provides \"" + type + '"'};
+    }
+    auto out = config::read_schema(text);
+    if (!out) return core::failure{core::status::bad_config, '"' + type + "\": " + out.error().text};
+    return out;
+}
+
+// A key of the route that an option gives.
+void add_scalar(const char* option, const char* key, const std::string& text, node& to, config::findings& found) {
+    const config::position at{0, 0, found.source(option)};
+    auto value = std::make_shared<node>();
+    value->what = shape::scalar;
+    value->at = at;
+    value->text = text;
+    to.entries.push_back({key, at, std::move(value)});
+}
+
+void add_number(const char* option, const char* key, const std::optional<std::uint32_t>& number, node& to, config::findings& found) {
+    if (number) add_scalar(option, key, std::to_string(*number), to, found);
+}
+
+// The text as one that says the same where variables are resolved.
+std::string without_variables(const std::string& text) {
+    std::string out;
+    for (const char c : text) out.append(c == '$' ? 2 : 1, c);
+    return out;
+}
+
+// The source with a filter next to the route, that is in front of its middlewares.
+node_ptr with_filter(const node& source, const std::string& expression, int edition, config::findings& found) {
+    const config::position at{0, 0, found.source("--filter")};
+    const auto made = [&](shape what) {
+        auto out = std::make_shared<node>();
+        out->what = what;
+        out->at = at;
+        return out;
+    };
+    const auto text = made(shape::scalar);
+    text->text = without_variables(expression);
+    text->is_quoted = true;
+    const auto filter = made(shape::map);
+    filter->entries.push_back({"filter", at, text});
+    const auto steps = made(shape::list);
+    if (source.entries.size() > 1) steps->items = source.entries.back().value->items;
+    steps->items.insert(edition == 1 ? steps->items.begin() : steps->items.end(), filter);
+    auto out = std::make_shared<node>(source);
+    out->entries.resize(1);
+    out->entries.push_back({edition == 1 ? "middlewares" : "steps", at, steps});
+    return out;
+}
+
+// For the command's own decisions. The planner translates the names again, and reports their errors.
+node with_own_names(node endpoint, const config::schema& options, core::side side, loading::plugin_catalogue& catalogue) {
+    config::findings ignored;
+    config::name_translator translator{ignored};
+    translator.is_plugin_format = [&](const std::string& format) { return catalogue.find_format(format).has_value(); };
+    node_ptr& written = endpoint.entries.front().value;
+    written = translator.translate(written, options, {endpoint.at, "", side});
+    return endpoint;
+}
+
+// The options that the command has added to `end` come from the plugin's tables, which have its own names.
+node_ptr in_edition_of(const copy_end& end, const node_ptr& endpoint, core::side side) {
+    if (end.argument.edition == 1) return endpoint;
+    auto options = std::make_shared<node>(*endpoint->entries.front().value);
+    for (config::entry& option : options->entries)
+        if (!end.endpoint->entries.front().value->find(option.key)) config::respell_for_edition_2(option, *end.options, side);
+    auto respelled = std::make_shared<node>(*endpoint);
+    respelled->entries.front().value = options;
+    return respelled;
+}
+
+// Nothing after an error was reported.
+std::optional<copy_end> read_end(const std::string& text, core::side side, int edition, loading::plugin_catalogue& catalogue,
+                                 planned_copy& plan) {
+    const auto schemas = [&](const std::string& type, bool is_middleware) { return schema_of(type, is_middleware, catalogue, plan.types); };
+    copy_argument argument = read_copy_argument(text);
+    argument.edition = edition;
+    const node_ptr endpoint =
+        uri_reader{schemas, plan.found, edition}.read(argument.uri, side == core::publisher_side ? "TARGET" : "SOURCE", side);
+    if (!endpoint) return std::nullopt;
+    const auto options = schemas(endpoint->entries.front().key, false);
+    const auto format = infer_format(argument, with_own_names(*endpoint, **options, side, catalogue), **options, catalogue);
+    if (format && !format->warning.empty()) plan.found.warning(endpoint->at, "", format->warning);
+    if (format) return copy_end{argument, endpoint, *format, *options};
+    plan.found.error(endpoint->at, "", format.error().text);
+    return std::nullopt;
+}
+
+// The endpoint decides about its built-in formats.
+bool may_append(const copy_end& target, const config::known_types& types) {
+    const auto plugin = types.formats.find(target.format.selected);
+    return plugin == types.formats.end() || !plugin->second.problem.empty() || plugin->second.is_appendable;
+}
+
+node_ptr plan_target(const copy_end& from, const copy_end& to, loading::plugin_catalogue& catalogue, config::findings& found) {
+    const node_ptr target = in_edition_of(to, with_inferred_options(to, from, true), core::publisher_side);
+    std::set<std::string> warnings;
+    const std::string state = inherited_state(from, to, catalogue, warnings);
+    for (const std::string& warning : warnings) found.warning(target->at, "", warning);
+    return state.empty() ? target : with_option_default(target, "format_options.initial_state", without_variables(state));
+}
+
+// Between files, batches that fit the processor's cache are faster, unless each batch costs a sync, a checkpoint or a file.
+bool prefers_small_batches(const node& source, const node& target) {
+    const auto is_plain_file = [](const node& endpoint) {
+        const auto is_unset = [&](const char* option) { return file_option(endpoint, option).empty(); };
+        return !is_unset("path") && endpoint.entries.size() == 1 &&
+               std::ranges::all_of(std::array{"fsync", "group_id", "group", "resume", "delete", "name_by", "idempotency"}, is_unset);
+    };
+    return is_plain_file(source) && is_plain_file(target);
+}
+
+}  // namespace
+
+planned_copy plan_copy(const copy_options& options) {
+    planned_copy out;
+    config::environment variables = config::process_environment();
+    config::read_dotenv_file(".env", variables, out.found);
+    add_built_in(out.types);
+    loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
+    auto root = std::make_shared<node>();
+    root->what = shape::map;
+    std::optional<copy_end> from = read_end(options.source, core::consumer_side, options.edition, catalogue, out);
+    std::optional<copy_end> to = read_end(options.target, core::publisher_side, options.edition, catalogue, out);
+    out.warnings = catalogue.warnings();
+    if (!from || !to) return out;
+    select_record_format(*from, *to);
+    select_record_format(*to, *from);
+    if (options.wait) from->format.has_must_exist = false;  // the source may still appear
+    node_ptr source = in_edition_of(*from, with_inferred_options(*from, *to, false), core::consumer_side);
+    const node_ptr target = plan_target(*from, *to, catalogue, out.found);
+    if (options.filter) source = with_filter(*source, *options.filter, options.edition, out.found);
+    root->entries = {{"input", source->at, source}, {"output", target->at, target}};
+    add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
+    add_number("--batch-size", "batch_size", options.batch_size, *root, out.found);
+    if (!options.batch_size && prefers_small_batches(*source, *target)) add_number("TARGET", "batch_bytes", 1U << 20, *root, out.found);
+    if (const auto limit = variables.find("MQB__MEMORY_LIMIT"); limit != variables.end() && !limit->second.empty())
+        add_scalar(limit->first.c_str(), "memory_limit", limit->second, *root, out.found);
+
+    config::route_set set;
+    const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));
+    const node input = with_own_names(*expanded->find("input")->value, *from->options, core::consumer_side, catalogue);
+    const bool follows = options.wait || file_option(input, "mode") == "subscribe";
+    out.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
+    out.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
+    out.found.in_file(name);
+    set.files.push_back(config::read_route_tree(name, *expanded, "", set.names, out.found, out.secrets, options.edition));
+    for (config::route_shape& route : set.files.front().routes) {
+        route.definition.name = name;
+        route.is_named = false;
+        route.is_copy = true;
+        route.definition.drain = options.drain || out.converts_files;
+    }
+    while (true) {
+        const config::type_names unknown = set.unknown_names(out.types);
+        if (unknown.empty()) break;
+        look_up(unknown, catalogue, out.types);
+    }
+    out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    share_memory(set, out.types, out.routes, out.found);
+    if (out.found.has_errors()) return out;
+    for (const config::planned_route& route : out.routes) {
+        const std::string option = core::final_commit_option(route.definition.output, out.types.endpoints);
+        if (!option.empty() && options.limit != 0) out.found.error(target->at, "", option + ": needs the whole source; remove --limit");
+    }
+    if (std::string why = source_problem(from->argument); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
+    const std::string path = file_option(input, "path");
+    for (const std::string& pattern : from->format.is_plugin() ? patterns_by_depth(path) : std::vector{path}) {
+        std::string why = target_problem(to->argument, pattern, options.append, may_append(*to, out.types));
+        if (why.empty()) continue;
+        out.found.error(target->at, "", std::move(why));
+        break;
+    }
+    return out;
+}
+
+bool is_to_standard_output(const core::endpoint_definition& target) {
+    return target.config.find("\"/dev/stdout\"") != std::string::npos ||
+           std::ranges::any_of(target.nested, [](const core::nested_definition& one) { return is_to_standard_output(one.endpoint); });
+}
+
+}  // namespace mqb::host
