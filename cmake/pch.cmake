@@ -35,9 +35,14 @@ if(MQB_QUICK_START)
     list(APPEND mqb_host_headers <simdjson.h>)
     list(APPEND mqb_host_libraries simdjson::simdjson)
 endif()
+set(mqb_tool_targets "")
+if(TARGET mqb_tools)
+    get_property(mqb_tool_targets TARGET mqb_tools PROPERTY MQB_NAMES)
+    list(TRANSFORM mqb_tool_targets PREPEND mqb_tool_)
+endif()
 mqb_share_pch(mqb_pch_host HEADERS ${mqb_host_headers} LIBS ${mqb_host_libraries}
     TARGETS mqb_engine mqb_expressions mqb_builtins mqb_loading mqb_state mqb_config mqb_running mqb_host mqb_embedding
-        mqb_document_editor mqb_upgrade)
+        mqb_server mqb_document_editor ${mqb_tool_targets})
 
 # The targets in and below a directory that compile C++ against the SDK for a plugin, which is why they hide their symbols.
 function(mqb_plugin_side_targets directory result)

@@ -1,5 +1,5 @@
 # MQB_QUICK_START: leaves out what the README's quick start does not use, and speeds up the rest (docs/decisions/0026).
-# compiler_heap.cmake, unity.cmake and pch.cmake also read the option.
+# compiler_heap.cmake, unity.cmake and pch.cmake also read the option. host/server omits the journal, and host/tools chooses its tools.
 include_guard(GLOBAL)
 if(NOT MQB_QUICK_START)
     return()
@@ -22,9 +22,7 @@ set_property(TARGET mqb_builtins APPEND PROPERTY SOURCES stateful/attachments.cp
 mqb_omit_sources(mqb_json document path tree)
 mqb_omit_sources(mqb_config json_schema test_schema)
 mqb_omit_sources(mqb_state journal_)
-mqb_omit_sources(mqb_host checkpoints/ peek/ state/ testing/ trace/ try/ verify/ "completion/(bash|fish|man_page|markdown|zsh)" "outline/(drawing|explanation|svg)"
-    "commands/(checkpoint|completion|new_route|outline|run_tests|schema|tap|top)\\.")
-foreach(target IN ITEMS mqb_builtins mqb_running mqb_host)
+foreach(target IN ITEMS mqb_builtins mqb_running)
     target_compile_definitions(${target} PRIVATE MQB_QUICK_START)
 endforeach()
 

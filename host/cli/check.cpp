@@ -1,5 +1,6 @@
 #include "host/cli/check_connect.hpp"
 #include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/plans/env_files.hpp"
 #include "host/server/plans/separate_files.hpp"
 #include "host/tools/common/check_report.hpp"

@@ -2,10 +2,11 @@
 
 #include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "host/cli/built_tools.hpp"
 #include "host/cli/check_coordinator.hpp"
-#include "host/cli/commands.hpp"
 #include "host/config/stamp_scopes.hpp"
 #include "host/server/admin/client.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/plans/local_files.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/server/supervisor/descriptor_limit.hpp"
@@ -150,7 +151,7 @@ public:
         all->run();
         take();
         all.reset();
-        check_tables(loaded, results_);
+        if constexpr (has_tool("verify")) check_tables(loaded, results_);
         return report(results_);
     }
 

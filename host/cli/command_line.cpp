@@ -1,23 +1,19 @@
 #include "host/cli/command_line.hpp"
 
 #include "host/cli/command_options.hpp"
-#include "host/cli/shared_options.hpp"
-#include "host/cli/commands.hpp"
+#include "host/cli/command_table.hpp"
 #include "host/cli/mistyped.hpp"
-#include "host/config/environment.hpp"
-#include "host/config/scalar.hpp"
 #include "host/loading/describe.hpp"
 #include "host/loading/drop_in.hpp"
 #include "host/runtime/scrubber.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/isolation/child_main.hpp"
 #include "host/server/logs/journal.hpp"
 #include "host/server/plans/env_files.hpp"
 #include "host/server/services/state_flags.hpp"
-#include "host/tools/new-plugin/new_plugin.hpp"
 #include "sdk/dropin/file_name.hpp"
 
 #include <mqb/status.h>
-#include <mqb/base/text.hpp>
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -37,109 +33,6 @@
 namespace mqb::host {
 
 namespace {
-
-// Owns what the options are read into; the chosen command runs afterwards.
-struct words {
-    state_words state;
-    run_options run;
-    check_options check;
-    plugins_options plugins;
-    describe_options describe;
-    new_plugin_options plugin;
-    std::string plugin_language;
-};
-
-bool has_route_variables() {
-    return std::ranges::any_of(config::process_environment(), [](const auto& variable) {
-        return base::lower_case(variable.first).starts_with("mqb__routes__") && !variable.second.empty();
-    });
-}
-
-void add_run(CLI::App& app, run_options& into) {
-    CLI::App& command =
-        add_command(app, "run", "Run the routes in one or more route files", "mqbridge run orders.yaml --drain --summary summary.json");
-    command.add_option("files", into.files, "Route files in YAML or JSON; none if MQB__ROUTES__ variables define the routes")
-        ->required(!has_route_variables())
-        ->type_name("FILE");
-    add_plugin_options(command, into.plugins);
-    command.add_flag("--drain", into.drain, "Stop each route when its input has no more messages");
-    command.add_option("--summary", into.summary, "Write each route's final message counts as JSON to this file, or - for standard output")
-        ->type_name("FILE");
-    command.add_flag(
-        "--strict", into.strict,
-        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a filter under steps read a field that no message had");
-    command
-        .add_option("--state-dir", into.state_dir,
-                    "The directory for dead letters and endpoint state (default: state_dir in the route file, MQB_STATE_DIR, or a per-user "
-                    "directory)")
-        ->type_name("DIR");
-    command
-        .add_option("--metrics-addr", into.metrics_addr,
-                    "Serve metrics, health checks and the live page on this address, such as 127.0.0.1:9090")
-        ->type_name("HOST:PORT");
-    command.add_flag("--watch", into.watch, "Reload the routes whenever their files change");
-    command.add_flag("--reload-on-sighup", into.reload_on_sighup, "Reload the routes on SIGHUP instead of stopping");
-    command.add_flag("--separate-files", into.has_separate_files,
-                     "Apply each file of a directory separately; a faulty one keeps its last valid version");
-    command
-        .add_option("--on-route-failure", into.on_route_failure,
-                    "Restart a failed route (default), exit with code 1, or wait for resume or reload")
-        ->type_name("ACTION")
-        ->check(CLI::IsMember({"restart", "exit", "wait"}));
-    add_log_options(command, into.log_level, into.log_format);
-}
-
-void add_check(CLI::App& app, check_options& into) {
-    CLI::App& command =
-        add_command(app, "check", "Validate route files and show each route's delivery guarantee", "mqbridge check routes/ --connect");
-    command.add_option("files", into.files, "Route files in YAML or JSON, or directories of them")
-        ->required(!has_route_variables())
-        ->type_name("FILE");
-    add_plugin_options(command, into.plugins);
-    command.add_flag("--json", into.json, "Print the diagnostics, guarantees and connection results as JSON");
-    command.add_flag("--connect", into.connect, "Also connect to the endpoints of each enabled route, without reading or sending messages");
-    command.add_flag("--strict", into.strict, "Exit with code 2 if there is any warning");
-    command.add_flag("--separate-files", into.has_separate_files,
-                     "Check each file of a directory separately, as run does with this option");
-    command.add_option("--state-dir", into.state_dir, "State directory of a running host, whose ports and files --connect does not try")
-        ->type_name("DIR");
-}
-
-void add_plugins(CLI::App& app, plugins_options& into) {
-    CLI::App& command = add_command(app, "plugins", "List the built-in and installed components", "mqbridge plugins --verify");
-    add_plugin_options(command, into.plugins);
-    command.add_flag("--all", into.all, "List the plugin files instead, with their versions, checksums and every name");
-    command.add_flag("--json", into.json, "Print the list of plugin files as JSON");
-    command.add_flag("--verify", into.verify, "Load each plugin, and exit with code 1 if one is unusable");
-}
-
-void add_describe(CLI::App& app, describe_options& into) {
-    CLI::App& command =
-        add_command(app, "describe", "Show an example and the options of a component, or of a route", "mqbridge describe file");
-    command.add_option("name", into.name, "The component's name, as written in a route file, or `route`")->required()->type_name("NAME");
-    add_plugin_options(command, into.plugins);
-    command.add_flag_callback(
-        "--input", [&into] { into.sides = core::consumer_side; }, "Show only the input side");
-    command
-        .add_flag_callback(
-            "--output", [&into] { into.sides = core::publisher_side; }, "Show only the output side")
-        ->excludes("--input");
-    command.add_flag("--all", into.all, "Show every option instead of the common ones");
-    add_edition_option(command, into.edition, "Show the option names and defaults of this edition");
-    command.add_flag("--json", into.json, "Print the JSON Schema and the capabilities as JSON");
-}
-
-void add_new(CLI::App& app, new_plugin_options& into, std::string& language) {
-    CLI::App& command = add_command(app, "new", "Create a route file or a plugin project", "mqbridge new plugin pulsar");
-    command.require_subcommand(1);
-    CLI::App& plugin =
-        add_command(command, "plugin", "Create a plugin project that is ready to build", "mqbridge new plugin pulsar ~/src/mqb-pulsar");
-    plugin.add_option("name", into.name, "The name that route files will use for the endpoint")->required()->type_name("NAME");
-    plugin.add_option("directory", into.directory, "A new or empty directory for the project (default: NAME)")->type_name("DIR");
-    plugin.add_option("--language", language, "The language of the plugin (default: cpp)")
-        ->type_name("LANGUAGE")
-        ->check(CLI::IsMember({"cpp", "python"}));
-}
 
 // Adds --env-file to every command that loads plugins or finds a state directory.
 // The files are read before the parser checks for required arguments.
@@ -264,21 +157,7 @@ int run_command_line(int count, char** arguments) {
         "line; 3 messages were dead-lettered, CSV cells were lost or a field was always absent (only with --strict).");
     app.set_version_flag("--version", fmt::format("mqbridge {} (plugin ABI {})", MQB_VERSION, MQB_ABI_DRAFT));
     app.require_subcommand(1);
-    words to;
-    add_run(app, to.run);
-    add_check(app, to.check);
-    add_plugins(app, to.plugins);
-    add_describe(app, to.describe);
-    add_state_commands(app, to.state);
-    add_new(app, to.plugin, to.plugin_language);
-    add_command(app, "conformance", "Run the conformance suite against a plugin", "mqbridge conformance ./libmqb_pulsar.so");
-    command_actions actions{{app.get_subcommand("run"), [&] { return run(to.run); }},
-                            {app.get_subcommand("check"), [&] { return check(to.check); }},
-                            {app.get_subcommand("plugins"), [&] { return list_plugins(to.plugins); }},
-                            {app.get_subcommand("describe"), [&] { return describe(to.describe); }},
-                            {app.get_subcommand("new")->get_subcommand("plugin"),
-                             [&] { return to.plugin_language == "python" ? new_python_plugin(to.plugin) : new_plugin(to.plugin); }}};
-    add_tool_commands(app, actions);
+    const std::vector<command_action> actions = add_commands(app);
     for (CLI::App* command : app.get_subcommands(uses_state_server)) add_state_server_options(*command);
     add_env_file_options(app);
     std::vector<std::string> given = arguments_of(count, arguments);
@@ -299,9 +178,8 @@ int run_command_line(int count, char** arguments) {
     if (app.got_subcommand("run") || app.got_subcommand("reload")) journal.emplace();
     const bool reports_env_files = app.got_subcommand("run") || app.got_subcommand("check");  // in its own output format
     if (!reports_env_files && !print_env_file_diagnostics()) return exit_bad_input;
-    if (const auto code = run_state_command(app, to.state)) return *code;
     for (const command_action& a : actions)
-        if (a.command->parsed()) return a.act();
+        if (a.command->parsed()) return a.run();
     return exit_bad_input;
 }
 

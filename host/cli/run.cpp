@@ -3,6 +3,7 @@
 #include "host/server/admin/host_requests.hpp"
 #include "host/server/admin/status_line.hpp"
 #include "host/server/admin/step_metrics.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/fleet/balancer.hpp"
 #include "host/server/logs/json_stderr.hpp"
 #include "host/server/plans/env_files.hpp"

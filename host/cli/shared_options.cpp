@@ -2,12 +2,6 @@
 
 namespace mqb::host {
 
-CLI::App& add_command(CLI::App& to, const std::string& name, const std::string& text, const std::string& example) {
-    CLI::App& command = *to.add_subcommand(name, text);
-    command.footer("Example:\n  " + example);
-    return command;
-}
-
 void add_plugin_options(CLI::App& command, plugin_options& into) {
     command.add_option("--plugin-dir", into.dirs, "Search this directory for plugins first (repeatable, or separated by colons)")
         ->type_name("DIR")
@@ -22,7 +16,7 @@ void add_plugin_options(CLI::App& command, plugin_options& into) {
 }
 
 void add_limit_option(CLI::App& command, std::uint64_t& into, const std::string& text, const std::string& type) {
-    command.add_option("--limit", into, text)->type_name(type)->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 62).description(""));
+    command.add_option("--limit", into, text)->type_name(type)->check(in_range(std::uint64_t{1}, std::uint64_t{1} << 62));
 }
 
 void add_edition_option(CLI::App& command, int& edition, const std::string& text) {
@@ -36,6 +30,30 @@ void add_log_options(CLI::App& command, std::string& level, std::string& format)
         ->type_name("LEVEL")
         ->check(CLI::IsMember({"debug", "info", "warning", "error"}));
     command.add_option("--log-format", format, "The format of log lines")->type_name("FORMAT")->check(CLI::IsMember({"human", "json"}));
+}
+
+void add_route_files(CLI::App& command, std::vector<std::string>& into, const std::string& text) {
+    command.add_option("files", into, text)->required()->type_name("FILE");
+}
+
+void add_route_argument(CLI::App& command, std::string& into) {
+    command.add_option("route", into, "Name of the route")->required()->type_name("ROUTE");
+}
+
+void add_state_dir_option(CLI::App& command, std::string& into, const std::string& text) {
+    command.add_option("--state-dir", into, text)->type_name("DIR");
+}
+
+void add_json_flag(CLI::App& command, bool& into, const std::string& text) { command.add_flag("--json", into, text); }
+
+void add_strict_flag(CLI::App& command, bool& into) {
+    command.add_flag(
+        "--strict", into,
+        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a filter under steps read a field that no message had");
+}
+
+void add_output_option(CLI::App& command, std::string& into) {
+    command.add_option("--output", into, "Write to this file instead of standard output")->type_name("FILE");
 }
 
 }  // namespace mqb::host

@@ -1,4 +1,4 @@
-// command_words: what the definitions of several commands have in common.
+// The options that several commands have.
 #pragma once
 
 #include "host/runtime/type_lookup.hpp"
@@ -6,29 +6,41 @@
 #include <CLI/CLI.hpp>
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <vector>
 
 namespace mqb::host {
 
-// A command and what it does; the answer is the exit code.
-struct command_action {
-    CLI::App* command;
-    std::function<int()> act;
-};
-using command_actions = std::vector<command_action>;
-
-// With `--help` and an example at its end.
-CLI::App& add_command(CLI::App& to, const std::string& name, const std::string& text, const std::string& example);
 void add_plugin_options(CLI::App& command, plugin_options& into);
 // From 1 on: no number stands for "no limit".
 void add_limit_option(CLI::App& command, std::uint64_t& into, const std::string& text, const std::string& type);
 // The value of `edition` is the default.
 void add_edition_option(CLI::App& command, int& edition, const std::string& text);
 void add_log_options(CLI::App& command, std::string& level, std::string& format);
+void add_route_files(CLI::App& command, std::vector<std::string>& into, const std::string& text = "Route files, or directories of them");
+void add_route_argument(CLI::App& command, std::string& into);
+void add_state_dir_option(CLI::App& command, std::string& into, const std::string& text = "State directory of the host");
+void add_json_flag(CLI::App& command, bool& into, const std::string& text = "Print JSON");
+void add_strict_flag(CLI::App& command, bool& into);
+void add_output_option(CLI::App& command, std::string& into);
 
-// copy, test, explain, graph, new route, eval, schema and completion.
-void add_tool_commands(CLI::App& app, command_actions& to);
+// Each occurrence takes one value, so that the next word is a positional argument.
+template <class Value>
+CLI::Option* add_repeatable(CLI::App& command, const char* name, std::vector<Value>& into, const std::string& text, const char* type) {
+    return command.add_option(name, into, text + " (repeatable)")->type_name(type)->allow_extra_args(false);
+}
+
+// The help does not show the range.
+template <class Number>
+CLI::Validator in_range(Number lowest, Number highest) {
+    return CLI::Range(lowest, highest).description("");
+}
+
+template <class Seconds>
+void add_timeout_option(CLI::App& command, Seconds& into) {
+    command.add_option("--timeout", into, "Exit after about this time, even with fewer messages")
+        ->type_name("SECONDS")
+        ->check(in_range(0.1, 1e9));
+}
 
 }  // namespace mqb::host

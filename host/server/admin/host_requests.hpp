@@ -54,4 +54,8 @@ private:
 [[nodiscard]] std::string route_request(std::string_view what, std::string_view route);
 [[nodiscard]] std::string replay_request(std::string_view route, const replay_options& options);
 
+// The request has `route`, `tables` and `allows_mass_delete`. The response is that of the route's input, or has `error` and `is_transient`.
+void request_repair(supervisor& routes, const boost::json::value& request, const scrubber& clean,
+                    const std::function<void(std::string)>& respond);
+
 }  // namespace mqb::host::admin

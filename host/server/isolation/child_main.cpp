@@ -1,7 +1,6 @@
 #include "host/server/isolation/child_main.hpp"
 
 #include "core/middlewares/telemetry/metric_registry.hpp"
-#include "host/cli/commands.hpp"
 #include "host/config/order_key.hpp"
 #include "host/config/rotated_secrets.hpp"
 #include "host/loading/crash_naming.hpp"
@@ -9,6 +8,7 @@
 #include "host/runtime/process_limits.hpp"
 #include "host/runtime/thread_pool.hpp"
 #include "host/runtime/type_lookup.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/isolation/quarantine.hpp"
 #include "host/server/isolation/wire.hpp"
 #include "host/server/routes/shared_files.hpp"

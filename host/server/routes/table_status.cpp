@@ -1,9 +1,8 @@
 #include "host/server/routes/table_status.hpp"
 
 #include "core/route/table_report.hpp"
-#include "host/server/supervisor/supervisor.hpp"
+#include "core/text/controls.hpp"
 #include "host/state/utf8.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -25,7 +24,7 @@ std::string table_line(const std::string& route, const boost::json::value& table
     std::string line = fmt::format("{}: the table {} is {}", route, table_report::name(table), state);
     if (const std::string progress = table_progress(table); !progress.empty()) line += " (" + progress + ')';
     if (const std::string reason = table_report::text(table, "reason"); !reason.empty()) line += ": " + reason;
-    return harmless(line) + '\n';
+    return core::escaped_controls(line, core::escape_style::line) + '\n';
 }
 
 }  // namespace
@@ -68,22 +67,6 @@ std::string table_lines(const std::string& route, const boost::json::value& stat
         if (count != 0) counts.push_back(fmt::format("{} {}", count, words));
     }
     return counts.empty() ? "" : fmt::format("{}: tables: {}\n{}", route, fmt::join(counts, ", "), lines);
-}
-
-void request_repair(supervisor& routes, const boost::json::value& request, const scrubber& clean,
-                    const std::function<void(std::string)>& respond) {
-    const boost::json::object control{{"action", "repair"},
-                                      {"tables", table_report::items(request, "tables")},
-                                      {"allows_mass_delete", table_report::member(request, "allows_mass_delete") == true},
-                                      {"skips_saving", table_report::member(request, "skips_saving") == true}};
-    const auto on_outcome = [clean, respond](const core::control_outcome& outcome) {
-        if (outcome.answer == core::status::ok) return respond(boost::json::serialize(table_report::parse(outcome.text)));
-        const bool is_transient = outcome.answer == core::status::retry || outcome.answer == core::status::disconnected;
-        std::string reason = clean.clean(outcome.text);
-        if (reason.empty()) reason = is_transient ? "the route's input is not connected or is busy" : "the route's input repairs no tables";
-        respond(boost::json::serialize(boost::json::object{{"error", reason}, {"is_transient", is_transient}}));
-    };
-    routes.control_input(table_report::text(request, "route"), "tables", boost::json::serialize(control), on_outcome);
 }
 
 }  // namespace mqb::host

@@ -1,8 +1,8 @@
 #include "host/server/supervisor/run_plan.hpp"
 
-#include "host/cli/commands.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/signal_guard.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/logs/journal.hpp"
 #include "host/server/supervisor/descriptor_limit.hpp"
 #include "host/server/tracing/route_tracing.hpp"

@@ -1,4 +1,4 @@
-// schema: what `mqbridge schema` does: the JSON Schema of a whole route file, for editors.
+// The commands that help to write a route file: `new route`, and `schema` for editors. Each returns the exit code.
 #pragma once
 
 #include "host/runtime/type_lookup.hpp"
@@ -6,6 +6,14 @@
 #include <string>
 
 namespace mqb::host {
+
+struct new_route_options {
+    std::string name, file;
+    std::string from = "file", to = "file";
+    plugin_options plugins;
+    int edition = 2;
+};
+[[nodiscard]] int new_route(const new_route_options& options);
 
 struct schema_options {
     plugin_options plugins;

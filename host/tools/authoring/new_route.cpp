@@ -1,11 +1,12 @@
-#include "host/cli/commands.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
 #include "host/loading/factories.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/plans/loaded_routes.hpp"
+#include "host/tools/authoring/commands.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/describe/examples.hpp"
-#include "host/tools/explain/commands.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,7 +1,7 @@
 #include "host/tools/authoring/commands.hpp"
 
-#include "host/cli/commands.hpp"
 #include "host/config/json_schema.hpp"
+#include "host/server/exit_code.hpp"
 
 #include <fstream>
 #include <iostream>

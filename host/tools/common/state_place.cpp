@@ -1,11 +1,11 @@
 #include "host/tools/common/state_place.hpp"
 
-#include "host/cli/commands.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/route_set.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/runtime/type_lookup.hpp"
 #include "host/server/admin/client.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/plans/separate_files.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/server/services/load_services.hpp"
@@ -103,6 +103,20 @@ int host_client::ask(const std::string& request, std::string& answer, std::optio
     const boost::json::value* refusal = value.get_object().if_contains("error");
     if (!refusal || !refusal->is_string()) return exit_done;
     return failed(std::string{refusal->get_string().data(), refusal->get_string().size()});
+}
+
+std::vector<std::string> take_plain_words(std::vector<std::string>& arguments) {
+    std::vector<std::string> words;
+    std::erase_if(arguments, [&](const std::string& argument) {
+        const std::filesystem::path path{argument};
+        const std::string suffix = path.extension().string();
+        std::error_code ignored;
+        const bool is_path = argument.empty() || argument == "-" || path.has_parent_path() || suffix == ".yaml" || suffix == ".yml" ||
+                             suffix == ".json" || suffix == ".toml" || std::filesystem::exists(path, ignored);
+        if (!is_path) words.push_back(argument);
+        return !is_path;
+    });
+    return words;
 }
 
 }  // namespace mqb::host

@@ -58,4 +58,7 @@ private:
     bool is_valid_;
 };
 
+// Removes and returns the arguments that name no file and do not look like a path.
+[[nodiscard]] std::vector<std::string> take_plain_words(std::vector<std::string>& arguments);
+
 }  // namespace mqb::host

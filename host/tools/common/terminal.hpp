@@ -1,6 +1,9 @@
-// terminal: whether a stream is one, and whether it wants colours.
+// terminal: whether a stream is one, whether it wants colours, and the forms in which commands print to it.
 #pragma once
 
+#include <boost/json/value.hpp>
+
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -16,5 +19,23 @@ void keep_standard_streams() noexcept;
 [[nodiscard]] bool wants_colour(int descriptor) noexcept;
 // The text in that colour where the stream wants colours.
 [[nodiscard]] std::string coloured(std::string_view text, colour in, int descriptor);
+
+struct text_style {
+    bool has_colour = false;
+    std::size_t width = 0;  // lines of the table are cut there; 0: nowhere
+};
+// That of standard output: colour and width only on a terminal; none with NO_COLOR.
+[[nodiscard]] text_style style_of_output();
+
+[[nodiscard]] std::string age(std::uint64_t at_ns, std::uint64_t now_ns);  // "12s", "5m", "3h", "2d"
+[[nodiscard]] std::string size_in_words(std::uint64_t bytes);              // "0 B", "1.5 KiB"
+// Control characters as escapes: an error must not move the cursor of whoever reads it.
+[[nodiscard]] std::string harmless(std::string_view text, bool keep_lines = false);
+
+// The payload of a message in the form of admin::preview_of, on one line.
+[[nodiscard]] std::string tapped_line(const boost::json::object& message);
+
+// file: "-" for standard output. False: it cannot be written, which has been told.
+[[nodiscard]] bool write_text(const std::string& file, std::string_view text);
 
 }  // namespace mqb::host

@@ -1,6 +1,6 @@
 #include "host/tools/completion/completion.hpp"
 
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/tools/completion/manual.hpp"
 #include "host/tools/completion/shells.hpp"
 
@@ -22,14 +22,14 @@ void write(const fs::path& path, const std::string& text) {
 
 }  // namespace
 
-int print_completion(const completion_options& options, const CLI::App& app) {
-    const command_node root = read_command_tree(app);
+int print_completion(const completion_options& options) {
+    const command_node root = read_command_tree(*options.program);
     std::cout << (options.shell == "bash" ? bash_completion(root) : options.shell == "zsh" ? zsh_completion(root) : fish_completion(root));
     return std::cout.flush() ? exit_done : exit_failed;
 }
 
-int write_manual(const manual_options& options, const CLI::App& app) {
-    const command_node root = read_command_tree(app);
+int write_manual(const manual_options& options) {
+    const command_node root = read_command_tree(*options.program);
     if (options.form == "markdown") return std::cout << markdown(root) << std::flush ? exit_done : exit_failed;
     try {
         const fs::path to = options.output.empty() ? "." : options.output;

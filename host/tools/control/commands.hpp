@@ -1,9 +1,26 @@
-// The commands reload, snapshot, top and tap. Each returns the exit code.
+// The commands status, pause, resume, reload and snapshot. Each returns the exit code.
 #pragma once
 
 #include "host/tools/common/state_place.hpp"
 
 namespace mqb::host {
+
+// These ask the host that runs on a state directory; 1: there is none, or it refuses.
+struct status_options {
+    place_options place;
+    bool json = false;
+    bool shows_points = false;
+    std::vector<std::string> routes;  // empty: all
+};
+// The exit code is also 1 if one of the routes does not exist.
+[[nodiscard]] int status(const status_options& options);
+
+struct pause_options {
+    place_options place;
+    std::string route;
+};
+[[nodiscard]] int pause(const pause_options& options);
+[[nodiscard]] int resume(const pause_options& options);
 
 struct reload_options {
     place_options place;
@@ -18,25 +35,5 @@ struct snapshot_options {
     std::vector<std::string> tables;  // empty: all
 };
 [[nodiscard]] int request_snapshot(const snapshot_options& options);
-
-struct top_options {
-    place_options place;
-    std::vector<std::string> routes;  // empty: all
-    double interval = 1;              // seconds
-    std::uint64_t count = 0;          // 0: until interrupted
-};
-[[nodiscard]] int top(const top_options& options);
-
-struct tap_options {
-    place_options place;
-    std::string route;
-    std::uint64_t limit = 10;
-    std::uint64_t rate = 10;  // per second
-    std::uint64_t max_bytes = 4096;
-    double timeout = 0;  // seconds; 0: none
-    bool json = false;
-    std::string at = {}, show = {}, when = {};
-};
-[[nodiscard]] int tap(const tap_options& options);
 
 }  // namespace mqb::host

@@ -1,6 +1,7 @@
-#include "host/cli/commands.hpp"
 #include "host/server/admin/host_requests.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/tools/common/state_place.hpp"
+#include "host/tools/control/commands.hpp"
 #include "host/tools/control/deployment.hpp"
 
 #include <iostream>

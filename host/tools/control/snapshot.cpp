@@ -1,7 +1,7 @@
 // mqbridge snapshot: asks the input of a running route to read existing data again.
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/control/commands.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>

@@ -1,13 +1,14 @@
 #include "host/tools/control/status.hpp"
 
-#include "host/cli/commands.hpp"
 #include "host/config/near_match.hpp"
 #include "host/server/admin/host_requests.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/routes/table_status.hpp"
 #include "host/tools/common/state_place.hpp"
+#include "host/tools/common/terminal.hpp"
+#include "host/tools/control/commands.hpp"
 #include "host/tools/control/deployment.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
@@ -176,13 +177,13 @@ void print_deployment(const json::object& deployment, bool shows_points) {
     }
 }
 
-int status_of_host(const host_client& client, const status_options& options, const std::vector<std::string>& names) {
+int status_of_host(const host_client& client, const status_options& options) {
     std::string answer;
     const int code = client.ask(admin::status_request(), answer);
     if (code != exit_done) return code;
     json::value all = json::parse(answer);
-    if (json::object* routes = all.get_object()["routes"].if_object(); routes && !names.empty()) {
-        if (!select_routes(*routes, names, "status")) return exit_failed;
+    if (json::object* routes = all.get_object()["routes"].if_object(); routes && !options.routes.empty()) {
+        if (!select_routes(*routes, options.routes, "status")) return exit_failed;
         answer = json::serialize(all);
     }
     if (options.json)
@@ -211,13 +212,11 @@ bool select_routes(json::object& routes, const std::vector<std::string>& names, 
     return true;
 }
 
-int status(const status_options& options) { return status_of_routes(options, {}); }
-
-int status_of_routes(const status_options& options, const std::vector<std::string>& names) {
+int status(const status_options& options) {
     const host_client client{options.place, "status"};
-    const auto on_host = [&] { return status_of_host(client, options, names); };
+    const auto on_host = [&] { return status_of_host(client, options); };
     return client.dispatch(on_host, [&](state::state_server& server) -> core::result<void> {
-        const auto all = deployment_status(server, names);
+        const auto all = deployment_status(server, options.routes);
         if (!all) return all.error();
         if (options.json)
             std::cout << json::serialize(*all) << '\n';

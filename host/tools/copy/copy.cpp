@@ -1,5 +1,6 @@
 #include "host/tools/copy/copy.hpp"
 
+#include "host/server/exit_code.hpp"
 #include "host/server/logs/json_stderr.hpp"
 #include "host/server/supervisor/run_plan.hpp"
 #include "host/tools/common/terminal.hpp"

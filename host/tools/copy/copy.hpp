@@ -1,7 +1,6 @@
 // copy: what `mqbridge copy SOURCE TARGET` does: one route made of two URIs.
 #pragma once
 
-#include "host/cli/commands.hpp"
 #include "host/runtime/type_lookup.hpp"
 
 #include <cstdint>

@@ -1,4 +1,3 @@
-#include "host/cli/commands.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -13,6 +12,8 @@
 #include "core/expressions/functions.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "host/server/exit_code.hpp"
+#include "host/tools/describe/commands.hpp"
 
 #include <mqb/service.h>
 #include <mqb/base/url.hpp>

@@ -1,5 +1,6 @@
-#include "host/cli/commands.hpp"
 #include "host/config/scalar.hpp"
+#include "host/server/exit_code.hpp"
+#include "host/tools/describe/commands.hpp"
 #include "host/tools/describe/component_list.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "host/tools/dlq/dlq.hpp"
 
-#include "host/cli/commands.hpp"
 #include "host/server/admin/credential_mask.hpp"
 #include "host/server/admin/letter_search.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"
 #include "host/tools/dlq/dlq_text.hpp"
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "host/runtime/type_lookup.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/state/state_server.hpp"
 #include "host/tools/common/state_place.hpp"
 
@@ -72,5 +73,31 @@ struct dlq_replay_options {
 // Sends letters through their routes again: the host that runs on the directory does it, and where none runs, this
 // process. 1: letters are left, or it could not be done; 2: no host runs and no usable route file was given.
 [[nodiscard]] int dlq_replay(const dlq_replay_options& options);
+
+// Moves the dead-letter ids among the arguments to the selection. Returns false, after printing the error, for any other plain word.
+[[nodiscard]] bool take_ids(std::vector<std::string>& arguments, letter_selection& into);
+
+// A command as it was typed, before the place of its dead letters is known.
+template <class Options>
+struct dlq_command {
+    place_options arguments;
+    Options options;
+};
+
+template <class Options, int (*Run)(const Options&)>
+int run_dlq(const dlq_command<Options>& given) {
+    place_options arguments = given.arguments;
+    Options options = given.options;
+    if constexpr (requires { options.which; })
+        if (!take_ids(arguments.files, options.which)) return exit_bad_input;
+    if constexpr (std::is_same_v<Options, dlq_replay_options>) {
+        options.place = std::move(arguments);
+    } else {
+        std::optional<dlq_place> found = find_dlq_place(arguments);
+        if (!found) return exit_bad_input;
+        options.place = std::move(*found);
+    }
+    return Run(options);
+}
 
 }  // namespace mqb::host

@@ -1,6 +1,6 @@
 #include "host/tools/dlq/dlq_edit.hpp"
 
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/state/utf8.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"

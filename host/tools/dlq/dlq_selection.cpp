@@ -3,9 +3,12 @@
 #include "host/server/plans/state_option.hpp"
 #include "host/server/state/letter_hint.hpp"
 #include "host/state/state_directory.hpp"
+#include "host/tools/common/terminal.hpp"
 
+#include <fmt/format.h>
 #include <mqb/base/time_scanner.hpp>
 
+#include <charconv>
 #include <chrono>
 #include <iostream>
 
@@ -87,6 +90,20 @@ state::text_filter cleaner(const dlq_place& place) {
 std::uint64_t wall_ns() {
     return static_cast<std::uint64_t>(
         std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count());
+}
+
+bool take_ids(std::vector<std::string>& arguments, letter_selection& into) {
+    for (const std::string& word : take_plain_words(arguments)) {
+        std::int64_t id = 0;
+        const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), id);
+        if (error != std::errc{} || end != word.data() + word.size()) {
+            std::cerr << fmt::format(
+                "mqbridge dlq: \"{0}\" is neither a route file nor a dead-letter id; to select a route, use --route {0}\n", harmless(word));
+            return false;
+        }
+        into.ids.push_back(id);
+    }
+    return true;
 }
 
 }  // namespace mqb::host

@@ -7,7 +7,7 @@
 #include "core/templates/renderer.hpp"
 #include "core/text/readable.hpp"
 #include "core/wall_time.hpp"
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>

@@ -1,8 +1,9 @@
 // outline: the commands explain and graph.
-#include "host/cli/commands.hpp"
 #include "host/config/near_match.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/tools/common/check_report.hpp"
 #include "host/tools/common/file_extension.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/explain/commands.hpp"
 #include "host/tools/explain/drawing.hpp"
 #include "host/tools/explain/explanation.hpp"
@@ -10,7 +11,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <fstream>
 #include <iostream>
 
 namespace mqb::host {
@@ -35,14 +35,6 @@ int write_outlines(const outline_options& options, const auto& text_of) {
 }
 
 }  // namespace
-
-bool write_text(const std::string& file, std::string_view text) {
-    std::ofstream own;
-    if (file != "-") own.open(file, std::ios::binary);
-    if ((file == "-" ? std::cout : own) << text << std::flush) return true;
-    std::cerr << file << ": cannot be written: " << std::generic_category().message(errno) << '\n';
-    return false;
-}
 
 int explain(const outline_options& options) { return write_outlines(options, options.json ? explanation_json : explanation_text); }
 

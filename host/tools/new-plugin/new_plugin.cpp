@@ -1,6 +1,7 @@
 #include "host/tools/new-plugin/new_plugin.hpp"
 
 #include "host/loading/offer.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/tools/common/starter_files.hpp"
 
 #include <sys/stat.h>
@@ -61,10 +62,8 @@ int write_plugin_project(const new_plugin_options& options, std::span<const star
 }  // namespace
 
 int new_plugin(const new_plugin_options& options) {
-    return write_plugin_project(options, starter_files(), "Build", "cmake -B build && cmake --build build");
-}
-
-int new_python_plugin(const new_plugin_options& options) {
+    if (options.language != "python")
+        return write_plugin_project(options, starter_files(), "Build", "cmake -B build && cmake --build build");
     ::umask(::umask(0) | S_IWGRP | S_IWOTH);  // the host runs these files, and does not trust what others can write
     return write_plugin_project(options, python_starter_files(), "Test",
                                 "mqbridge conformance @NAME@.plugin.json --config conformance.json");

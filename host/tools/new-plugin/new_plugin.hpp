@@ -1,10 +1,15 @@
-// `mqbridge new plugin --language python`.
+// The command `new plugin`. It returns the exit code.
 #pragma once
 
-#include "host/cli/commands.hpp"
+#include <string>
 
 namespace mqb::host {
 
-[[nodiscard]] int new_python_plugin(const new_plugin_options& options);
+struct new_plugin_options {
+    std::string name;
+    std::string directory;  // empty: a folder of that name
+    std::string language;   // cpp or python; empty: cpp
+};
+[[nodiscard]] int new_plugin(const new_plugin_options& options);
 
 }  // namespace mqb::host

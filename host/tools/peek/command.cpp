@@ -2,10 +2,11 @@
 
 #include "core/route/parsed_schema.hpp"
 #include "core/route/table_report.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/supervisor/run_plan.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/copy/copy_meter.hpp"
 #include "host/tools/copy/copy_plan.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
 #include "host/tools/peek/printer.hpp"
 #include "host/tools/peek/rules.hpp"
 #include "host/tools/peek/unsettled_input.hpp"

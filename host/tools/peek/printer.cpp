@@ -1,7 +1,7 @@
 #include "host/tools/peek/printer.hpp"
 
 #include "host/server/admin/message_preview.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
+#include "host/tools/common/terminal.hpp"
 
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>

@@ -1,4 +1,5 @@
 // `state backup` and `state restore`.
+#include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
 #include "host/state/letter_transaction.hpp"
 #include "host/tools/state/actions.hpp"

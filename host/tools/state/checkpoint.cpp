@@ -2,10 +2,11 @@
 
 #include "host/config/near_match.hpp"
 #include "host/runtime/scrubber.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/plans/loaded_routes.hpp"
 #include "host/server/plans/local_files.hpp"
 #include "host/server/plans/state_option.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/state/borrowed_files.hpp"
 #include "host/tools/state/endpoint_checkpoints.hpp"
 #include "host/tools/state/route_access.hpp"

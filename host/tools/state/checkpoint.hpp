@@ -1,6 +1,7 @@
 // The commands `checkpoint show`, `checkpoint set` and `checkpoint reset`.
 #pragma once
 
+#include "host/runtime/type_lookup.hpp"
 #include "host/tools/state/checkpoint_request.hpp"
 
 namespace mqb::host {

@@ -1,7 +1,7 @@
 // The request and the response of the control `checkpoint`.
 #pragma once
 
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 
 #include <optional>
 #include <stdexcept>

@@ -1,6 +1,7 @@
 #include "host/tools/state/command.hpp"
 
-#include "host/tools/dlq/dlq_text.hpp"
+#include "host/server/exit_code.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/state/actions.hpp"
 
 #include <iostream>

@@ -1,6 +1,7 @@
 #include "host/tools/state/endpoint_checkpoints.hpp"
 
 #include "core/structural/phase_cursor.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/state/phase_mark_files.hpp"
 
 #include <fmt/format.h>

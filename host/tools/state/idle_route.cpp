@@ -1,5 +1,7 @@
 #include "host/tools/state/idle_route.hpp"
 
+#include "host/server/exit_code.hpp"
+
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 

@@ -1,4 +1,5 @@
 // `state list`. It opens no store, so it works beside a running host.
+#include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
 #include "host/state/letter_archive.hpp"
 #include "host/state/route_file_copy.hpp"

@@ -1,4 +1,5 @@
 // `state move`: between the directory and the server, or from one route name to another.
+#include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
 #include "host/server/state/letter_hint.hpp"
 #include "host/server/state/position_record.hpp"

@@ -4,6 +4,7 @@
 #include "core/sha256_sum.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/config/stamp_scopes.hpp"
+#include "host/server/exit_code.hpp"
 
 #include <fmt/format.h>
 

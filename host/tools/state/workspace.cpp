@@ -1,8 +1,9 @@
 #include "host/tools/state/workspace.hpp"
 
+#include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
 #include "host/server/plans/state_option.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
+#include "host/tools/common/terminal.hpp"
 
 #include <mqb/base/url.hpp>
 

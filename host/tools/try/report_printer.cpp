@@ -3,7 +3,6 @@
 #include "host/state/letter_json.hpp"
 #include "host/state/utf8.hpp"
 #include "host/tools/common/terminal.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
 #include "host/tools/try/message_changes.hpp"
 
 #include <fmt/format.h>

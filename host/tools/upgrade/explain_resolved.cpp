@@ -1,8 +1,9 @@
 // Prints the resolved options without their secrets, with sorted keys and one value on each line, so that two outputs can be compared.
-#include "host/cli/commands.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/tools/common/check_report.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/upgrade/commands.hpp"
 #include "host/tools/upgrade/resolved_options.hpp"
 

@@ -1,12 +1,12 @@
 #include "host/tools/verify/commands.hpp"
 
 #include "core/route/table_report.hpp"
-#include "host/cli/commands.hpp"
 #include "host/config/scalar.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/logs/line_logger.hpp"
 #include "host/server/plans/env_files.hpp"
 #include "host/server/plans/state_option.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
+#include "host/tools/common/terminal.hpp"
 #include "host/tools/verify/side_instance.hpp"
 #include "host/tools/verify/verification.hpp"
 

@@ -1,11 +1,10 @@
 #include "host/tools/verify/listing.hpp"
 
 #include "core/route/table_report.hpp"
-#include "host/cli/commands.hpp"
 #include "host/config/scalar.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/routes/report.hpp"
 #include "host/tools/common/terminal.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,11 +1,13 @@
 #include "host/tools/verify/mirror_host.hpp"
 
 #include "core/route/table_report.hpp"
-#include "host/cli/commands.hpp"
 #include "host/server/admin/client.hpp"
+#include "host/server/admin/host_requests.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/routes/table_status.hpp"
 #include "host/server/state/position_guard.hpp"
 #include "host/server/supervisor/supervisor.hpp"
+#include "host/tools/common/state_place.hpp"
 #include "host/tools/verify/mirror_plan.hpp"
 
 #include <boost/asio/post.hpp>
@@ -44,7 +46,7 @@ public:
         };
         boost::asio::post(routes_.control(), [this, request, respond] {
             if (routes_.is_stopping()) return;
-            if (core::table_report::text(request, "do") == "repair") return request_repair(routes_, request, clean_, respond);
+            if (core::table_report::text(request, "do") == "repair") return admin::request_repair(routes_, request, clean_, respond);
             routes_.ask_lags([this, respond] { respond(status_json({}, routes_.reports(), clean_)); });
         });
         while (response.wait_for(std::chrono::milliseconds{50}) != std::future_status::ready) check_signals();

@@ -1,7 +1,7 @@
 #include "host/tools/verify/side_instance.hpp"
 
 #include "core/route/table_report.hpp"
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/tools/verify/mirror_plan.hpp"
 
 #include <cstdlib>

@@ -1,9 +1,8 @@
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/routes/report.hpp"
 #include "host/tools/common/terminal.hpp"
-#include "host/tools/control/commands.hpp"
 #include "host/tools/control/status.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
+#include "host/tools/watch/commands.hpp"
 
 #include <fmt/format.h>
 #include <boost/json/parse.hpp>

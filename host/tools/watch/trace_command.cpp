@@ -1,10 +1,10 @@
 #include "host/tools/watch/commands.hpp"
 
 #include "core/route/table_report.hpp"
-#include "host/cli/commands.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/server/tracing/trace_report.hpp"
-#include "host/tools/dlq/dlq_text.hpp"
+#include "host/tools/common/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,0 +1,94 @@
+# server: what a running host consists of. It links without host/tools and host/cli.
+add_library(mqb_server STATIC
+    admin/address.cpp
+    admin/admin_listener.cpp
+    admin/client.cpp
+    admin/credential_mask.cpp
+    admin/details.cpp
+    admin/host_requests.cpp
+    admin/letter_queries.cpp
+    admin/letter_retention.cpp
+    admin/letter_search.cpp
+    admin/message_preview.cpp
+    admin/route_history.cpp
+    admin/route_links.cpp
+    admin/server.cpp
+    admin/stage_notes.cpp
+    admin/status_line.cpp
+    admin/step_metrics.cpp
+    admin/tap_condition.cpp
+    admin/tap_request.cpp
+    fleet/balancer.cpp
+    fleet/member.cpp
+    fleet/registry.cpp
+    fleet/shares.cpp
+    isolation/child_main.cpp
+    isolation/child_process.cpp
+    isolation/crash_history.cpp
+    isolation/isolated_run.cpp
+    isolation/quarantine.cpp
+    isolation/wire.cpp
+    logs/journal.cpp
+    logs/line_logger.cpp
+    logs/patient_write.cpp
+    plans/env_files.cpp
+    plans/file_record.cpp
+    plans/loaded_routes.cpp
+    plans/local_files.cpp
+    plans/memory_budget.cpp
+    plans/route_files.cpp
+    plans/separate_files.cpp
+    plans/state_option.cpp
+    reloads/reloader.cpp
+    reloads/route_exchange.cpp
+    reloads/route_recovery.cpp
+    routes/file_uploader.cpp
+    routes/replay.cpp
+    routes/report.cpp
+    routes/route_changes.cpp
+    routes/shared_files.cpp
+    routes/station.cpp
+    routes/table_status.cpp
+    routes/tap_point.cpp
+    services/lease.cpp
+    services/load_services.cpp
+    services/plugin_state_server.cpp
+    services/state_flags.cpp
+    services/systemd.cpp
+    state/host_state.cpp
+    state/letter_space.cpp
+    state/position_guard.cpp
+    state/position_record.cpp
+    state/state_record.cpp
+    state/state_watch.cpp
+    supervisor/descriptor_limit.cpp
+    supervisor/run_plan.cpp
+    supervisor/supervisor.cpp
+    supervisor/supervisor_requests.cpp)
+if(MQB_QUICK_START)
+    target_sources(mqb_server PRIVATE tracing/omitted_tracing.cpp)
+else()
+    target_sources(mqb_server PRIVATE
+        tracing/message_tracker.cpp
+        tracing/route_map.cpp
+        tracing/route_tracing.cpp
+        tracing/source_positions.cpp
+        tracing/span_attributes.cpp
+        tracing/trace_report.cpp
+        tracing/trail.cpp
+        tracing/trail_index.cpp)
+endif()
+target_link_libraries(mqb_server PUBLIC mqb_running PRIVATE fmt::fmt simdjson::simdjson Boost::json)
+
+# Linking the whole archive proves that no part of the server needs a tool.
+mqb_add_test(host_server_test LABEL unit LIBS "$<LINK_LIBRARY:WHOLE_ARCHIVE,mqb_server>" mqb_core SOURCES
+    admin/server_test.cpp
+    fleet/shares_test.cpp
+    logs/line_logger_test.cpp
+    routes/replay_test.cpp
+    routes/report_test.cpp
+    supervisor/supervisor_test.cpp
+    ../runtime/process_limits_test.cpp
+    ../runtime/scrubber_test.cpp
+    ../runtime/thread_pool_test.cpp
+    ../state/state_test.cpp)
