@@ -62,9 +62,18 @@ add_library(mqb_server STATIC
     state/state_record.cpp
     state/state_watch.cpp
     supervisor/descriptor_limit.cpp
+    supervisor/host_stop.cpp
+    supervisor/lag_survey.cpp
+    supervisor/lease_keeper.cpp
+    supervisor/operator_pauses.cpp
+    supervisor/replay_desk.cpp
+    supervisor/restart_rules.cpp
+    supervisor/route_table.cpp
+    supervisor/run_factory.cpp
     supervisor/run_plan.cpp
+    supervisor/stop_deadlines.cpp
     supervisor/supervisor.cpp
-    supervisor/supervisor_requests.cpp)
+    supervisor/watched_route.cpp)
 if(MQB_QUICK_START)
     target_sources(mqb_server PRIVATE tracing/omitted_tracing.cpp)
 else()
@@ -87,6 +96,7 @@ mqb_add_test(host_server_test LABEL unit LIBS "$<LINK_LIBRARY:WHOLE_ARCHIVE,mqb_
     logs/line_logger_test.cpp
     routes/replay_test.cpp
     routes/report_test.cpp
+    supervisor/parts_test.cpp
     supervisor/supervisor_test.cpp
     ../runtime/process_limits_test.cpp
     ../runtime/scrubber_test.cpp

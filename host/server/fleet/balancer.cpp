@@ -46,7 +46,7 @@ void route_balancer::schedule(std::chrono::milliseconds delay) {
 
 // A host without contenders lets its note expire.
 void route_balancer::begin_round() {
-    const std::vector<supervisor::contender> contenders = routes_.contenders();
+    const std::vector<lease_contender> contenders = routes_.contenders();
     if (contenders.empty()) return schedule(balancing_interval);
     const std::shared_ptr<const coordinator> leases = contenders.front().route->leases;
     const std::chrono::milliseconds renewal_interval{leases->lease_seconds * 250};
@@ -58,10 +58,10 @@ void route_balancer::begin_round() {
     calls_.run([this, leases, own = note_of(contenders)] { return exchange_notes(leases, own); }, end_round);
 }
 
-host_note route_balancer::note_of(const std::vector<supervisor::contender>& contenders) {
+host_note route_balancer::note_of(const std::vector<lease_contender>& contenders) {
     host_note note;
     note.id = id_;
-    for (const supervisor::contender& one : contenders) {
+    for (const lease_contender& one : contenders) {
         const std::string& name = one.route->name();
         if (!one.has_lease) {
             if (one.can_change && can_take_routes_()) note.standby.insert(name);
@@ -79,7 +79,7 @@ host_note route_balancer::note_of(const std::vector<supervisor::contender>& cont
 void route_balancer::follow(const route_transfers& transfers) {
     std::map<std::string, int> excess_before = std::exchange(rounds_in_excess_, {});
     std::map<std::string, int> unheld_before = std::exchange(rounds_unheld_, {});
-    for (const supervisor::contender& one : routes_.contenders()) {
+    for (const lease_contender& one : routes_.contenders()) {
         const std::string& name = one.route->name();
         const auto found = transfers.find(name);
         bool is_for_another = found != transfers.end() && found->second.to != id_;

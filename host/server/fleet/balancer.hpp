@@ -19,7 +19,7 @@ public:
 private:
     void schedule(std::chrono::milliseconds delay);
     void begin_round();
-    [[nodiscard]] host_note note_of(const std::vector<supervisor::contender>& contenders);
+    [[nodiscard]] host_note note_of(const std::vector<lease_contender>& contenders);
     void follow(const route_transfers& transfers);
     // These two block.
     [[nodiscard]] core::result<route_transfers> exchange_notes(const std::shared_ptr<const coordinator>& leases, const host_note& own);
