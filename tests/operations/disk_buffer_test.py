@@ -133,7 +133,8 @@ class Buffer(Case):
                 port = servers.free_port()
                 target = {"http": {"url": f"http://127.0.0.1:{port}/"}}
                 source = self.append(readings(200), f"in-{nested}")
-                running = self.host(r=route(source, buffered({"fanout": [target]} if nested else target, max_age="2s")))
+                output = buffered({"fanout": [target]} if nested else target, max_age="2s", path=f"buffer-{nested}")
+                running = self.host(r=route(source, output))
                 self.wait_for_status(running, "r_buffer", received=200, discarded=200)
                 with http.server.ThreadingHTTPServer(("127.0.0.1", port), Destination) as server:
                     threading.Thread(target=server.serve_forever, daemon=True).start()
