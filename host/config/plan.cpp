@@ -69,7 +69,7 @@ void warn_of_loss(const route_shape& route, const planned_ends& ends, const guar
                "can lose messages of a durable source: " + has.weakness + ". Write require: [at_most_once] to accept that");
 }
 
-// Only the first window gets the source's events. A source that names no delay redelivers once it notices the lost connection.
+// Only the first window gets the source's events. If the source names no delay, nothing shows that its events come too late.
 void warn_of_late_events(const route_shape& route, const core::endpoint_definition& input, const chain_link& source,
                          const known_types& types, findings& to) {
     const auto is_window = [&](const core::middleware_definition& step) {
@@ -81,9 +81,8 @@ void warn_of_late_events(const route_shape& route, const core::endpoint_definiti
     const boost::json::string* const lateness = core::table_report::member(options, "allowed_lateness").if_string();
     const bool has_event_time = core::table_report::member(options, "time").is_string();
     if (lateness == nullptr || !has_event_time || core::step_traits(*window, types.middlewares).in_memory) return;
-    const auto delay_ms =
-        static_cast<std::int64_t>(core::declared_duration_ms(input, types.endpoints, "redelivery_option").value_or(60'000));
-    if (core::expressions::read_duration(*lateness).value_or(0) / 1'000'000 > delay_ms) return;
+    const auto delay_ms = static_cast<std::int64_t>(core::declared_duration_ms(input, types.endpoints, "redelivery_option").value_or(0));
+    if (delay_ms == 0 || core::expressions::read_duration(*lateness).value_or(0) / 1'000'000 > delay_ms) return;
     const char* const order = source.has.has(core::promises::orders_on_request) ? "add require: [ordered], or " : "";
     to.warning(route.at, joined(route.path, window->path),
                "can give results that are too low: after a crash, " + source.name + " redelivers events when their window has closed; " +

@@ -6,6 +6,7 @@ import bridge
 
 NATS = {"url": "nats://127.0.0.1:1", "stream": "s", "subject": "s.all"}
 REDIS = {"url": "redis://127.0.0.1:1", "stream": "s"}
+SHARED = {"url": "mqtt://127.0.0.1:1", "topic": "$$share/g/t", "client_id": "c"}
 FILE = {"file": {"path": "in.jsonl"}}
 MERGED = {"fanin": {"endpoints": {"a": {"nats": NATS}, "b": FILE}}}
 
@@ -31,6 +32,10 @@ class Redelivery(bridge.Case):
 
     def test_a_queue_among_several_inputs_gets_it_too(self):
         self.assertIn("set allowed_lateness well above 30s", self.check(MERGED).stderr)
+
+    def test_a_queue_whose_delay_is_unknown_gets_none(self):
+        done = self.check({"mqtt": SHARED}, {"allowed_lateness": "30s"})
+        self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_a_route_with_exact_results_gets_none(self):
         for source, window, options in (
