@@ -10,7 +10,11 @@ inline constexpr std::uintmax_t max_checked_letters_size = 256 << 20;  // a larg
 // After a commit. SQLite takes a damaged log for a shorter one and an empty file for a new one, so only this record shows their loss.
 void record_last_letter(database& store);
 
-// Needs the lock of the state directory. Returns a warning, or nothing if it has left the store as it is.
+// Needs the lock of the state directory. Returns a warning, or nothing if it has found no damage.
+// The damaged store stays in place until its copy is complete, so the next call repeats or finishes an interrupted one.
 [[nodiscard]] std::string recover_letters(const std::filesystem::path& file);
+
+// What recover_letters has found in this process: success for a sound store, a failure for one that it had to leave damaged, or null.
+[[nodiscard]] const core::result<void>* verdict_of_recovery(const std::filesystem::path& file);
 
 }  // namespace mqb::state
