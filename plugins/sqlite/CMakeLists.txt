@@ -7,8 +7,8 @@ endif()
 find_package(SQLite3 3.35 REQUIRED)
 
 mqb_add_plugin(sqlite SURFACE surface.json LIBS SQLite::SQLite3 CONFORMANCE conformance.json
-    SOURCES buffer.cpp buffer_file.cpp connection.cpp disk_space.cpp entries.cpp page_scanner.cpp plugin.cpp progress_file.cpp queue.cpp
-    queue_file.cpp rebuild.cpp store_file.cpp)
+    SOURCES buffer.cpp buffer_file.cpp connection.cpp disk_space.cpp entries.cpp page_releaser.cpp page_scanner.cpp plugin.cpp
+    progress_file.cpp queue.cpp queue_file.cpp rebuild.cpp store_file.cpp)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(queue_pages RUNS 10000 SOURCES page_scanner.cpp LIBS mqb::sdk)

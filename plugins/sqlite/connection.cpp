@@ -56,7 +56,11 @@ void connection::fail_as_full() const {
 // The statements of a queue are fixed, so one that SQLite refuses has met a changed schema. A changed header can make a file read-only.
 bool connection::is_queue_damage(int code) const {
     if (code == SQLITE_ERROR || code == SQLITE_CONSTRAINT) return true;
-    return sqlite3_extended_errcode(get()) == SQLITE_READONLY && ::access(sqlite3_db_filename(get(), "main"), W_OK) == 0;
+    if (sqlite3_extended_errcode(get()) != SQLITE_READONLY) return false;
+    const std::string file = sqlite3_db_filename(get(), "main");
+    for (const char* const suffix : {"", "-wal", "-shm"})
+        if (::access((file + suffix).c_str(), W_OK) != 0 && errno != ENOENT) return false;
+    return true;
 }
 
 void connection::fail(int code) const {

@@ -68,6 +68,7 @@ bool remove_if_settled(queue_file& file, std::uint64_t settled) {
     if (file.query("SELECT 1 FROM mqb_messages WHERE tree <> ? OR number > ?")(file.settings().tree, settled)) return false;
     const queue_paths& paths = file.paths();
     file.note_progress(settled, 0);
+    file.note_all_settled();
     if (file.settings().is_buffer) ::unlink(paths.backlog_mark.c_str());
     for (const std::string& path : {paths.database, paths.log, paths.log_index}) ::unlink(path.c_str());
     return true;

@@ -194,7 +194,8 @@ bool page_scanner::append_overflow(std::uint32_t page_number, std::uint64_t reco
         const auto in_log = newest_images_.find(page_number);
         const bool is_in_log = in_log != newest_images_.end();
         if (!is_in_log && page_number > page_count_) return false;
-        if (!read_image(is_in_log ? in_log->second : frame_count_ + page_number - 1, overflow)) return false;
+        last_images_.push_back(is_in_log ? in_log->second : frame_count_ + page_number - 1);
+        if (!read_image(last_images_.back(), overflow)) return false;
         byte_cursor cursor(overflow);
         page_number = cursor.word();
         record_.append(cursor.bytes(std::min<std::uint64_t>(overflow_capacity, record_size - record_.size())));
@@ -205,6 +206,7 @@ bool page_scanner::append_overflow(std::uint32_t page_number, std::uint64_t reco
 std::optional<stored_message> page_scanner::read(place where) {
     constexpr std::uint64_t max_number = std::uint64_t{1} << 62U;
     if (where.cell >= cell_count(where.image)) return std::nullopt;
+    last_images_.assign(1, where.image);
     byte_cursor pointers(leaf_);
     pointers.bytes(leaf_header_size + 2 * std::uint64_t{where.cell});
     byte_cursor cell(leaf_);
@@ -224,11 +226,26 @@ std::optional<stored_message> page_scanner::read(place where) {
 }
 
 void page_scanner::scan(const std::function<void(const stored_message&, place)>& visit) {
-    for (std::uint32_t image = 0; image < frame_count_ + page_count_; ++image) {
+    for (std::uint32_t image = 0; image < image_count(); ++image) {
         const std::uint32_t cells = cell_count(image);
-        for (std::uint32_t cell = 0; cell < cells; ++cell)
-            if (const std::optional<stored_message> message = read({image, cell})) visit(*message, {image, cell});
+        for (std::uint32_t cell = 0; cell < cells; ++cell) {
+            if (const std::optional<stored_message> message = read({image, cell}))
+                visit(*message, {image, cell});
+            else
+                doubtful_leaves_.insert(image);
+        }
     }
+}
+
+std::optional<std::uint64_t> page_scanner::offset_in_database(std::uint32_t image) const {
+    if (image < frame_count_) return std::nullopt;
+    return std::uint64_t{image - frame_count_} * queue_page_size;
+}
+
+bool page_scanner::is_index_leaf(std::uint32_t image) const {
+    constexpr char index_leaf_type = 10;
+    page content{};
+    return read_image(image, content) && content.front() == index_leaf_type;
 }
 
 }  // namespace mqb::sqlite

@@ -8,6 +8,7 @@
 
 #include <array>
 #include <functional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -31,6 +32,15 @@ public:
     // The message is valid until the next call.
     [[nodiscard]] std::optional<stored_message> read(place where);
 
+    [[nodiscard]] std::uint32_t image_count() const { return frame_count_ + page_count_; }
+    // The leaf and the overflow pages of the message that was read or visited last.
+    [[nodiscard]] const std::vector<std::uint32_t>& last_images() const { return last_images_; }
+    // Empty for a frame of the log.
+    [[nodiscard]] std::optional<std::uint64_t> offset_in_database(std::uint32_t image) const;
+    [[nodiscard]] bool is_index_leaf(std::uint32_t image) const;
+    // The leaves in which the scan has met a cell that is no intact message.
+    [[nodiscard]] const std::set<std::uint32_t>& doubtful_leaves() const { return doubtful_leaves_; }
+
 private:
     using page = std::array<char, queue_page_size>;
 
@@ -47,6 +57,8 @@ private:
     std::optional<std::uint32_t> leaf_image_;                         // of leaf_
     page leaf_{};
     std::string record_;
+    std::vector<std::uint32_t> last_images_;
+    std::set<std::uint32_t> doubtful_leaves_;
 };
 
 }  // namespace mqb::sqlite

@@ -55,8 +55,11 @@ std::uint64_t key_of_tree(std::string_view tree) {
     return sum.value();
 }
 
-progress_file::progress_file(const queue_paths& paths)
-    : path_(paths.progress), directory_(::open(paths.directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)), file_(paths.open(path_)) {}
+// Another user of a shared directory, or one of a read-only disk, works without the file.
+progress_file::progress_file(const queue_paths& paths, std::string path)
+    : path_(std::move(path)), directory_(::open(paths.directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)), file_(paths.open(path_)) {
+    if (!file_ && errno != EACCES && errno != EROFS) fail_unless_missing(path_);
+}
 
 // A waiter only polls, so a busy writer would starve the reader. Whoever waits therefore holds the directory's lock, and is next.
 void progress_file::lock() {

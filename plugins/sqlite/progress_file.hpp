@@ -27,7 +27,7 @@ struct queue_progress {
 // A record that is damaged or finds no space is absent, which costs no message.
 class progress_file {
 public:
-    explicit progress_file(const queue_paths& paths);
+    progress_file(const queue_paths& paths, std::string path);
 
     // BasicLockable, between processes too. Throws retry_later after a few seconds.
     void lock();

@@ -40,7 +40,7 @@ constexpr std::string_view invalid_numbers = "its message numbers are invalid";
 }  // namespace
 
 queue_file::queue_file(queue_config settings, sdk::host_ref host)
-    : settings_(std::move(settings)), paths_(prepared_paths(settings_)), progress_(paths_) {
+    : settings_(std::move(settings)), paths_(prepared_paths(settings_)), progress_(paths_, paths_.progress) {
     const std::lock_guard locked(progress_);
     try {
         open_or_rebuild(host);
@@ -66,7 +66,7 @@ void queue_file::mark_as_damaged(std::string_view cause) const {
 }
 
 void queue_file::open_or_rebuild(sdk::host_ref host) {
-    if (file_exists(paths_.rebuilt)) install_rebuilt(paths_);
+    if (file_exists(paths_.rebuilt)) install_rebuilt(paths_, progress_);
     const std::string damage = file_exists(paths_.damage_mark) ? marked_cause(paths_) : try_to_open();
     if (damage.empty()) return;
     mark_as_damaged(damage);
@@ -204,6 +204,14 @@ void queue_file::note_progress(std::uint64_t settled, std::uint64_t written) {
     last_progress_.settled = std::max(before.settled, settled);
     last_progress_.written = std::max(before.written, written);
     progress_.write(last_progress_);
+}
+
+void queue_file::note_all_settled() {
+    for (queue_progress& queue : progress_.read_all()) {
+        queue.settled = std::max(queue.settled, queue.written);
+        progress_.write(queue);
+    }
+    progress_.sync();
 }
 
 void queue_file::report_losses(sdk::host_ref host, bool forgets) {

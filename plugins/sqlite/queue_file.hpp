@@ -51,6 +51,8 @@ public:
     [[nodiscard]] queue_progress progress();
     // Needs the lock. Neither number falls.
     void note_progress(std::uint64_t settled, std::uint64_t written);
+    // Needs the lock. Records for all queues of the file that a missing database is no loss.
+    void note_all_settled();
     // Reports the losses of rebuilds as gaps. Unless it `forgets` them, the next reader reports them too.
     void report_losses(sdk::host_ref host, bool forgets);
 

@@ -3,6 +3,7 @@
 
 #include "config.hpp"
 
+#include <mqb/sdk/status.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include <fcntl.h>
@@ -25,7 +26,9 @@ struct queue_paths {
     std::string reserve = stem + ".reserve";
     std::string damage_mark = stem + ".damaged";  // nobody uses the database until it is rebuilt
     std::string unfinished = stem + ".rebuilding";
-    std::string rebuilt = stem + ".rebuilt";  // is complete, and replaces the database
+    std::string moving = stem + ".moving";                // like `unfinished`, but the damaged database no longer has its messages
+    std::string rebuilt = stem + ".rebuilt";              // is complete, and replaces the database
+    std::string next_progress = stem + ".next-progress";  // the records that belong to `rebuilt`
     std::string backlog_mark = directory + "/backlog";
 
     // Opens a file, and creates it if necessary. What root creates belongs to the owner of the directory, whose host must open it too.
@@ -40,10 +43,19 @@ struct queue_paths {
 
 [[nodiscard]] inline bool file_exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
+// After a failed call. A file that cannot be opened must never count as empty.
+inline void fail_unless_missing(const std::string& path) {
+    const int error = errno;
+    if (error == ENOENT) return;
+    throw sdk::failure(error == EACCES ? sdk::status::bad_config : sdk::status::retry,
+                       sdk::join('\'', path, "' cannot be opened: ", std::generic_category().message(error)));
+}
+
 // 0 if it does not exist.
 [[nodiscard]] inline std::uint64_t size_at(const std::string& path) {
     struct stat about {};
-    return ::stat(path.c_str(), &about) == 0 ? static_cast<std::uint64_t>(about.st_size) : 0;
+    if (::stat(path.c_str(), &about) != 0) fail_unless_missing(path);
+    return static_cast<std::uint64_t>(about.st_size);
 }
 
 // The largest number if it is unknown.

@@ -1,18 +1,39 @@
 """What the tests of damaged and full local queues share."""
 
 import gzip
+import json
 import pathlib
+import resource
 import shutil
 import sqlite3
 
+import bridge
 import routes
 from routes import file, route
 
+PAGE = 4096
 RELEASED = pathlib.Path(__file__).with_name("release-0.4.0")
 
 
 def readings(count, first=0, size=46):
     return [f"{number:0{size}}" for number in range(first, first + count)]
+
+
+def overwrite(path, offset, content=bytes(PAGE)):
+    with path.open("r+b") as target:
+        target.seek(offset)
+        target.write(content)
+
+
+def offset_of(path, payload):
+    return path.read_bytes().rindex(payload.encode())
+
+
+def start_with_size_limit(case, size, *arguments):
+    """No file of this host can grow beyond the size, which interrupts a copy at a known place."""
+    running = bridge.Running(case.folder, arguments, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (size, size)))
+    case.addCleanup(running.close)
+    return running
 
 
 def insert_released_rows(connection, tree, payloads):
@@ -49,6 +70,40 @@ class Sled:
 
     def reader(self, **options):
         return self.writer(**{"delete_after_read": True} | options)
+
+
+class LetterCase(routes.Case):
+    def setUp(self):
+        super().setUp()
+        self.database = self.folder / "state/letters.db"
+
+    def routes(self, payloads):
+        rejecting = {"null": {}, "middlewares": [{"transform": {"expression": "amount + 1"}}]}
+        return self.write("routes.json", json.dumps({"r": route(self.append(payloads), rejecting, batch_size=20)}))
+
+    def reject(self, payloads):
+        done = self.bridge("run", self.routes(payloads), "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stderr
+
+    def ids(self):
+        return [letter["id"] for letter in json.loads(self.bridge("dlq", "list", "--json").stdout)]
+
+    def reject_300(self, size=0):
+        self.reject([f"bad {number:03}".ljust(size, ".") for number in range(300)])
+
+    def damage_one_page(self):
+        overwrite(self.database, offset_of(self.database, "bad 150") // PAGE * PAGE)
+
+    def assert_recovers(self, at_least, at_most):
+        """Returns the log."""
+        log = self.reject(["new"])
+        *recovered, new = self.ids()
+        self.assertIn(f"dead letters may be lost; {len(recovered)} were recovered", log)
+        self.assertIn(len(recovered), range(at_least, at_most + 1))
+        self.assertEqual(new, 301)
+        self.assertNotIn("damaged", self.reject([]))
+        return log
 
 
 class Case(routes.Case):

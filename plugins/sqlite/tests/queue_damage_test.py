@@ -1,29 +1,19 @@
 """Disk buffers, sled queues and dead letters whose files are damaged."""
 
 import contextlib
-import json
+import pathlib
 import random
+import re
 import sqlite3
 
 import bridge
 import local_queues
 import routes
-from local_queues import readings
+from local_queues import PAGE, offset_of, overwrite, readings
 from routes import file, route
 
-PAGE = 4096
 COUNT = 5000
 MAX_LOSS = 200  # the messages of two pages, or of a last transaction
-
-
-def overwrite(path, offset, content=bytes(PAGE)):
-    with path.open("r+b") as target:
-        target.seek(offset)
-        target.write(content)
-
-
-def offset_of(path, payload):
-    return path.read_bytes().rindex(payload.encode())
 
 
 def seeded_damage(number, database, log):
@@ -116,6 +106,29 @@ class Damage:
         self.database.write_bytes(b"")
         self.assert_accounted_for(readings(300), max_loss=0)
 
+    def test_the_warning_names_the_log_if_only_that_was_left(self):
+        self.fill_and_kill(readings(300))
+        self.database.unlink()
+        self.assertIn(f"is kept as '{self.database}.damaged-1-wal'", self.empty()[2])
+
+    def test_a_file_that_cannot_be_opened_is_not_taken_for_an_empty_one(self):
+        self.fill_and_kill(readings(300))
+        self.database.write_bytes(b"")
+        log = self.log.rename(self.folder / "log")
+        self.log.symlink_to(self.log)  # unlike a missing permission, this also stops root
+        reader = self.host(r=route(self.reader(), file("out")))
+        self.assertTrue(reader.wait_for("cannot be opened|rebuilt with"))
+        reader.close()
+        log.rename(self.log)
+        self.assert_accounted_for(readings(300), max_loss=0)
+
+    def test_a_loss_is_not_reported_again_after_further_damage(self):
+        self.send(readings(7), self.writer())
+        self.database.write_bytes(b"")
+        self.assertEqual(self.assert_accounted_for(readings(7)), 7)
+        overwrite(self.database, 0)
+        self.assert_accounted_for([])
+
     def test_a_loss_that_the_writer_finds_is_reported_by_the_route_even_after_a_peek(self):
         self.send(readings(7), self.writer())
         self.database.write_bytes(b"")
@@ -195,34 +208,35 @@ class Sled(Damage, local_queues.Sled, local_queues.Case):
         self.assertEqual(self.empty(tree="c")[:2], (readings(100, 200), {}))
 
 
-class DeadLetters(routes.Case):
-    def setUp(self):
-        super().setUp()
-        self.database = self.folder / "state/letters.db"
+class DeadLetters(local_queues.LetterCase):
+    def test_an_interrupted_recovery_is_repeated(self):
+        self.reject_300(size=2000)
+        self.damage_one_page()
+        local_queues.start_with_size_limit(self, 200_000, "run", self.routes([]), "--drain").end()
+        self.assert_recovers(270, 299)
 
-    def routes(self, payloads):
-        rejecting = {"null": {}, "middlewares": [{"transform": {"expression": "amount + 1"}}]}
-        return self.write("routes.json", json.dumps({"r": route(self.append(payloads), rejecting, batch_size=20)}))
+    def test_a_recovery_that_was_killed_among_its_renames_is_finished(self):
+        self.reject_300()
+        self.database.rename(self.database.with_suffix(".rebuilt"))
+        self.assert_recovers(300, 300)
 
-    def reject(self, payloads):
-        done = self.bridge("run", self.routes(payloads), "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return done.stderr
+    def test_the_warning_names_no_kept_file_if_there_was_none(self):
+        self.reject_300()
+        for path in self.database.parent.glob("letters.db*"):
+            path.unlink()
+        self.assertNotIn("kept", self.assert_recovers(0, 0))
 
-    def ids(self):
-        return [letter["id"] for letter in json.loads(self.bridge("dlq", "list", "--json").stdout)]
-
-    def assert_recovers(self, at_least, at_most):
-        log = self.reject(["new"])
-        *recovered, new = self.ids()
-        self.assertIn(f"dead letters may be lost; {len(recovered)} were recovered", log)
-        self.assertIn(len(recovered), range(at_least, at_most + 1))
-        self.assertEqual(new, 301)
-        self.assertNotIn("damaged", self.reject([]))
+    def test_a_start_reads_a_sound_store_once(self):
+        self.reject_300(size=50_000)
+        running = self.start("run", self.routes([]))
+        running.state = "state"
+        self.until_state(running)
+        bytes_read = int(re.search(r"rchar: (\d+)", pathlib.Path(f"/proc/{running.process.pid}/io").read_text())[1])
+        self.assertEqual(round(bytes_read / self.database.stat().st_size), 1)
 
     def test_the_host_starts_with_the_readable_ones(self):
-        self.reject([f"bad {number:03}" for number in range(300)])
-        overwrite(self.database, offset_of(self.database, "bad 150") // PAGE * PAGE)
+        self.reject_300()
+        self.damage_one_page()
         damaged = self.database.read_bytes()
         self.assert_recovers(270, 299)
         self.assertEqual(self.database.with_name("letters.db.damaged-1").read_bytes(), damaged)

@@ -2,12 +2,13 @@
 
 import contextlib
 import ctypes
+import json
 import shutil
 import subprocess
 
 import bridge
 import local_queues
-from local_queues import readings
+from local_queues import offset_of, overwrite, readings
 from routes import file, route
 
 CLONE_NEWNS = 0x20000
@@ -15,7 +16,7 @@ DISK = 24 << 20
 LARGE = 100_000
 
 
-class FullDisk:
+class SmallDisk:
     def setUp(self):
         super().setUp()
         if ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0 or subprocess.run(["mount", "--make-rprivate", "/"], check=False).returncode != 0:
@@ -33,6 +34,8 @@ class FullDisk:
             (self.disk / "other").write_bytes(bytes(DISK))
         self.assertEqual(self.free(), 0)
 
+
+class FullDisk(SmallDisk):
     def test_a_queue_that_has_filled_its_disk_passes_everything_on(self):
         sent = readings(400, size=LARGE)
         writer = self.host(r=route(self.append(sent), self.writer()))
@@ -61,26 +64,64 @@ class FullDisk:
         first = self.lines()
         self.assertEqual(first + self.empty()[0], readings(5000))
 
-    def test_a_file_of_release_0_4_whose_log_fits_nowhere_is_emptied(self):
-        sent = readings(150, size=LARGE)
+    def fill_with_released_log(self, sent):
         source = self.folder / "released" / self.database_name
         with contextlib.closing(local_queues.write_released_queue(source, self.tree, [])) as connection:
             connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
             connection.execute("PRAGMA wal_autocheckpoint = 0")
             local_queues.insert_released_rows(connection, self.tree, sent)
-            shutil.copytree(source.parent, self.queue)
+            shutil.copytree(source.parent, self.queue, dirs_exist_ok=True)
         self.take_the_rest()
+
+    def test_a_file_of_release_0_4_whose_log_fits_nowhere_is_emptied(self):
+        sent = readings(150, size=LARGE)
+        self.fill_with_released_log(sent)
         received, counts, _ = self.empty()
         self.assertEqual((received == sent, counts), (True, {}))
         self.assertGreater(self.free(), DISK // 2)
         self.send(["new"], self.writer())
         self.assertEqual(self.empty()[:2], (["new"], {}))
 
-    def test_a_rebuild_waits_for_space_and_says_so(self):
-        sent = readings(50, size=LARGE)
+    def fill_and_damage(self, count, size):
+        """Takes more than half of the disk, and returns the messages that are still intact."""
+        sent = [f"<{number:06}>".ljust(size, ".") for number in range(count)]
+        self.send(sent, self.writer(), batch_size=500_000 // size)
+        self.assertGreater(self.database.stat().st_size, DISK // 2)
+        overwrite(self.database, offset_of(self.database, sent.pop(10)[:8]), b"<broken>")
+        return sent
+
+    def assert_delivers_all_but_one(self, intact):
+        received, counts, log = self.empty()
+        self.assertTrue(list(dict.fromkeys(received)) == intact, log)
+        self.assertEqual(counts, {"source_gaps": 1, "messages_missed": 1})
+        self.assertIn(b"<broken>", (self.queue / f"{self.database_name}.damaged-1").read_bytes())
+        self.assertGreater(self.free(), DISK // 4)
+
+    def test_a_damaged_queue_without_room_for_a_copy_is_delivered(self):
+        self.assert_delivers_all_but_one(self.fill_and_damage(170, LARGE))
+
+    def test_a_damaged_queue_is_delivered_from_a_disk_that_others_have_filled(self):
+        intact = self.fill_and_damage(50_000, 200)
+        self.take_the_rest()
+        received, counts, log = self.empty()
+        self.assertTrue(list(dict.fromkeys(received)) == intact, log)
+        self.assertEqual(counts, {"source_gaps": 1, "messages_missed": 1})
+
+    def test_an_interrupted_move_continues_and_counts_its_loss_once(self):
+        intact = self.fill_and_damage(1700, 10_000)
+        overwrite(self.database, 0)
+        routes = self.write("reader.json", json.dumps({"r": route(self.reader(), file("out"))}))
+        for limit in (4 << 20, 9 << 20):
+            reader = local_queues.start_with_size_limit(self, limit, "run", routes)
+            self.assertTrue(reader.wait_for("cannot be rebuilt yet"))
+            reader.close()
+            self.assertGreater(self.database.with_suffix(".moving").stat().st_size, limit // 2)
+        self.assert_delivers_all_but_one(intact)
+
+    def test_a_rebuild_without_room_for_one_message_waits_and_says_so(self):
+        sent = readings(5, size=10 * LARGE)
         self.send(sent, self.writer())
-        with self.database.open("r+b") as database:
-            database.write(bytes(4096))
+        overwrite(self.database, 0)
         self.take_the_rest()
         reader = self.host(r=route(self.reader(), file("out"), reconnect_interval_ms=50))
         self.assertTrue(reader.wait_for("cannot be rebuilt yet: .* MiB; free space"))
@@ -100,7 +141,30 @@ class Buffer(FullDisk, local_queues.Buffer, local_queues.Case):
 
 
 class Sled(FullDisk, local_queues.Sled, local_queues.Case):
-    pass
+    def test_removing_an_emptied_file_does_not_repeat_the_gap_of_another_queue(self):
+        self.send(["first", "last"], self.writer(tree="other"))
+        overwrite(self.database, offset_of(self.database, "last"), b"x")
+        self.assertEqual(self.empty(tree="other")[:2], (["first"], {"source_gaps": 1, "messages_missed": 1}))
+        self.database.with_suffix(".reserve").unlink()
+        self.fill_with_released_log(readings(150, size=LARGE))
+        self.assertNotIn("damaged", self.empty()[2])
+        self.assertEqual(self.empty(tree="other")[:2], ([], {}))
+
+
+class DeadLetters(SmallDisk, local_queues.LetterCase):
+    def test_a_recovery_without_room_changes_nothing_and_lets_the_host_start(self):
+        (self.disk / "state").mkdir(mode=0o700)
+        (self.folder / "state").symlink_to(self.disk / "state")
+        self.reject_300(size=20_000)
+        self.damage_one_page()
+        (self.disk / "other").write_bytes(bytes(self.free() - (4 << 20)))
+        running = self.start("run", self.routes(["waits"]))
+        self.assertTrue(running.wait_for(r"paused: .*recovery needs \d+ MiB"), running.text)
+        self.assertGreater(self.free(), 3 << 20)
+        running.close()
+        (self.disk / "other").unlink()
+        self.assertIn("299 were recovered", self.reject([]))
+        self.assertEqual(self.ids()[-2:], [300, 301])
 
 
 if __name__ == "__main__":
