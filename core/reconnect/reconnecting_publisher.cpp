@@ -3,11 +3,13 @@
 #include "core/call_relay.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace mqb::core {
 
 namespace {
+bool is_discarded(const outcome& o) noexcept { return o.sent() == send_result::done && became(o.number) == became::discarded; }
 bool has_no_outcome(const outcome& o) noexcept { return o.sent() == send_result::unsent || o.sent() == send_result::uncertain; }
 
 template <class Test>
@@ -126,8 +128,8 @@ bool reconnecting_publisher::ended(send_op& op, status& answer) {
     end_call();
     op.in_flight = false;
     pass_up(op);
-    // An empty send can succeed without reaching the server.
-    if (answer == status::ok && is_up() && !op.upper->messages.empty()) has_worked();
+    // A send can succeed without reaching the server, if it is empty or its messages have expired.
+    if (answer == status::ok && is_up() && any_outcome(op, std::not_fn(is_discarded))) has_worked();
     // A leaf that blames a message has reached its server, and disconnects only to keep the order. The caller has its own backoff.
     const auto is_blamed = [](const outcome& o) { return o.sent() == send_result::again; };
     if (answer == status::disconnected && keeps_retry_order_ && is_up() && any_outcome(*op.upper, is_blamed)) has_worked();

@@ -225,6 +225,21 @@ TEST_CASE("an empty send that lost its connection is repeated") {
     CHECK(flush.answers == std::vector{status::ok});
 }
 
+TEST_CASE("a send whose messages are all discarded does not end an outage") {
+    setting s;
+    s.link->set_name("output.http");
+    one_send expired{"a"};
+    REQUIRE(s.link->send(expired) == status::pending);
+    s.leaf->answer(0, "u", status::disconnected);
+    s.until_next_try();
+    outcome& result = s.leaf->sends.at(1)->outcomes[0];
+    result.set(send_result::done);
+    result.number = static_cast<std::uint64_t>(became::discarded);
+    s.leaf->answer(1, "");
+    CHECK(expired.answers == std::vector{status::ok});
+    CHECK(s.above.reported == link_state::unproven);
+}
+
 TEST_CASE("an empty send does not end an outage") {
     setting s;
     s.link->set_name("output.http");

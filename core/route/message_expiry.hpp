@@ -4,12 +4,20 @@
 #include "core/callbacks.hpp"
 #include "core/event_relay.hpp"
 #include "core/metadata_time.hpp"
+#include "core/route.hpp"
 #include "core/route/screening_publisher.hpp"
 #include "core/timers.hpp"
 
 namespace mqb::core {
 
-// Stands next to the output, so it sees every attempt. An output can also hold sends during an outage. Those with an expired message
+// Whether the endpoint is the output or one of its branches, and has no branches itself. Endpoints of steps are not.
+[[nodiscard]] inline bool is_destination_of(const endpoint_definition& output, const endpoint_definition& endpoint) {
+    if (&output == &endpoint)
+        return std::ranges::all_of(output.nested, [](const nested_definition& part) { return part.store != nullptr; });
+    return std::ranges::any_of(output.nested, [&](const nested_definition& part) { return is_destination_of(part.endpoint, endpoint); });
+}
+
+// Stands next to each destination, so it sees every attempt. An output can also hold sends during an outage. Those with an expired message
 // are cancelled now and then, and come here again. A working output is never interrupted, because a slow one would finish nothing.
 class message_expiry final : private event_relay, public screening_publisher {
 public:
@@ -57,10 +65,6 @@ private:
     void on_state(bool connected, std::string_view cause) override {
         is_down_ = !connected;
         event_relay::on_state(connected, cause);
-    }
-    void on_link_state(std::string_view endpoint, link_state state, std::string_view cause) override {
-        is_down_ = state != link_state::up;
-        event_relay::on_link_state(endpoint, state, cause);
     }
 
     const std::uint64_t period_ns_;

@@ -143,6 +143,34 @@ class Buffer(Case):
                     server.shutdown()
                 self.assertEqual(set(bodies), {"young"})
 
+    def refusing_destination(self):
+        """An output whose server answers 503."""
+
+        class Destination(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                self.rfile.read(int(self.headers["Content-Length"]))
+                self.send_response(503)
+                self.end_headers()
+
+            def log_message(self, *arguments):
+                pass
+
+        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Destination))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        return {"http": {"url": f"http://127.0.0.1:{server.server_port}/"}}
+
+    def test_messages_expire_in_a_buffer_that_is_a_branch(self):
+        down = {"http": {"url": f"http://127.0.0.1:{servers.free_port()}/"}}
+        running = self.host(r=route(self.append(readings(5)), {"fanout": [file("out"), buffered(down, max_age="1s")]}))
+        self.wait_for_status(running, "r_buffer", discarded=5)
+
+    def test_messages_expire_while_a_branch_behind_the_buffer_retries_them(self):
+        retrying = self.refusing_destination() | {"steps": [{"retry": {"max_attempts": 10_000, "max_interval_ms": 200}}]}
+        running = self.host(r=route(self.append(readings(5)), buffered({"fanout": [file("out"), retrying]}, max_age="2s")))
+        self.wait_for_status(running, "r_buffer", delivered=5, counts={"buffer_expired": 5})
+        self.assertEqual(self.lines(), readings(5))
+
     def test_messages_that_wait_for_a_connection_expire_and_are_counted_once(self):
         nats = self.enterContext(servers.Nats())
         source, target = self.prepare(server=nats)
