@@ -247,8 +247,10 @@ class DeadLetters(local_queues.LetterCase):
         self.assert_recovers(0, 0)
 
     def test_a_damaged_log_is_reported_and_kept(self):
-        running = self.start("run", self.routes([f"bad {number:03}" for number in range(300)]))
+        running = self.start("run", self.routes([f"bad {number:03}" for number in range(200)]))
         running.state = "state"
+        self.until(lambda: self.status(running).get("dead_lettered") == 200)  # otherwise one transaction can have all
+        self.append(f"bad {number:03}" for number in range(200, 300))
         self.until(lambda: self.status(running).get("dead_lettered") == 300)
         self.until(lambda: self.status(running).get("lag", {}).get("bytes") == 0)
         running.close()
@@ -256,7 +258,7 @@ class DeadLetters(local_queues.LetterCase):
         overwrite(log, log.read_bytes().index(b"bad 250"))
         damaged = log.read_bytes()
         self.write("in", "")
-        self.assert_recovers(1, 299)
+        self.assert_recovers(200, 299)
         self.assertEqual(log.with_name("letters.db.damaged-1-wal").read_bytes(), damaged)
 
 
